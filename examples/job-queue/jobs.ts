@@ -14,7 +14,7 @@ export interface Job {
   readonly payload: string;
   /** Counts the claims. Only the latest attempt may acknowledge the job. */
   attempt: number;
-  /** The group time at which the claim expires, or undefined if the job is unclaimed. */
+  /** The replicated time at which the claim expires, or undefined if the job is unclaimed. */
   claimedUntilMs: number | undefined;
 }
 
@@ -26,7 +26,7 @@ export function createJobQueue() {
   let lastId = 0;
 
   const machine = typed<Command, Result, { jobs: Job[]; lastId: number }>({
-    // Use group time instead of a local clock, so that every replica expires the same claims.
+    // Use replicated time instead of a local clock, so that every replica expires the same claims.
     beginSlot({ timeMs }) {
       for (const job of jobs) {
         if (job.claimedUntilMs !== undefined && job.claimedUntilMs <= timeMs) {
@@ -62,7 +62,7 @@ export function createJobQueue() {
       }
     },
 
-    // Group time advances only with slots, so ask the leader for one when the next claim expires.
+    // Replicated time advances only with slots, so ask the leader for one when the next claim expires.
     wakeAtMs() {
       const expiries = jobs.flatMap(({ claimedUntilMs }) => claimedUntilMs ?? []);
       return expiries.length === 0 ? undefined : Math.min(...expiries);

@@ -18,7 +18,7 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
       return serveRpc(
         new (await import('./scenarios/shared/large-state-replica.ts')).LargeStateReplica(setup),
       );
-    case 'block-replicas':
+    case 'blocking-replicas':
       return serveRpc(
         new (await import('./scenarios/block/blocking-replicas.ts')).BlockingReplicas(setup),
       );

@@ -10,10 +10,10 @@ export const childCommand = 'child';
 export const programPath = (): string => realpathSync(process.argv[1] ?? '');
 
 /**
- * Without this flag, V8 counts buffers against an almost empty heap and runs a full GC several
- * times per second. See "Memory" in docs/guide/operations.md.
+ * Without this flag, allocating buffers while the heap is almost empty makes V8 run a full GC
+ * several times per second. See "Memory" in docs/guide/operations.md.
  */
-const largeOldSpace = '--initial-old-space-size=512';
+const largeOldSpaceFlag = '--initial-old-space-size=512';
 
 export interface ChildOptions {
   /** Passed to the child as JSON on its command line. */
@@ -34,7 +34,7 @@ export class ChildRpc<F extends object> {
   #exitError: Error | undefined;
 
   constructor(role: string, options: ChildOptions = {}) {
-    const { env, nodeFlags = [largeOldSpace], program = programPath(), setup = {} } = options;
+    const { env, nodeFlags = [largeOldSpaceFlag], program = programPath(), setup = {} } = options;
     const child = fork(program, [childCommand, role, JSON.stringify(setup)], {
       env,
       execArgv: [...process.execArgv, ...nodeFlags],
@@ -54,7 +54,7 @@ export class ChildRpc<F extends object> {
           ...reply,
           e: reply.e && toError(reply.e, role),
         }),
-        // Filling or saving a large state takes longer than the default of one minute.
+        // Populating or saving a large state takes longer than birpc's default of one minute.
         timeout: -1,
       },
     );
@@ -99,7 +99,7 @@ interface Reply<E> {
   readonly e?: E;
 }
 
-/** Structured cloning drops an error's `code`, so errors cross the channel in this form. */
+/** Structured cloning drops an error's `code`, so errors are sent in this form. */
 interface WireError {
   readonly text: string;
   readonly code?: string;

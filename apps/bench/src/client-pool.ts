@@ -73,7 +73,7 @@ export class ClientPool {
   }
 }
 
-/** The durations differ slightly. Using the longest ensures that throughput is not overstated. */
+/** The processes' durations differ slightly. The longest is used, to not overstate throughput. */
 export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
   const length = Math.min(...parts.map(({ completedPer100Ms }) => completedPer100Ms.length));
   const totalCores = sum(parts.map(({ cores }) => cores));

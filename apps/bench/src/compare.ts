@@ -1,4 +1,4 @@
-/** `rsl-bench compare`: measures a group and an external benchmark program in alternation. */
+/** `rsl-bench compare`: alternately measures a replica group and an external benchmark program. */
 import { spawn } from 'node:child_process';
 import { mean, roundTo } from './math.ts';
 import { measureOnce } from './run.ts';
@@ -26,7 +26,7 @@ export interface Comparison {
   readonly errors: number;
 }
 
-/** Alternates between the two sides, so that background load on the machine affects both. */
+/** Alternates between the group and the program, so that background load affects both alike. */
 export async function compare(options: CompareOptions): Promise<Comparison> {
   const { directory, program, workload } = options;
   const rounds: { ours: ComparisonStats; theirs: ComparisonStats }[] = [];

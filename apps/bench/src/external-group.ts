@@ -7,25 +7,25 @@ import type { ExternalGroupOptions, Workload } from './workload.ts';
 
 export class ExternalGroup {
   readonly #workload: Workload;
-  readonly #server: ExternalGroupOptions;
+  readonly #group: ExternalGroupOptions;
   readonly #clients: ClientPool;
 
-  constructor(workload: Workload, server: ExternalGroupOptions) {
+  constructor(workload: Workload, group: ExternalGroupOptions) {
     this.#workload = workload;
-    this.#server = server;
+    this.#group = group;
     this.#clients = new ClientPool(workload);
   }
 
   /** Resolves once the load is running. */
   async start(): Promise<void> {
-    await this.#clients.start(this.#server.addresses).catch((error: Error) => {
+    await this.#clients.start(this.#group.addresses).catch((error: Error) => {
       error.message +=
         '; --group and --group-name must match --session-listen and --group of rsl-server';
       throw error;
     });
   }
 
-  /** The replicas' own metrics, CPU time and memory are not visible to clients. */
+  /** Omits the replicas' metrics, CPU time and memory, which clients cannot observe. */
   async measure(): Promise<GroupMeasurement> {
     await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);

@@ -2,7 +2,7 @@
 import { randomInt } from 'node:crypto';
 import getPort, { portNumbers } from 'get-port';
 
-/** Below the ephemeral range, so that no outgoing connection takes a port in the meantime. */
+/** The range is below the ephemeral ports, so no outgoing connection can take a chosen port. */
 const firstPort = 10_000;
 const lastPort = 32_767;
 

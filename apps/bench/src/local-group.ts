@@ -21,7 +21,7 @@ export interface GroupMeasurement extends Measurement {
   readonly replicaCores: readonly number[];
   /** The resident memory of each replica process at the end of the run, leader first. */
   readonly memoryMiB: readonly number[];
-  /** The leader's own metrics for the run. */
+  /** The metrics that the leader itself recorded during the run. */
   readonly leader: ReplicaMetrics | undefined;
 }
 

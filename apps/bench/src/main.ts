@@ -10,8 +10,8 @@ import type { RunOptions } from './run.ts';
 import { buildSpans } from './tracing/spans.ts';
 import { exitCodeOf, type Verdict, workloadVerdict } from './verdict.ts';
 
-/** Errors that mean that this machine lacks a required resource. They cause exit code 2. */
-const unavailable = new Set(['RSL_DEVICE_UNAVAILABLE', 'RSL_INVALID_OPTION', 'RSL_LISTEN_FAILED']);
+/** These errors mean that the machine lacks a required resource. They cause exit code 2. */
+const setupErrors = new Set(['RSL_DEVICE_UNAVAILABLE', 'RSL_INVALID_OPTION', 'RSL_LISTEN_FAILED']);
 
 const [command, role, setup] = process.argv.slice(2);
 if (command === childCommand) await runChild(role, setup);
@@ -26,7 +26,7 @@ function fail(error: unknown): void {
   const { code, message } = error as { readonly code?: unknown; readonly message: string };
   if (typeof code !== 'string' || !code.startsWith('RSL_')) throw error;
   console.error(`error: ${message} (${code})`);
-  process.exitCode = unavailable.has(code) ? 2 : 1;
+  process.exitCode = setupErrors.has(code) ? 2 : 1;
 }
 
 async function measure(options: RunOptions, output: OutputOptions): Promise<void> {

@@ -7,7 +7,7 @@ import type { LatencyBreakdown } from './tracing/explain.ts';
 export function printSummary(summary: WorkloadSummary): void {
   const { baseline, commandsPerSecond, errors, firstError, leader, p50Us, p99Us, runs } = summary;
   const rows = [
-    // The timeline has too many entries for a table.
+    // `completedPer100Ms` has too many entries for a table.
     ...runs.map(({ completedPer100Ms: _timeline, ...stats }, i) => [`run ${i + 1}`, stats]),
     ...baseline.map((stats, i) => [`baseline ${i === 0 ? 'before' : 'after'}`, stats]),
   ];

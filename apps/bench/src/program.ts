@@ -45,14 +45,14 @@ export interface OutputOptions {
   readonly html: string | undefined;
   /** Additional `--in-flight` values to measure for the report. */
   readonly curve: readonly number[];
-  /** The minimum acceptable throughput, as a fraction of the baseline. */
+  /** The minimum throughput, as a fraction of the baseline (the same I/O without consensus). */
   readonly ratioMin: number;
 }
 
 export interface ExplainOutputOptions {
   readonly json: boolean;
   readonly traceFile: string | undefined;
-  /** The number of traced and untraced sample pairs for measuring the overhead of tracing. */
+  /** How many pairs of throughput samples, with and without tracing, measure its overhead. */
   readonly overheadPairs: number | undefined;
 }
 
@@ -79,8 +79,8 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
       parseCurve,
     )
     .action((parsed: Flags, command: Command) => {
-      const isExplicit = command.getOptionValueSource('inFlight') !== 'default';
-      const preset = isExplicit || parsed.preset === undefined ? {} : presets[parsed.preset];
+      const hasInFlight = command.getOptionValueSource('inFlight') !== 'default';
+      const preset = hasInFlight || parsed.preset === undefined ? {} : presets[parsed.preset];
       const flags: Flags = { ...parsed, ...preset };
       const { curve = [], html, json = false, ratioMin = 0 } = flags;
       if (curve.length > 0 && html === undefined) command.error('error: --curve requires --html');
@@ -95,7 +95,7 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
       if (flags.group !== undefined) reject('--group');
       if (flags.isolation === 'thread') reject('--isolation thread');
       if (flags.reads !== undefined) reject('--reads');
-      // At a fixed rate, throughput is the same with and without tracing.
+      // At a fixed rate, tracing cannot change throughput, so its overhead cannot be measured.
       if (flags.overhead !== undefined && flags.rate !== undefined) {
         reject('--overhead with --rate');
       }
@@ -117,7 +117,7 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
 
 /** Explicit options override a preset. */
 const presets = {
-  /** The maximum durable throughput of three replicas. */
+  /** The load at which three replicas reach their maximum durable throughput. */
   headline: { inFlight: 8_192 },
 } as const;
 
@@ -171,7 +171,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
   const { clients, runs = 1 } = flags;
   const server = externalGroupOf(flags, runs);
   const replicas = server?.addresses.length ?? Number(flags.replicas);
-  // Reads that any replica can serve are spread over all replicas.
+  // For reads that any replica can serve, open at least one session per replica.
   const sessionsMin = reads === undefined || reads === 'linearizable' ? 1 : replicas;
   const workload = {
     inFlight,
@@ -198,7 +198,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
 
 function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {
   if (flags.group === undefined) return undefined;
-  // The keys must outlast all runs: twice the expected duration, plus a minute.
+  // The keys must outlast all runs, so their TTL is twice the expected duration plus a minute.
   const ttlMs = 60_000 + Math.ceil(2_000 * (flags.warmUp + (runs + 1) * flags.seconds));
   return { name: flags.groupName, addresses: flags.group, ttlMs };
 }
@@ -230,7 +230,7 @@ function checkWorkload(workload: Workload): string | undefined {
   return `--in-flight must be at most ${inFlightMax} with --payload ${payloadBytes}`;
 }
 
-/** Allows for the key and the rest of the SET command within the group's command size limit. */
+/** Leaves space for the key and the rest of a SET within the group's limit on command size. */
 const serverValueBytesMax = 1_000_000;
 
 const parseIpAddress = (text: string): string => {

@@ -20,7 +20,10 @@ export interface RunOptions {
   readonly profile: string | undefined;
 }
 
-/** Measures the baseline before and after, unless the group runs on other machines. */
+/**
+ * Also measures the baseline (the same I/O without consensus) before and after the runs, unless the
+ * workload targets a group that is already running.
+ */
 export async function runWorkload(options: RunOptions): Promise<WorkloadSummary> {
   const { directory, workload } = options;
   if (workload.server !== undefined) {

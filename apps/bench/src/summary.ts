@@ -17,8 +17,9 @@ export interface PerformanceStats {
 export interface RunStats extends PerformanceStats {
   /** The rate at which all clients together scheduled commands. Zero without `--rate`. */
   readonly offeredPerSecond: number;
+  /** The average number of busy cores of all client processes together. */
   readonly clientCores: number;
-  /** `cores` and `memoryMiB` have one entry per replica process, leader first. */
+  /** `cores` (average busy cores) and `memoryMiB` have one entry per replica, leader first. */
   readonly cores: readonly number[];
   readonly memoryMiB: readonly number[];
   readonly completedPer100Ms: readonly number[];
@@ -45,11 +46,11 @@ export interface WorkloadSummary extends PerformanceStats {
   readonly errors: number;
   readonly firstError?: string;
   readonly runs: readonly RunStats[];
-  /** Latency over all runs, and over both baseline measurements. */
+  /** Latency percentiles over all runs together, each with the baseline's for comparison. */
   readonly percentiles: readonly Percentile[];
   /** The leader's own metrics for the median run. */
   readonly leader: ReplicaMetrics | undefined;
-  /** Measured before and after the runs. Empty for an external group. */
+  /** The same I/O without consensus, before and after the runs. Empty with `--group`. */
   readonly baseline: readonly PerformanceStats[];
   /** The median throughput divided by the mean throughput of the baseline. */
   readonly baselineRatio?: number;

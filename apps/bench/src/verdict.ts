@@ -13,7 +13,7 @@ export function exitCodeOf({ isCorrect, isFast }: Verdict): 0 | 1 | 3 {
   return isFast ? 0 : 3;
 }
 
-/** The verdict on one workload. `ratioMin` is the value of `--ratio-min`. */
+/** `baselineRatio` is throughput relative to plain I/O, and `ratioMin` is its `--ratio-min`. */
 export function workloadVerdict(
   { errors, baselineRatio = 1 }: { readonly errors: number; readonly baselineRatio?: number },
   ratioMin: number,

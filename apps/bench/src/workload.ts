@@ -24,6 +24,7 @@ export interface Workload {
   readonly store: 'file' | 'unsynced' | 'memory' | 'nvm';
   /** Treats the log directory as persistent memory without checking. */
   readonly assumesPmem: boolean;
+  /** With `thread`, consensus runs on a worker thread, separate from the state machine. */
   readonly isolation: 'inline' | 'thread';
   /** If set, clients send queries at this consistency level instead of commands. */
   readonly reads: (typeof readLevels)[number] | undefined;
@@ -37,9 +38,9 @@ export interface Workload {
   readonly clients: number;
   /** Sessions per client process. Each session has a separate connection. */
   readonly sessions: number;
-  /** Wraps the replicas' ports for tracing. Requires inline isolation. */
+  /** Records trace events in each replica's log, transport and state machine. Requires `inline`. */
   readonly isTraced?: boolean;
-  /** If set, no replicas are started, and the fields that configure them are ignored. */
+  /** A running group to test. If set, the fields that configure local replicas are ignored. */
   readonly server?: ExternalGroupOptions;
   readonly warmUpMs: number;
   readonly measureMs: number;
@@ -57,6 +58,7 @@ export const defaultGroupName = 'measured';
 
 /** What the clients recorded during one run. */
 export interface Measurement {
+  /** The duration of the run. */
   readonly ms: number;
   /** The number of commands that returned the expected result. */
   readonly completed: number;

@@ -10,9 +10,10 @@ const initialSpans = 64;
 export class Args {
   bytes: Buffer = noBytes;
   count = 0;
+  /** The start and end offset of each argument, in pairs. */
   #spans = new Int32Array(2 * initialSpans);
 
-  /** Removes all arguments. Those added next refer to `bytes`. */
+  /** Removes all arguments. Arguments added afterwards are ranges of `bytes`. */
   clear(bytes: Buffer): void {
     this.bytes = bytes;
     this.count = 0;

@@ -1,4 +1,4 @@
-/** Limits on the memory and time that Redis clients can make this process spend. */
+/** Limits on the memory and time that this process spends on Redis clients. */
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -6,13 +6,14 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /** Further connections receive an error and are closed. */
   connectionsMax: 4_096,
-  /** Limits a command and a queued transaction. Watched keys may use a quarter of it. */
+  /** The size of a command or a transaction. Watched keys may use a quarter of this size. */
   commandBytesMax: 512 * KiB,
   argumentsMax: 65_536,
+  /** The length of a command in the inline (telnet) syntax. */
   inlineBytesMax: 64 * KiB,
-  /** Consecutive writes, or consecutive reads, are bundled up to this size. */
+  /** A client's consecutive writes, or consecutive reads, are batched up to this size. */
   bundleBytesMax: 64 * KiB,
-  /** Per connection. At either of these two limits, the server stops reading the socket. */
+  /** Unanswered commands and their bytes, per connection. At either limit, reading pauses. */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 1 * MiB,
   /** Partial and pending commands, summed over all connections. */

@@ -1,4 +1,4 @@
-/** Varints and a bounds-checked reader, shared by the bundle and snapshot formats. */
+/** Varints and a bounds-checked reader, for the encodings of logged commands and of snapshots. */
 
 export const varintLengthMax = 8;
 
@@ -20,7 +20,7 @@ export function varintLength(value: number): number {
   return length;
 }
 
-/** The bytes are not a valid bundle or snapshot for this version of the server. */
+/** The bytes are not a valid command or snapshot for this version of the server. */
 export class MalformedError extends Error {
   override readonly name = 'MalformedError';
 }

@@ -1,4 +1,7 @@
-/** The key-value store as a replicated state machine. */
+/**
+ * The key-value store as a replicated state machine. Each replicated command is a bundle: a
+ * sequence of Redis commands from one client. Its result is their RESP-encoded replies.
+ */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { executeNext } from './bundle/execute.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
@@ -11,15 +14,14 @@ import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
 
 /**
- * The size limit for the replies of one bundle. Sessions cache results in the replicated state, so
- * this limit, like the text of every reply, must be the same on all replicas and across versions.
+ * The size limit for the replies of one bundle. Results are cached in the replicated state to
+ * answer retries, so this limit and every reply text must be the same on all replicas and versions.
  */
 const resultBytesMax = 64 * 1024 * 1024;
 
-/** The result when it is not needed on this replica, or exceeds `resultBytesMax`. */
+/** Returned if no client on this replica needs the result, or if it exceeds `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
 
-/** Each command in the log is a bundle, and its result is the RESP-encoded replies. */
 export class KeyValueMachine implements StateMachine {
   #keyspace = new Keyspace();
   readonly #cursor = new Cursor();
@@ -31,7 +33,7 @@ export class KeyValueMachine implements StateMachine {
     this.#queryWriter = new ReplyWriter(slab, queryReplyBytesMax);
   }
 
-  /** Callers must not modify it. */
+  /** Callers must not modify the keyspace. */
   get keyspace(): Keyspace {
     return this.#keyspace;
   }
@@ -49,7 +51,7 @@ export class KeyValueMachine implements StateMachine {
     executeNext(cursor, this.#keyspace, reply);
   }
 
-  /** Executes a read-only bundle from a session client, and returns its RESP-encoded replies. */
+  /** Executes a read-only bundle from @rsl/core/client, and returns its RESP-encoded replies. */
   query(bundle: Uint8Array): Uint8Array {
     const cursor = new Cursor().reset(bundle, 0, bundle.length);
     const version = cursor.readByte() === 3 ? 3 : 2;
@@ -67,7 +69,7 @@ export class KeyValueMachine implements StateMachine {
     }
   }
 
-  /** The next expiry. Expired keys that the last batch did not get to are due in 1 ms. */
+  /** When the next key expires. If expired keys remain after the last batch, that is in 1 ms. */
   wakeAtMs(): number | undefined {
     const { expiries, timeMs } = this.#keyspace;
     const first = expiries.first;
@@ -94,7 +96,7 @@ export class KeyValueMachine implements StateMachine {
     return noResult;
   }
 
-  /** Session clients can propose arbitrary bytes. Every replica returns the same error for them. */
+  /** Library clients can propose malformed bytes, for which all replicas return the same error. */
   #executeBundle(reply: ReplySink): void {
     const cursor = this.#cursor;
     try {
@@ -102,6 +104,7 @@ export class KeyValueMachine implements StateMachine {
       while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, reply);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
+      // The bytes are not a valid command. Like all reply texts, this wording must not change.
       reply.error(`ERR the log holds a command that is none: ${error.message}`);
     }
   }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { Database } from './database.ts';
 import { respError } from './resp-reader.ts';
 
-test('keys expire by group time, not by the local clock', () => {
+test('keys expire by replicated time, not by the local clock', () => {
   const database = new Database();
   database.run('SET', 'a', 1, 'EX', 10);
   database.run('SET', 'b', 1, 'PX', 2_500);

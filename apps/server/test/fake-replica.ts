@@ -21,7 +21,7 @@ type Proposal = { readonly commands: readonly Uint8Array[]; readonly results: Re
 export class FakeReplica implements Replica {
   readonly id = 1;
   readonly limits = defaultLimits;
-  /** Group time, which only the test advances. */
+  /** Replicated time, which only the test advances. */
   timeMs = 1_700_000_000_000;
   /** The proposals and barriers so far, in order. */
   readonly calls: ('propose' | ReadLevel)[] = [];

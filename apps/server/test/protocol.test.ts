@@ -137,7 +137,7 @@ test('RSL.SLOT is answered in order, and reflects the commands before it', async
   ]);
 });
 
-test('TTL goes through the log, because it depends on group time', async () => {
+test('TTL goes through the log, because it depends on replicated time', async () => {
   await client.call('SET', 'a', 1, 'EX', 100);
   server.replica.timeMs += 30_000;
   expect(await client.call('TTL', 'a')).toBe(70);

@@ -7,7 +7,7 @@ import { DeviceUnavailableError, RslError } from '@rsl/core';
 /** Describes one compiler invocation. */
 export interface CompileOptions {
   readonly sources: readonly string[];
-  /** The program or library to write. It is replaced atomically, so it may be in use. */
+  /** The file to write. It is replaced atomically, which is safe even if a process is using it. */
   readonly output: string;
   readonly flags?: readonly string[];
   /** Maps each required system header to the Debian package that provides it. */

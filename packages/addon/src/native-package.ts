@@ -27,7 +27,7 @@ interface Manifest {
   readonly native?: { readonly headers?: Readonly<Record<string, string>> };
 }
 
-/** Resolves the package `name` from one of its own modules. */
+/** Finds the package `name`. `moduleUrl` is the `import.meta.url` of a module in that package. */
 export function resolveNativePackage(name: string, moduleUrl: string): NativePackage {
   let manifest: string;
   try {
@@ -54,7 +54,7 @@ export function readNativePackage(folder: string): NativePackage {
     file: path.join(folder, 'prebuilds', `${buildTarget}.node`),
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
-    // In a source checkout the command may not be built yet, but the regular build covers addons.
+    // In a source checkout this script may not exist yet; `npm run build` also builds the addons.
     buildCommandLine: existsSync(command) ? `node ${command}` : 'npm run build',
   };
 }

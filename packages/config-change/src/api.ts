@@ -22,9 +22,9 @@ export interface MembersEdit {
   readonly demote?: readonly ReplicaId[];
   /** Members that get new addresses. */
   readonly move?: readonly Pick<NewMember, 'addresses' | 'id'>[];
-  /** Members whose store was lost or rolled back, and that rejoin under a new store ID. */
+  /** Members whose on-disk data was lost or rolled back. Each rejoins under a new store ID. */
   readonly renew?: readonly ReplicaId[];
-  /** Replaces the application data stored with the configuration. At most 8 KiB of UTF-8. */
+  /** Replaces the opaque application string stored with the configuration. At most 8 KiB. */
   readonly cookie?: string;
 }
 
@@ -35,7 +35,7 @@ export interface ChangeCallOptions {
    * group decides nothing until enough new members have caught up, which may never happen.
    */
   readonly force?: boolean;
-  /** Covers catch-up both before and after the change takes effect. Defaults to 60,000 ms. */
+  /** Limits the whole call, including catch-up after the switch. Defaults to 60,000 ms. */
   readonly timeoutMs?: number;
   /** Called a few times per second with the members that the change is waiting for. */
   readonly onProgress?: (lagging: readonly LaggingMember[]) => void;
@@ -59,13 +59,14 @@ export interface ChangeResult {
   readonly waitingFor: readonly ReplicaId[];
 }
 
-/** The local view of a member, or of a non-member that follows the group. */
+/** This replica's view of a member, or of a non-member that is replicating the group's log. */
 export interface GroupMember {
   readonly id: ReplicaId;
   readonly role: Member['role'] | 'non-member';
+  /** The ID of the replica's on-disk data. A replica that loses its data gets a new ID. */
   readonly store: string;
   readonly addresses: Readonly<Record<string, string>>;
-  /** The last slot that the replica reported having, or 0 if it has not reported. */
+  /** The replica last reported having every slot up to this one. 0 if it has not reported. */
   readonly through: Slot;
   /** Time since the last contact: 0 for the local replica, undefined if there was none. */
   readonly silentMs: number | undefined;
@@ -80,7 +81,7 @@ export interface GroupStatus {
   readonly cookie: string | undefined;
   /** See `ChangeResult.waitingFor`. */
   readonly waitingFor: readonly ReplicaId[];
-  /** The change in progress. On a follower it lags by up to 2 s, and by 4 s when it ends. */
+  /** The change in progress. A follower may show it 2 s late, and for up to 4 s after it ends. */
   readonly change:
     | { readonly members: readonly ReplicaId[]; readonly lagging: readonly LaggingMember[] }
     | undefined;

@@ -1,4 +1,7 @@
-/** The application side of the layer: tracks `change` calls and caches the group status. */
+/**
+ * Tracks `change` calls and caches the group status, on the application's thread. It exchanges
+ * messages with the engine, which runs Paxos and may be on a worker thread.
+ */
 import {
   ChangeUnfinishedError,
   ClosedError,
@@ -38,14 +41,14 @@ interface Call {
   readonly onProgress: (lagging: readonly LaggingMember[]) => void;
 }
 
-/** A call that has not been submitted to the engine side yet. */
+/** A call that is waiting for the engine to start. */
 interface DeferredCall {
   readonly submit: () => void;
   readonly stopTimer: () => void;
 }
 
 const defaultTimeoutMs = 60_000;
-/** How long a call waits on a replica that started without a group, in case it just joined one. */
+/** How long a call waits for a replica that started without a group to bootstrap or join one. */
 const bootstrapWaitMs = 2_000;
 const pollIntervalMs = 50;
 
@@ -55,10 +58,10 @@ export class ChangeService implements ApplicationLayer {
   readonly #calls = new Map<ChangeRequestId, Call>();
   readonly #deferred = new Map<ChangeRequestId, DeferredCall>();
   #replica: ApplicationLayerContext | undefined;
-  #latest: { readonly view: GroupView; readonly atMs: number } | undefined;
-  /** Starts at random, so that the leader's `RefusalCache` cannot match calls across a restart. */
+  #latestView: { readonly view: GroupView; readonly atMs: number } | undefined;
+  /** Starts at random, so that after a restart no call matches a refusal that the leader cached. */
   #requestId: ChangeRequestId;
-  #stopLingering: (() => void) | undefined;
+  #stopLingerTimer: (() => void) | undefined;
 
   constructor(context: PortContext, retireOptions: RetireOptions) {
     this.#context = context;
@@ -75,8 +78,8 @@ export class ChangeService implements ApplicationLayer {
   }
 
   get group(): GroupStatus | undefined {
-    if (this.#latest === undefined || this.#replica === undefined) return undefined;
-    const { atMs, view } = this.#latest;
+    if (this.#latestView === undefined || this.#replica === undefined) return undefined;
+    const { atMs, view } = this.#latestView;
     const { clock, self } = this.#context;
     const { executedThrough } = this.#replica.state;
     return buildGroupStatus(view, { self, executedThrough, viewAgeMs: clock.nowMs() - atMs });
@@ -99,23 +102,23 @@ export class ChangeService implements ApplicationLayer {
       const change = { kind: 'change', requestId, edit, isForced: force } as const;
       const submit = (timeoutMs: number): void =>
         replica.respond({ ...change, timeoutMs } satisfies ChangeSubmission);
-      if (this.#latest === undefined) this.#defer(requestId, timeoutMs, submit);
+      if (this.#latestView === undefined) this.#defer(requestId, timeoutMs, submit);
       else submit(timeoutMs);
     });
   }
 
-  /** The engine side enforces timeouts, but only runs shortly after startup or bootstrap. */
+  /** Holds a call until the engine's first group view. The engine cannot time it out until then. */
   #defer(requestId: ChangeRequestId, timeoutMs: number, submit: (timeoutMs: number) => void): void {
     const { clock } = this.#context;
-    const hadGroup = this.#replica?.group !== undefined;
-    const waitMs = hadGroup ? timeoutMs : Math.min(timeoutMs, bootstrapWaitMs);
+    const hasGroup = this.#replica?.group !== undefined;
+    const waitMs = hasGroup ? timeoutMs : Math.min(timeoutMs, bootstrapWaitMs);
     const startMs = clock.nowMs();
     const waitedMs = (): number => Math.floor(clock.nowMs() - startMs);
     const stopTimer = clock.everyMs(pollIntervalMs, () => {
       if (waitedMs() < waitMs) return;
       stopTimer();
       this.#deferred.delete(requestId);
-      this.#reject(requestId, hadGroup ? unfinishedError([]) : noGroupError());
+      this.#reject(requestId, hasGroup ? unfinishedError([]) : noGroupError());
     });
     const remainingMs = (): number => Math.max(1, timeoutMs - waitedMs());
     this.#deferred.set(requestId, { stopTimer, submit: () => submit(remainingMs()) });
@@ -136,7 +139,7 @@ export class ChangeService implements ApplicationLayer {
     const event = request as ChangeNotification;
     switch (event.kind) {
       case 'group-view':
-        this.#latest = { view: event.view, atMs: this.#context.clock.nowMs() };
+        this.#latestView = { view: event.view, atMs: this.#context.clock.nowMs() };
         for (const { submit } of this.#takeDeferred()) submit();
         return;
       case 'progress':
@@ -154,8 +157,8 @@ export class ChangeService implements ApplicationLayer {
       case 'retired':
         return this.#retire(event);
       case 'rejoined':
-        this.#stopLingering?.();
-        this.#stopLingering = undefined;
+        this.#stopLingerTimer?.();
+        this.#stopLingerTimer = undefined;
         return;
     }
   }
@@ -163,7 +166,7 @@ export class ChangeService implements ApplicationLayer {
   onExecuted(): void {}
 
   async close(): Promise<void> {
-    this.#stopLingering?.();
+    this.#stopLingerTimer?.();
     this.#takeDeferred();
     this.#replica = undefined;
     const error = new ChangeUnfinishedError('the replica was closed before the change completed');
@@ -184,9 +187,9 @@ export class ChangeService implements ApplicationLayer {
     logger.info({ members: ids }, 'replica was removed from its group; shutting down soon');
     this.#retireOptions.onRetired();
     const deadlineMs = clock.nowMs() + this.#retireOptions.lingerMs;
-    this.#stopLingering ??= clock.everyMs(pollIntervalMs, () => {
+    this.#stopLingerTimer ??= clock.everyMs(pollIntervalMs, () => {
       if (clock.nowMs() < deadlineMs) return;
-      this.#stopLingering?.();
+      this.#stopLingerTimer?.();
       this.#replica?.fail(error);
     });
   }

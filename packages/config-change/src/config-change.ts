@@ -1,4 +1,4 @@
-/** `configChange()`: the layer that changes the membership of a running group. */
+/** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
 import type { ApplicationLayer, EngineLayer, Layer, Port, PortContext } from '@rsl/core/protocol';
 import type { ChangeCallOptions, ChangeResult, GroupStatus, MembersEdit } from './api.ts';
@@ -9,7 +9,7 @@ import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/en
 /** Options for `configChange()`. */
 export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
   /**
-   * How long a removed replica keeps serving once the group can do without it, so that pending
+   * How long a removed replica keeps serving after no member needs its log, so that pending
    * commands complete. It then stops with RSL_RETIRED. 0 to 3,600,000; defaults to 5,000.
    */
   readonly lingerMs?: number;
@@ -21,12 +21,12 @@ export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
 export interface ConfigChange extends Layer {
   /**
    * Applies `edit` to the latest configuration. Can be called on any replica. An added replica must
-   * be running and reachable, with a separate store that may be empty; it catches up before it
-   * votes. Commands continue meanwhile, pausing for about one round trip at the switch.
+   * be running and reachable, with a separate log that may be empty; it catches up before it votes.
+   * Commands continue meanwhile, pausing for about one round trip at the switch.
    *
-   * Resolves once every member has all earlier slots, so that removed members can be shut down.
-   * Rejects with RSL_ILLEGAL_CHANGE if the edit violates a `rule` (nothing has changed), with
-   * RSL_CHANGE_UNFINISHED if it has not taken effect by the timeout, or with RSL_CLOSED.
+   * Resolves once every member has all slots from before the switch, so that removed members can be
+   * shut down. Rejects with RSL_ILLEGAL_CHANGE if the edit violates one of `changeRules` (nothing
+   * has changed), RSL_CHANGE_UNFINISHED if it has not taken effect by the timeout, or RSL_CLOSED.
    */
   change(edit: MembersEdit, options?: ChangeCallOptions): Promise<ChangeResult>;
   /** This replica's view of the group, at most one second old. Undefined if it has no group. */
@@ -52,7 +52,7 @@ export function configChange({
   return new ConfigChangeLayer({ lingerMs, onRetired }, { renewsLostStores });
 }
 
-/** Opens the engine side of the layer on a worker thread. See `Port.remote`. */
+/** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
 export const remoteConfigChange = (options: ChangeEngineOptions): Port<EngineLayer> => ({
   open: async () => createChangeEngineLayer(options),
 });

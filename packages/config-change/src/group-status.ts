@@ -1,4 +1,4 @@
-/** Builds the public `GroupStatus` from the engine side's `GroupView`. */
+/** Builds the public `GroupStatus` from the `GroupView` that the protocol reports periodically. */
 import type { Member, ReplicaId, Slot } from '@rsl/core/protocol';
 import type { GroupMember, GroupStatus } from './api.ts';
 import type { GroupView, PeerStatus } from './messages.ts';

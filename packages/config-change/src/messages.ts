@@ -1,11 +1,11 @@
 /**
- * The messages of the layer, both between replicas and between the engine and application sides of
- * one replica. All are plain objects, so they can cross threads.
+ * Reconfiguration messages, both between replicas and within one replica: between the protocol,
+ * which may run on a worker thread, and `ChangeService`. All are plain objects.
  */
 import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import type { LaggingMember, MembersEdit } from './api.ts';
 
-/** The frame channel of this layer. See `codec/frame.ts` in @rsl/core. */
+/** Marks a network frame as a reconfiguration message. See `codec/frame.ts` in @rsl/core. */
 export const changeChannel = 17;
 
 /** Identifies a `change` call within one replica. */
@@ -18,7 +18,7 @@ export interface ReplicaPosition {
   readonly through: Slot;
 }
 
-/** The leader's replies to a `change`. Both are passed on to the application side. */
+/** The leader's replies to a `change`. The requester passes both on to its `ChangeService`. */
 type ChangeReply = { readonly requestId: ChangeRequestId } & (
   | { readonly kind: 'progress'; readonly lagging: readonly LaggingMember[] }
   | { readonly kind: 'refused'; readonly rule: string; readonly reason: string }
@@ -28,7 +28,7 @@ type ChangeReply = { readonly requestId: ChangeRequestId } & (
 export interface ChangeMessage {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;
-  /** Its number is one above that of the configuration being changed. */
+  /** The requested configuration. Its number is one above that of the one being changed. */
   readonly target: Membership;
   readonly isForced: boolean;
 }
@@ -36,11 +36,11 @@ export interface ChangeMessage {
 /** A message between replicas. */
 export type ConfigMessage =
   /**
-   * Sent only once the position is durable. A receiver in a later configuration replies with
-   * `announce`, a receiver in an earlier one with `status`.
+   * Sent only once the reported position is on disk. A receiver in a later configuration replies
+   * with `announce`; a receiver in an earlier one replies with its own `status`.
    */
   | ({ readonly kind: 'status' } & ReplicaPosition)
-  /** This configuration was decided, in the slot before its first. The reply is `status`. */
+  /** `membership` was decided, in the slot just before its `firstSlot`. The reply is `status`. */
   | { readonly kind: 'announce'; readonly membership: Membership }
   /**
    * A non-member gets no heartbeats, so it polls for decided slots. Members reply with
@@ -74,16 +74,17 @@ export interface GroupView {
 export interface PeerStatus {
   readonly id: ReplicaId;
   readonly store: StoreId | undefined;
+  /** The peer has every slot up to this one. */
   readonly through: Slot;
   /** Measured when the view was built. */
   readonly lastContactAgeMs: number;
 }
 
-/** From the engine side to the application side. */
+/** From the protocol to `ChangeService`. */
 export type ChangeNotification =
   | { readonly kind: 'group-view'; readonly view: GroupView }
   | ChangeReply
-  /** The change took effect. Members in `waitingFor` still need the removed members. */
+  /** The change took effect. Members in `waitingFor` may still need the removed members' logs. */
   | {
       readonly kind: 'changed';
       readonly requestId: ChangeRequestId;
@@ -96,12 +97,12 @@ export type ChangeNotification =
       readonly requestId: ChangeRequestId;
       readonly lagging: readonly LaggingMember[];
     }
-  /** This replica became a member, which cancels a pending retirement. */
+  /** This replica became a member, which cancels any shutdown scheduled by `retired`. */
   | { readonly kind: 'rejoined' }
   /** This replica was removed, and no member depends on its log any more. */
   | { readonly kind: 'retired'; readonly membership: Membership };
 
-/** From the application side to the engine side: a `change` call. */
+/** From `ChangeService` to the protocol: a `change` call. */
 export type ChangeSubmission = {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;

@@ -3,8 +3,8 @@
  * compiled out of production. Never use one to validate external input, such as a checksum, an
  * option or a frame length.
  *
- * Each contract has a sentence that starts with its ID. A violation prints that sentence, and
- * docs/internals/contracts.md lists them all.
+ * Each contract has a description that starts with an ID, such as `peering-14 a frame is not
+ * empty`. A violation prints the description, and docs/internals/contracts.md lists them all.
  *
  * This package is inlined as source into every other package, so that the bundler can remove the
  * calls along with their predicates. `instanceof` is therefore unreliable across packages; match
@@ -24,7 +24,7 @@ export class ContractViolation extends Error {
   override readonly name = 'ContractViolation';
   readonly code = 'RSL_CONTRACT_VIOLATION';
   readonly kind: ContractKind;
-  /** The contract's sentence, starting with its ID. */
+  /** The contract's description, starting with its ID. */
   readonly contract: string;
 
   constructor(kind: ContractKind, contract: string, holds: (...args: never[]) => boolean) {
@@ -39,7 +39,7 @@ export type Clause<T> =
   | ((subject: T) => boolean)
   | { readonly when: (subject: T) => boolean; readonly holds: (subject: T) => boolean };
 
-/** A table of clauses about one function or state, keyed by contract sentence. */
+/** A table of clauses about one function or state, keyed by contract description. */
 export type Clauses<T> = Readonly<Record<string, Clause<T>>>;
 
 /** Checks a precondition, unless `when` returns false. */
@@ -57,7 +57,7 @@ export function invariant(holds: () => boolean, contract: string, when?: () => b
   if (CONTRACTS) check('invariant', holds, contract, when);
 }
 
-/** Checks a table of postconditions. The subject, such as old and new state, is built lazily. */
+/** Checks a table of postconditions. `subject` builds their argument; production skips it. */
 export function ensuresAll<T>(clauses: Clauses<T>, subject: () => T): void {
   if (CONTRACTS) checkAll('ensures', clauses, subject());
 }

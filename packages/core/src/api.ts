@@ -22,9 +22,10 @@ export interface ReplicaOptions<C, R> {
   readonly self: ReplicaId;
   /** Either `typed({…})` or a raw `StateMachine`. Without a codec, C and R are Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
+  /** The log and the transport are given as factories (`Port`), which the replica opens. */
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
-  /** To start a replica on a shared runtime, use `RuntimeReplicaOptions`. */
+  /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
   /** Members to contact to discover the group, while this replica has no configuration. */
   readonly peers?: readonly PeerAddress[];
@@ -40,8 +41,8 @@ export interface ReplicaOptions<C, R> {
    */
   readonly skip?: readonly Slot[];
   /**
-   * Protocol extensions such as `snapshots({…})` from @rsl/snapshot, outermost first. Each needs a
-   * distinct channel. Must be the same on every member.
+   * Protocol extensions such as `snapshots({…})` from @rsl/snapshot; each wraps those after it.
+   * Their `channel` numbers must be distinct. The list must be the same on every member.
    */
   readonly layers?: readonly Layer[];
   /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
@@ -49,8 +50,8 @@ export interface ReplicaOptions<C, R> {
   /**
    * Where the protocol, log and transport run. Defaults to `inline`, the calling thread. With
    * `thread` they run on a worker thread, so a blocked state machine or caller delays neither votes
-   * nor heartbeats. The log and transport must then support `Port.remote`, as `fileLog` and `tcp`
-   * do. See docs/decisions/0018-engine-thread.md.
+   * nor heartbeats. The log and transport factories must then define `Port.remote`, as `fileLog`
+   * and `tcp` do. See docs/decisions/0018-engine-thread.md.
    */
   readonly isolation?: 'inline' | 'thread';
   readonly logger?: Logger;
@@ -117,12 +118,13 @@ export interface MemberStatus {
 export interface ReplicaStatus {
   readonly group: string;
   readonly self: ReplicaId;
+  /** The random ID of this replica's durable storage, which a membership entry must match. */
   readonly store: StoreId;
   /**
    * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
-   *   members that its store has not been rolled back.
-   * - `non-voter`: replicates without voting because its store is not a member, or has lost its
-   *   state and is fetching it from its peers.
+   *   members that its store has not been replaced by an older copy.
+   * - `non-voter`: replicates without voting, because the configuration does not list its store ID
+   *   or because it has lost its state and is fetching it from its peers.
    * - `stopped`: see `reason`.
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
@@ -131,12 +133,15 @@ export interface ReplicaStatus {
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
   readonly ballot: Ballot;
+  /** The number of the current configuration, which grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
+  /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;
+  /** The last slot that was decided and handed to the state machine. Execution may lag behind. */
   readonly dispatchedThrough: Slot;
   readonly executedThrough: Slot;
-  /** The group time of the last executed batch, or 0 before the first. */
+  /** Replicated time (Unix ms, from the leaders' clocks) as of `executedThrough`; initially 0. */
   readonly timeMs: number;
   /** The number and total size of commands proposed on this replica that await a result. */
   readonly pendingCommands: number;
@@ -175,13 +180,13 @@ export interface ReplicaMetrics {
   readonly commandUs: Distribution;
   /** On the leader: latency from proposing a slot until it and all earlier slots are decided. */
   readonly decideUs: Distribution;
-  /** Latency from a log append until it is durable. All records of one turn are one append. */
+  /** Latency from a log append until it is durable. One append may hold many records. */
   readonly appendUs: Distribution;
   /** Time the state machine takes to execute one slot. Excludes log replay at startup. */
   readonly executeUs: Distribution;
-  /** The duration of the engine turn that each tick triggers. */
+  /** The duration of the pass of the replica's event loop that each timer tick triggers. */
   readonly turnUs: Distribution;
-  /** How late those turns began: event loop delay, plus about 1 ms of timer inaccuracy. */
+  /** How late those passes began: event loop delay, plus about 1 ms of timer inaccuracy. */
   readonly turnDelayUs: Distribution;
   /** Commands and bytes per executed batch. Excludes batches without commands. */
   readonly batchCommands: Distribution;
@@ -210,8 +215,8 @@ export interface Leadership {
 }
 
 /**
- * Maps each event to its payload. Listeners run in event order, after the step that caused the
- * event; their exceptions are logged and otherwise ignored. Each `leading` is followed by at most
+ * Maps each event to its payload. Listeners run asynchronously, in the order of the events, and
+ * their exceptions are logged and otherwise ignored. Each `leading` is followed by at most
  * one `recovered` with the same ballot and then, unless the replica stops, by `following`.
  */
 export interface ReplicaEvents {
@@ -259,7 +264,7 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
 export interface SessionOptions extends CallOptions {
   /**
    * The session expires after this long without use: 1,000 to 86,400,000 ms; defaults to 30,000.
-   * Only time during which a leader could propose counts. The replica keeps an idle session alive.
+   * Time without a working leader does not count. The replica keeps an idle session alive.
    */
   readonly ttlMs?: number;
 }
@@ -277,7 +282,7 @@ export type CommandList = readonly Uint8Array[] | PackedCommands;
 export interface SessionCommandRange {
   readonly session: SessionId;
   readonly firstSequence: number;
-  /** The client has the results up to and including this sequence, and will not resend those. */
+  /** The client has all results through this sequence number and will not resend the commands. */
   readonly acknowledged: number;
 }
 
@@ -299,7 +304,7 @@ export interface SessionRelay {
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
-  /** Renews the session without executing a command. */
+  /** Resets the session's expiry timer without executing a command. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
   /** Ends the session on every replica. Rejects with RSL_SESSION_EXPIRED if it already ended. */
   close(session: SessionId, options?: CallOptions): Promise<void>;
@@ -308,12 +313,12 @@ export interface SessionRelay {
 /** The commands that one slot executed. Identical on every replica. */
 export interface ExecutedSlot<C = Uint8Array> {
   readonly slot: Slot;
-  /** Group time, in milliseconds since the Unix epoch. Never decreases. */
+  /** Replicated time, in milliseconds since the Unix epoch. Never decreases. */
   readonly timeMs: number;
   /**
    * In execution order; a resent session command appears only in the slot that executed it. Empty
-   * if the slot only advanced time or updated sessions, or was void or skipped. Raw bytes stay
-   * valid forever and must not be modified.
+   * if the slot only advanced time or updated sessions, is listed in `skip`, or was discarded as a
+   * deposed leader's batch. Raw bytes stay valid forever and must not be modified.
    */
   readonly commands: readonly C[];
 }
@@ -355,8 +360,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    */
   barrier(level: ReadLevel, options?: CallOptions): Promise<Slot>;
   /**
-   * The last slot that the state machine has executed. To get the slot that the state reflects,
-   * read both without an `await` in between.
+   * The last slot that the state machine has executed. To learn which slot a read reflects, read
+   * the state and this property without an `await` in between.
    */
   readonly executedThrough: Slot;
   /**

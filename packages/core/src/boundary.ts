@@ -1,7 +1,8 @@
 /**
- * The interfaces between the two sides of a replica. The engine runs the protocol, log and
- * transport, which peers wait for. The application runs the state machine and serves callers. On
- * one thread they call each other directly; with a worker thread, each calls a proxy in `worker/`.
+ * The interfaces between the two sides of a replica. The *engine* runs the protocol, log and
+ * transport. The *application* runs the state machine and serves callers. On one thread they call
+ * each other directly; if the engine has a worker thread, each calls a proxy in `worker/`. A
+ * *layer* is a protocol plug-in, such as snapshots, with a part on each side. `channel` is its ID.
  */
 import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
@@ -17,22 +18,23 @@ import type { PeerAddress } from './ports/transport.ts';
 /** The progress of the state machine, as last reported to the engine. */
 export interface ExecutionProgress {
   readonly executedThrough: Slot;
-  /** Group time: the highest timestamp of any executed batch. */
+  /** Replicated time: the highest timestamp of any executed batch. */
   readonly timeMs: number;
-  /** The highest ballot in which an executed batch was sealed. */
+  /** The highest ballot whose leader created a batch that has executed. */
   readonly highestBatchBallot: Ballot;
-  /** The group time at which the state machine's next timer is due. */
+  /** The replicated time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
 }
 
 /** Supplies the engine with the commands of local callers. */
 export interface CommandSource {
-  /** A random number that identifies this start of the replica. */
+  /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly epoch: number;
   /**
-   * Takes queued commands for the leader of `ballot`, up to both limits but at least one if any is
-   * queued. If `scratch` is passed, the segments may be views into it.
+   * Takes queued commands for the leader of `ballot`, as command segments (encoded runs of
+   * commands). Respects both limits, but takes at least one command if any is queued. If `scratch`
+   * is passed, the segments may be views into it.
    */
   takeSegments(
     ballot: Ballot,
@@ -40,14 +42,14 @@ export interface CommandSource {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array[];
-  /** A batch of `ballot` has executed, so pending commands sent in lower ballots never will. */
+  /** Requeues commands sent in lower ballots. Call only after a batch of `ballot` has executed. */
   requeueBelow(ballot: Ballot): void;
 }
 
 /** Receives the changes in this replica's leadership. */
 export interface LeadershipListener {
   begin(ballot: Ballot): void;
-  /** The state machine has executed every slot adopted from earlier leaders. */
+  /** Called once the state machine has executed every slot inherited from earlier leaders. */
   recover(ballot: Ballot): void;
   /** Does nothing if the replica is not leading. */
   end(): void;
@@ -63,7 +65,7 @@ export interface Application {
   readonly isIdle: boolean;
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
-  /** Passes a request from the engine side of a layer to its application side. */
+  /** Passes a request from a layer's part in the engine to its part in the application. */
   handleLayerRequest(channel: number, request: LayerRequest): void;
   /** A layer has installed a snapshot of `slot`. Execution continues with the next slot. */
   onSnapshotInstalled(slot: Slot): void;
@@ -72,7 +74,7 @@ export interface Application {
   onReadReady(read: ReadId): void;
   /** Fails calls that are past their deadline. Returns the reads that have no waiters left. */
   expire(nowMs: number): readonly ReadId[];
-  /** The engine has finished a turn, so the turn's events can be published. */
+  /** Called after each pass of the engine's event loop, so that its events can be published. */
   onTurnEnd(): void;
   /** The engine has stopped. */
   close(failure: RslError | undefined): void;
@@ -88,12 +90,12 @@ export interface Engine {
     members: readonly PeerAddress[],
     deadlineMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
-  /** Passes a response from the application side of a layer to its engine side. */
+  /** Passes a response from a layer's part in the application to its part in the engine. */
   handleLayerResponse(channel: number, response: LayerResponse): void;
   status(): EngineStatus;
   /** Event counts since the replica started. */
   counters(): Record<string, number>;
-  /** Undefined if the engine records into the application's metrics. */
+  /** Undefined if the engine runs on the application's thread, where both share one `Metrics`. */
   metrics(reset: boolean): EngineMetrics | undefined;
   /** Rejects all pending calls. Nothing is sent or written afterwards. */
   stop(): void;

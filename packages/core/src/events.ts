@@ -42,7 +42,7 @@ export class ReplicaEventEmitter {
     this.#defer(() => {
       const listeners = this.#listeners.get(event) ?? new Set();
       if (event === 'stopped') this.#stoppedPayload = payload as ReplicaEvents['stopped'];
-      // Iterate over a copy, so that a listener added meanwhile starts with the next event.
+      // Iterate over a copy, so that a listener added in this loop starts with the next event.
       for (const listener of new Set(listeners)) {
         if (listeners.has(listener)) this.#invoke(event, listener as Listener<E>, payload);
       }

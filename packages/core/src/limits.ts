@@ -3,19 +3,19 @@
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
-/** The part of a frame that is reserved for everything other than its values. */
+/** The part of a network frame reserved for headers, as opposed to the Paxos values it carries. */
 export const frameOverheadBytes = 64 * KiB;
 
 /** The default limits. Override individual ones with `limits: {…}`. */
 export const defaultLimits = {
   /** The size of one encoded command. `propose` rejects larger commands. */
   commandBytesMax: 1 * MiB,
-  /** A batch is sealed at this size. One large command or forwarded segment may overshoot it. */
+  /** A batch is closed at this size. A large command or forwarded commands may overshoot it. */
   batchBytesMax: 256 * KiB,
   batchCommandsMax: 8_192,
   /** Pipeline depth: slots that the leader has proposed and that are not yet decided. */
   slotsInFlightMax: 64,
-  /** Commands proposed on this replica, counted from the oldest pending one to the newest. */
+  /** Pending commands on this replica. Finished ones count until all older ones have finished. */
   pendingCommandsMax: 262_144,
   pendingBytesMax: 64 * MiB,
   /** Commands forwarded by other replicas that the leader has queued but not yet proposed. */
@@ -24,7 +24,7 @@ export const defaultLimits = {
   pendingReadsMax: 65_536,
   /** The size of one frame on the wire. */
   frameBytesMax: 8 * MiB,
-  /** The send queue for one peer and lane. */
+  /** The size of each send queue. There are two per peer: one for votes, one for bulk data. */
   sendQueueBytesMax: 16 * MiB,
   /** Frames of forwarded commands that the leader has not yet acknowledged. */
   forwardsInFlightMax: 64,
@@ -34,26 +34,26 @@ export const defaultLimits = {
    */
   logQueueBytesMax: 64 * MiB,
   /**
-   * Log space reserved for promises, no-ops and adopted values. With less free space the leader
-   * rejects commands; with less than half of it a follower rejects values.
+   * Log space reserved for elections: promises, no-ops and re-proposed values. With less free space
+   * than this, the leader rejects commands; with less than half, a follower rejects values.
    */
   logReserveBytes: 16 * MiB,
   /** Recent values cached in memory to serve followers without reading the log. */
   cacheBytesMax: 32 * MiB,
   /** How far a follower votes past its first missing slot. At least twice `slotsInFlightMax`. */
   voteAheadSlotsMax: 256,
-  /** Executed slots retained for `Replica.executed`. Each counts as its value plus 256 bytes. */
+  /** Recent slots kept for `Replica.executed`. Each counts as its size plus 256 bytes. */
   streamBytesMax: 16 * MiB,
   /** `Replica.executed` streams that are waiting for the next slot. */
   streamsMax: 1_024,
   /**
-   * With `isolation: 'thread'`: decided slots in flight to the state machine. Allocated at startup
-   * and rounded down to a power of two, at least 4 KiB.
+   * With `isolation: 'thread'`: the ring buffer that carries decided slots to the state machine.
+   * It is allocated at startup and rounded down to a power of two, at least 4 KiB.
    */
   slotRingBytesMax: 16 * MiB,
-  /** With `isolation: 'thread'`: commands queued in the engine. Twice this is preallocated. */
+  /** With `isolation: 'thread'`: commands queued on the worker. Twice this is preallocated. */
   stagedBytesMax: 4 * MiB,
-  /** Values in one 1b or learn-reply. The requester sends another request for the rest. */
+  /** Values in one 1b or catch-up reply. The requester sends another request for the rest. */
   replyValueBytesMax: 1 * MiB,
   /** Members of one configuration. */
   membersMax: 31,
@@ -67,20 +67,20 @@ export const defaultTimings = {
   /** How often a replica checks its timers. */
   tickMs: 10,
   heartbeatMs: 50,
-  /** A follower campaigns after a random time between this and twice this without a leader. */
+  /** A follower campaigns after no leader contact for a random 100% to 200% of this time. */
   electionTimeoutMsMin: 300,
-  /** A pre-candidate without a quorum retries after a random time between this and twice this. */
+  /** A pre-vote that reaches no quorum is retried after a random 100% to 200% of this time. */
   candidateTimeoutMsMin: 200,
-  /** A leader that cannot learn the slots below its first slot for this long campaigns again. */
+  /** A new leader campaigns again if it cannot fetch missing decided slots for this long. */
   learnStallMs: 2_000,
   /**
-   * A leader transfers leadership if its log stalls for this long. If this is less than
-   * `learnStallMs`, it also does so after this long without progress in learning missing slots.
+   * A leader transfers leadership if its log writes stall for this long. If this is less than
+   * `learnStallMs`, it also transfers when fetching missing decided slots stalls for this long.
    */
   leaderStallMs: 1_000,
-  /** How long to wait for the reply to a learn-request. */
+  /** How long to wait for the reply to a request for missing decided slots. */
   learnRetryMs: 200,
-  /** How often a replica sends its store version, if changed, so peers can detect a rollback. */
+  /** How often a replica reports its log position, so peers can detect a restored backup. */
   storeVersionIntervalMs: 500,
   /** How often a replica without a configuration asks its peers for one. */
   discoveryIntervalMs: 500,
@@ -97,7 +97,7 @@ export const defaultSlowThresholds = {
   executeMs: 50,
   /** From a log append until it is durable. Defaults to half the default `leaderStallMs`. */
   appendMs: 500,
-  /** From when a turn was due until it ended. Defaults to half the default election timeout. */
+  /** From when a timer tick was due until it was handled. Half the default election timeout. */
   turnMs: 150,
 } as const;
 

@@ -116,7 +116,7 @@ export function checkInteger(option: string, value: number, min: number, max: nu
 }
 
 export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
-  group: string,
+  prefix: string,
   defaults: T,
   overrides: Partial<T> | undefined,
   max: number,
@@ -124,9 +124,9 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   const merged: Record<string, number> = { ...defaults };
   for (const [name, value] of Object.entries(overrides ?? {})) {
     if (value === undefined) continue;
-    if (!(name in defaults)) throw new InvalidOptionError(`${group}.${name}`, 'unknown option');
+    if (!(name in defaults)) throw new InvalidOptionError(`${prefix}.${name}`, 'unknown option');
     // 0 is allowed only where it is the default, and means "off".
-    checkInteger(`${group}.${name}`, value, Math.min(1, defaults[name] ?? 1), max);
+    checkInteger(`${prefix}.${name}`, value, Math.min(1, defaults[name] ?? 1), max);
     merged[name] = value;
   }
   return merged as { readonly [K in keyof T]: number };
@@ -135,23 +135,23 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
 function checkConsistency(limits: Limits, timings: Timings): void {
   const { batchBytesMax, commandBytesMax, replyValueBytesMax } = limits;
   const payloadBytesMax = Math.max(commandBytesMax, batchBytesMax, replyValueBytesMax);
-  const twiceLargest =
+  const tooSmallReason =
     'must be at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax';
   if (limits.frameBytesMax < 2 * payloadBytesMax + frameOverheadBytes) {
-    throw new InvalidOptionError('limits.frameBytesMax', `${twiceLargest}, plus 64 KiB`);
+    throw new InvalidOptionError('limits.frameBytesMax', `${tooSmallReason}, plus 64 KiB`);
   }
   if (limits.forwardedBytesMax < 2 * payloadBytesMax) {
-    throw new InvalidOptionError('limits.forwardedBytesMax', twiceLargest);
+    throw new InvalidOptionError('limits.forwardedBytesMax', tooSmallReason);
   }
-  // A batch has a 16-bit segment count, and each segment holds at least one command.
+  // A batch counts its runs of commands in 16 bits, and a run may be a single command.
   checkInteger('limits.batchCommandsMax', limits.batchCommandsMax, 1, 65_535);
-  // Ring positions are 32-bit.
+  // These two size the ring buffers shared with the worker thread, whose offsets are 32-bit.
   checkInteger('limits.slotRingBytesMax', limits.slotRingBytesMax, 1, 2 ** 30);
   checkInteger('limits.stagedBytesMax', limits.stagedBytesMax, 1, 2 ** 29);
   if (limits.sendQueueBytesMax < limits.frameBytesMax) {
     throw new InvalidOptionError('limits.sendQueueBytesMax', 'must be at least frameBytesMax');
   }
-  // Otherwise a follower that misses one slot drops the end of the window, and falls behind again.
+  // Otherwise a follower that misses one slot drops the newest proposals and falls behind again.
   if (limits.voteAheadSlotsMax < 2 * limits.slotsInFlightMax) {
     const reason = 'must be at least twice slotsInFlightMax';
     throw new InvalidOptionError('limits.voteAheadSlotsMax', reason);
@@ -171,8 +171,8 @@ function checkConsistency(limits: Limits, timings: Timings): void {
 }
 
 /**
- * A lease must expire before any follower campaigns, or it would leave the group without a leader.
- * It must also last until the next heartbeat renews it, or it would keep lapsing.
+ * A lease must expire before any follower campaigns, or it would block the next election. It must
+ * also last until the next heartbeat renews it, or it would keep lapsing.
  */
 function checkLease({ durationMs, drift }: LeaseOptions, timings: Timings): void {
   if (!(drift >= driftMin && drift <= driftMax)) {

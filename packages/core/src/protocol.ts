@@ -1,5 +1,5 @@
 /**
- * The protocol types and port interfaces needed to implement a store, a transport or a layer.
+ * The types and interfaces needed to implement a store, a transport or a protocol extension.
  *
  * @module @rsl/core/protocol
  */

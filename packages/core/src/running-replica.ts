@@ -1,4 +1,4 @@
-/** Implements the public `Replica` interface on top of an application and an engine. */
+/** Implements the public `Replica` interface by delegating to the replica's two sides. */
 import type {
   CallOptions,
   ExecutedStreamOptions,
@@ -33,12 +33,12 @@ import type { PeerAddress } from './ports/transport.ts';
 
 const defaultTtlMs = 30_000;
 
-/** The two sides of a started replica. */
+/** The application runs the state machine; the engine runs the protocol, log and transport. */
 export interface ReplicaSides {
   readonly application: LocalApplication;
   readonly engine: Engine;
   readonly store: StoreId;
-  /** Closes the layers, log and transport. Call it after stopping the engine. */
+  /** Closes the protocol extensions, log and transport. Call it after stopping the engine. */
   readonly close: () => Promise<void>;
 }
 

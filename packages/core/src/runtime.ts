@@ -14,9 +14,9 @@ import type { Endpoint, LocalIdentity, Transport, TransportEvents } from './port
 
 /** Options for `openRuntime`. Only `transport` is required. */
 export interface RuntimeOptions<T extends Transport = Transport> {
-  /** Opened once and shared by all groups. */
+  /** A factory for the transport, which is opened once and shared by all groups. */
   readonly transport: Port<T, ProcessContext>;
-  /** The default log, opened once per replica. The port decides whether groups share files. */
+  /** The default log factory, called once per replica. It decides whether groups share files. */
   readonly log?: Port<LogStore>;
   /**
    * The default limits of each replica. `frameBytesMax` and `sendQueueBytesMax` apply to the shared
@@ -55,7 +55,7 @@ export class Runtime<T extends Transport = Transport> {
   readonly transport: T;
   readonly #options: RuntimeOptions<T>;
   readonly #context: ProcessContext;
-  /** Groups whose replica has opened an endpoint or is about to. */
+  /** Groups whose replica is using the shared transport or is about to. */
   readonly #groups = new Set<string>();
   readonly #replicas = new Set<Promise<{ close(): Promise<void> }>>();
   #closing: Promise<void> | undefined;
@@ -146,9 +146,9 @@ export class Runtime<T extends Transport = Transport> {
     const transport = { open: async () => this.#transportFor(options.group) };
     const log = options.log ?? this.#options.log;
     const mergedLimits = { ...this.#options.limits, ...options.limits };
-    const base = { clock, random, logger, ...options, limits: mergedLimits };
+    const merged = { clock, random, logger, ...options, limits: mergedLimits };
     // `log` may still be undefined; `resolveOptions` reports that.
-    return { ...base, runtime: undefined, transport, log } as ReplicaOptions<C, R>;
+    return { ...merged, runtime: undefined, transport, log } as ReplicaOptions<C, R>;
   }
 
   /** Returns one group's view of the transport. Closing it does not affect other groups. */
@@ -159,8 +159,8 @@ export class Runtime<T extends Transport = Transport> {
       get address() {
         return shared.address;
       },
-      open(local: LocalIdentity, on: TransportEvents): Endpoint {
-        endpoint = shared.open(local, on);
+      open(local: LocalIdentity, events: TransportEvents): Endpoint {
+        endpoint = shared.open(local, events);
         return endpoint;
       },
       close: async () => {

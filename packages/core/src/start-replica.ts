@@ -1,4 +1,7 @@
-/** Assembles and starts a replica, with its engine on the calling thread or on a worker thread. */
+/**
+ * Assembles and starts the two sides of a replica: the application, which runs the state machine,
+ * and the engine, which runs the protocol, log and transport, optionally on a worker thread.
+ */
 import type { Replica, ReplicaOptions } from './api.ts';
 import { startThread } from './worker/start-thread.ts';
 import { ReplicaEventEmitter } from './events.ts';
@@ -19,9 +22,9 @@ import type { RuntimeReplicaOptions } from './runtime.ts';
 
 /**
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
- * its group. If the store is not yet in a group, the replica waits for `bootstrap` on any member.
+ * its group. A replica that is not yet in a group waits until `bootstrap` is called on any member.
  * With a `runtime`, it shares that runtime's transport with replicas of other groups. Rejects with
- * RSL_INVALID_OPTION or with an error from a port, and then leaves nothing open.
+ * RSL_INVALID_OPTION or with the error from opening a component, and then leaves nothing open.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
@@ -79,7 +82,7 @@ async function startInline<C, R>(
   };
   try {
     const { log, recovered } = resources;
-    const epoch = context.random.nextInt(2 ** 47);
+    const epoch = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,

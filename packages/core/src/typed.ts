@@ -33,8 +33,8 @@ export interface TypedStateMachine<C, R, S> {
   restore(state: S): void;
   /**
    * Called before the commands of each slot, for example to begin a transaction. Also called for a
-   * slot that only advances time, but not for one with neither commands nor time. An exception
-   * stops the replica.
+   * slot that only advances the replicated time, but not for a slot that does nothing, such as a
+   * no-op. An exception stops the replica.
    */
   beginSlot?(context: SlotContext): void;
   /** Called after the commands of a slot, unless `beginSlot` or `execute` stopped the replica. */

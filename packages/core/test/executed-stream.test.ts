@@ -98,7 +98,7 @@ test('streams a skipped slot without its commands', async () => {
   expect([slots.includes(slot), texts]).toEqual([true, ['b']]);
 });
 
-test('each slot carries the group time, which never decreases', async () => {
+test('each slot carries the replicated time, which never decreases', async () => {
   cluster = await new Cluster().bootstrap();
   await proposeAll(cluster.replica(1), ['a', 'b', 'c']);
   const times: number[] = [];

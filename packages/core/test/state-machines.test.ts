@@ -13,7 +13,7 @@ describe('DigestMachine', () => {
   }
 });
 
-/** Stores each number for one second of group time, and returns the numbers that it holds. */
+/** Stores each number for one second of replicated time, and returns the numbers that it holds. */
 function createRecentNumbers(): ReturnType<typeof typed<number, number[], [number, number][]>> {
   let numbers: [untilMs: number, n: number][] = [];
   return typed<number, number[], [number, number][]>({

@@ -1,4 +1,4 @@
-/** The LogStore for a single replica's directory. Ties together recovery, reading and writing. */
+/** The LogStore of one replica, kept in a directory of log segment files. */
 import { requires } from '@rsl/contracts';
 import type { RslError } from '@rsl/core';
 import type {
@@ -22,7 +22,7 @@ import { buildAppendGroup } from './format/record.ts';
 import { findIntactCopies } from './read/recover.ts';
 import { replayRecords } from './read/replay.ts';
 
-const modes = {
+const modeDescriptions = {
   thread: 'file, O_DSYNC, writer thread',
   inline: 'file, O_DSYNC, calling thread',
   none: 'file, not synced',
@@ -40,7 +40,7 @@ export class FileLogStore implements LogStore {
   readonly #state: LogState;
   readonly #reader: LogReader;
   readonly #positionAtOpen: number;
-  #copied: CopyStatus;
+  #copyStatus: CopyStatus;
   #closing: Promise<void> | undefined;
 
   private constructor(components: LogComponents<LogState>) {
@@ -48,7 +48,7 @@ export class FileLogStore implements LogStore {
     this.#state = components.state;
     this.#reader = new LogReader(components.state);
     this.#positionAtOpen = components.state.position;
-    this.#copied = components.copied;
+    this.#copyStatus = components.copied;
   }
 
   static open(
@@ -89,9 +89,9 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Durably switches to a new store ID. Earlier appends complete first; later ones belong to the
-   * new store. Decided values, votes up to the last decided-through and the non-slot records are
-   * retained. The old store's promise and its other votes are discarded.
+   * Durably switches to a new store ID. Earlier appends complete first; later ones use the new ID.
+   * The promised ballot and the votes that are not known to be decided are discarded. All other
+   * records are kept.
    */
   renew(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
@@ -100,7 +100,7 @@ export class FileLogStore implements LogStore {
     return new Promise((resolve, reject) => {
       groupSync.renew(plan, (error) => {
         if (error !== undefined) return reject(error);
-        this.#copied = 'no';
+        this.#copyStatus = 'no';
         resolve(this.#state.store);
       });
     });
@@ -119,12 +119,12 @@ export class FileLogStore implements LogStore {
       bytesFree: this.#bytesFree(),
       damaged: this.#state.lost.damagedSlots(firstSlot),
       position,
-      copied: this.#copied,
-      mode: modes[options.sync],
+      copied: this.#copyStatus,
+      mode: modeDescriptions[options.sync],
     };
   }
 
-  /** Unused preallocated space, plus the whole segments that fit the disk and `storeBytesMax`. */
+  /** Unused preallocated space, plus the new segments that the disk and `storeBytesMax` allow. */
   #bytesFree(): number {
     const { options, pool, diskMonitor, groupSync } = this.#components;
     const { segmentBytes } = options;

@@ -1,4 +1,4 @@
-/** Creates the port for a single replica's file log. */
+/** The factory for a single replica's file log, passed to a replica as its `log` option. */
 import type { LogStore, Port } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
@@ -30,6 +30,6 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Port<L
   };
 }
 
-/** Recreates a `fileLog` port on another thread; see `Port.remote`. */
+/** Recreates the result of `fileLog` on a worker thread; see `Port.remote`. */
 export const remoteFileLog = ({ directory, options }: FileLogArguments): Port<LogStore> =>
   fileLog(directory, options);

@@ -23,20 +23,23 @@ export interface FileLogOptions {
   readonly direct?: boolean;
   /** The size of a segment file: 64 KiB to 1 GiB, a multiple of 4,096. Defaults to 64 MiB. */
   readonly segmentBytes?: number;
-  /** The largest batch per write: 64 KiB to 64 MiB, a multiple of 4,096. Defaults to 4 MiB. */
+  /** Limits a write of several appends: 64 KiB to 64 MiB, a multiple of 4,096. Default: 4 MiB. */
   readonly writeBytesMax?: number;
   /**
    * A safety limit on appended bytes that are not yet durable: 1 MiB to 4 GiB. Defaults to 256 MiB.
-   * For `fileLog` it must be at least twice `logQueueBytesMax`, and exceeding it stops the log.
+   * `fileLog` needs at least twice the replica's `logQueueBytesMax`, and stops if it is exceeded.
    */
   readonly waitingBytesMax?: number;
-  /** Limits the size of all segments and spares. At least three segments; unlimited by default. */
+  /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
-  /** Idle time before a sync marker confirms the last write: 1 to 60,000 ms. Defaults to 100. */
+  /**
+   * After this much idle time, the log writes a marker that proves the last write was synced, so
+   * that corruption there is not mistaken for a torn write. 1 to 60,000 ms. Defaults to 100.
+   */
   readonly syncMarkerDelayMs?: number;
   /**
-   * Declares that the files were moved, so that they are not reported as a copy. Defaults to false.
-   * Unsafe if the original or another copy has been used since: these files lack its later votes.
+   * Declares that the files were moved rather than copied, so the replica keeps its store ID.
+   * Unsafe if the original or another copy has cast votes since the move. Defaults to false.
    */
   readonly moved?: boolean;
 }
@@ -111,7 +114,7 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
   );
 }
 
-/** A replica applies backpressure at `logQueueBytesMax`, but can overshoot it within one turn. */
+/** A replica applies backpressure at `logQueueBytesMax`, but may overshoot that limit briefly. */
 export function checkAgainstLimits(limits: Limits, { waitingBytesMax }: ResolvedOptions): void {
   const bytesMin = 2 * limits.logQueueBytesMax;
   if (waitingBytesMax >= bytesMin) return;

@@ -9,7 +9,6 @@ import {
   KiB,
   openAndRecover,
   range,
-  recoverRecords,
   formatRecord,
   formatRecords,
   smallOptions,

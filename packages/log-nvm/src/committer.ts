@@ -1,6 +1,6 @@
 /**
- * Batches the appends of one event loop turn into one commit. On persistent memory a commit is
- * synchronous. Otherwise it runs on the thread pool while new appends queue for the next one.
+ * Commits appends to the NVM log's ring buffer, one batch per event loop iteration. On persistent
+ * memory a commit is synchronous. Otherwise it runs on the thread pool while new appends queue up.
  */
 import type { Clock, RslError } from '@rsl/core';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
@@ -23,11 +23,11 @@ export type AppendCallback = (error?: RslError) => void;
 interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
-  /** Starts a new incarnation once all earlier appends are durable. */
+  /** Set for a change of store ID. Called once all earlier appends are durable. */
   readonly renewal?: () => NvmIdentity;
 }
 
-/** Only a single append may exceed this. */
+/** A commit exceeds this size only if it consists of a single append. */
 const commitBytesMax = 8 * 1024 * 1024;
 /** The log stops if more than this is appended but not yet durable. */
 const waitingBytesMax = 256 * 1024 * 1024;
@@ -45,8 +45,8 @@ export class Committer {
   #waitingBytes = 0;
   #isScheduled = false;
   #isCommitting = false;
-  /** The durable first slot, which lags behind that of `#state`. */
-  #firstSlot: number;
+  /** The durable truncation point, which lags behind `#state.firstSlot`. */
+  #durableFirstSlot: number;
   #failure: RslError | undefined;
   #idleWaiters: (() => void)[] = [];
 
@@ -56,7 +56,7 @@ export class Committer {
     this.#state = state;
     this.#clock = clock;
     this.#isPersistent = native.flushInstruction !== '';
-    this.#firstSlot = state.firstSlot;
+    this.#durableFirstSlot = state.firstSlot;
   }
 
   /** Bytes appended but not yet durable. */
@@ -77,7 +77,7 @@ export class Committer {
     this.#schedule();
   }
 
-  /** The truncation becomes durable with the next commit, so no later than any further append. */
+  /** Schedules a commit, which makes the truncation durable no later than any further append. */
   onTruncate(): void {
     this.#schedule();
   }
@@ -89,7 +89,7 @@ export class Committer {
     }
   }
 
-  /** Defers to the next turn, to batch appends and to keep the event loop responsive. */
+  /** Defers the commit, to batch appends and to keep the event loop responsive. */
   #schedule(): void {
     if (this.#isScheduled || this.#isCommitting) return;
     this.#isScheduled = true;
@@ -108,20 +108,20 @@ export class Committer {
   #run(): void {
     if (this.#failure !== undefined) return this.#finish(this.#pending.length, this.#failure);
     const [first] = this.#pending;
-    if (first?.renewal !== undefined) return this.#renew(first.renewal);
+    if (first?.renewal !== undefined) return this.#changeStoreId(first.renewal);
     const count = this.#countFitting();
     const newHead = this.#state.findCompactedHead();
     if (count === 0 && first !== undefined) {
-      // Advance the head in a separate commit: freed space is usable only by the commit after it.
+      // The ring is full. Free space in a separate commit: no commit can reuse the space it frees.
       if (newHead.from > this.#state.head && this.#commit(0, newHead)) return;
       return this.#finish(this.#pending.length, logFullError(this.#path, first.packed.bytes));
     }
     const bytes = this.#stage(count);
     const isHalfFull = this.#state.tail + bytes - this.#state.head > this.#state.ringBytes / 2;
     const shouldAdvance = isHalfFull && newHead.from > this.#state.head;
-    if (bytes === 0 && !shouldAdvance && this.#firstSlot === this.#state.firstSlot)
+    if (bytes === 0 && !shouldAdvance && this.#durableFirstSlot === this.#state.firstSlot)
       this.#finish(count);
-    // If the retained records do not fit, commit without advancing the head.
+    // If the metadata of the freed records does not fit its area, commit without freeing them.
     else if (!shouldAdvance || !this.#commit(count, newHead, bytes))
       this.#commit(count, undefined, bytes);
   }
@@ -140,13 +140,14 @@ export class Committer {
     return count;
   }
 
-  /** A disk write can tear a block, so pad to avoid ever rewriting one with durable records. */
+  /** On a disk, pads each commit to whole blocks, so a torn write cannot damage earlier records. */
   #padToBlock(bytes: number): number {
     if (this.#isPersistent || bytes === 0) return bytes;
     const { tail } = this.#state;
     return roundUp(tail + bytes, layout.blockBytes) - tail;
   }
 
+  /** Encodes the first `count` pending appends into `#staging`, and returns their size. */
   #stage(count: number): number {
     const batch = this.#pending.slice(0, count);
     const used = batch.reduce((sum, { packed }) => sum + packed.bytes, 0);
@@ -161,23 +162,23 @@ export class Committer {
     return bytes;
   }
 
-  #renew(renewal: () => NvmIdentity): void {
-    const identity = renewal();
-    const { from, retained } = this.#state.currentHead();
-    const newHead = { from, retained: withoutPromise(retained) };
+  #changeStoreId(newIdentity: () => NvmIdentity): void {
+    const identity = newIdentity();
+    const { from, metadata } = this.#state.currentHead();
+    const newHead = { from, metadata: withoutPromise(metadata) };
     const isStarted = this.#commit(1, newHead, 0, identity);
     if (!isStarted) this.#finish(1, retainedAreaFullError(this.#path, retainedBytesMax));
   }
 
-  /** Returns false, without committing, if the retained records do not fit their area. */
+  /** Returns false, without committing, if the metadata does not fit in the metadata area. */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
-    const area = newHead && encodeRetainedArea(identity, newHead.retained);
+    const area = newHead && encodeRetainedArea(identity, newHead.metadata);
     if (area !== undefined && area.length > retainedBytesMax) return false;
     const head = newHead?.from ?? this.#state.head;
     const { firstSlot } = this.#state;
     const finish = (status: NativeStatus) => {
       if (status === 'ok') {
-        this.#firstSlot = firstSlot;
+        this.#durableFirstSlot = firstSlot;
         this.#applyCommit(head, bytes);
         if (identity !== this.#state.identity) this.#state.beginIncarnation(identity);
         this.#finish(count);
@@ -215,7 +216,7 @@ export class Committer {
     for (const { packed } of finished) this.#waitingBytes -= packed.bytes;
     for (const { done } of finished) done(error);
     const isTruncationPending =
-      this.#firstSlot !== this.#state.firstSlot && this.#failure === undefined;
+      this.#durableFirstSlot !== this.#state.firstSlot && this.#failure === undefined;
     if (this.#pending.length > 0 || isTruncationPending) this.#schedule();
   }
 }

@@ -1,4 +1,4 @@
-/** Creates the log file of a new store. If two processes race, exactly one succeeds. */
+/** Creates a new NVM log file. If two processes race, exactly one succeeds. */
 import fs from 'node:fs';
 import type { PortContext } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
@@ -17,20 +17,20 @@ export async function createLog(
 ): Promise<NativeLog | undefined> {
   const { random } = context;
   try {
-    return await createViaDraft(file, ringBytes, openNative, (log, draft) => {
-      const identity = createIdentity(context, generateStoreId(random), statFileOrigin(draft));
-      initializeLog(log, draft, ringBytes, BigInt(`0x${generateStoreId(random)}`), 0);
-      writeRetainedArea(log, draft, { identity, records: [] }, { head: 0, firstSlot: 1 });
-      fs.linkSync(draft, file);
+    return await createViaDraft(file, ringBytes, openNative, (log, temp) => {
+      const identity = createIdentity(context, generateStoreId(random), statFileOrigin(temp));
+      initializeLog(log, temp, ringBytes, BigInt(`0x${generateStoreId(random)}`), 0);
+      writeRetainedArea(log, temp, { identity, records: [] }, { head: 0, firstSlot: 1 });
+      fs.linkSync(temp, file);
     });
   } catch (error) {
-    // The winner of a race deletes the other processes' drafts, which makes them fail.
+    // The winner of a race deletes the losers' temporary files, so the losers end up here.
     if (fs.existsSync(file)) return undefined;
     throw error;
   }
 }
 
-/** Formats a zeroed file as an empty log that starts at `position`, and opens it. */
+/** Formats a zeroed file as an empty log whose ring buffer starts at `position`, and opens it. */
 export function initializeLog(
   log: NativeLog,
   file: string,

@@ -9,28 +9,28 @@ import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
 
 const chunkBytes = 4 * 1024 * 1024;
-const draftSuffix = /^\.[0-9a-f-]{36}\.new$/;
+const tempSuffix = /^\.[0-9a-f-]{36}\.new$/;
 
-/** `finish` must format the draft and move it into place. Returns the log, open and locked. */
+/** `finish` must format the temporary file and move it into place. Returns the open, locked log. */
 export async function createViaDraft(
   file: string,
   ringBytes: number,
   openNative: (path: string) => NativeLog,
-  finish: (log: NativeLog, draft: string) => void,
+  finish: (log: NativeLog, temp: string) => void,
 ): Promise<NativeLog> {
-  const draft = `${file}.${randomUUID()}.new`;
+  const temp = `${file}.${randomUUID()}.new`;
   try {
-    await writeZeros(draft, layout.retainedAt + 2 * retainedBytesMax + ringBytes);
-    const log = openNative(draft);
+    await writeZeros(temp, layout.retainedAt + 2 * retainedBytesMax + ringBytes);
+    const log = openNative(temp);
     try {
-      finish(log, draft);
+      finish(log, temp);
       return log;
     } catch (error) {
       log.close();
       throw error;
     }
   } finally {
-    fs.rmSync(draft, { force: true });
+    fs.rmSync(temp, { force: true });
     if (fs.existsSync(file)) syncParentDirectory(file);
   }
 }
@@ -55,11 +55,11 @@ async function writeZeros(file: string, bytes: number): Promise<void> {
   }
 }
 
-/** Deletes the drafts left by crashes. The caller must hold the log's lock. */
+/** Deletes the temporary files left by crashes. The caller must hold the log's lock. */
 export function removeDrafts(file: string): void {
   const [directory, name] = [path.dirname(file), path.basename(file)];
   for (const entry of fs.readdirSync(directory)) {
-    if (!entry.startsWith(name) || !draftSuffix.test(entry.slice(name.length))) continue;
+    if (!entry.startsWith(name) || !tempSuffix.test(entry.slice(name.length))) continue;
     fs.rmSync(path.join(directory, entry), { force: true });
   }
 }

@@ -1,4 +1,4 @@
-/** The first record of the retained area, which ties a log to a replica, a store ID and a file. */
+/** The record that ties an NVM log to a group, a replica, a store ID and a physical file. */
 import type { PortContext, Slot, StoreId } from '@rsl/core/protocol';
 import type { FileOrigin } from '@rsl/storage';
 
@@ -7,10 +7,11 @@ export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
   readonly store: StoreId;
-  /** The ring position at which the current incarnation starts. */
+  /** The log position of the last change of store ID. Earlier records have an earlier ID. */
   readonly lifeFrom: number;
-  /** Votes of former incarnations are decided up to this slot, and discarded above it. */
+  /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
   readonly formerThrough: Slot;
+  /** The file that the log was created in. If the actual file differs, the log was copied. */
   readonly origin: FileOrigin;
 }
 

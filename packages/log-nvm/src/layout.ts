@@ -7,16 +7,17 @@ export const layout = {
   /** "RSLNVLOG", little-endian. */
   magic: 0x474f_4c56_4e4c_5352n,
 
-  // One page each, so that no two share a sector or a memory interleave stripe.
+  // Each structure has its own page, so that no two share a sector or a memory interleave stripe.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,
   header1At: 0x3000,
   commitWordBAt: 0x4000,
   superblockBAt: 0x5000,
+  /** The start of the two metadata areas, which hold the state that survives truncation. */
   retainedAt: 0x6000,
 
-  /** The size of a CPU cache line. Every record in the ring is aligned to it. */
+  /** The size of a CPU cache line. Every record in the ring buffer is aligned to it. */
   lineBytes: 64,
   /** The unit of a disk write, for files that are not on persistent memory. */
   blockBytes: 4096,
@@ -35,7 +36,7 @@ export const layout = {
 
   /** The kind of a record that only pads a block. Its contents are ignored. */
   padKind: 0,
-  /** Never stored. `scan` sets it in its copy of a record whose value is lost. */
+  /** Marks a record whose value is corrupt. Set only in the addon's `scan` output, never stored. */
   lostFlag: 1,
 } as const;
 

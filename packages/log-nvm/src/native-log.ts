@@ -1,4 +1,8 @@
-/** The TypeScript interface of the native addon. */
+/**
+ * The TypeScript interface of the native addon. A log is a ring buffer of records from `head` to
+ * `tail`, plus a metadata area for the state that survives truncation, which the addon calls
+ * "retained". Positions are byte counts that keep growing when the ring wraps around.
+ */
 import { loadAddon } from '@rsl/addon';
 
 /** Mirrors `Status` in `native/log.h`. */
@@ -7,11 +11,11 @@ export type NativeStatus = 'ok' | 'full' | 'refused' | 'failed' | 'noLog' | 'tru
 /** Implemented in `native/addon.cc`. Holds the file's lock until it is closed. */
 export interface NativeLog {
   /** Formats an empty log that starts at `position`. */
-  create(id: bigint, ringBytes: number, retainedBytes: number, position: number): NativeStatus;
+  create(id: bigint, ringBytes: number, metadataBytes: number, position: number): NativeStatus;
   open(): NativeStatus;
   /** Returns the state of the last commit. */
   readState(): CommittedState;
-  /** Returns undefined if the area is corrupt. */
+  /** Returns the metadata area, or undefined if it is corrupt. */
   readRetainedArea(): Uint8Array | undefined;
   /** Runs on the thread pool if `done` is passed. The arrays must not change until it finishes. */
   commit(
@@ -19,16 +23,16 @@ export interface NativeLog {
     recordsBytes: number,
     head: number,
     firstSlot: number,
-    retained: Uint8Array | undefined,
-    retainedLength: number,
+    metadata: Uint8Array | undefined,
+    metadataLength: number,
     done?: (status: NativeStatus) => void,
   ): NativeStatus | undefined;
   /**
-   * Copies whole records from [from, to), flags lost values, and returns the bytes copied. Returns
-   * minus the required size if the first record does not fit, or 0 if its header is corrupt.
+   * Copies whole records from [from, to), flags corrupt values, and returns the bytes copied. If
+   * the first record does not fit, returns its size negated. If its header is corrupt, returns 0.
    */
   scan(from: number, to: number, into: Uint8Array): number;
-  /** Copies the value of the record at `position`. Returns false if it is lost. */
+  /** Copies the value of the record at `position`. Returns false if it is corrupt. */
   read(position: number, tail: number, into: Uint8Array): boolean;
   close(): void;
   /** Empty if the file is not on persistent memory. */

@@ -1,4 +1,4 @@
-/** The LogStore for non-volatile memory. Ties together opening, reading and committing. */
+/** The LogStore for non-volatile memory, which keeps its records in a ring buffer. */
 import { ClosedError, CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
 import type {
   LogInfo,
@@ -27,7 +27,7 @@ export class NvmLogStore implements LogStore {
   readonly #committer: Committer;
   readonly #created: boolean;
   readonly #mode: string;
-  #copied: CopyStatus;
+  #copyStatus: CopyStatus;
   #closing: Promise<void> | undefined;
 
   private constructor(
@@ -41,7 +41,7 @@ export class NvmLogStore implements LogStore {
     this.#native = native;
     this.#state = state;
     this.#created = created;
-    this.#copied = copied;
+    this.#copyStatus = copied;
     this.#mode = describeMode(native, assumePmem);
     this.#committer = new Committer(path, native, state, context.clock);
   }
@@ -63,7 +63,7 @@ export class NvmLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     const tracker = trackPromise(visit);
-    for (const record of this.#state.currentHead().retained) tracker.visit(record);
+    for (const record of this.#state.currentHead().metadata) tracker.visit(record);
     this.#replayRing(tracker.visit);
     tracker.finish(this.#state.promise);
     return this.info();
@@ -77,13 +77,14 @@ export class NvmLogStore implements LogStore {
       if (hasSlot && stored.slot < state.firstSlot) return;
       if (hasSlot && !state.isValueValid(position, stored.slot, ballot)) return;
       if (stored.isLost) {
-        // The value may have been lost since the log was opened.
+        // The value fails its checksum. It may have become corrupt since the log was opened.
         state.markLost(stored.slot, ballot, position);
         return;
       }
       const record = readRecord(memory, stored);
-      const isFormerPromise = record?.kind === 'promise' && position < state.identity.lifeFrom;
-      if (record !== undefined && !isFormerPromise) visit(record);
+      // A promise made before the store ID changed, at position `lifeFrom`, is not binding.
+      const isObsoletePromise = record?.kind === 'promise' && position < state.identity.lifeFrom;
+      if (record !== undefined && !isObsoletePromise) visit(record);
     });
   }
 
@@ -99,7 +100,7 @@ export class NvmLogStore implements LogStore {
     const values: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
-      // An older vote must never be returned in place of a lost one.
+      // If the slot's value is corrupt, fail rather than fall back to an older vote.
       if (lost.isDamaged(slot)) throw this.#lostValueError(slot, 0);
       const entry = this.#state.find(slot);
       if (entry === undefined) break;
@@ -129,11 +130,11 @@ export class NvmLogStore implements LogStore {
   renew(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const store = generateStoreId(this.#context.random);
-    const renewal = () => this.#state.nextIncarnation(store, statFileOrigin(this.#path));
+    const newIdentity = () => this.#state.nextIncarnation(store, statFileOrigin(this.#path));
     return new Promise((resolve, reject) => {
-      this.#committer.renew(renewal, (error) => {
+      this.#committer.renew(newIdentity, (error) => {
         if (error !== undefined) return reject(error);
-        this.#copied = 'no';
+        this.#copyStatus = 'no';
         resolve(store);
       });
     });
@@ -151,7 +152,7 @@ export class NvmLogStore implements LogStore {
       bytesFree: Math.max(0, ringBytes - bytesUsed - this.#committer.waitingBytes),
       damaged: lost.damagedSlots(firstSlot),
       position: tail,
-      copied: this.#copied,
+      copied: this.#copyStatus,
       mode: this.#mode,
     };
   }

@@ -1,4 +1,4 @@
-/** Creates the port for an NVM log. */
+/** The factory for a log on non-volatile memory, passed to a replica as its `log` option. */
 import type { LogStore, Port } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
@@ -27,6 +27,6 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore
   };
 }
 
-/** Recreates an `nvmLog` port on another thread; see `Port.remote`. */
+/** Recreates the result of `nvmLog` on a worker thread; see `Port.remote`. */
 export const remoteNvmLog = ({ path, options }: NvmLogArguments): Port<LogStore> =>
   nvmLog(path, options);

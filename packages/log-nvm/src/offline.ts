@@ -1,4 +1,4 @@
-/** Verifies or enlarges a log that no replica has open. */
+/** Verifies or enlarges an NVM log that no replica has open. */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
@@ -16,9 +16,9 @@ import { forEachRecord, readChunks } from './scan.ts';
 
 /** The unreadable parts of a log. */
 export interface NvmLogDamage {
-  /** The lost values, each with its vote's ballot, or undefined for a decided value. */
+  /** The corrupt values, each with its vote's ballot, or undefined for a decided value. */
   readonly values: readonly { readonly slot: Slot; readonly ballot: Ballot | undefined }[];
-  /** The number of bytes in the ring that belong to no valid record. */
+  /** The number of bytes in the log that belong to no valid record. */
   readonly bytes: number;
 }
 
@@ -32,11 +32,11 @@ export interface VerifyNvmLogOptions {
 }
 
 /**
- * Reads the whole log and reports any damage. It writes nothing, except that it brings both copies
- * of the superblock and of the commit word up to date.
+ * Reads the whole log and reports any damage. It changes no records, but opening the file repairs
+ * the control structures that are stored twice, if one copy is out of date.
  *
  * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
- * headers or retained area are corrupt.
+ * headers or metadata area are corrupt.
  */
 export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}): NvmLogDamage {
   return withLog(path, (log, state) => {
@@ -56,7 +56,7 @@ export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}):
 }
 
 /**
- * Enlarges a log's ring to `bytes`. The records are copied into a new file that then atomically
+ * Enlarges a log's capacity to `bytes`. The records are copied into a new file that then atomically
  * replaces the old one, so the file system needs space for both.
  *
  * @throws like `verifyNvmLog`, and RSL_INVALID_OPTION if `bytes` is less than the current size.
@@ -67,20 +67,20 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
     if (bytes < state.ringBytes) {
       throw new InvalidOptionError('bytes', `expected at least ${state.ringBytes}, got ${bytes}`);
     }
-    const grown = await createViaDraft(path, bytes, openOnDisk, (larger, draft) => {
-      initializeLog(larger, draft, bytes, randomBytes(8).readBigUInt64LE(), state.head);
+    const grown = await createViaDraft(path, bytes, openFile, (larger, temp) => {
+      initializeLog(larger, temp, bytes, randomBytes(8).readBigUInt64LE(), state.head);
       copyRecords(path, log, larger, state);
-      // A copied log must stay marked as a copy, because the original may still be voting.
+      // If the old file was a copy, keep it detectable as one: the original may still be voting.
       const isCopy = compareOrigins(area.identity.origin, statFileOrigin(path)) === 'files';
-      const origin = isCopy ? area.identity.origin : statFileOrigin(draft);
-      writeRetainedArea(larger, draft, { ...area, identity: { ...area.identity, origin } }, state);
-      fs.renameSync(draft, path);
+      const origin = isCopy ? area.identity.origin : statFileOrigin(temp);
+      writeRetainedArea(larger, temp, { ...area, identity: { ...area.identity, origin } }, state);
+      fs.renameSync(temp, path);
     });
     grown.close();
   });
 }
 
-const openOnDisk = (path: string): NativeLog => openNativeLog(path, false);
+const openFile = (path: string): NativeLog => openNativeLog(path, false);
 
 function copyRecords(
   path: string,
@@ -92,7 +92,7 @@ function copyRecords(
     if (memory === undefined) {
       throw new CorruptionError(path, position, 'cannot grow a log with a corrupt record');
     }
-    // The lost flag is never stored. A lost value stays lost, because it still fails its checksum.
+    // Clear the flag that the scan sets on corrupt values. They still fail their checksums.
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });
@@ -107,7 +107,7 @@ type LogCallback<T> = (log: NativeLog, state: CommittedState, area: RetainedArea
 function withLog<T>(path: string, use: LogCallback<T>): T {
   let log: NativeLog;
   try {
-    log = openOnDisk(path);
+    log = openFile(path);
   } catch (error) {
     throw toStorageError(path, error);
   }

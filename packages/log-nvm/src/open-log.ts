@@ -1,4 +1,4 @@
-/** Opens or creates a log file and recovers its state. An unreadable log is always an error. */
+/** Opens or creates an NVM log and recovers its state. Never replaces an unreadable log. */
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
 import type { PortContext } from '@rsl/core/protocol';
@@ -19,6 +19,7 @@ export interface OpenLogResult {
   readonly native: NativeLog;
   readonly state: RingState;
   readonly created: boolean;
+  /** Whether the file is a copy, for example from a backup, rather than the original. */
   readonly copied: CopyStatus;
 }
 
@@ -30,6 +31,7 @@ export async function openLog(
 ): Promise<OpenLogResult> {
   const openFile = (file: string): NativeLog => {
     const native = openNative(file, options.assumePmem);
+    // Only a file on persistent memory has a CPU flush instruction.
     if (!options.requirePmem || native.flushInstruction !== '') return native;
     const reason = native.pmemUnavailableReason;
     native.close();
@@ -65,23 +67,26 @@ function recoverState(
 ): { readonly state: RingState; readonly copied: CopyStatus } {
   const status = native.open();
   if (status !== 'ok') throw openFailedError(path, status);
-  const area = readRetainedArea(native, path);
-  checkIdentity(path, area.identity, context);
-  const state = new RingState(area.identity, native.readState(), area.records);
+  const metadata = readRetainedArea(native, path);
+  checkIdentity(path, metadata.identity, context);
+  const state = new RingState(metadata.identity, native.readState(), metadata.records);
   checkRingSize(state.ringBytes, context);
   scanRing(path, native, state.head, state.tail, (memory, stored, position) => {
     if (!state.applyRecord(memory, stored, position)) throw corruptRecordError(path, position);
   });
   const origin = statFileOrigin(path);
-  const copied = compareOrigins(area.identity.origin, origin);
+  const copied = compareOrigins(metadata.identity.origin, origin);
   if (copied === 'no' || !moved) return { state, copied };
-  // The operator has declared a move, so record this file as the origin.
-  state.identity = { ...area.identity, origin };
-  writeRetainedArea(native, path, { ...area, identity: state.identity }, state);
+  // The `moved` option is set, so record this file as the original and stop reporting a copy.
+  state.identity = { ...metadata.identity, origin };
+  writeRetainedArea(native, path, { ...metadata, identity: state.identity }, state);
   return { state, copied: 'no' };
 }
 
-/** A ring that is mostly reserve would make the leader reject commands for no apparent reason. */
+/**
+ * A leader rejects commands while less than `logReserveBytes` of its log is free. In a ring buffer
+ * barely larger than that, it would do so almost all the time.
+ */
 function checkRingSize(ringBytes: number, { limits }: PortContext): void {
   const bytesMin = 2 * limits.logReserveBytes;
   if (ringBytes >= bytesMin) return;

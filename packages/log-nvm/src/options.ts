@@ -7,10 +7,10 @@ const MiB = 1024 * 1024;
 export interface NvmLogOptions {
   /**
    * The capacity of a new log, allocated up front: 1 MiB to 1 TiB, a multiple of 4,096, and at
-   * least twice `logReserveBytes`. Defaults to 256 MiB. Use `growNvmLog` for an existing log.
+   * least twice the replica's `logReserveBytes`. Defaults to 256 MiB. See also `growNvmLog`.
    */
   readonly bytes?: number;
-  /** Fails with `RSL_DEVICE_UNAVAILABLE` instead of falling back to msync. Defaults to false. */
+  /** Without persistent memory, fail with `RSL_DEVICE_UNAVAILABLE`. By default, use msync. */
   readonly requirePmem?: boolean;
   /**
    * Treats the file as persistent memory without checking. On any other device, a power failure
@@ -18,8 +18,8 @@ export interface NvmLogOptions {
    */
   readonly assumePmem?: boolean;
   /**
-   * Declares that the file was moved, so that it is not reported as a copy. Defaults to false.
-   * Unsafe if the original or another copy has been used since: this file lacks its later votes.
+   * Declares that the file was moved rather than copied, so the replica keeps its store ID.
+   * Unsafe if the original or another copy has cast votes since the move. Defaults to false.
    */
   readonly moved?: boolean;
 }

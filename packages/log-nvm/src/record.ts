@@ -1,6 +1,6 @@
 /**
- * The encoding of a record in the ring: a header of one cache line, then the value, zero-padded to
- * the next line. The addon fills in each header's position and checksum.
+ * The encoding of a record in the NVM log's ring buffer: a header of one cache line, then the
+ * value, zero-padded to whole cache lines. The addon fills in each header's position and checksum.
  */
 import { crc32 } from 'node:zlib';
 import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
@@ -25,7 +25,7 @@ const kinds: readonly LogRecord['kind'][] = [
 ];
 const voteKind = 2;
 const decidedKind = 3;
-/** The kind of the first record in the retained area. */
+/** The kind of the record that stores the log's identity, in the metadata area. */
 export const identityKind = 10;
 
 /** The records of one append, with their serialized values and total size. */
@@ -109,7 +109,7 @@ function writeBallot(view: DataView, at: number, ballot: Ballot): void {
   view.setUint32(at + layout.roundAt, ballot.round, true);
 }
 
-/** A parsed record header. The addon has verified it, and also the value unless `isLost`. */
+/** A parsed record header, verified by the addon. `isLost` means that the value is corrupt. */
 export interface RecordHeader {
   readonly kind: number;
   readonly slot: Slot;
@@ -144,7 +144,7 @@ const readBallot = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + layout.proposerAt, true),
 });
 
-/** Returns undefined for an unknown kind or an unparsable value. Slot values are not copied. */
+/** Returns undefined for an unknown kind or an unparsable value. Slot values alias `memory`. */
 export function readRecord(memory: ByteView, stored: RecordHeader): LogRecord | undefined {
   const { view } = memory;
   const { at, slot, checksum } = stored;

@@ -1,4 +1,7 @@
-/** The retained area holds the log's identity and the state that outlives truncated records. */
+/**
+ * The metadata area of an NVM log holds its identity and the records that must survive truncation,
+ * such as the promise and the configuration. The native addon calls it "retained".
+ */
 import { CorruptionError } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
 import { byteViewOf } from '@rsl/storage';
@@ -35,7 +38,7 @@ export interface RetainedArea {
   readonly records: readonly LogRecord[];
 }
 
-/** Durably replaces the retained area, without appending any records. */
+/** Durably replaces the metadata area, without appending any records. */
 export function writeRetainedArea(
   log: NativeLog,
   path: string,
@@ -50,7 +53,7 @@ export function writeRetainedArea(
 export function readRetainedArea(log: NativeLog, path: string): RetainedArea {
   const bytes = log.readRetainedArea();
   const area = bytes && decodeRetainedArea(bytes);
-  if (area === undefined) throw new CorruptionError(path, 0, 'the retained area is corrupt');
+  if (area === undefined) throw new CorruptionError(path, 0, 'the metadata area is corrupt');
   return area;
 }
 

@@ -1,4 +1,4 @@
-/** The in-memory state of the ring, built by one recovery pass and updated on each commit. */
+/** The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit. */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
 import { LostValues, RetainedRecords, SlotIndex } from '@rsl/storage';
@@ -15,16 +15,16 @@ interface Span {
   readonly from: number;
   /** The highest slot with a value in this span, or 0. */
   maxSlot: Slot;
-  /** The state to retain if everything before this span is reclaimed. */
-  retained: readonly LogRecord[];
+  /** The promise and other metadata to keep if everything before this span is reclaimed. */
+  metadata: readonly LogRecord[];
 }
 
-/** A possible head position, with the state to retain from the records before it. */
-export type RingHead = Pick<Span, 'from' | 'retained'>;
+/** A possible position for the ring's head, with the metadata of the records before it. */
+export type RingHead = Pick<Span, 'from' | 'metadata'>;
 
 export class RingState {
   identity: NvmIdentity;
-  /** `head` and `tail` are the durable positions. */
+  /** The durable records lie between the byte positions `head` and `tail`. */
   head: number;
   tail: number;
   firstSlot: Slot;
@@ -32,32 +32,35 @@ export class RingState {
   readonly lost = new LostValues();
 
   readonly #index = new SlotIndex();
-  readonly #retained = new RetainedRecords();
+  readonly #metadata = new RetainedRecords();
   #spans: Span[] = [];
-  #voteMax: Slot = 0;
-  #decidedMax: Slot = 0;
+  #lastVoteSlot: Slot = 0;
+  #lastDecidedSlot: Slot = 0;
 
-  /** Starts from the retained area's records. The caller then applies the ring's records. */
-  constructor(identity: NvmIdentity, state: CommittedState, retained: readonly LogRecord[]) {
+  /** Starts from the saved metadata records. The caller then applies the records in the ring. */
+  constructor(identity: NvmIdentity, state: CommittedState, metadata: readonly LogRecord[]) {
     this.identity = identity;
     this.head = state.head;
     this.tail = state.tail;
     this.firstSlot = state.firstSlot;
     this.ringBytes = state.ringBytes;
-    for (const record of retained) this.#retained.apply(record);
+    for (const record of metadata) this.#metadata.apply(record);
   }
 
   get lastSlot(): Slot {
-    const max = Math.max(this.#voteMax, this.#decidedMax);
+    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
     return max >= this.firstSlot ? max : 0;
   }
 
-  /** The highest ballot that this incarnation has promised or voted in. */
+  /** The highest ballot promised or voted in under the current store ID. */
   get promise(): Ballot | undefined {
-    return this.#retained.promise;
+    return this.#metadata.promise;
   }
 
-  /** False for a former incarnation's vote that was not known to be decided. */
+  /**
+   * The store ID last changed at position `lifeFrom`. Votes from before that are valid only up to
+   * slot `formerThrough`, the last slot that was known to be decided then.
+   */
   isValueValid(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
     const { lifeFrom, formerThrough } = this.identity;
     return ballot === undefined || position >= lifeFrom || slot <= formerThrough;
@@ -72,9 +75,9 @@ export class RingState {
     }
     const record = stored.isLost ? undefined : readRecord(memory, stored);
     if (record === undefined) return false;
-    // A former incarnation's promises do not bind this one.
+    // A promise made under an earlier store ID is not binding.
     if (record.kind !== 'promise' || position >= this.identity.lifeFrom)
-      this.#retained.apply(record);
+      this.#metadata.apply(record);
     return true;
   }
 
@@ -82,10 +85,10 @@ export class RingState {
     const { slot, length, checksum, isLost } = stored;
     const ballot = ballotOf(memory, stored);
     if (!this.isValueValid(position, slot, ballot)) return;
-    if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
+    if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
-      this.#voteMax = Math.max(this.#voteMax, slot);
-      if (position >= this.identity.lifeFrom) this.#retained.raisePromise(ballot);
+      this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
+      if (position >= this.identity.lifeFrom) this.#metadata.raisePromise(ballot);
     }
     span.maxSlot = Math.max(span.maxSlot, slot);
     if (slot < this.firstSlot) return;
@@ -95,13 +98,14 @@ export class RingState {
     }
     this.lost.markPresent(slot, ballot);
     const indexed = this.#index.find(slot);
-    // A decided value beats any vote.
+    // A vote never replaces a decided value.
     if (indexed !== undefined && indexed.ballot === undefined && ballot !== undefined) return;
+    // The index has 32-bit fields, so split the position across `segment` and `offset`.
     const location = { segment: Math.floor(position / two32), offset: position % two32 };
     this.#index.put({ slot, ballot, ...location, length, checksum, copied: false });
   }
 
-  /** Records a lost value. An intact value of the slot at another position may replace it. */
+  /** Records a corrupt value. The slot is not damaged if the index has an intact replacement. */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
     this.lost.markLost(slot, ballot);
@@ -112,7 +116,7 @@ export class RingState {
   #spanAt(position: number): Span {
     const last = this.#spans.at(-1);
     if (last !== undefined && position - last.from < this.ringBytes / spansMax) return last;
-    const span = { from: position, maxSlot: 0, retained: this.#retained.records() };
+    const span = { from: position, maxSlot: 0, metadata: this.#metadata.records() };
     this.#spans.push(span);
     return span;
   }
@@ -128,15 +132,15 @@ export class RingState {
     this.#index.dropBefore(before, () => {});
   }
 
-  /** Returns the furthest head that keeps every slot from `firstSlot` on. */
+  /** Returns how far the head can advance without losing any slot from `firstSlot` on. */
   findCompactedHead(): RingHead {
     const needed = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
-    return needed ?? { from: this.tail, retained: this.#retained.records() };
+    return needed ?? { from: this.tail, metadata: this.#metadata.records() };
   }
 
   currentHead(): RingHead {
     const [first] = this.#spans;
-    return { from: this.head, retained: first?.retained ?? this.#retained.records() };
+    return { from: this.head, metadata: first?.metadata ?? this.#metadata.records() };
   }
 
   advanceHead(head: number): void {
@@ -144,19 +148,19 @@ export class RingState {
     this.#spans = this.#spans.filter(({ from }) => from >= head);
   }
 
-  /** Returns the identity for a renewal, which discards the promise and the undecided votes. */
+  /** Returns the identity to store for a change of store ID. */
   nextIncarnation(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
-    const formerThrough = this.#retained.decidedThrough;
+    const formerThrough = this.#metadata.decidedThrough;
     return { ...this.identity, store, origin, lifeFrom: this.tail, formerThrough };
   }
 
-  /** Call once the new identity is durable. */
+  /** Discards the promise and the undecided votes. Call once the new identity is durable. */
   beginIncarnation(identity: NvmIdentity): void {
     const { formerThrough } = identity;
     this.identity = identity;
-    this.#voteMax = Math.min(this.#voteMax, formerThrough);
-    this.#retained.clearPromise();
-    for (const span of this.#spans) span.retained = withoutPromise(span.retained);
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, formerThrough);
+    this.#metadata.clearPromise();
+    for (const span of this.#spans) span.metadata = withoutPromise(span.metadata);
     this.#index.dropVotesAbove(formerThrough, () => {});
     this.lost.dropVotesAbove(formerThrough);
   }

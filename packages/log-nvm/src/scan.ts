@@ -1,4 +1,4 @@
-/** Iterates over the ring's records, holding only one chunk in memory at a time. */
+/** Iterates over the records in the NVM log's ring buffer, one chunk in memory at a time. */
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
 import { layout } from './layout.ts';
@@ -7,7 +7,7 @@ import { recordBytesOf, type RecordHeader, readRecordHeader } from './record.ts'
 
 const chunkBytes = 1024 * 1024;
 
-/** A run of whole records or, if `memory` is undefined, one line without a valid record. */
+/** A run of whole records or, if `memory` is undefined, one cache line of corrupt data. */
 export interface RingChunk {
   readonly memory: ByteView | undefined;
   readonly bytes: number;
@@ -34,7 +34,7 @@ export function* readChunks(log: NativeLog, from: number, to: number): Generator
 
 export type RecordVisitor = (memory: ByteView, stored: RecordHeader, position: number) => void;
 
-/** Visits every record, and throws at a corrupt header. The visitor's buffer is reused. */
+/** Visits every record, and throws at a corrupt header. The buffer passed to `visit` is reused. */
 export function scanRing(
   path: string,
   log: NativeLog,

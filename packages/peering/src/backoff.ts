@@ -1,5 +1,5 @@
 /**
- * Exponential backoff with jitter. Each delay is drawn from the upper half of its range, so that
+ * Exponential backoff with jitter. Each delay is a random 50% to 100% of its nominal value, so that
  * peers that were disconnected together do not all reconnect at the same moment.
  */
 import type { Random } from '@rsl/core';

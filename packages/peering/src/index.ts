@@ -1,6 +1,6 @@
 /**
- * The network-independent part of a transport: dialing, handshakes, links between processes,
- * per-group channels, send queues and failure detection. Private; bundled into each transport.
+ * The code that the TCP and RDMA transports share: dialing, handshakes, multiplexing many groups
+ * over the same connections, send queues and failure detection. Private; bundled into each one.
  *
  * @module @rsl/peering
  */

@@ -1,16 +1,16 @@
 /**
- * The messages of the snapshot layer, both between replicas and between the engine and application
- * sides of one replica. All are plain objects, so they can cross threads.
+ * Snapshot messages, both between replicas and within one replica: between the protocol, which may
+ * run on a worker thread, and `SnapshotService`, which does the disk I/O. All are plain objects.
  */
 import type { Membership, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
 
-/** The frame channel of this layer. See `codec/frame.ts` in @rsl/core. */
+/** Marks a network frame as a snapshot message. See `codec/frame.ts` in @rsl/core. */
 export const snapshotChannel = 16;
 
 /** Identifies the state that a replica reached by executing all slots up to `slot`. */
 export interface StateDigest {
   readonly slot: Slot;
-  /** Digests are comparable only if their layouts are equal. */
+  /** The format version of the content. Digests of different versions are not comparable. */
   readonly layout: number;
   /** SHA-256 of the snapshot's content, in hex. */
   readonly digest: string;
@@ -25,8 +25,8 @@ export type DivergenceVerdict = 'here' | 'elsewhere' | 'unknown';
 /** A message between replicas. */
 export type SnapshotMessage =
   /**
-   * Broadcast periodically to find a snapshot at or after `neededSlot`. If the purpose is `state`,
-   * a receiver that has no such snapshot saves one.
+   * Broadcast periodically to find a snapshot at or after `neededSlot`, either to load (`state`) or
+   * only to keep on disk (`store`). For `state`, a receiver that has no such snapshot saves one.
    */
   | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'state' | 'store' }
   /** The snapshots that the sender can serve, newest first. A leader is a less preferred source. */
@@ -53,10 +53,10 @@ export type SnapshotMessage =
   | { readonly kind: 'unavailable'; readonly digest: string }
   /** The sender needs no more chunks of this snapshot. */
   | { readonly kind: 'done'; readonly digest: string }
-  /** The digest of the sender's own state at a comparison slot, for divergence detection. */
+  /** The sender's own state at a multiple of `compareEverySlots`, for divergence detection. */
   | ({ readonly kind: 'digest' } & StateDigest);
 
-/** From the engine side to the application side, which owns the store. */
+/** From the protocol to `SnapshotService`. To "copy" is to download a peer's snapshot. */
 export type SnapshotRequest =
   /**
    * `membership` applies from `fromSlot` on. Sent before the first slot is executed, and before the
@@ -67,7 +67,7 @@ export type SnapshotRequest =
       readonly fromSlot: Slot;
       readonly membership: Membership;
     }
-  /** Sent on every change; a replica starts as a follower. No response. */
+  /** Sent whenever this replica gains or loses leadership; it starts as a follower. No response. */
   | { readonly kind: 'leadership-changed'; readonly isLeader: boolean }
   /** Reads for a peer, opening the snapshot if needed. Response: `read` or `read-failed`. */
   | {
@@ -104,7 +104,7 @@ export type SnapshotRequest =
   /** Replaces the state with this snapshot. Response: `installed` or `install-failed`. */
   | { readonly kind: 'install'; readonly meta: SnapshotMeta };
 
-/** From the application side to the engine side. Failures carry the code of an `RslError`. */
+/** From `SnapshotService` to the protocol. Failures carry the code of an `RslError`. */
 export type SnapshotResponse =
   /** The committed snapshots, newest first. Sent at startup and on every change. */
   | {
@@ -114,11 +114,11 @@ export type SnapshotResponse =
       readonly partialCopy?: SnapshotKey | undefined;
     }
   /**
-   * During log replay at startup: the bytes of values replayed since the previous report, up to
+   * Reports the log growth replayed at startup: `bytes` of values since the previous report, up to
    * `slot`. A final remainder below 1 MiB is not reported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
-  /** This replica saved its own state at a comparison slot. */
+  /** This replica saved its own state at a multiple of `compareEverySlots`. */
   | ({ readonly kind: 'state-digest' } & StateDigest)
   | { readonly kind: 'read'; readonly requestId: number; readonly bytes: Uint8Array }
   | { readonly kind: 'read-failed'; readonly requestId: number; readonly code: string }

@@ -25,12 +25,12 @@ type OldValue<V> = V | typeof wasAbsent;
  */
 export class SnapshotMap<K extends Key, V> {
   #shards: Map<K, V>[] = [new Map()];
-  /** The next shard to split. Lower shards have already been split at this level. */
-  #split = 0;
-  /** The number of shards at the start of this level: a power of two. */
+  /** The next shard to split. Lower shards have already been split in this round of doubling. */
+  #nextSplit = 0;
+  /** The number of shards at the start of this round: a power of two. */
   #level = 1;
   #size = 0;
-  #lastChange = 0;
+  #lastChangeStamp = 0;
   readonly #views = new Set<View<K, V>>();
 
   get size(): number {
@@ -51,10 +51,10 @@ export class SnapshotMap<K extends Key, V> {
   set(key: K, value: V): this {
     const index = this.#indexOf(key);
     const shard = this.#shards[index] as Map<K, V>;
-    if (this.#views.size > 0) this.#preserve(index, shard, key);
+    if (this.#views.size > 0) this.#preserveOldValue(index, shard, key);
     const sizeBefore = shard.size;
     shard.set(key, value);
-    this.#lastChange = currentChangeStamp();
+    this.#lastChangeStamp = currentChangeStamp();
     if (shard.size !== sizeBefore) {
       this.#size += 1;
       if (this.#size > this.#shards.length * entriesPerShard) this.#splitOne();
@@ -67,20 +67,20 @@ export class SnapshotMap<K extends Key, V> {
     const index = this.#indexOf(key);
     const shard = this.#shards[index] as Map<K, V>;
     if (!shard.has(key)) return false;
-    if (this.#views.size > 0) this.#preserve(index, shard, key);
+    if (this.#views.size > 0) this.#preserveOldValue(index, shard, key);
     shard.delete(key);
     this.#size -= 1;
-    this.#lastChange = currentChangeStamp();
+    this.#lastChangeStamp = currentChangeStamp();
     return true;
   }
 
   /** Deletes all entries. Open views are not affected. */
   clear(): void {
     this.#shards = [new Map()];
-    this.#split = 0;
+    this.#nextSplit = 0;
     this.#level = 1;
     this.#size = 0;
-    this.#lastChange = currentChangeStamp();
+    this.#lastChangeStamp = currentChangeStamp();
   }
 
   /** Iterates in hash order over the entries that exist when iteration starts. */
@@ -95,8 +95,8 @@ export class SnapshotMap<K extends Key, V> {
    * @throws If called from `save()` on a map that has changed since that save began.
    */
   freeze(): FrozenMap<K, V> {
-    checkFreeze(this.#lastChange);
-    const order = shardIndexes(this.#level, this.#split);
+    checkFreeze(this.#lastChangeStamp);
+    const order = shardIndexes(this.#level, this.#nextSplit);
     const view: View<K, V> = new View(this.#size, [...this.#shards], order, () =>
       this.#views.delete(view),
     );
@@ -104,7 +104,7 @@ export class SnapshotMap<K extends Key, V> {
     return view;
   }
 
-  #preserve(index: number, shard: Map<K, V>, key: K): void {
+  #preserveOldValue(index: number, shard: Map<K, V>, key: K): void {
     for (const view of this.#views) view.preserve(index, shard, key);
   }
 
@@ -115,12 +115,12 @@ export class SnapshotMap<K extends Key, V> {
   #indexOf(key: K): number {
     const hash = hashOf(key);
     const index = hash & (this.#level - 1);
-    return index < this.#split ? hash & (2 * this.#level - 1) : index;
+    return index < this.#nextSplit ? hash & (2 * this.#level - 1) : index;
   }
 
   /** Splits the next shard. Open views retain the original shard, which is not modified again. */
   #splitOne(): void {
-    const shard = this.#shards[this.#split] as Map<K, V>;
+    const shard = this.#shards[this.#nextSplit] as Map<K, V>;
     const low = this.#views.size > 0 ? new Map(shard) : shard;
     const high = new Map<K, V>();
     const { size } = shard;
@@ -130,15 +130,15 @@ export class SnapshotMap<K extends Key, V> {
       high.set(key, value);
       low.delete(key);
     }
-    this.#shards[this.#split] = low;
+    this.#shards[this.#nextSplit] = low;
     this.#shards.push(high);
-    this.#split += 1;
-    if (this.#split === this.#level) {
+    this.#nextSplit += 1;
+    if (this.#nextSplit === this.#level) {
       this.#level *= 2;
-      this.#split = 0;
+      this.#nextSplit = 0;
     }
     invariant(
-      () => this.#shards.length === this.#level + this.#split,
+      () => this.#shards.length === this.#level + this.#nextSplit,
       'snapshot-map-1 each split at this level has appended one shard',
     );
     ensures(() => low.size + high.size === size, 'snapshot-map-2 a split loses no entries');
@@ -231,10 +231,10 @@ function* shardIndexes(level: number, split: number): Generator<number, void, un
 
 /** Bounds a shard's entry count in a view: one V8 map plus one map of old values. */
 const entriesMax = 2 ** 25;
-/** A 31-bit rank loses 3 bits, so that it fits in a 53-bit double with a 25-bit position. */
+/** Ranks are sorted in buckets of 8, so that bucket (28 bits) and position (25) fit in a double. */
 const ranksPerBucket = 2 ** 3;
 
-/** Sorts by rank, then by key. Sorting packed numbers is ten times faster than sorting entries. */
+/** Sorts by rank (bit-reversed hash), then by key. Packed numbers sort 10x faster than entries. */
 function sortEntries<K extends Key, V>(entries: [K, V][]): [K, V][] {
   if (entries.length < 2) return entries;
   // Avoids `Float64Array.from`, which V8 does not optimize; commands are blocked during this sort.

@@ -1,4 +1,4 @@
-/** `snapshots()`: the layer that saves snapshots, truncates the log and transfers state. */
+/** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
 import type {
   ApplicationLayer,
@@ -28,7 +28,7 @@ import { snapshotChannel } from './messages.ts';
 
 /** Options for `snapshots()`. See docs/reference/limits.md for defaults and ranges. */
 export interface SnapshotsOptions extends Partial<SaveOptions>, Partial<SnapshotProtocolOptions> {
-  /** Where snapshots are stored, usually `fileSnapshots(directory)`. */
+  /** A factory for the snapshot storage, usually `fileSnapshots(directory)`. */
   readonly store: Port<SnapshotStore>;
 }
 
@@ -48,7 +48,7 @@ export interface Snapshots extends Layer {
   readonly list: readonly SnapshotMeta[];
   /**
    * Opens a snapshot, for example to back it up while the replica runs. It stays readable until it
-   * is closed, even if it is discarded. Rejects with RSL_SNAPSHOT_GONE or RSL_CLOSED.
+   * is closed, even if it is deleted. Rejects with RSL_SNAPSHOT_GONE or RSL_CLOSED.
    */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
 }
@@ -64,13 +64,13 @@ export function snapshots({ store, ...options }: SnapshotsOptions): Snapshots {
   if (typeof store !== 'object' || store === null) throw new InvalidOptionError('store', 'missing');
   const { save, protocol } = splitOptions(options);
   const saveOptions = resolveSaveOptions(save);
-  const implied = saveOptions.followersOnly ? copyTriggers(saveOptions) : {};
-  const protocolOptions = resolveProtocolOptions({ ...implied, ...protocol });
+  const impliedOptions = saveOptions.followersOnly ? leaderDownloadOptions(saveOptions) : {};
+  const protocolOptions = resolveProtocolOptions({ ...impliedOptions, ...protocol });
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
 
-/** With `followersOnly`, the leader copies as often as it would otherwise save. */
-const copyTriggers = ({
+/** A `followersOnly` leader downloads a follower's snapshot as often as it would otherwise save. */
+const leaderDownloadOptions = ({
   everyBytes,
   everySlots,
 }: SaveOptions): Partial<SnapshotProtocolOptions> => ({
@@ -78,7 +78,7 @@ const copyTriggers = ({
   copyAfterSlots: everySlots === 0 ? defaultSaveOptions.everySlots : everySlots,
 });
 
-/** Opens the engine side of the layer on a worker thread. See `Port.remote`. */
+/** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
 export const remoteSnapshots = (options: SnapshotProtocolOptions): Port<EngineLayer> => ({
   open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
 });
@@ -109,22 +109,22 @@ class SnapshotsImpl implements Snapshots {
   }
 
   async saveNow(): Promise<SavedSnapshot> {
-    return this.#running.saveNow();
+    return this.#runningService.saveNow();
   }
 
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
-    return this.#running.open(meta);
+    return this.#runningService.open(meta);
   }
 
   pauseSaving(): void {
-    this.#running.pauseSaving();
+    this.#runningService.pauseSaving();
   }
 
   resumeSaving(): void {
-    this.#running.resumeSaving();
+    this.#runningService.resumeSaving();
   }
 
-  get #running(): SnapshotService {
+  get #runningService(): SnapshotService {
     if (this.#service?.isRunning === true) return this.#service;
     throw new ClosedError('the replica that uses this snapshots() is not running');
   }
@@ -139,7 +139,7 @@ class SnapshotsImpl implements Snapshots {
   }
 }
 
-/** Separates the application side's options from the engine side's. */
+/** Separates the options for saving from those for log truncation and snapshot transfer. */
 function splitOptions(options: Omit<SnapshotsOptions, 'store'>): {
   save: Partial<SaveOptions>;
   protocol: Partial<SnapshotProtocolOptions>;

@@ -1,8 +1,8 @@
-/** Collects the damage that an inspection of a log or snapshot directory finds. */
+/** Collects the problems found while inspecting a log or snapshot directory. */
 
 const listedMax = 1_000;
 
-/** Lists the first 1,000 findings and only counts the rest. */
+/** Lists the first 1,000 problems and only counts the rest. */
 export class DamageList {
   readonly list: { file: string; offset: number; problem: string }[] = [];
   count = 0;
@@ -16,7 +16,7 @@ export class DamageList {
     if (this.list.length < listedMax) this.list.push({ file, offset, problem });
   }
 
-  /** Discards every finding after the first `count`. */
+  /** Discards every problem after the first `count`. */
   rollBackTo(count: number): void {
     this.count = count;
     this.list.length = Math.min(this.list.length, count);

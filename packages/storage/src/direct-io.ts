@@ -1,5 +1,5 @@
 /**
- * Helpers for bypassing the page cache with `O_DIRECT`, which does not replace a sync. File
+ * Helpers for bypassing the page cache with `O_DIRECT`. Writes must still be synced. File
  * offsets, lengths and buffer addresses must be multiples of the disk's block size.
  */
 import fs from 'node:fs';
@@ -17,7 +17,7 @@ type GrowableBufferConstructor = new (
 
 /**
  * Allocates a zeroed, page-aligned buffer. JavaScript cannot request an alignment, but V8 maps
- * whole pages for a growable buffer. Give every view a length: length-tracking views are slower.
+ * whole pages for a growable buffer. Create views with an explicit length, or they will be slower.
  */
 export const allocateAlignedBuffer = (bytes: number): SharedArrayBuffer =>
   new (SharedArrayBuffer as GrowableBufferConstructor)(bytes, { maxByteLength: bytes });

@@ -4,14 +4,14 @@
  * kill -9, and keeps accepting them into the backlog while the process is stopped or busy.
  *
  *   1. Listen on a socket with a random name in the directory.
- *   2. Connect to the highest `lock.<n>`. If that succeeds, the directory is locked. If it is
- *      refused, the holder is dead for good, because a socket file is never listened on twice.
+ *   2. Connect to the highest `lock.<n>`. If that succeeds, the directory is locked. If the
+ *      connection is refused, the holder is gone forever, because socket files are never reused.
  *   3. Hard-link our socket to `lock.<n + 1>`. Linking fails if the name exists, so only one of
  *      several contenders wins; the others return to step 2.
- *   4. List the directory again. A holder deletes only lower numbers, so if `lock.<n + 1>` was free
- *      because a later holder had deleted it, that holder's higher number is visible: back off.
+ *   4. List the directory again, and back off if there is a higher number. `lock.<n + 1>` may have
+ *      been free only because a later holder deleted it. A holder deletes all lower numbers.
  *
- * The lock does not rely on process IDs, which can be reused, and an unclear result counts as
+ * The lock does not rely on process IDs, which can be reused. An inconclusive probe counts as
  * locked. It works across containers, but not across machines that share a network file system.
  */
 import { randomBytes } from 'node:crypto';
@@ -23,8 +23,8 @@ import { StorageError } from '@rsl/core';
 /** A socket address holds 108 bytes on Linux and 104 on macOS, including the final NUL. */
 const addressBytesMax = 103;
 const attemptsMax = 100;
-const lockName = /^lock\.([1-9][0-9]{0,14})$/;
-const draftName = /^lock\.[0-9a-f]{16}\.new$/;
+const lockPattern = /^lock\.([1-9][0-9]{0,14})$/;
+const tempPattern = /^lock\.[0-9a-f]{16}\.new$/;
 
 /** A held lock. It does not keep the process alive. */
 export interface DirectoryLock {
@@ -43,25 +43,26 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
 }
 
 async function claim(directory: string, fd: number): Promise<DirectoryLock> {
-  const draft = `lock.${randomBytes(8).toString('hex')}.new`;
-  const server = await listen(directory, addressOf(directory, fd, draft));
+  const tempName = `lock.${randomBytes(8).toString('hex')}.new`;
+  const server = await listen(directory, addressOf(directory, fd, tempName));
   try {
-    removeStaleLocks(directory, await claimNumber(directory, fd, draft));
+    removeStaleLocks(directory, await claimNumber(directory, fd, tempName));
     return { release: () => release(server, fd) };
   } catch (error) {
     await closeServer(server);
     throw error;
   } finally {
-    fs.rmSync(path.join(directory, draft), { force: true });
+    fs.rmSync(path.join(directory, tempName), { force: true });
   }
 }
 
-async function claimNumber(directory: string, fd: number, draft: string): Promise<number> {
+async function claimNumber(directory: string, fd: number, tempName: string): Promise<number> {
   for (let attempts = 0; attempts < attemptsMax; attempts++) {
     const highest = highestLock(directory);
     if (highest > 0) await rejectIfHeld(directory, addressOf(directory, fd, `lock.${highest}`));
     const ownNumber = highest + 1;
-    if (!tryLink(path.join(directory, draft), path.join(directory, `lock.${ownNumber}`))) continue;
+    if (!tryLink(path.join(directory, tempName), path.join(directory, `lock.${ownNumber}`)))
+      continue;
     if (highestLock(directory) === ownNumber) return ownNumber;
     fs.rmSync(path.join(directory, `lock.${ownNumber}`), { force: true });
   }
@@ -72,7 +73,7 @@ async function claimNumber(directory: string, fd: number, draft: string): Promis
 }
 
 function highestLock(directory: string): number {
-  const numbers = fs.readdirSync(directory).map((name) => Number(lockName.exec(name)?.[1] ?? 0));
+  const numbers = fs.readdirSync(directory).map((name) => Number(lockPattern.exec(name)?.[1] ?? 0));
   return Math.max(0, ...numbers);
 }
 
@@ -159,8 +160,8 @@ function addressOf(directory: string, fd: number, name: string): string {
 
 function removeStaleLocks(directory: string, ownNumber: number): void {
   for (const name of fs.readdirSync(directory)) {
-    const number = Number(lockName.exec(name)?.[1] ?? ownNumber);
-    if (number < ownNumber || draftName.test(name))
+    const number = Number(lockPattern.exec(name)?.[1] ?? ownNumber);
+    if (number < ownNumber || tempPattern.test(name))
       fs.rmSync(path.join(directory, name), { force: true });
   }
 }

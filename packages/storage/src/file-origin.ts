@@ -1,4 +1,4 @@
-/** Detects a file that was copied or restored from a backup, and so may have lost promises. */
+/** Detects a log file that was copied or restored from a backup, and so may lack recent votes. */
 import fs from 'node:fs';
 
 /** Identifies a physical file. A field is 0 if it is unknown. */
@@ -16,7 +16,7 @@ export type CopyStatus = 'no' | 'device' | 'files';
 
 export const unknownOrigin: FileOrigin = { device: 0n, inode: 0n, birthNs: 0n };
 
-/** A file system without birth times reports the change time instead, which counts as unknown. */
+/** On a file system without birth times, Node reports the change time. Treat that as unknown. */
 export function statOrigin(fd: number): FileOrigin {
   const { dev, ino, birthtimeNs, ctimeNs } = fs.fstatSync(fd, { bigint: true });
   return { device: dev, inode: ino, birthNs: birthtimeNs === ctimeNs ? 0n : birthtimeNs };

@@ -25,8 +25,9 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
 }
 
 /**
- * Wraps a replay's visitor. A vote raises the promise even if its slot is later truncated or its
- * value lost, so `finish` emits the store's promise unless a visited record already implied it.
+ * Wraps a replay's visitor to track the highest ballot seen. A vote implies a promise, but a vote
+ * that was truncated or is corrupt is not replayed. So `finish` takes the log's promised ballot,
+ * and emits it as a promise record if it is higher than every ballot seen.
  */
 export function trackPromise(target: LogRecordVisitor) {
   let highest: Ballot | undefined;

@@ -1,4 +1,7 @@
-/** Tracks slots with a lost value: the record's header is intact, but its value is unreadable. */
+/**
+ * Tracks lost values: log records whose header is intact but whose value is corrupt. A slot is
+ * damaged if it has a lost value and no intact value that can replace it.
+ */
 import type { Ballot, Slot } from '@rsl/core/protocol';
 import { compareBallots, higherBallot, zeroBallot } from '@rsl/core/protocol';
 
@@ -34,13 +37,13 @@ export class LostValues {
     else state.intactVote = higher(state.intactVote, ballot);
   }
 
-  /** True if the slot has a lost value that no intact value replaces. */
+  /** True if the slot has a lost value and no intact replacement. */
   isDamaged(slot: Slot): boolean {
     const state = this.#bySlot.get(slot);
     return state !== undefined && isDamaged(state);
   }
 
-  /** Maps each damaged slot from `firstSlot` on to the highest ballot voted in, if any. */
+  /** Maps each damaged slot from `firstSlot` on to its highest vote's ballot, or `zeroBallot`. */
   damagedSlots(firstSlot: Slot): ReadonlyMap<Slot, Ballot> {
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
@@ -53,7 +56,7 @@ export class LostValues {
     return damaged;
   }
 
-  /** A renewal discards the votes above `through`. Lost decided values stay lost. */
+  /** Forgets the votes above `through`, on a change of store ID. Lost decided values stay lost. */
   dropVotesAbove(through: Slot): void {
     for (const [slot, state] of this.#bySlot) {
       if (slot <= through) continue;
@@ -64,9 +67,9 @@ export class LostValues {
 }
 
 /**
- * A vote cannot replace a lost decided value: a decided-through record may cover the slot and make
- * that vote look decided. A lost vote is replaced by a vote in the same ballot, which has the same
- * value, or by a vote in a higher ballot, which supersedes it.
+ * A vote cannot replace a lost decided value: its value may differ, yet a `decided-through` record
+ * would make it look decided. A lost vote can be replaced by a vote in the same ballot, which has
+ * the same value, or by a vote in a higher ballot, which supersedes it.
  */
 function isDamaged({ lostVote, isDecidedLost, intactVote, isDecidedIntact }: SlotState): boolean {
   if (isDecidedIntact) return false;

@@ -1,4 +1,4 @@
-/** The replica state that must survive log truncation: the promise and the non-slot records. */
+/** The log records that must survive truncation: everything except votes and decided values. */
 import { type Ballot, compareBallots, type LogRecord, type Slot } from '@rsl/core/protocol';
 
 type RecordOf<K extends LogRecord['kind']> = Extract<LogRecord, { kind: K }>;
@@ -29,7 +29,7 @@ export class RetainedRecords {
     }
   }
 
-  /** A renewed store does not inherit the promise of its former incarnation. */
+  /** Called on a change of store ID: promises made under the old ID are not binding. */
   clearPromise(): void {
     this.#promise = undefined;
   }

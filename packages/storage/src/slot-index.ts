@@ -16,14 +16,14 @@ export interface ValueLocation {
 }
 
 export interface SlotIndexEntry extends ValueLocation {
-  /** The segment's sequence number. */
+  /** The sequence number of the log segment file. */
   readonly segment: number;
-  /** True if the value was copied forward from an older segment. */
+  /** True if compaction moved the value here from an older segment. */
   readonly copied: boolean;
 }
 
 const noBallot = 0x7fff_ffff;
-const copiedBit = 0x8000_0000;
+const relocatedBit = 0x8000_0000;
 const capacityMin = 16;
 
 export class SlotIndex {
@@ -31,7 +31,7 @@ export class SlotIndex {
   #from = 0;
   #to = 0;
   #slots = new Float64Array(capacityMin);
-  /** Five words per slot: segment, offset, length, checksum, ballot index with `copiedBit`. */
+  /** Five words per slot: segment, offset, length, checksum, ballot index plus `relocatedBit`. */
   #words = new Uint32Array(5 * capacityMin);
   #ballots: Ballot[] = [];
 
@@ -98,7 +98,7 @@ export class SlotIndex {
   #entryAt(i: number): SlotIndexEntry {
     const base = 5 * i;
     const ballotWord = this.#words[base + 4] as number;
-    const ballotIndex = ballotWord % copiedBit;
+    const ballotIndex = ballotWord % relocatedBit;
     return {
       slot: this.#slots[i] as number,
       ballot: ballotIndex === noBallot ? undefined : this.#ballots[ballotIndex],
@@ -106,13 +106,13 @@ export class SlotIndex {
       offset: this.#words[base + 1] as number,
       length: this.#words[base + 2] as number,
       checksum: this.#words[base + 3] as number,
-      copied: ballotWord >= copiedBit,
+      copied: ballotWord >= relocatedBit,
     };
   }
 
   #set(i: number, entry: SlotIndexEntry): void {
     const { slot, ballot, segment, offset, length, checksum, copied } = entry;
-    const ballotWord = this.#internBallot(ballot) + (copied ? copiedBit : 0);
+    const ballotWord = this.#internBallot(ballot) + (copied ? relocatedBit : 0);
     this.#slots[i] = slot;
     this.#words[5 * i] = segment;
     this.#words[5 * i + 1] = offset;
@@ -166,7 +166,7 @@ export class SlotIndex {
     const newIndexes = new Map<number, number>();
     this.#ballots = [];
     for (let i = 5 * this.#from + 4; i < 5 * this.#to; i += 5) {
-      const oldIndex = (this.#words[i] as number) % copiedBit;
+      const oldIndex = (this.#words[i] as number) % relocatedBit;
       if (oldIndex === noBallot) continue;
       const newIndex = newIndexes.get(oldIndex) ?? this.#ballots.length;
       if (newIndex === this.#ballots.length) this.#ballots.push(oldBallots[oldIndex] as Ballot);

@@ -1,7 +1,7 @@
-/** Generates store IDs. */
+/** Generates store IDs, which tell a replica's current log from any that it had before. */
 import type { Random, StoreId } from '@rsl/core/protocol';
 
-/** Returns 64 random bits in hex, so that a replaced store never reuses a former store's ID. */
+/** Returns 64 random bits in hex, so that an ID is never reused in practice. */
 export function generateStoreId(random: Random): StoreId {
   const words = [random.nextInt(2 ** 32), random.nextInt(2 ** 32)];
   return words.map((word) => word.toString(16).padStart(8, '0')).join('');

@@ -1,4 +1,7 @@
-/** Encodes the store versions that peers have reported as UTF-8 JSON. */
+/**
+ * Encodes store versions as UTF-8 JSON. A store version is the start count, start nonce and log
+ * position that a peer reported, kept in order to detect a rollback of that peer's log.
+ */
 import type { StoreVersion } from '@rsl/core/protocol';
 
 export const encodeStoreVersions = (versions: readonly StoreVersion[]): Uint8Array =>

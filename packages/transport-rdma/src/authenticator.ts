@@ -1,4 +1,4 @@
-/** Runs the RDMA handshake: exchanges buffer sizes, verifies the shared key, enables sealing. */
+/** Runs the RDMA handshake: exchanges buffer sizes, verifies the shared key, starts encryption. */
 import { FrameError } from '@rsl/core';
 import {
   verifyProof,
@@ -30,7 +30,7 @@ export class Authenticator {
     return createHello(lanes.credits, lanes.slotBytes, security);
   }
 
-  /** Accepts a connect request. No data is delivered until the peer's proof is verified. */
+  /** Accepts a queue pair (`lane`). No data is delivered until the peer proves it has the key. */
   acceptInbound(socket: RdmaSocket, network: NativeNetwork, lane: number): void {
     const remote = this.#checkSecurityMode(decodeHello(network.privateData(lane)));
     const local = this.createLocalHello();
@@ -44,12 +44,12 @@ export class Authenticator {
     network.accept(lane, Buffer.concat([local.bytes, computeProof(sharedKey, 'answered', hellos)]));
     socket.proofHandler = (proof) => {
       verifyProof(proof, computeProof(sharedKey, 'dialed', hellos));
-      this.#enableSealing(socket, 'answered', hellos);
+      this.#enableEncryption(socket, 'answered', hellos);
       this.#startLane(socket, network, remote);
     };
   }
 
-  /** Verifies the reply to our connect request and sends our proof. Throws FrameError. */
+  /** Verifies the reply to our connect request and proves we have the key. Throws FrameError. */
   completeOutbound(socket: RdmaSocket, network: NativeNetwork, local: RdmaHello): void {
     const { lane } = socket;
     if (lane === undefined) return;
@@ -63,7 +63,7 @@ export class Authenticator {
       socket.write(computeProof(sharedKey, 'dialed', hellos));
     }
     this.#startLane(socket, network, remote);
-    this.#enableSealing(socket, 'dialed', hellos);
+    this.#enableEncryption(socket, 'dialed', hellos);
   }
 
   #startLane(socket: RdmaSocket, network: NativeNetwork, { credits, slotBytes }: RdmaHello): void {
@@ -80,7 +80,7 @@ export class Authenticator {
     );
   }
 
-  #enableSealing(
+  #enableEncryption(
     socket: RdmaSocket,
     side: 'dialed' | 'answered',
     hellos: readonly [RdmaHello, RdmaHello],

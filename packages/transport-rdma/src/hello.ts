@@ -1,6 +1,6 @@
 /**
- * The hello that each side sends as private data while connecting. It is 28 bytes, little-endian:
- * 'RSLR', version u8, security mode u8, credits u16, slotBytes u32, and a 16-byte nonce.
+ * The hello that each side sends in the RDMA connect or accept (as private data). It is 28 bytes,
+ * little-endian: 'RSLR', version u8, security mode u8, credits u16, slotBytes u32, 16-byte nonce.
  *
  * With a shared key, each side proves that it has the key with an HMAC over both hellos. The
  * listener appends its proof to its hello; the dialer sends its proof as its first message.
@@ -9,14 +9,14 @@ import { createHmac, hkdfSync, randomBytes, timingSafeEqual } from 'node:crypto'
 import { FrameError } from '@rsl/core';
 
 export interface RdmaHello {
-  /** The number and size of the sender's receive slots. */
+  /** The sender has `credits` receive buffers of `slotBytes` bytes each. */
   readonly credits: number;
   readonly slotBytes: number;
   readonly security: SecurityMode;
   readonly bytes: Uint8Array;
 }
 
-/** Both sides must use the same mode. */
+/** `sealed` also encrypts every message. Both sides must use the same mode. */
 export type SecurityMode = 'none' | 'authenticated' | 'sealed';
 
 const magic = Buffer.from('RSLR');
@@ -51,7 +51,7 @@ export function decodeHello(data: Buffer): RdmaHello {
   return { credits, slotBytes, security, bytes: Uint8Array.from(data.subarray(0, helloBytes)) };
 }
 
-/** A proof must fit in a single slot. */
+/** The smallest receive buffer. A proof must fit in a single one. */
 export const slotBytesMin = 256;
 
 /** `side` is 'dialed' for the dialer and 'answered' for the listener. It is an HMAC input. */

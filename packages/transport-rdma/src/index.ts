@@ -26,9 +26,9 @@ export interface RdmaTransport extends Transport {
 }
 
 /**
- * Creates a transport between replicas over the queue pairs of one RDMA device. Throws
- * RSL_INVALID_OPTION. Opening it starts listening, or rejects with RSL_LISTEN_FAILED or with
- * RSL_DEVICE_UNAVAILABLE, whose message names the missing prerequisite.
+ * Returns a factory for a transport between replicas over one RDMA device. Throws
+ * RSL_INVALID_OPTION. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED or
+ * with RSL_DEVICE_UNAVAILABLE, whose message names the missing prerequisite.
  */
 export function rdma(options: RdmaOptions): Port<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);

@@ -1,4 +1,4 @@
-/** Owns the native endpoint on one device and dispatches its events to each lane's socket. */
+/** Opens one RDMA device, and routes the events of each lane (queue pair) to the lane's socket. */
 import { DeviceUnavailableError, ListenError } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/peering';
 import {
@@ -25,7 +25,7 @@ export class LaneManager {
   readonly #owner: LaneManagerOwner;
   readonly #sockets = new Map<number, RdmaSocket>();
   #onEmpty: (() => void) | undefined;
-  /** Set once the native endpoint is closed. */
+  /** The last counter values. Set once the device has been released. */
   #finalCounters: Readonly<Record<string, number>> | undefined;
 
   /** Throws RSL_LISTEN_FAILED or RSL_DEVICE_UNAVAILABLE. */
@@ -67,8 +67,8 @@ export class LaneManager {
         this.#onEmpty = resolve;
       });
     }
-    // Inside an event callback the addon defers its close, so the address would still be in use
-    // when this promise resolves.
+    // Leave the addon's event callback first. Inside it the addon defers closing, so the address
+    // would still be in use when this method returns.
     await new Promise((resolve) => setImmediate(resolve));
     this.#releaseDevice();
   }
@@ -126,7 +126,7 @@ function createCloseError(reason: number, status: number): Error {
   return new Error(`${closeReasons[reason] ?? 'unknown'} (status ${status})`);
 }
 
-/** Runs a probe to diagnose the failure, unless the address is simply in use. */
+/** Checks the RDMA prerequisites to explain the failure, unless the address is simply in use. */
 function diagnoseOpenError(addon: RdmaAddon, options: NativeNetworkOptions, error: unknown): Error {
   const address = formatAddress(options);
   const isInUse = error instanceof Error && 'code' in error && error.code === 'address-in-use';

@@ -1,23 +1,23 @@
 /** The interface of the native addon, implemented in native/binding.cc. */
 
-/** A listening endpoint on one device. Each lane is one queue pair. */
+/** A listener on one device. A lane is one queue pair; a slot is the buffer for one message. */
 export interface NativeNetwork {
   /** The current batch of events, four numbers each: kind, lane and two arguments. */
   readonly events: Uint32Array;
-  /** The message slots. A message is valid during its event or, if retained, until `release`. */
+  /** Holds all slots. A message is valid during its event or, if retained, until `release`. */
   readonly slab: ArrayBuffer;
   readonly port: number;
   /** Starts connecting and returns the lane. Throws an Error with a `code`. */
   dial(host: string, port: number, privateData: Uint8Array): number;
   accept(lane: number, privateData: Uint8Array): void;
-  /** Enables sending, given the number and size of the peer's receive slots. */
+  /** Enables sending. The peer has `credits` receive buffers of `slotBytes` bytes each. */
   start(lane: number, credits: number, slotBytes: number): void;
   /** Returns how many bytes were accepted. After a partial send, a `writable` event follows. */
   send(lane: number, bytes: Uint8Array, offset: number): number;
   end(lane: number): void;
   release(lane: number, offset: number): void;
   closeLane(lane: number): void;
-  /** The private data of the peer's connect request or accept. */
+  /** The handshake bytes (RDMA private data) that came with the peer's connect or accept. */
   privateData(lane: number): Buffer;
   /** The peer's address, as `host:port`. */
   remote(lane: number): string;

@@ -22,9 +22,9 @@ export interface RdmaOptions {
   readonly allowUnauthenticated?: boolean;
   /** Encrypts and authenticates every message, at a few µs each. Must match on all members. */
   readonly seal?: boolean;
-  /** Maximum messages in flight per lane. Defaults to 32. */
+  /** Maximum messages in flight per lane (RDMA queue pair). Defaults to 32. */
   readonly credits?: number;
-  /** The size of one message. Larger frames span several messages. Defaults to 4096. */
+  /** The size of one message buffer. Larger frames span several messages. Defaults to 4096. */
   readonly slotBytes?: number;
   /** Maximum open lanes; each peer uses two. Their memory is locked up front. Defaults to 24. */
   readonly lanesMax?: number;
@@ -33,13 +33,13 @@ export interface RdmaOptions {
   /** Retransmissions before the connection fails. Defaults to 4. */
   readonly retries?: number;
   /**
-   * How long to busy-poll after each message, once per event loop turn. This avoids wake-up latency
-   * but occupies a whole core. Defaults to 0.
+   * How long to keep polling, once per event loop iteration, after each message. This avoids
+   * wake-up latency but occupies a whole core. Defaults to 0.
    */
   readonly spinMicroseconds?: number;
   /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
   readonly libraryFolder?: string;
-  /** Maximum inbound connections, across all groups; each process uses two. Defaults to 256. */
+  /** Maximum inbound connections, across all groups; two per peer process. Defaults to 256. */
   readonly connectionsMax?: number;
   /** Maximum inbound connections that have not completed their handshake. Defaults to 8. */
   readonly handshakesMax?: number;
@@ -49,7 +49,7 @@ export interface RdmaOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** Time a peer has to answer a ping when a new connection claims its ID. Defaults to 1500. */
+  /** Time a connected peer has to answer a ping when another claims its ID. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
@@ -59,7 +59,7 @@ export interface RdmaOptions {
 
 const ranges = {
   ...peeringRanges,
-  // Each pending handshake occupies one of the few lanes.
+  // The default is lower than for TCP, because each pending handshake occupies one of `lanesMax`.
   handshakesMax: { ...peeringRanges.handshakesMax, default: 8 },
   credits: { default: 32, min: 8, max: 4_096 },
   slotBytes: { default: 4_096, min: slotBytesMin, max: 65_536 },
@@ -75,6 +75,7 @@ const keyBytesMin = 16;
 export interface RdmaSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
+  /** All numeric options, including the sizes and limits of the lanes. */
   readonly lanes: { readonly [K in keyof typeof ranges]: number };
   readonly security: SecurityMode;
   readonly sharedKey: string;
@@ -101,7 +102,7 @@ export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   };
 }
 
-/** Parses the options for a probe, where `listen` is optional. Throws RSL_INVALID_OPTION. */
+/** Parses the options of `probeRdma`, where `listen` is optional. Throws RSL_INVALID_OPTION. */
 export function parseNetworkOptions(options: Partial<RdmaOptions>): NativeNetworkOptions {
   const { listen, libraryFolder = '' } = options;
   const address = listen === undefined ? { host: '', port: 0 } : parseListenAddress(listen);

@@ -1,4 +1,4 @@
-/** Carries links between processes over the queue pairs of one RDMA device. */
+/** Connects processes through one RDMA device. Each connection is a queue pair, called a lane. */
 import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
 import {

@@ -1,6 +1,6 @@
 /**
  * Listens on the RDMA device that owns an address. If the device is removed, the listener releases
- * it and retries with backoff until a device owns the address again.
+ * it and retries with backoff until a device owns the address again. A lane is one queue pair.
  */
 import { FrameError } from '@rsl/core';
 import {
@@ -30,9 +30,9 @@ export class RdmaListener implements PeerListener {
   readonly #context: TransportContext;
   readonly #pending: PendingHandshakes<Handshake>;
   readonly #backoff: Backoff;
-  /** After a device removal this stays in place, failing every dial, until it is replaced. */
+  /** After the device is removed, the old manager fails every dial until a new one replaces it. */
   #lanes: LaneManager | undefined;
-  /** Includes the port bound first, which must be reused because peers know it. */
+  /** The address as first bound. Listening again must use the same port, because peers know it. */
   #address: HostPort | undefined;
   #retryAtMs = Infinity;
   #pastCounters: Readonly<Record<string, number>> = {};

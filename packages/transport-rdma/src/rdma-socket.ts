@@ -1,6 +1,6 @@
 /**
- * Presents one queue pair as a socket. Writes wait for credits from the peer. While the socket is
- * paused, received messages keep their slots, which withholds credits and applies backpressure.
+ * Presents one RDMA queue pair, called a lane, as a socket. A write needs a credit: a free receive
+ * buffer at the peer. A paused socket holds on to its receive buffers, which applies backpressure.
  */
 import { EventEmitter } from 'node:events';
 import { FrameError } from '@rsl/core';
@@ -21,6 +21,7 @@ export interface SocketReader {
   reportViolation(error: FrameError): void;
 }
 
+/** The ciphers of a connection that encrypts (seals) its messages. */
 export interface SealState {
   readonly sealer: Sealer;
   readonly opener: Opener;
@@ -35,7 +36,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   reader: SocketReader | undefined;
   /** Called when our connect request is accepted. Throws FrameError if the reply is invalid. */
   acceptHandler: () => void = () => {};
-  /** If set, receives the next message (the key proof) instead of the reader. Throws FrameError. */
+  /** If set, gets the next message, which proves the peer has the shared key. Throws FrameError. */
   proofHandler: ((bytes: Uint8Array) => void) | undefined;
   seal: SealState | undefined;
   readonly #network: NativeNetwork;
@@ -43,14 +44,14 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   #closed = false;
   #writes: PendingWrite[] = [];
   /** How many bytes of the first pending write have been sent. */
-  #offset = 0;
+  #writeOffset = 0;
   /** A sealed message that the addon has not accepted yet, and its plaintext length. */
   #pendingSealed: { readonly message: Uint8Array; readonly bytes: number } | undefined;
   #corked = 0;
   #ending = false;
   readonly #endedSides = new Set<'local' | 'remote'>();
   #paused = false;
-  /** Views of the slots received while paused. `undefined` marks the end of the stream. */
+  /** Messages received while paused, still in their buffers. `undefined` is the end of stream. */
   #retained: (Uint8Array | undefined)[] = [];
   writableLength = 0;
 
@@ -124,7 +125,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#send();
   }
 
-  /** Returns 'retained' if the message's slot is still in use. */
+  /** Returns 'retained' if the message was queued, so that its buffer must not be reused yet. */
   onMessage(bytes: Uint8Array): 'retained' | 'done' {
     if (this.#closed) return 'done';
     if (this.#paused || this.#retained.length > 0) {
@@ -203,14 +204,14 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     if (lane === undefined || !this.#isOpen || this.#closed) return;
     for (let first = this.#writes[0]; first !== undefined; first = this.#writes[0]) {
       const sentBytes = this.#sendSome(lane, first.bytes);
-      this.#offset += sentBytes;
+      this.#writeOffset += sentBytes;
       this.writableLength -= sentBytes;
-      if (this.#offset < first.bytes.length) {
+      if (this.#writeOffset < first.bytes.length) {
         if (sentBytes === 0 || this.seal === undefined) return;
         continue;
       }
       this.#writes.shift();
-      this.#offset = 0;
+      this.#writeOffset = 0;
       // Like `net.Socket`, never call back from inside `write`.
       if (first.callback !== undefined) process.nextTick(first.callback);
     }
@@ -222,9 +223,9 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   /** Sends from the current offset and returns the number of bytes consumed. */
   #sendSome(lane: number, bytes: Uint8Array): number {
     const { seal } = this;
-    if (seal === undefined) return this.#network.send(lane, bytes, this.#offset);
+    if (seal === undefined) return this.#network.send(lane, bytes, this.#writeOffset);
     // Seal each message only once, even if the send is retried: sealing advances the nonce.
-    const part = bytes.subarray(this.#offset, this.#offset + seal.plaintextBytesMax);
+    const part = bytes.subarray(this.#writeOffset, this.#writeOffset + seal.plaintextBytesMax);
     const sealed = this.#pendingSealed ?? { message: seal.sealer.seal(part), bytes: part.length };
     const isSent = this.#network.send(lane, sealed.message, 0) > 0;
     this.#pendingSealed = isSent ? undefined : sealed;

@@ -1,7 +1,7 @@
 /**
  * The hello that opens a client connection; the client sends it first, then the replica. It is 16
  * bytes, little-endian: 'RSLC', version u8, three zero bytes, frameBytesMax u32, and a CRC-32 of
- * the preceding bytes. Frames follow in the same envelopes as between replicas.
+ * the preceding bytes. Frames follow, with the same length-prefixed headers as between replicas.
  */
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';

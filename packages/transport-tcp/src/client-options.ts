@@ -22,9 +22,9 @@ export interface TcpClientOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 5000. */
   readonly deadAfterMs?: number;
-  /** Maximum frame size; the lower of both ends applies. Defaults to the replica's, or 8 MiB. */
+  /** The lower limit of the two ends applies. Default: the replica's limit; 8 MiB on a client. */
   readonly frameBytesMax?: number;
-  /** Maximum bytes queued per connection. Defaults to the replica's limit, or 16 MiB. */
+  /** Maximum bytes queued per connection. Default: the replica's limit; 16 MiB on a client. */
   readonly sendQueueBytesMax?: number;
 }
 
@@ -78,7 +78,7 @@ export function parseListenerOptions(
   const { allowPlaintext = false } = options;
   const resolve = (limits: ClientTransportLimits): ResolvedListenerSettings => {
     const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
-    // The replica's queue limit may be too small for a maximum-size frame plus its envelope.
+    // The replica's queue limit may be too small for a maximum-size frame plus its header.
     const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax + envelopeBytes);
     const ranges = {
       ...listenerRanges,

@@ -47,8 +47,8 @@ export interface TcpClientListener extends ClientListener, CounterSource {
 export interface TcpClientConnector extends ClientConnector, CounterSource {}
 
 /**
- * Creates a TCP transport between replicas from an address, such as `127.0.0.1:7001`, or options.
- * Throws RSL_INVALID_OPTION. Opening it starts listening, or rejects with RSL_LISTEN_FAILED.
+ * Returns a factory for a TCP transport between replicas, from an address or options. Throws
+ * RSL_INVALID_OPTION. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED.
  */
 export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessContext> {
   const settings = parseTcpOptions(listen);
@@ -59,8 +59,8 @@ export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessCont
 }
 
 /**
- * Creates a TCP listener for clients. Throws RSL_INVALID_OPTION. Opening it binds the address, or
- * rejects with RSL_LISTEN_FAILED. Connections are refused until `serve` is called.
+ * Returns a factory for a client listener. Throws RSL_INVALID_OPTION. The factory's `open` binds
+ * the address, or rejects with RSL_LISTEN_FAILED. Connections are refused until `serve` is called.
  */
 export function tcpListener(
   address: string,

@@ -17,7 +17,7 @@ export interface TcpOptions {
   readonly listen: string;
   /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Maximum inbound connections, across all groups; each process uses two. Defaults to 256. */
+  /** Maximum inbound connections, across all groups; two per peer process. Defaults to 256. */
   readonly connectionsMax?: number;
   /** Maximum inbound connections that have not completed their handshake. Defaults to 64. */
   readonly handshakesMax?: number;
@@ -27,7 +27,7 @@ export interface TcpOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** Time a peer has to answer a ping when a new connection claims its ID. Defaults to 1500. */
+  /** Time a connected peer has to answer a ping when another claims its ID. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;

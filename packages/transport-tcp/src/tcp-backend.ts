@@ -1,4 +1,4 @@
-/** Dials and accepts TCP sockets, both for links between replicas and for client connections. */
+/** Dials and accepts TCP sockets, both between replicas and between clients and replicas. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { ListenError } from '@rsl/core';
 import {
@@ -15,7 +15,7 @@ import {
   type TransportBackend,
 } from '@rsl/peering';
 
-/** Each outbound connection reuses one receive buffer, at half the cost of one buffer per read. */
+/** Each outbound connection reuses one receive buffer, which costs half as much as allocating. */
 const receiveBufferBytes = 64 * 1024;
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 

@@ -41,7 +41,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#connection = connection;
   }
 
-  /** Called once both sides have sent their hello. */
+  /** Called once both sides have sent their handshake message, the hello. */
   markOpen(connection: Connection<ClientHello>, { frameBytesMax }: ClientHello): void {
     this.#connection = connection;
     this.#phase = 'open';

@@ -88,7 +88,7 @@ const stateMachineRunner = inFile(
       replace: 'if (compareBallots(reader.ballot, this.highestBatchBallot) <= 0) {',
     },
     {
-      name: 'lets group time decrease',
+      name: 'lets replicated time decrease',
       rule: 'P10',
       find: 'this.timeMs = Math.max(this.timeMs, reader.stampMs);',
       replace: 'this.timeMs = reader.stampMs;',

@@ -39,7 +39,7 @@ const stateMachineRunner = inFile(
       replace: '',
     },
     {
-      name: 'does not restore group time from a snapshot',
+      name: 'does not restore replicated time from a snapshot',
       rule: 'P10',
       find: 'this.executedThrough = slot;\n    this.timeMs = timeMs;',
       replace: 'this.executedThrough = slot;',

@@ -1,6 +1,6 @@
 /**
- * Measures the baseline: a bare pipeline with the same number of processes, bytes in flight and
- * durability as the workload, but no protocol. It shows what the machine can currently do.
+ * Measures the baseline: the best that this machine can currently do without consensus. It copies
+ * raw bytes with the same process count, bytes in flight and durability as the real workload.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The client process of the baseline: sends fixed-size entries and records their latency. */
+/** The client of the baseline (replication without consensus). Times fixed-size entries. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
@@ -16,7 +16,7 @@ export interface BaselineClientOptions {
 
 /** Entries that were sent in one write. */
 interface PendingWrite {
-  /** The index after the last entry. */
+  /** The total number of entries sent, including those of this write. */
   readonly end: number;
   readonly startMs: number;
 }
@@ -29,7 +29,7 @@ export const baselineClientFunctions = {
     client = new BaselineClient(socket, workload);
   },
   resetStats: async (): Promise<void> => client?.resetStats(),
-  /** Extends the run until one entry has completed, as the clients of a group do. */
+  /** Waits until at least one entry has completed, so that there is a latency to report. */
   measurement: (): Promise<Measurement> =>
     waitFor('the first acknowledgement in the baseline', () => {
       const measurement = client?.measurement;
@@ -44,19 +44,20 @@ let client: BaselineClient | undefined;
 class BaselineClient {
   readonly #socket: Socket;
   readonly #payloadBytes: number;
-  readonly #entries: Uint8Array;
+  /** Filler bytes, enough for the largest single write. */
+  readonly #filler: Uint8Array;
   readonly #pending: PendingWrite[] = [];
   #sentCount = 0;
   #completedCount = 0;
   #latencies = new LatencyHistogram();
   #startMs = performance.now();
-  #cpu = sampleCpu();
+  #cpuAtStart = sampleCpu();
 
   constructor(socket: Socket, workload: BaselineClientOptions['workload']) {
     const { inFlight, payloadBytes, perSecond } = workload;
     this.#socket = socket;
     this.#payloadBytes = payloadBytes;
-    this.#entries = new Uint8Array(payloadBytes * Math.max(inFlight, perSecond ?? 0)).fill(1);
+    this.#filler = new Uint8Array(payloadBytes * Math.max(inFlight, perSecond ?? 0)).fill(1);
     onWatermark(socket, (bytes) => {
       const count = this.#completeEntries(bytes / payloadBytes);
       if (perSecond === undefined) this.#send(count, performance.now());
@@ -67,36 +68,36 @@ class BaselineClient {
 
   resetStats(): void {
     this.#latencies = new LatencyHistogram();
-    this.#cpu = sampleCpu();
+    this.#cpuAtStart = sampleCpu();
     this.#startMs = performance.now();
   }
 
   get measurement(): Measurement {
     const ms = performance.now() - this.#startMs;
     const { count: completed, encoded: latencies } = this.#latencies;
-    const unused = { errors: 0, firstError: undefined, completedPer100Ms: [] };
-    return { ...unused, ms, completed, latencies, cores: coresUsedSince(this.#cpu) };
+    const unusedFields = { errors: 0, firstError: undefined, completedPer100Ms: [] };
+    return { ...unusedFields, ms, completed, latencies, cores: coresUsedSince(this.#cpuAtStart) };
   }
 
   #send(count: number, startMs: number): void {
     if (count === 0) return;
     this.#sentCount += count;
     this.#pending.push({ end: this.#sentCount, startMs });
-    this.#socket.write(this.#entries.subarray(0, count * this.#payloadBytes));
+    this.#socket.write(this.#filler.subarray(0, count * this.#payloadBytes));
   }
 
   /** Returns the number of newly completed entries. A partly acknowledged entry does not count. */
   #completeEntries(acknowledgedEntries: number): number {
-    const through = Math.floor(acknowledgedEntries);
-    const before = this.#completedCount;
+    const ackedCount = Math.floor(acknowledgedEntries);
+    const previousCount = this.#completedCount;
     const nowMs = performance.now();
-    for (let [first] = this.#pending; first !== undefined && this.#completedCount < through; ) {
-      const end = Math.min(first.end, through);
+    for (let [first] = this.#pending; first !== undefined && this.#completedCount < ackedCount; ) {
+      const end = Math.min(first.end, ackedCount);
       this.#latencies.record(nowMs - first.startMs, end - this.#completedCount);
       this.#completedCount = end;
       if (end === first.end) this.#pending.shift();
       [first] = this.#pending;
     }
-    return this.#completedCount - before;
+    return this.#completedCount - previousCount;
   }
 }

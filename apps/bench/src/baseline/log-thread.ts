@@ -1,4 +1,7 @@
-/** The log of a baseline replica: a worker thread that performs blocking writes one at a time. */
+/**
+ * The log for the baseline benchmark, which replicates raw bytes without consensus. A worker thread
+ * performs blocking writes one at a time.
+ */
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { childCommand, programPath } from '../child.ts';
@@ -8,6 +11,7 @@ const MiB = 1024 * 1024;
 const bufferBytes = 16 * MiB;
 /** The file is preallocated and reused as a ring, so that no write extends it. */
 const fileBytes = 64 * MiB;
+/** Indexes into the shared `control` array: the writes requested so far, and the latest's size. */
 const [writeCountIndex, lengthIndex] = [0, 1];
 
 export interface LogThreadOptions {
@@ -45,7 +49,7 @@ export function runWriteLoop(): void {
   }
 }
 
-/** Group commit: all bytes that arrive during one write go into the next. */
+/** Batches writes: all bytes that arrive during one write go into the next write. */
 export class LogThread {
   readonly #memory = new SharedArrayBuffer(2 * bufferBytes);
   readonly #bytes = new Uint8Array(this.#memory);

@@ -1,4 +1,4 @@
-/** A replica process of the baseline: forwards and writes raw bytes, without any protocol. */
+/** A replica for the baseline benchmark, which forwards and writes raw bytes without consensus. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -37,6 +37,7 @@ class BaselineReplica {
   /** The number of durable bytes on this replica (index 0) and on each follower. */
   readonly #durableBytes = [0];
   readonly #followers: Socket[] = [];
+  /** The connection from the client (on the leader) or from the leader (on a follower). */
   #upstream: Socket | undefined;
   #acknowledgedBytes = 0;
 

@@ -1,21 +1,21 @@
-/** The baseline's only acknowledgement: the total number of bytes that are durable so far. */
+/** The acknowledgement in the baseline benchmark: the total number of bytes durable so far. */
 import type { Socket } from 'node:net';
 
-const watermarkBytes = 8;
+const ackBytes = 8;
 
 export function encodeWatermark(bytes: number): Uint8Array {
-  const watermark = Buffer.allocUnsafe(watermarkBytes);
-  watermark.writeDoubleLE(bytes);
-  return watermark;
+  const ack = Buffer.allocUnsafe(ackBytes);
+  ack.writeDoubleLE(bytes);
+  return ack;
 }
 
-/** Watermarks are cumulative, so only the last one in each read is reported. */
+/** Acknowledgements are cumulative, so only the last one in each received chunk is reported. */
 export function onWatermark(socket: Socket, listener: (bytes: number) => void): void {
   let remainder = Buffer.alloc(0);
   socket.on('data', (bytes) => {
     const buffered = remainder.length === 0 ? bytes : Buffer.concat([remainder, bytes]);
-    const end = buffered.length - (buffered.length % watermarkBytes);
+    const end = buffered.length - (buffered.length % ackBytes);
     remainder = buffered.subarray(end);
-    if (end > 0) listener(buffered.readDoubleLE(end - watermarkBytes));
+    if (end > 0) listener(buffered.readDoubleLE(end - ackBytes));
   });
 }

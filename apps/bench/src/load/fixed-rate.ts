@@ -3,14 +3,14 @@
 const tickMs = 1;
 
 export interface FixedRateSchedule {
-  /** Commands sent per second of scheduled time, which a late timer does not affect. */
+  /** The send rate, computed from the scheduled times, so that a late timer does not lower it. */
   offeredPerSecond(): number;
   stop(): void;
 }
 
 /**
- * `dueMs` is the scheduled end of the tick, even if the timer fires late. Measuring latency from it
- * avoids coordinated omission.
+ * Calls `send` with the commands due in each tick. `dueMs` is when the tick should have ended, even
+ * if the timer fired late. Measuring latency from `dueMs` avoids coordinated omission.
  */
 export function startFixedRate(
   perSecond: number,

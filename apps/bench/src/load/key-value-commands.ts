@@ -9,7 +9,7 @@ import type { Workload } from '../workload.ts';
 import type { CommandSource } from './load-generator.ts';
 
 const keysMax = 4_096;
-/** Kept small, because the values occupy memory on replicas that may have other users. */
+/** The total size of all values. Small, because the group may also be serving other users. */
 const valuesBytesMax = 8 * 1024 * 1024;
 
 export class KeyValueCommands implements CommandSource {
@@ -44,7 +44,7 @@ export class KeyValueCommands implements CommandSource {
     return { from, commands };
   }
 
-  /** Commands to an external group cannot be traced. */
+  /** No command is sampled for tracing, because the replicas run outside this program. */
   sampledIdAt(): undefined {
     return undefined;
   }
@@ -53,7 +53,7 @@ export class KeyValueCommands implements CommandSource {
     return this.#expectedResults[index]?.compare(result, start, end) === 0;
   }
 
-  /** Writes all keys, and waits until the replica that the client is connected to has them. */
+  /** Writes all keys, and waits until they are readable on the client's replica. */
   async createKeys(ttlMs: number, timeoutMs: number): Promise<void> {
     const results = await Promise.all(
       this.#keys.map((key, i) => {
@@ -61,8 +61,8 @@ export class KeyValueCommands implements CommandSource {
         return this.#client.propose(command, { timeoutMs });
       }),
     );
-    const isServer = results.every((result) => okReply.equals(result));
-    if (!isServer) throw new Error('unexpected reply to SET; the group must be run by rsl-server');
+    const areAllOk = results.every((result) => okReply.equals(result));
+    if (!areAllOk) throw new Error('unexpected reply to SET; the group must be run by rsl-server');
     await this.#client.query(encodeRead('GET', this.#keys[0] ?? ''), { timeoutMs });
   }
 

@@ -1,7 +1,7 @@
 /** A latency histogram from 1 µs to 60 s, with three significant digits. */
 import * as hdr from 'hdr-histogram-js';
 
-/** Shorter latencies are first counted in a plain array, which is much cheaper than HDR. */
+/** Latencies below this are counted in a plain array first, which is much cheaper than HDR. */
 const arrayLimitUs = 65_536;
 const latencyUsMax = 60_000_000;
 
@@ -34,9 +34,9 @@ export class LatencyHistogram {
     return this.#flushed.totalCount;
   }
 
-  /** In microseconds, as is `max`. */
+  /** Returns microseconds, as does `max`. */
   percentile(percent: number): number {
-    // The histogram rounds up.
+    // The histogram rounds up, so its result could exceed the true maximum.
     return Math.min(this.#flushed.getValueAtPercentile(percent), this.max);
   }
 

@@ -1,4 +1,4 @@
-/** Sends the commands of a session in a closed or open loop, and checks and times each result. */
+/** Sends one client's commands in a closed or open loop, and checks and times each result. */
 import { performance } from 'node:perf_hooks';
 import type { ResultListener } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
@@ -14,11 +14,11 @@ export type SendCommands = (commands: readonly Uint8Array[], results: ResultList
 
 export type CommandSource = Pick<RandomCommands, 'sampledIdAt' | 'isExpectedResult' | 'take'>;
 
-/** The results of all sessions in this process since the last `reset`. */
+/** The results of all clients in this process since the last `reset`. */
 export class LoadStats {
   #latencies = new LatencyHistogram();
   #startMs = performance.now();
-  #cpu = sampleCpu();
+  #cpuAtStart = sampleCpu();
   #completedPer100Ms: number[] = [];
   #errors = 0;
   #firstError: string | undefined;
@@ -31,7 +31,7 @@ export class LoadStats {
     this.#completedPer100Ms = [];
     this.#errors = 0;
     this.#firstError = undefined;
-    this.#cpu = sampleCpu();
+    this.#cpuAtStart = sampleCpu();
     this.#startMs = performance.now();
     this.#lastSample = { completed: 0, atMs: this.#startMs };
   }
@@ -53,7 +53,7 @@ export class LoadStats {
     this.#completedPer100Ms[bucket] = (this.#completedPer100Ms[bucket] ?? 0) + 1;
   }
 
-  /** `commandId` is undefined if the command is not sampled. */
+  /** Records a command for tracing. `commandId` is undefined if the command is not sampled. */
   recordSampledCommand(commandId: number | undefined, fromMs: number): void {
     if (commandId === undefined || this.sampledCommands === undefined) return;
     const completedMs = nowMs();
@@ -76,7 +76,7 @@ export class LoadStats {
       firstError: this.#firstError,
       completedPer100Ms: this.#completedPer100Ms.slice(0, Math.floor(ms / 100)),
       latencies,
-      cores: coresUsedSince(this.#cpu),
+      cores: coresUsedSince(this.#cpuAtStart),
     };
   }
 }
@@ -85,6 +85,7 @@ export class LoadGenerator {
   readonly #sendCommands: SendCommands;
   readonly #commands: CommandSource;
   readonly #stats: LoadStats;
+  /** The number of commands to send in order to refill the closed loop. */
   #freeCount = 0;
   #isRefillScheduled = false;
   #inFlight = 0;
@@ -97,7 +98,7 @@ export class LoadGenerator {
     this.#stats = stats;
   }
 
-  /** Keeps `inFlight` commands in flight. Completed commands are replaced in a microtask. */
+  /** Keeps `inFlight` commands outstanding. Completed commands are replaced in a microtask. */
   startClosedLoop(inFlight: number): void {
     this.#freeCount = inFlight;
     this.#refill();
@@ -128,7 +129,7 @@ export class LoadGenerator {
     const { commands, from } = this.#commands.take(countMax);
     this.#inFlight += commands.length;
     const isTraced = this.#stats.sampledCommands !== undefined;
-    const onSettled = (): void => {
+    const onCompleted = (): void => {
       this.#inFlight -= 1;
       if (this.#inFlight === 0) this.#onDrained?.();
       if (!isClosedLoop) return;
@@ -142,12 +143,12 @@ export class LoadGenerator {
       const isExpected = this.#commands.isExpectedResult(from + i, bytes, start, end);
       if (isExpected) this.#stats.recordSuccess(fromMs);
       else this.#stats.recordError('a result did not match its command');
-      onSettled();
+      onCompleted();
     };
     const result = (i: number, bytes: Uint8Array): void => resultRange(i, bytes, 0, bytes.length);
     const error = (_: number, reason: Error): void => {
       this.#stats.recordError(String(reason));
-      onSettled();
+      onCompleted();
     };
     try {
       this.#sendCommands(commands, { result, resultRange, error });

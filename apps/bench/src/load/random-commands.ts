@@ -2,9 +2,9 @@
 import { expectedResultOf } from '../checksum-state-machine.ts';
 import { isSampled } from '../tracing/tracer.ts';
 
-/** This limit and `bytesPerSessionMax` both exceed what one session can have in flight. */
+/** The ring size. With `bytesPerSessionMax`, it exceeds what a session can have in flight. */
 const commandsPerSessionMax = 16_384;
-/** For all sessions of a process. With more, the client's GC would distort the measurement. */
+/** Summed over all sessions. With more commands, the client's GC would distort the results. */
 const commandsPerProcessMax = 65_536;
 const bytesPerSessionMax = 64 * 1024 * 1024;
 
@@ -22,15 +22,15 @@ export class RandomCommands {
       Math.floor(bytesPerSessionMax / payloadBytes),
     );
     let state = seed;
-    const next = (): number => {
+    const nextRandom = (): number => {
       state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
       return state;
     };
-    const ids = new Uint32Array(count).map(next);
+    const ids = new Uint32Array(count).map(nextRandom);
     this.#commands = [...ids].map((id) => {
       const bytes = Buffer.alloc(payloadBytes);
       bytes.writeUInt32LE(id, 0);
-      for (let at = 4; at + 4 <= payloadBytes; at += 4) bytes.writeUInt32LE(next(), at);
+      for (let at = 4; at + 4 <= payloadBytes; at += 4) bytes.writeUInt32LE(nextRandom(), at);
       return new Uint8Array(bytes);
     });
     this.#expectedResults = ids.map(expectedResultOf);

@@ -24,7 +24,7 @@ import { defaultGroupName, type Workload } from '../workload.ts';
 export interface BenchReplicaOptions {
   readonly id: number;
   readonly folder: string;
-  /** The address for other replicas. */
+  /** The address on which this replica accepts connections from other replicas. */
   readonly listen: string;
   /** Authenticates the replicas to each other. Only the RDMA transport uses it. */
   readonly sharedKey: string;
@@ -33,7 +33,7 @@ export interface BenchReplicaOptions {
 
 export interface BenchReplicaStatus {
   readonly isLeader: boolean;
-  /** `count` and `sum` are equal on replicas that have executed the same commands. */
+  /** `commandCount` and `checksum` are equal on replicas that have executed the same commands. */
   readonly count: number;
   readonly sum: number;
 }
@@ -49,7 +49,7 @@ export interface BenchReplica {
 
 const MiB = 1024 * 1024;
 /** An NVM log has a fixed size, so snapshots must be frequent enough that it never fills. */
-const nvmBytes = 512 * MiB;
+const nvmLogBytes = 512 * MiB;
 const nvmSnapshotOptions = { everySlots: 250_000, everyBytes: 64 * MiB };
 const snapshotOptions = { everySlots: 0, everyBytes: 256 * MiB };
 /** Shared by all replicas in this process. */
@@ -96,7 +96,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
 }
 
 function createLog({ assumesPmem: assumePmem, store }: Workload, path: string): Port<LogStore> {
-  if (store === 'nvm') return nvmLog(path, { bytes: nvmBytes, assumePmem });
+  if (store === 'nvm') return nvmLog(path, { bytes: nvmLogBytes, assumePmem });
   if (store === 'memory') return memoryLog();
   return fileLog(path, store === 'unsynced' ? { sync: 'none' } : {});
 }

@@ -26,7 +26,7 @@ const stats = new LoadStats();
 const gcRecorder = new GcPauseRecorder();
 let clients: readonly Client[] = [];
 let loads: readonly LoadGenerator[] = [];
-/** One per client for an external group, otherwise empty. */
+/** One per client when testing a running `rsl-server` group (`--group`), otherwise empty. */
 let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
 
@@ -41,21 +41,21 @@ export const clientFunctions = {
     clients = connectSessions(addresses, workload);
     if (workload.server === undefined) {
       // Open every session now, so that no measured command has to wait for one.
-      const first = new Uint8Array(payloadBytes);
-      await Promise.all(clients.map((client) => client.propose(first, { timeoutMs })));
+      const firstCommand = new Uint8Array(payloadBytes);
+      await Promise.all(clients.map((client) => client.propose(firstCommand, { timeoutMs })));
     } else keySets = await createKeySets(workload, workload.server.ttlMs);
     loads = clients.map((client, i) => {
-      // Each session needs a different seed, because tracing identifies commands by their bytes.
+      // Each session needs a different seed, because tracing identifies commands by their content.
       const seed = 1 + index * clients.length + i;
       const options = { samplingInterval: samplingIntervalFor(inFlight), seed, sessions };
       const commands = keySets[i] ?? new RandomCommands(payloadBytes, options);
       return new LoadGenerator(createSender(client, reads), commands, stats);
     });
-    let turn = 0;
+    let sendCount = 0;
     if (perSecond !== undefined) {
       schedule = startFixedRate(ownShare(perSecond), (count, dueMs) => {
-        turn += 1;
-        loads[turn % loads.length]?.send(count, dueMs);
+        sendCount += 1;
+        loads[sendCount % loads.length]?.send(count, dueMs);
       });
       return;
     }
@@ -87,7 +87,7 @@ export const clientFunctions = {
   sampleThroughput: async (): Promise<number> => stats.sampleThroughput(),
 
   resetStats: async (): Promise<void> => stats.reset(),
-  /** Extends the run until it has at least one result, since it would otherwise have no latency. */
+  /** Waits for at least one result, because a run without results has no latency to report. */
   measurement: (): Promise<Measurement> =>
     waitFor('the first result of the run', () => {
       const { measurement } = stats;

@@ -6,7 +6,7 @@ import { profilerFunctions } from './profiler.ts';
 
 const MiB = 1024 * 1024;
 const replicas: BenchReplica[] = [];
-let cpu = sampleCpu();
+let cpuAtStart = sampleCpu();
 
 /** The RPC functions of a `replica` child process. Array results are in order of replica ID. */
 export const replicaFunctions = {
@@ -26,7 +26,7 @@ export const replicaFunctions = {
   },
 
   resetStats: async (): Promise<void> => {
-    cpu = sampleCpu();
+    cpuAtStart = sampleCpu();
     for (const replica of replicas) replica.metrics({ reset: true });
   },
 
@@ -38,7 +38,7 @@ export const replicaFunctions = {
   statuses: async () => replicas.map((replica) => replica.status()),
   metrics: async () => replicas.map((replica) => replica.metrics()),
   /** The average number of busy cores since `resetStats`. */
-  coresUsed: async (): Promise<number> => coresUsedSince(cpu),
+  coresUsed: async (): Promise<number> => coresUsedSince(cpuAtStart),
   residentMiB: async (): Promise<number> => Math.round(process.memoryUsage.rss() / MiB),
 } as const;
 

@@ -14,13 +14,14 @@ export interface ReportData {
   readonly percentiles: readonly {
     readonly percent: number;
     readonly us: number;
+    /** The same percentile for the baseline, which does the same I/O without consensus. */
     readonly baselineUs?: number;
   }[];
   /** For each run, the number of commands completed in each 100 ms interval. */
   readonly timeline: readonly (readonly number[])[];
 }
 
-/** Its source text is embedded in the page, so it must not refer to anything outside itself. */
+/** This function's source is embedded in the page, so it must not refer to anything outside. */
 export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const colors = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
   const drawChart = (
@@ -56,10 +57,10 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const rates = [column('commandsPerSecond'), column('p50Us'), column('p99Us')];
   drawChart('curve', ['commands/s', 'µs', 'p50', 'p99'], rates, { y: { distr: 3 } });
 
-  // Spaces 90, 99, 99.9 and so on evenly.
-  const nines = (percent: number): number => -Math.log10(1 - percent / 100);
+  // A scale on which the percentiles 90, 99, 99.9 and so on are evenly spaced.
+  const countNines = (percent: number): number => -Math.log10(1 - percent / 100);
   const percents = data.percentiles.map(({ percent }) => percent);
-  const ticks = percents.map(nines);
+  const ticks = percents.map(countNines);
   const baseline = data.percentiles.flatMap(({ baselineUs }) => baselineUs ?? []);
   const hasBaseline = baseline.length > 0;
   drawChart(

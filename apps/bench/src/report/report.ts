@@ -1,4 +1,4 @@
-/** Renders the `--html` report: one self-contained page that needs no other file or network. */
+/** Renders the `--html` report: a self-contained page that loads no other resources. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CurvePoint, WorkloadSummary } from '../summary.ts';

@@ -22,7 +22,7 @@ const warmUpMs = 3_000;
 /** The allocation limit per command, for the client and three replicas together. */
 const bytesMax = 60;
 
-/** Sums the first byte of each command, and returns the first four bytes as the result. */
+/** Sums the first byte of each command. A command's result is its own first four bytes. */
 class SumStateMachine implements StateMachine {
   readonly #result = new Uint8Array(4);
   sum = 0;
@@ -68,30 +68,30 @@ async function startGroup(): Promise<Client> {
   return connectClient({ group: 'measured', addresses, connector: clients.connector() });
 }
 
-/** Keeps `inFlight` commands in flight. Returns a function that counts the results so far. */
+/** Keeps `inFlight` commands outstanding. Returns a getter for the number of results so far. */
 function startLoad(client: Client, inFlight: number): () => number {
   const commands = Array.from({ length: inFlight }, (_, i) => new Uint8Array(64).fill(i));
   let completed = 0;
-  let free = inFlight;
+  let freeCount = inFlight;
   let isScheduled = false;
 
   function refill(): void {
     isScheduled = false;
-    const batch = commands.slice(0, free);
-    const listener = { result: onResult, resultRange: onResult, error };
-    free = 0;
+    const batch = commands.slice(0, freeCount);
+    const listener = { result: onResult, resultRange: onResult, error: onError };
+    freeCount = 0;
     client.proposeMany(batch, listener, { timeoutMs: 30_000 });
   }
 
   function onResult(): void {
     completed += 1;
-    free += 1;
+    freeCount += 1;
     if (isScheduled) return;
     isScheduled = true;
     queueMicrotask(refill);
   }
 
-  function error(_: number, cause: Error): void {
+  function onError(_: number, cause: Error): void {
     throw cause;
   }
 

@@ -9,7 +9,9 @@ import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 
 const frameDelayMs = 10;
+/** The limits on slots in flight to measure. */
 const windows = [1, 4, 16, 64];
+/** The minimum throughput with 64 slots in flight, relative to that with one slot. */
 const ratioMin = 40;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));

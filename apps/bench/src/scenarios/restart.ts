@@ -15,7 +15,7 @@ import { waitFor } from '../wait-for.ts';
 import { encodePatch, LargeStateMachine } from './shared/large-state-machine.ts';
 
 const MiB = 1024 * 1024;
-/** The maximum cost after the longest history, relative to the shortest. */
+/** The maximum restart time and disk usage after the most commands, relative to the fewest. */
 const growthMax = 2;
 const keys = 10_000;
 const valueBytes = 100;
@@ -23,13 +23,14 @@ const commandsPerCall = 1_000;
 const callsInFlight = 20;
 const commandsPerSlotMax = 256;
 const timeoutMs = 60_000;
-/** The restarts are spread over one snapshot interval, so each replays a different amount. */
+/** The restarts are spread over one snapshot interval, so they replay different amounts of log. */
 const restarts = 7;
-/** The snapshot interval. Even the shortest history is longer than this. */
+/** The snapshot interval. Even the smallest number of commands measured fills one interval. */
 const everyBytes = 1 * MiB;
 const commandBytes = 25;
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
+/** The replica that is restarted. */
 const targetId = 3;
 
 interface Row {
@@ -73,7 +74,7 @@ async function start(group: Group, id: number): Promise<void> {
     stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
     log: fileLog(folderOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
-    // Retain little log: no replica lags for long, and retention is not what is measured.
+    // Retain few slots before each snapshot, because no replica lags for long here.
     layers: [snapshots({ store, everySlots: 0, everyBytes, retainBytes: MiB / 4 })],
     peers: members.filter((member) => member.id !== id),
     limits: { batchCommandsMax: commandsPerSlotMax },
@@ -113,14 +114,14 @@ function proposeBatch(leader: Replica, batch: number): Promise<void> {
 
 async function restart(group: Group): Promise<{ ms: number; replayedSlots: number }> {
   const before = group.replicas.get(targetId) as Replica;
-  const through = before.executedThrough;
+  const executedThrough = before.executedThrough;
   await before.close();
   group.replicas.delete(targetId);
-  const newest = Math.max(0, ...listSnapshotSlots(group));
+  const newestSnapshotSlot = Math.max(0, ...listSnapshotSlots(group));
   const startMs = performance.now();
   await start(group, targetId);
-  await waitForSlot(group, through);
-  return { ms: performance.now() - startMs, replayedSlots: through - newest };
+  await waitForSlot(group, executedThrough);
+  return { ms: performance.now() - startMs, replayedSlots: executedThrough - newestSnapshotSlot };
 }
 
 const listSnapshotSlots = (group: Group): number[] =>
@@ -135,10 +136,10 @@ const diskUsage = (group: Group, kind: string): number =>
     .reduce((sum, stats) => sum + (stats?.isFile() ? stats.size : 0), 0);
 
 async function measure(group: Group, commands: number, commandsPerSecond: number): Promise<Row> {
-  const step = Math.ceil(everyBytes / commandBytes / restarts);
+  const commandsBetweenRestarts = Math.ceil(everyBytes / commandBytes / restarts);
   const samples: { ms: number; replayedSlots: number; log: number; snapshots: number }[] = [];
   for (let i = 0; i < restarts; i += 1) {
-    await runCommands(group, step);
+    await runCommands(group, commandsBetweenRestarts);
     samples.push({
       ...(await restart(group)),
       log: diskUsage(group, 'log'),
@@ -159,7 +160,7 @@ async function measure(group: Group, commands: number, commandsPerSecond: number
 }
 
 export async function run({ small }: { readonly small?: boolean }): Promise<Verdict> {
-  const histories = small ? [1e5, 2e5, 4e5] : [1e5, 1e6, 1e7];
+  const commandTotals = small ? [1e5, 2e5, 4e5] : [1e5, 1e6, 1e7];
   const folder = mkdtempSync(join(tmpdir(), 'rsl-restart-'));
   const group: Group = { folder, network: new MemoryNetwork(), replicas: new Map() };
   const rows: Row[] = [];
@@ -167,7 +168,7 @@ export async function run({ small }: { readonly small?: boolean }): Promise<Verd
     await Promise.all(members.map(({ id }) => start(group, id)));
     await (group.replicas.get(1) as Replica).bootstrap(members);
     let executed = 0;
-    for (const commands of histories) {
+    for (const commands of commandTotals) {
       const startMs = performance.now();
       await runCommands(group, commands - executed);
       const perSecond = (1_000 * (commands - executed)) / (performance.now() - startMs);

@@ -10,7 +10,7 @@ const dimensions = {
   payload: [
     '--payload 16',
     '--payload 1024',
-    // 4 MiB in flight, because a client accepts at most 16 MiB.
+    // Keep only 4 MiB in flight, because a client allows at most 16 MiB of pending commands.
     '--payload 65536 --in-flight 64',
     '--payload 1048576 --in-flight 4',
   ],

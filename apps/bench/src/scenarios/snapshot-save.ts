@@ -1,6 +1,6 @@
 /**
  * `rsl-bench snapshot-save`: measures how saving a large state affects throughput and latency.
- * Three replicas run at half their peak rate, and quiet phases alternate with a save on each one.
+ * Three replicas run at half their peak rate. After a quiet phase (no save), each saves in turn.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,6 +25,7 @@ interface Options {
 const MiB = 1024 * 1024;
 const valueBytes = 1_024;
 const commandBytes = 100;
+/** The rate limit for deleting old snapshots. */
 const freeBytesPerSecondMax = 128 * MiB;
 
 function settingsOf({ small = false, ...options }: Options) {
@@ -36,12 +37,13 @@ function settingsOf({ small = false, ...options }: Options) {
     saveMiBPerSecond: options.saveMibPerSecond,
     keys: (stateMiB * MiB) / valueBytes,
     quietMs: 1_000 * (options.quietSeconds ?? (small ? 2 : 20)),
-    // --small only checks that the scenario works, possibly on a busy machine.
+    // The largest allowed drop in throughput during a save, as a fraction. The limits are loose
+    // with --small, which only checks that the scenario works, possibly on a busy machine.
     dipMax: small ? 0.5 : 0.1,
     p99RatioMax: small ? 50 : 2,
     saturationMs: small ? 2_000 : 6_000,
     settlingMs: small ? 1_000 : 2_000,
-    // The time that deleting the previous snapshot takes after a save, plus 50%.
+    // The time needed to delete the previous snapshot after a save, plus a 50% margin.
     deletionMs: (1_500 * stateMiB * MiB) / freeBytesPerSecondMax,
   };
 }
@@ -113,7 +115,7 @@ async function runPhases(
   const startPhase = (name: string) => leader.rpc.startPhase(name);
   const saves: Save[] = [];
   await leader.rpc.startLoad(load);
-  // Warm up the code and heap of every replica. A slow quiet phase would make the saves look good.
+  // Warm up every replica. Otherwise the first quiet phase would be slow, and saves look cheap.
   await Promise.all(replicas.map((replica) => replica.rpc.save()));
   await sleep(settlingMs);
   for (const round of [1, 2]) {
@@ -137,9 +139,9 @@ interface Results {
   readonly perSecond: number;
   readonly phases: Readonly<Record<string, PhaseStats>>;
   readonly saves: readonly Save[];
-  /** For each save together with the deletion after it, so that deferred work counts too. */
+  /** One p99 per save, including the deletion of the previous snapshot that follows the save. */
   readonly p99WithDeletionMs: readonly number[];
-  /** Pooled over all phases of each kind, so that one GC pause matters less. Has no target. */
+  /** Over all phases of each kind together, so one GC pause matters less. Informational only. */
   readonly p99OverallMs: { readonly quiet: number; readonly saving: number };
 }
 

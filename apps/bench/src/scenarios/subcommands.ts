@@ -88,7 +88,7 @@ function addSnapshotScenarios(add: AddScenario): void {
 function addRuntimeScenarios(add: AddScenario): void {
   const block = add('block', 'Measures the effect of a blocked state machine.');
   block.option('--seconds <n>', 'how long the state machine blocks', integerParser(1, 600), 30);
-  const backendHelp = 'in-memory ports, or shared TCP transports and log files';
+  const backendHelp = 'in-memory logs and transports, or shared TCP transports and log files';
   add('groups', 'Measures many groups in one process.')
     .option('--groups <n>', 'number of idle groups', integerParser(1, 100_000), 1_000)
     .option('--seconds <n>', 'how long the idle groups are observed', seconds, 10)

@@ -23,6 +23,7 @@ export interface GroupTrace {
 
 export interface StageStats {
   readonly name: string;
+  /** What was timed: `command`, `leader`, `follower <id>` or `clients`. */
   readonly subject: string;
   readonly count: number;
   readonly p50Us: number;
@@ -30,7 +31,7 @@ export interface StageStats {
   readonly maxUs: number;
 }
 
-/** A distribution other than the duration of a stage. Its name includes the unit. */
+/** A distribution that is not a stage duration, such as batch size. `name` includes the unit. */
 export interface Gauge extends Pick<Distribution, 'count' | 'max' | 'p50' | 'p99'> {
   readonly name: string;
   readonly subject: string;
@@ -58,7 +59,7 @@ export function summarizeSpan({ name, subject, intervals }: Span): StageStats {
   return { name, subject, count: latencies.count, p50Us, p99Us, maxUs: latencies.max };
 }
 
-/** Compares total times, because these add up to the whole latency and percentiles do not. */
+/** Compares the stages' total times, which add up to the whole latency, unlike percentiles. */
 export function findLongestStage(spans: readonly Span[]): LatencyBreakdown['longestStage'] {
   const stages = spans
     .filter(({ name, subject }) => subject === commandSubject && name !== totalSpanName)

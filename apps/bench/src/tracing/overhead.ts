@@ -12,7 +12,7 @@ export interface TracingOverhead {
   readonly marginPercent: number;
 }
 
-/** `sample` returns commands per second. The order ABBA cancels out a drift in machine speed. */
+/** `sample` returns commands per second. Pairs alternate their order to cancel out drift. */
 export async function measureOverhead(
   pairs: number,
   sample: (isTraced: boolean) => Promise<number>,
@@ -26,7 +26,7 @@ export async function measureOverhead(
     losses.push(isFirstTraced ? second - first : first - second);
   }
   const meanLoss = mean(losses);
-  const error = Math.sqrt(mean(losses.map((loss) => (loss - meanLoss) ** 2)) / (pairs - 1));
+  const standardError = Math.sqrt(mean(losses.map((loss) => (loss - meanLoss) ** 2)) / (pairs - 1));
   const percentOf = (value: number): number => roundTo((100 * value) / mean(untraced), 1);
-  return { pairs, percent: percentOf(meanLoss), marginPercent: percentOf(2 * error) };
+  return { pairs, percent: percentOf(meanLoss), marginPercent: percentOf(2 * standardError) };
 }

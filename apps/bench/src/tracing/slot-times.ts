@@ -13,12 +13,12 @@ export function slotTimesOf(
   const times = new Map<number, number>();
   // Votes are cumulative: a vote also covers all slots since the previous vote.
   const isVote = stage === 'voted' || stage === 'vote-received';
-  let through: number | undefined;
+  let highestSlot: number | undefined;
   for (const [eventStage, slot, atMs, eventPeer] of events) {
     if (eventStage !== stage || (peer !== undefined && eventPeer !== peer)) continue;
-    const first = isVote && through !== undefined ? through + 1 : slot;
+    const first = isVote && highestSlot !== undefined ? highestSlot + 1 : slot;
     for (let s = first; s <= slot; s += 1) if (!times.has(s)) times.set(s, atMs);
-    through = Math.max(through ?? slot, slot);
+    highestSlot = Math.max(highestSlot ?? slot, slot);
   }
   return times;
 }

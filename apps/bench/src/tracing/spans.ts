@@ -8,7 +8,7 @@ export interface ReplicaTrace extends RecordedTrace {
   readonly isLeader: boolean;
 }
 
-/** A sampled command as recorded by its client. The times are on the shared clock. */
+/** A traced command as recorded by its client, with times on the clock shared by all processes. */
 export interface SampledCommand {
   readonly commandId: number;
   readonly sentMs: number;
@@ -23,6 +23,7 @@ export interface ClientTrace {
 /** One stage, with an interval for every slot or command for which both ends were recorded. */
 export interface Span {
   readonly name: string;
+  /** What was timed: `command`, `leader`, `follower <id>` or `clients`. */
   readonly subject: string;
   readonly intervals: readonly Interval[];
 }
@@ -36,7 +37,7 @@ export const replicaLabelOf = ({ id, isLeader }: ReplicaTrace): string =>
 
 export interface LeaderTimeline {
   readonly leader: ReplicaTrace;
-  /** When the batch reached the log or the transport, at the end of the turn that formed it. */
+  /** When the slot's batch was first passed to the log or the transport. */
   readonly proposed: SlotTimes;
   /** When the leader had the votes of a majority. Its own vote counts once it is durable. */
   readonly decided: SlotTimes;
@@ -67,15 +68,15 @@ export function buildSpans(replicas: readonly ReplicaTrace[], clients: ClientTra
   ];
 }
 
-/** The five stages are consecutive and add up to the total. */
+/** The stages are consecutive, so they add up to the last span, which is the total. */
 function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimeline): Span[] {
   const { sampledCommands, events } = timeline.leader;
   const slots = new Map<number, number[]>();
   for (const [id, slot] of sampledCommands) slots.set(id, [...(slots.get(id) ?? []), slot]);
   const executing = slotTimesOf(events, 'executing');
   const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
-  const paths = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // Commands are reused, so keep only the slot whose times fall within this command's lifetime.
+  const timesPerCommand = commands.flatMap(({ completedMs, sentMs, commandId }) => {
+    // Command IDs repeat, so keep only the slot whose times lie between send and completion.
     const candidates = (slots.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),
@@ -88,7 +89,7 @@ function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimel
   const toSpan = (name: string, from: number, to: number): Span => ({
     name,
     subject: commandSubject,
-    intervals: paths.map((times) => [times[from] ?? NaN, times[to] ?? NaN]),
+    intervals: timesPerCommand.map((times) => [times[from] ?? NaN, times[to] ?? NaN]),
   });
   return [
     toSpan('client to proposal', 0, 1),
@@ -109,7 +110,7 @@ function leaderSpans(leader: ReplicaTrace): Span[] {
   ];
 }
 
-/** The first six stages are consecutive, from the proposal until the leader receives the vote. */
+/** The stages from 'proposal to send' through 'network to leader' are consecutive. */
 function followerSpans(follower: ReplicaTrace, { leader, proposed }: LeaderTimeline): Span[] {
   const { gcPauses, id, events } = follower;
   const subject = replicaLabelOf(follower);

@@ -1,14 +1,19 @@
-/** Wraps a replica's ports to record trace events. With tracing off, they only forward calls. */
+/**
+ * Wraps a replica's log, transport and state machine to record trace events. With tracing off, the
+ * wrappers only forward calls. A `Port` is the factory that opens a log or a transport.
+ */
 import type { Batch, BatchResults, Port, ProcessContext, StateMachine } from '@rsl/core';
 import type { Endpoint, LogStore, Transport, TransportEvents } from '@rsl/core/protocol';
 import { isSampled, type Tracer } from './tracer.ts';
 
 // The layout of 2a and 2b frames is specified in docs/reference/wire-format.md.
+/** The value of header byte 2 in all Paxos messages. Byte 3 is the message kind. */
 const paxosChannel = 0;
 const [phase2a, phase2b] = [3, 4];
-/** After the frame header and the ballot. In a 2a, the slot follows the 8-byte `base` field. */
-const throughOffset = 32 + 10;
-const slotOffset = throughOffset + 8;
+/** In a 2b, the last accepted slot follows the 32-byte frame header and the 10-byte ballot. */
+const votedThroughOffset = 32 + 10;
+/** A 2a has another 8-byte field at that offset, followed by the proposed slot. */
+const proposedSlotOffset = votedThroughOffset + 8;
 
 /** Records when each vote is appended and when it becomes durable. */
 export function traceLog(log: Port<LogStore>, tracer: Tracer): Port<LogStore> {
@@ -35,13 +40,13 @@ function wrapStore(log: LogStore, tracer: Tracer): LogStore {
   };
 }
 
-type TransportPort = Port<Transport, ProcessContext>;
+type TransportFactory = Port<Transport, ProcessContext>;
 
 /** Records when each 2a and 2b is sent or received. */
-export function traceTransport(port: TransportPort, tracer: Tracer): TransportPort {
+export function traceTransport(factory: TransportFactory, tracer: Tracer): TransportFactory {
   return {
     async open(context) {
-      const transport = await port.open(context);
+      const transport = await factory.open(context);
       return {
         address: transport.address,
         open: (local, on) => wrapEndpoint(transport.open(local, wrapEvents(on, tracer)), tracer),
@@ -108,8 +113,8 @@ function recordSampledCommands(batch: Batch, tracer: Tracer, samplingInterval: n
   }
 }
 
-const proposedSlotOf = (frame: Uint8Array) => readSlot(frame, phase2a, slotOffset);
-const votedThroughOf = (frame: Uint8Array) => readSlot(frame, phase2b, throughOffset);
+const proposedSlotOf = (frame: Uint8Array) => readSlot(frame, phase2a, proposedSlotOffset);
+const votedThroughOf = (frame: Uint8Array) => readSlot(frame, phase2b, votedThroughOffset);
 
 /** Returns undefined unless the frame is a Paxos message of this kind. */
 function readSlot(frame: Uint8Array, kind: number, offset: number): number | undefined {

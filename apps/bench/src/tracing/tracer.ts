@@ -23,12 +23,12 @@ export interface RecordedTrace {
   readonly gcPauses: readonly Interval[];
 }
 
-/** One command in this many is sampled. */
+/** Returns n such that one in every n commands is sampled. */
 export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 ? 1 : 1_024);
 
 /**
- * Depends only on the random command ID, so clients and replicas agree without communicating. It
- * tests the high bits, because the low bits are periodic and would select fixed batch positions.
+ * Uses only the random command ID, so clients and replicas sample the same commands. The test uses
+ * the ID's high bits, because its low bits repeat and would select fixed positions in each batch.
  */
 export const isSampled = (id: number, interval: number): boolean => id * interval < 2 ** 32;
 

@@ -30,6 +30,7 @@ export interface ReplayOptions {
   readonly data: string;
   /** Defaults to the last slot known to be decided. */
   readonly through?: number;
+  /** The slots that the servers skipped with `--skip-slot`, which replay must skip too. */
   readonly skipSlot: readonly number[];
   /** If set, a snapshot of the resulting state is written to this directory. */
   readonly to?: string;

@@ -1,4 +1,4 @@
-/** Encodes bundles: consecutive commands of one client that are proposed or read as a unit. */
+/** Encodes bundles: consecutive Redis commands of one client, proposed or executed as a unit. */
 import type { Args } from '../args.ts';
 import { varintLength, writeVarint } from '../encoding.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
@@ -54,7 +54,7 @@ export class BundleWriter {
     this.count++;
   }
 
-  /** Adds a transaction that runs `queued` only if every watched key still has its version. */
+  /** Adds a transaction that runs `queued` only if each watched key still has the given version. */
   addExec(watched: ReadonlyMap<string, number>, queued: BundleWriter): void {
     const length = execLength(watched, queued);
     this.#reserve(length + varintLength(length));

@@ -1,4 +1,4 @@
-/** Decodes the commands of a bundle and executes them on the keyspace. */
+/** Decodes and executes a bundle, which is a sequence of encoded Redis commands from one client. */
 import { Args } from '../args.ts';
 import type { Cursor } from '../encoding.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -9,7 +9,7 @@ import { stateCommandById } from '../state-commands/state-commands.ts';
 
 export const execCommandId = 1;
 
-/** Safe to share, because command execution is synchronous and never reentrant. */
+/** Reused for every command, which is safe because execution is synchronous and not reentrant. */
 const args = new Args();
 
 /** Executes the command at the cursor and advances past it. */

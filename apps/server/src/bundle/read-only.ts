@@ -1,9 +1,10 @@
-/** Determines which commands and bundles may be served from local state, bypassing the log. */
+/** Decides whether a command, or a bundle (encoded sequence) of them, may bypass the log. */
 import type { Cursor } from '../encoding.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { enterCommand, execCommandId } from './execute.ts';
 
+/** A `pure` command, such as PING, uses no state at all. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
   kind === 'read' || kind === 'pure';
 

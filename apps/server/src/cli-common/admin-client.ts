@@ -93,7 +93,7 @@ export class AdminClient {
   }
 }
 
-/** Returns the reply, the number of bytes needed if it is incomplete, or undefined if invalid. */
+/** Returns the reply; or, if incomplete, the bytes needed so far; or undefined if it is invalid. */
 function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   const lineEnd = bytes.indexOf('\r\n');
   if (lineEnd < 0) return bytes.length < 4_096 ? bytes.length + 1 : undefined;

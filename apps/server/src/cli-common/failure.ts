@@ -3,7 +3,7 @@ import { errorCodes, type RslErrorCode } from '@rsl/core';
 import { CommanderError } from 'commander';
 import { isRslError } from '../is-rsl-error.ts';
 
-/** 0: no failure (`--help`). 1: failed. 2: invalid options. 3: the change may still complete. */
+/** 0: `--help`. 1: failure. 2: invalid options. 3: a membership change may still complete. */
 export function exitCodeOf(error: unknown): 0 | 1 | 2 | 3 {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const code = isRslError(error) ? error.code : parseErrorReply(error)?.code;
@@ -40,6 +40,6 @@ function parseErrorReply(
 const cleanUsageError = (message: string): string =>
   message.replace(/^error: /, '').replace('(outputHelp)', 'missing command; see --help');
 
-/** Messages with these codes already include advice, which `errorCodes` would only repeat. */
+/** Messages with these codes already include advice, so `errorCodes[code].action` is omitted. */
 const includesAdvice = (code: string): boolean =>
   ['RSL_INVALID_OPTION', 'RSL_DEVICE_UNAVAILABLE', 'RSL_STATE_MACHINE_FAILED'].includes(code);

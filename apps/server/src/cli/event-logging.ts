@@ -24,7 +24,7 @@ export function logReplicaEvents(replica: Replica, logger: Logger): void {
   warnIfNonVoter(replica, logger);
 }
 
-/** A replica whose store is not a member still works, but the group is one vote short. */
+/** Membership is tied to a store (a data directory). With another store, a replica cannot vote. */
 function warnIfNonVoter(replica: Replica, logger: Logger): void {
   const { state, store, members, self } = replica.status();
   if (state !== 'non-voter') return;

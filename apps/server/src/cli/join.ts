@@ -11,7 +11,7 @@ export async function joinGroup({ member, ...settings }: JoinSettings): Promise<
   await startServer({ ...settings, bootstrap: false, members });
 }
 
-/** If the replica already has a log, it uses the stored membership when `member` is down. */
+/** Queries `member`. If that fails on a restart, returns [] and the stored membership applies. */
 async function fetchMembers(
   member: HostPort,
   { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,

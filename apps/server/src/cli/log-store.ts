@@ -21,6 +21,7 @@ export function parseNvmLogPath(text: string): string {
   throw new InvalidArgumentError('Expected nvm:PATH; omit the option to store the log in --data.');
 }
 
+/** Returns a factory (`Port`) for the log. The replica opens the log when it starts. */
 export function openLog(
   settings: LogSettings & Pick<StartSettings, 'direct' | 'moved'>,
 ): Port<LogStore> {
@@ -36,9 +37,11 @@ export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): bool
 const slotOverheadBytes = 128;
 
 /**
- * Caps snapshot intervals and log retention for a persistent-memory log, whose size is fixed. The
- * log must hold two snapshot intervals plus the retained slots before them, so each of the three
- * gets an eighth. The rest is for commands proposed while a snapshot is being saved.
+ * Returns the snapshot intervals and log retention. A persistent-memory log has a fixed size, so
+ * each snapshot interval, and the log retained for lagging followers (`retainBytes`), is capped at
+ * 1/8 of that size. `keepBytesMax` bounds all of the log before the newest snapshot, whatever it is
+ * retained for, and is capped at 3/8. The rest is for commands proposed after that snapshot,
+ * including while the next snapshot is being saved.
  */
 export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) {
   const { log, logBytes, retainBytes, retainSlots } = settings;
@@ -47,13 +50,14 @@ export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) 
   if (log === undefined) return { everyBytes, everySlots, retainBytes, retainSlots, keepBytesMax };
   const bytes = existsSync(log) ? statSync(log).size : logBytes;
   const eighth = Math.floor(bytes / 8);
-  const slots = Math.floor(eighth / 2 / slotOverheadBytes);
+  // Limit the slot count too, so that per-slot overhead adds at most half of `eighth`.
+  const slotsMax = Math.floor(eighth / 2 / slotOverheadBytes);
   return {
-    // 0 normally disables a trigger, but a fixed-size log cannot do without them.
+    // An interval of 0 normally means never, but a fixed-size log would fill without snapshots.
     everyBytes: Math.min(everyBytes || defaultSaveOptions.everyBytes, eighth),
-    everySlots: Math.min(everySlots || defaultSaveOptions.everySlots, slots),
+    everySlots: Math.min(everySlots || defaultSaveOptions.everySlots, slotsMax),
     retainBytes: Math.min(retainBytes, eighth),
-    retainSlots: Math.min(retainSlots, slots),
+    retainSlots: Math.min(retainSlots, slotsMax),
     keepBytesMax: Math.min(keepBytesMax, 3 * eighth),
   };
 }

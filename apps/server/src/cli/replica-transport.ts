@@ -11,12 +11,13 @@ type TransportSettings = Pick<
   'allowPlaintext' | 'listen' | 'listenRdma' | 'sharedKeyFile' | 'transport'
 >;
 
-/** Throws RSL_INVALID_OPTION if RDMA is selected and no shared key can be read. */
+/** Returns a factory (`Port`). Throws RSL_INVALID_OPTION if RDMA has no readable shared key. */
 export function openTransport(settings: TransportSettings): Port<Transport, ProcessContext> {
   const { allowPlaintext, listen, listenRdma = listen, sharedKeyFile, transport } = settings;
   const overTcp = tcp({ listen: formatAddress(listen), allowPlaintext });
   if (transport === 'tcp') return overTcp;
   const overRdma = rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(sharedKeyFile) });
+  // With `both`, consensus messages use RDMA, and bulk data such as snapshots uses TCP.
   return transport === 'rdma' ? overRdma : lanes({ votes: overRdma, bulk: overTcp });
 }
 

@@ -9,6 +9,7 @@ export interface StartSettings {
   readonly group: string;
   /** The initial peers. Once the replica has been in a group, its stored membership applies. */
   readonly members: readonly PeerAddress[];
+  /** The listen address for Redis clients. */
   readonly client: HostPort;
   /** The listen address for clients of @rsl/core/client, which are not served by default. */
   readonly sessionListen?: HostPort;
@@ -16,7 +17,7 @@ export interface StartSettings {
   readonly listen: HostPort;
   /** The RDMA listen address for transport `both`, in which case `listen` is the TCP address. */
   readonly listenRdma?: HostPort;
-  /** `both` can also reach peers that have only one of the two transports. */
+  /** With `both`, the replica can also reach peers that use only TCP or only RDMA. */
   readonly transport: 'tcp' | 'rdma' | 'both';
   /** Required for transports `rdma` and `both`. */
   readonly sharedKeyFile?: string;
@@ -28,7 +29,7 @@ export interface StartSettings {
   /** Bypass the page cache when writing files under `data`. */
   readonly direct: boolean;
   readonly bootstrap: boolean;
-  /** After losing its disk, a member automatically rejoins with its new store. */
+  /** A member that lost its disk and restarts empty regains its vote automatically. */
   readonly renewLostStores: boolean;
   readonly allowPlaintext: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
@@ -38,6 +39,7 @@ export interface StartSettings {
   readonly isolation: 'inline' | 'thread';
   readonly logLevel: string;
   readonly logFormat: LogFormat;
+  // number-options.ts describes the numeric settings below.
   readonly timeoutMs: number;
   readonly electionTimeoutMs: number;
   readonly maxConnections: number;

@@ -21,10 +21,11 @@ import { scaleSlowThresholds, scaleTimings } from './timings.ts';
 
 /** How long shutdown waits for pending commands before it destroys client connections. */
 const closeTimeoutMs = 5_000;
+/** The process exits with code 1 if the whole shutdown takes longer than this. */
 const stopTimeoutMs = 15_000;
-/** A removed server disconnects its clients gradually over this period. */
+/** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
-/** A removed replica that still runs after this long was added back, and needs a restart. */
+/** A removed replica stops by itself. If still running after this long, it was added back. */
 const retireTimeoutMs = 15_000;
 
 /** Resolves once clients are being served. The process then runs until it is stopped. */
@@ -34,9 +35,10 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const machine = new KeyValueMachine(settings.maxOutputBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
   const members = new MembersAdmin(logger, { renewsLostStores: settings.renewLostStores });
+  // Layers are plugins that extend the replica, here with snapshots and membership changes.
   const layers = [openSnapshots(settings, snapshotAdmin), members.layer];
   const replica = await openReplica(settings, machine, layers, logger);
-  // Subscribe before the next await: the event fires only once, possibly before clients are served.
+  // Subscribe before the next await, because `stopped` fires only once and may fire during startup.
   const stopped = new Promise<RslError | undefined>((resolve) => {
     replica.on('stopped', ({ error }) => resolve(error));
   });
@@ -47,7 +49,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
   void members.retired.then(() => {
     server.drain(drainMs);
     setTimeout(() => void stop('added back to the group', 1), retireTimeoutMs).unref();
-    // Session clients need no draining: they resend unanswered commands to another replica.
+    // Clients of @rsl/core/client need no draining, because they retry on another replica.
     return sessionServer?.close();
   });
   const endpoints = {
@@ -181,7 +183,7 @@ function installShutdown(
   void stopped.then((error) => {
     if (error === undefined) return;
     process.stderr.write(`${formatFailure(error)}\n`);
-    // Removal is deliberate, so exit with 0 to keep a supervisor from restarting the server.
+    // RSL_RETIRED means removed from the group. Exit with 0, so that no supervisor restarts it.
     void stop(error.code, error.code === 'RSL_RETIRED' ? 0 : 1);
   });
   return stop;

@@ -6,7 +6,7 @@ import {
   type Timings,
 } from '@rsl/core';
 
-/** A network that needs a longer election timeout needs all other network timeouts longer too. */
+/** Scales the other network timeouts in proportion to the election timeout. */
 export function scaleTimings(electionTimeoutMs: number): Partial<Timings> {
   const { candidateTimeoutMsMin, heartbeatMs, learnRetryMs, learnStallMs } = defaultTimings;
   const scale = createScaler(electionTimeoutMs);
@@ -20,7 +20,7 @@ export function scaleTimings(electionTimeoutMs: number): Partial<Timings> {
   };
 }
 
-/** Operations are slow when they delay a heartbeat or use up half of the election timeout. */
+/** Scales the durations above which execution or an event loop iteration is logged as slow. */
 export function scaleSlowThresholds(electionTimeoutMs: number): Partial<SlowThresholds> {
   const { executeMs, turnMs } = defaultSlowThresholds;
   const scale = createScaler(electionTimeoutMs);

@@ -19,7 +19,7 @@ const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCas
 /**
  * The `connectClient` codec for `rsl-server --session-listen`. It supports the commands on keys,
  * PING and ECHO, and decodes bulk strings as UTF-8. `query` accepts only read-only commands, which
- * excludes TTL and PTTL because their replies depend on a timestamp from the log.
+ * excludes TTL and PTTL because they need the current time, which only a proposal provides.
  *
  * Calls fail with:
  * - RSL_INVALID_OPTION for an unsupported command or a wrong number of arguments. Nothing was sent.
@@ -40,6 +40,7 @@ function createCodec(bulk: BulkFormat): CommandCodec<Command, Reply> {
   };
 }
 
+/** Encodes the command in the server's log format (a bundle), requesting RESP2 replies. */
 function encode(command: Command, isQuery: boolean): Uint8Array {
   const bundle = new BundleWriter(2, 0);
   if (!('multi' in command)) {

@@ -4,7 +4,7 @@ import { CommandFailedError, FrameError, RslError } from '@rsl/core';
 /** Whether bulk strings are decoded as UTF-8 or returned as bytes. */
 export type BulkFormat = 'text' | 'bytes';
 
-/** A decoded reply. Unsafe integers are bigints. Errors occur only in the reply to a `multi`. */
+/** A decoded reply. Integers beyond 2^53 − 1 are bigints. Errors occur only in a `multi` reply. */
 export type Reply =
   | string
   | Uint8Array
@@ -14,13 +14,13 @@ export type Reply =
   | CommandFailedError
   | readonly Reply[];
 
-/** `result` must hold exactly one reply. Throws CommandFailedError for an error reply. */
-export function decodeReply(result: Uint8Array, bulk: BulkFormat): Reply {
+/** `result` holds one reply, or is empty if that was too large. Error replies are thrown. */
+export function decodeReply(result: Uint8Array, bulkFormat: BulkFormat): Reply {
   if (result.length === 0) {
     const message = 'the command was executed, but its reply exceeded 64 MiB';
     throw new RslError('RSL_RESULT_GONE', 'executed', message);
   }
-  const reader = new ReplyReader(result, bulk);
+  const reader = new ReplyReader(result, bulkFormat);
   const reply = reader.next();
   reader.end();
   if (reply instanceof CommandFailedError) throw reply;
@@ -29,12 +29,12 @@ export function decodeReply(result: Uint8Array, bulk: BulkFormat): Reply {
 
 class ReplyReader {
   readonly #bytes: Buffer;
-  readonly #bulk: BulkFormat;
+  readonly #bulkFormat: BulkFormat;
   #offset = 0;
 
-  constructor(bytes: Uint8Array, bulk: BulkFormat) {
+  constructor(bytes: Uint8Array, bulkFormat: BulkFormat) {
     this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    this.#bulk = bulk;
+    this.#bulkFormat = bulkFormat;
   }
 
   next(): Reply {
@@ -75,7 +75,7 @@ class ReplyReader {
     if (!(length >= 0) || end + 2 > this.#bytes.length) throw malformed();
     this.#offset = end + 2;
     // Copy, so that the value does not keep the whole frame in memory.
-    if (this.#bulk === 'bytes') return Buffer.from(this.#bytes.subarray(start, end));
+    if (this.#bulkFormat === 'bytes') return Buffer.from(this.#bytes.subarray(start, end));
     return this.#bytes.toString('utf8', start, end);
   }
 

@@ -1,4 +1,4 @@
-/** The units of work in a connection's pipeline. */
+/** A run is one or more consecutive commands of a connection that are executed as a unit. */
 import type { ReadLevel } from '@rsl/core';
 import type { BundleWriter } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
@@ -19,8 +19,9 @@ export class WatchedKeys {
 
 /**
  * Consecutive writes form one run and are proposed together. Consecutive reads form one run and
- * share a barrier. Runs execute strictly in order, so a read sees all earlier writes of its
- * connection and no later ones, even across a leader change.
+ * share one consistency check. `bundle` holds their encoded commands. Runs execute strictly in
+ * order, so a read sees all earlier writes of its connection and no later ones, even across a
+ * leader change.
  */
 export type CommandRun =
   | { readonly kind: 'write'; readonly receivedAtMs: number; readonly bundle: BundleWriter }
@@ -38,6 +39,7 @@ export type CommandRun =
       readonly version: RespVersion;
       readonly handler: () => Promise<DeferredReply>;
     }
+  /** RSL.SLOT, which returns the last executed slot. */
   | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly version: RespVersion }
   | {
       readonly kind: 'watch';

@@ -39,7 +39,8 @@ export class Connection implements ClientContext {
   readonly #parser: RequestParser;
   readonly #output: OutputBuffer;
   readonly #pipeline: Pipeline;
-  readonly #scratch: ReplyWriter;
+  /** Encodes replies that must wait for the replies to earlier commands. */
+  readonly #deferredReply: ReplyWriter;
   /** The commands queued since MULTI, or undefined outside a transaction. */
   #queued: BundleWriter | undefined;
   #isTransactionAborted = false;
@@ -50,6 +51,7 @@ export class Connection implements ClientContext {
   #isEnding = false;
   #isClosed = false;
   #bufferedBytes = 0;
+  /** A value that changes whenever the client sends or reads, as of the last stall check. */
   #lastProgress = 0;
   #stalledChecks = 0;
 
@@ -63,7 +65,7 @@ export class Connection implements ClientContext {
       this.#pipeline.onOutputDrained();
       this.#pump();
     });
-    this.#scratch = new ReplyWriter(slab, server.limits.outputBytesMax);
+    this.#deferredReply = new ReplyWriter(slab, server.limits.outputBytesMax);
     this.#pipeline = new Pipeline(server.replica, server.machine, server.limits, this.#output, {
       onRunFinished: () => this.#pump(),
       onReplyOverflow: () => this.#destroy(),
@@ -130,7 +132,7 @@ export class Connection implements ClientContext {
     else this.#socket.pause();
   }
 
-  /** Closes this connection if its growth takes the server-wide total over the limit. */
+  /** Updates the server-wide total, and closes this connection if it grew past that limit. */
   #updateBufferedBytes(): void {
     const { counters, limits } = this.server;
     const bytes = this.#isClosed ? 0 : this.#parser.bufferedBytes + this.#pipeline.pendingBytes;
@@ -183,6 +185,7 @@ export class Connection implements ClientContext {
     switch (command.kind) {
       case 'write':
         return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
+      // TTL and PTTL need the current time, which only a command in the log can provide.
       case 'timed-read':
         if (this.readLevel !== 'linearizable') return this.#read(command);
         return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
@@ -276,7 +279,7 @@ export class Connection implements ClientContext {
   }
 
   #enqueueAsync(command: AsyncCommand): void {
-    // Copy the arguments, because the parser reuses its own. Async commands are rare and short.
+    // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = new Args();
     args.clear(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
     let end = 0;
@@ -304,7 +307,7 @@ export class Connection implements ClientContext {
   /** Replies immediately if nothing is pending, and otherwise queues the reply in order. */
   #reply(write: (reply: ReplyWriter) => void): void {
     const isIdle = this.#pipeline.isIdle;
-    const writer = isIdle ? this.#output.reply : this.#scratch;
+    const writer = isIdle ? this.#output.reply : this.#deferredReply;
     writer.version = this.respVersion;
     try {
       write(writer);

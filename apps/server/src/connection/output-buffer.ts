@@ -1,10 +1,10 @@
-/** Buffers a connection's replies, so that all those produced in one tick take a single write. */
+/** Buffers a connection's replies, so that the replies of one tick are sent in a single write. */
 import type { Socket } from 'node:net';
 import { ReplyWriter } from '../resp/reply-writer.ts';
 import type { Slab } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
-/** Encoded replies up to this size are copied into the current chunk instead of starting one. */
+/** Encoded replies up to this size are copied into the current chunk, not queued separately. */
 const copiedBytesMax = 2 * 1024;
 const chunkBytes = 64 * 1024;
 
@@ -59,7 +59,7 @@ export class OutputBuffer {
     const wasFull = this.isFull;
     this.#finishChunk();
     this.#writeChunks();
-    // A write that completes synchronously emits no `drain`. Defer, so other connections can run.
+    // A synchronous write emits no `drain`, so report it here, after other connections have run.
     if (wasFull && !this.isFull) setImmediate(this.#onDrained);
   }
 

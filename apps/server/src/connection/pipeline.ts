@@ -1,4 +1,8 @@
-/** Executes the parsed commands of one connection in order, and writes their replies. */
+/**
+ * Executes the parsed commands of one connection in order, and writes their replies. Commands
+ * execute in runs. Consecutive writes, or consecutive reads, form one run and are encoded together
+ * in one buffer (a bundle). Any other command is a run by itself.
+ */
 import type { ReadLevel, Replica, ResultListener, RslError } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
@@ -29,11 +33,11 @@ export class Pipeline implements ResultListener {
   readonly #output: OutputBuffer;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
-  #current: CommandRun | undefined;
+  #currentRun: CommandRun | undefined;
   #isAdvancing = false;
   #isClosed = false;
   /** A read run that is paused until the output buffer drains. */
-  #paused: (CommandRun & { kind: 'read' }) | undefined;
+  #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
   #pendingCommands = 0;
   #pendingBytes = 0;
 
@@ -52,7 +56,7 @@ export class Pipeline implements ResultListener {
   }
 
   get isIdle(): boolean {
-    return this.#current === undefined && this.#runs.length === 0;
+    return this.#currentRun === undefined && this.#runs.length === 0;
   }
 
   /** The approximate memory used by unanswered commands. */
@@ -65,12 +69,12 @@ export class Pipeline implements ResultListener {
     return this.#pendingCommands < pendingCommandsMax && this.#pendingBytes < pendingBytesMax;
   }
 
-  enqueueWrite(id: number, args: Args, version: RespVersion): void {
-    this.#addCommand(this.#writeBundleFor(version, commandLength(args)), id, args);
+  enqueueWrite(commandId: number, args: Args, version: RespVersion): void {
+    this.#addCommand(this.#writeBundleFor(version, commandLength(args)), commandId, args);
   }
 
-  enqueueRead(id: number, args: Args, level: ReadLevel, version: RespVersion): void {
-    this.#addCommand(this.#readBundleFor(level, version, commandLength(args)), id, args);
+  enqueueRead(commandId: number, args: Args, level: ReadLevel, version: RespVersion): void {
+    this.#addCommand(this.#readBundleFor(level, version, commandLength(args)), commandId, args);
   }
 
   /** Queues an encoded reply after the pending commands. */
@@ -117,19 +121,19 @@ export class Pipeline implements ResultListener {
   advance(): void {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
-    while (this.#current === undefined && !this.#isClosed) {
+    while (this.#currentRun === undefined && !this.#isClosed) {
       if (this.#output.isFull) break;
       const next = this.#runs.shift();
       if (next === undefined) break;
-      this.#current = next;
+      this.#currentRun = next;
       this.#start(next);
     }
     this.#isAdvancing = false;
   }
 
   onOutputDrained(): void {
-    const run = this.#paused;
-    this.#paused = undefined;
+    const run = this.#pausedRun;
+    this.#pausedRun = undefined;
     if (run !== undefined) this.#read(run);
     this.advance();
   }
@@ -137,12 +141,12 @@ export class Pipeline implements ResultListener {
   close(): void {
     this.#isClosed = true;
     this.#runs.length = 0;
-    this.#paused = undefined;
+    this.#pausedRun = undefined;
     this.#pendingBytes = 0;
     this.#pendingCommands = 0;
   }
 
-  /** Receives the encoded replies of the current write run. Empty means they were too large. */
+  /** Receives the encoded replies of the current write run, or no bytes if they were too large. */
   result(_: number, bytes: Uint8Array): void {
     if (this.#isClosed) return;
     const isTooLong = bytes.length > this.#limits.outputBytesMax;
@@ -173,9 +177,9 @@ export class Pipeline implements ResultListener {
     return bundle;
   }
 
-  #addCommand(bundle: BundleWriter, id: number, args: Args): void {
+  #addCommand(bundle: BundleWriter, commandId: number, args: Args): void {
     const before = bundle.capacity;
-    bundle.add(id, args);
+    bundle.add(commandId, args);
     this.#pendingBytes += bundle.capacity - before;
     this.#pendingCommands++;
   }
@@ -199,18 +203,18 @@ export class Pipeline implements ResultListener {
       case 'write':
         return this.#propose(run.bundle, run.receivedAtMs);
       case 'read':
-        return this.#afterBarrier(run.level, run.receivedAtMs, () => this.#read(run));
+        return this.#whenReadable(run.level, run.receivedAtMs, () => this.#read(run));
       case 'reply':
         this.#output.append(run.bytes);
         return this.#finish();
       case 'async':
         return this.#runAsync(run);
       case 'slot':
-        return this.#afterBarrier('local', run.receivedAtMs, (slot) =>
+        return this.#whenReadable('local', run.receivedAtMs, (slot) =>
           this.#replyWithSlot(run.version, slot),
         );
       case 'watch':
-        return this.#afterBarrier('linearizable', run.receivedAtMs, () => this.#watch(run));
+        return this.#whenReadable('linearizable', run.receivedAtMs, () => this.#watch(run));
       case 'exec':
         return this.#exec(run);
     }
@@ -225,7 +229,8 @@ export class Pipeline implements ResultListener {
     }
   }
 
-  #afterBarrier(level: ReadLevel, receivedAtMs: number, onReady: (slot: number) => void): void {
+  /** Calls `onReady` once the local state is current enough for a read at `level`. */
+  #whenReadable(level: ReadLevel, receivedAtMs: number, onReady: (slot: number) => void): void {
     this.#replica.barrier(level, { timeoutMs: this.#remainingMs(receivedAtMs) }).then(
       (slot) => {
         if (!this.#isClosed) onReady(slot);
@@ -248,7 +253,7 @@ export class Pipeline implements ResultListener {
     }
     run.offset = cursor.offset;
     if (cursor.offset === cursor.end) this.#finish();
-    else this.#paused = run;
+    else this.#pausedRun = run;
   }
 
   #runAsync({ handler, version }: CommandRun & { kind: 'async' }): void {
@@ -296,14 +301,14 @@ export class Pipeline implements ResultListener {
     this.#propose(bundle, receivedAtMs);
   }
 
-  /** The time left until the deadline, which is measured from the run's first command. */
+  /** The time left until the timeout, which starts when the run's first command is received. */
   #remainingMs(receivedAtMs: number): number {
     return Math.max(1, Math.ceil(this.#limits.timeoutMs - (performance.now() - receivedAtMs)));
   }
 
   /** Answers every command of the current run with the error. */
   #fail(error: unknown): void {
-    const run = this.#current;
+    const run = this.#currentRun;
     if (run === undefined) return;
     if (run.kind === 'watch') run.watches.hasFailed = true;
     const text = formatErrorReply(error);
@@ -313,9 +318,9 @@ export class Pipeline implements ResultListener {
   }
 
   #finish(): void {
-    const run = this.#current;
+    const run = this.#currentRun;
     if (run === undefined) return;
-    this.#current = undefined;
+    this.#currentRun = undefined;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();

@@ -19,6 +19,7 @@ export function* formatDamage({ damage, damageCount }: DamageReport): Generator<
 export const formatInUseWarning = (usedBy: string): string =>
   `in use by ${usedBy}: the files may have changed while they were read`;
 
+/** A group has an `initialState` if it was created from another group's snapshot. */
 export function formatMembership({ firstSlot, initialState, members, number }: Membership): string {
   const text = `${number} from slot ${firstSlot}: ${members.map(formatMember).join('; ')}`;
   if (initialState === undefined) return text;

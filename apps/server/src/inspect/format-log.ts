@@ -1,4 +1,7 @@
-/** Formats the summary that `inspect log` prints after the records. */
+/**
+ * Formats the summary that `inspect log` prints after the records. A store is the durable state of
+ * one replica. Its version (start count and log position) lets peers detect a rollback.
+ */
 import path from 'node:path';
 import { formatBallot } from '@rsl/core/protocol';
 import type { InspectedSegment, InspectedStore, LogReport } from '@rsl/log-file/inspect';
@@ -44,7 +47,7 @@ function formatSegment(segment: InspectedSegment): string {
   if (store === undefined) return `${name}  ${bytes} bytes, unreadable`;
   const notes = [
     `${usedBytes} of ${bytes} bytes used`,
-    `record groups: ${groups}`,
+    `write groups: ${groups}`,
     ...(copied === 'files' ? ['the file was copied or restored'] : []),
     ...(copied === 'device' ? ['on another device'] : []),
     ...(wasRemoved ? ['removed while being read'] : []),

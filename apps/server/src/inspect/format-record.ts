@@ -3,9 +3,9 @@ import { formatBallot } from '@rsl/core/protocol';
 import type { InspectedRecord } from '@rsl/log-file/inspect';
 import { formatMembership } from './format-common.ts';
 
-type Record = InspectedRecord['record'];
+type LogRecord = InspectedRecord['record'];
 
-export function formatRecord(record: Record): string {
+export function formatRecord(record: LogRecord): string {
   switch (record.kind) {
     case 'vote':
     case 'decided':
@@ -15,12 +15,15 @@ export function formatRecord(record: Record): string {
     case 'configuration':
     case 'bootstrap':
       return `${record.kind} ${formatMembership(record.membership)}`;
+    // Each start of the replica writes this record, with the number of starts so far.
     case 'start':
       return `start ${record.count}, nonce ${record.nonce}`;
+    // The last known start count and log position of each peer's store, to detect a rollback.
     case 'store-versions':
       return `store versions of ${record.storeVersions.length} stores`;
     case 'lease':
       return `lease of ${record.leaseMs} ms`;
+    // In a log that several groups share, identifies the replica to which records belong.
     case 'owner':
       return `store ${record.owner.store} of replica ${record.owner.replica}`;
     case 'lost-vote':
@@ -32,7 +35,7 @@ export function formatRecord(record: Record): string {
   }
 }
 
-function formatValueRecord(record: Extract<Record, { kind: 'vote' | 'decided' }>): string {
+function formatValueRecord(record: Extract<LogRecord, { kind: 'vote' | 'decided' }>): string {
   const { ballot, bytes, checksum, kind, slot, value } = record;
   const ballotText = ballot === undefined ? '' : `, ballot ${formatBallot(ballot)}`;
   const crc = checksum.toString(16).padStart(8, '0');
@@ -40,7 +43,7 @@ function formatValueRecord(record: Extract<Record, { kind: 'vote' | 'decided' }>
   return `${kind}, slot ${slot}${ballotText}, ${bytes} bytes, CRC ${crc}${mismatch}`;
 }
 
-export function recordToJson(record: Record): object {
+export function recordToJson(record: LogRecord): object {
   if (record.kind !== 'vote' && record.kind !== 'decided') return record;
   const { value, ...fields } = record;
   return { ...fields, lost: value === undefined };

@@ -1,4 +1,4 @@
-/** Runs `rsl-server inspect`. Exits with 0 if intact, 1 if damaged, and 2 if inspection fails. */
+/** Runs `rsl-server inspect`. Exit codes: 0 for intact files, 1 for damage, 2 for any failure. */
 import { formatFailure } from '../cli-common/failure.ts';
 import type { InspectActions } from './inspect-command.ts';
 import { printLog } from './inspect-log.ts';
@@ -13,7 +13,7 @@ export const inspectActions: InspectActions = {
 async function runInspection(
   print: (output: TextWriter) => Promise<{ readonly damageCount: number }>,
 ): Promise<void> {
-  // The reader closed the pipe, as `| head` does.
+  // Exit quietly if the reader of stdout closes the pipe, as `| head` does.
   process.stdout.on('error', () => process.exit(2));
   const output = new TextWriter(process.stdout);
   try {

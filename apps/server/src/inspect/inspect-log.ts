@@ -33,6 +33,7 @@ function filterByGroup(report: LogReport, group: string): LogReport {
   throw new InvalidOptionError('group', `${problem}; its groups are ${names.join(', ')}${more}`);
 }
 
+/** Prints the records that were written with one fsync. */
 async function printRecords(
   { file, records }: InspectedGroup,
   options: InspectLogOptions,
@@ -71,5 +72,6 @@ const formatJson = (file: string, { copied, group, offset, record }: InspectedRe
 function formatLine(file: string, entry: InspectedRecord, options: InspectLogOptions): string {
   const { copied, group, offset, record } = entry;
   const prefix = options.group === undefined ? `${JSON.stringify(group)}  ` : '';
-  return `${file}:${offset}  ${prefix}${formatRecord(record)}${copied ? ' (copied forward)' : ''}`;
+  const suffix = copied ? ' (rewritten by compaction)' : '';
+  return `${file}:${offset}  ${prefix}${formatRecord(record)}${suffix}`;
 }

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 
-/** Values are encoded in chunks of this size. A multiple of 3 avoids base64 padding in between. */
+/** Bytes are encoded in chunks of this size. It is a multiple of 3, so base64 adds no padding. */
 const chunkBytes = 48 * 1024;
 const bufferedLengthMax = 64 * 1024;
 

@@ -5,7 +5,7 @@ import { InvalidArgumentError } from 'commander';
 
 const membersMax = 31;
 
-/** Parses `ID=HOST:PORT,…`. An optional `/HOST:PORT` suffix is the address for session clients. */
+/** Parses `ID=HOST:PORT,…`. An optional `/HOST:PORT` suffix is the address for library clients. */
 export function parseMemberList(text: string): readonly PeerAddress[] {
   const members = text.split(',').map(parseMember);
   const hasDuplicates = (values: readonly unknown[]): boolean =>
@@ -25,11 +25,11 @@ export function parseMemberList(text: string): readonly PeerAddress[] {
 }
 
 function parseMember(part: string): PeerAddress {
-  const [, id = '', peers = '', clients] = /^(\d{1,5})=([^/]+)(?:\/(.+))?$/.exec(part) ?? [];
-  const isRdma = peers.startsWith('rdma:');
-  const peer = normalizeAddress(isRdma ? peers.slice(5) : peers);
-  const client = clients === undefined ? undefined : normalizeAddress(clients);
-  const isInvalid = peer === undefined || (clients !== undefined && client === undefined);
+  const [, id = '', peerText = '', clientText] = /^(\d{1,5})=([^/]+)(?:\/(.+))?$/.exec(part) ?? [];
+  const isRdma = peerText.startsWith('rdma:');
+  const peer = normalizeAddress(isRdma ? peerText.slice(5) : peerText);
+  const client = clientText === undefined ? undefined : normalizeAddress(clientText);
+  const isInvalid = peer === undefined || (clientText !== undefined && client === undefined);
   if (isInvalid || Number(id) < 1 || Number(id) > 65_535) {
     throw new InvalidArgumentError(
       `'${part}' is not ID=HOST:PORT or ID=HOST:PORT/HOST:PORT (IDs and ports are 1 to 65535).`,
@@ -39,7 +39,7 @@ function parseMember(part: string): PeerAddress {
   return { id: Number(id), addresses: client === undefined ? addresses : { ...addresses, client } };
 }
 
-/** Returns the canonical form, or undefined if invalid. Port 0 cannot be connected to. */
+/** Returns the canonical form, or undefined if the address is invalid or has port 0. */
 function normalizeAddress(text: string): string | undefined {
   const parsed = parseAddress(text);
   return parsed === undefined || parsed.port === 0 ? undefined : formatAddress(parsed);

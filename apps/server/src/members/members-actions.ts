@@ -65,7 +65,7 @@ function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   return new ChangeUnfinishedError(`the change may still apply, see \`members list\`: ${reason}`);
 }
 
-/** Polls on a second connection, because the change blocks the first. Errors are ignored. */
+/** Polls on a second connection, because the change request occupies the first. Ignores errors. */
 async function reportProgress(client: HostPort, signal: AbortSignal): Promise<void> {
   let lastLine = '';
   const poll = async (server: AdminClient): Promise<void> => {

@@ -14,17 +14,19 @@ import type { Logger } from '@rsl/core';
 /** The reply to RSL.MEMBERS LIST. */
 export interface MembersState extends GroupStatus {
   readonly members: readonly (GroupMember & { readonly lagSlots: number })[];
-  /** The members that the active change, or a change requested on this server, is waiting for. */
+  /** The members that must catch up before the pending membership change can take effect. */
   readonly changeWaitingFor: readonly LaggingMember[];
 }
 
 export class MembersAdmin {
+  /** The plugin that implements membership changes. Pass it to `startReplica` in `layers`. */
   readonly layer: ConfigChange;
   /** Resolves when this replica has been removed and the group does not need its data. */
   readonly retired: Promise<void>;
   readonly #logger: Logger;
   #lagging: readonly LaggingMember[] = [];
 
+  /** With `renewsLostStores`, a member that lost its disk regains its vote automatically. */
   constructor(logger: Logger, options: { readonly renewsLostStores: boolean }) {
     this.#logger = logger;
     let onRetired = (): void => undefined;

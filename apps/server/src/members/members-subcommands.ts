@@ -60,7 +60,7 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
 export const findMembersSubcommand = (name: string): MembersSubcommand | undefined =>
   Object.hasOwn(membersSubcommands, name) ? membersSubcommands[name] : undefined;
 
-/** Retains the member's current addresses, such as its client address, unless they are replaced. */
+/** Adds the member's current addresses of the kinds that the change does not specify. */
 function mergeAddresses(
   { addresses, id }: PeerAddress,
   group: GroupStatus | undefined,

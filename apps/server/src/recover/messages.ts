@@ -1,4 +1,4 @@
-/** The explanations that `rsl-server recover` prints for the operator. */
+/** The text of `rsl-server recover`, which creates a new group from one surviving replica. */
 import type { Member } from '@rsl/core/protocol';
 import type { Survivor } from './survivor.ts';
 

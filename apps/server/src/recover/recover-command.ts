@@ -3,13 +3,14 @@ import type { Command } from 'commander';
 import { collectSlot, parseGroupName, parseReplicaId } from '../cli-common/option-parsers.ts';
 
 export interface RecoverOptions {
-  /** The survivor's data directory. */
+  /** The data directory of the surviving replica. */
   readonly data: string;
   /** The data directory for the new group's first replica. Must be empty or missing. */
   readonly to: string;
-  /** `id` and `group` default to those of the survivor. */
+  /** `id` and `group` default to those of the surviving replica. */
   readonly id?: number;
   readonly group?: string;
+  /** The slots that the servers skipped with `--skip-slot`, which recovery must skip too. */
   readonly skipSlot: readonly number[];
   /** Skips the confirmation prompt. */
   readonly yes: boolean;

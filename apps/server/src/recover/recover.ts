@@ -1,4 +1,4 @@
-/** `rsl-server recover`: turns the state of one survivor into the initial state of a new group. */
+/** `rsl-server recover`: creates a new group from one replica after a majority is lost. */
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { InvalidOptionError } from '@rsl/core';
@@ -16,8 +16,9 @@ export interface OperatorConsole {
 }
 
 /**
- * Writes the new state first and abandons the old store second. A crash in between is safe, because
- * the old store cannot form a quorum by itself. Nothing is written without confirmation.
+ * Once the operator confirms, writes the new group's state and then marks the old log as abandoned,
+ * so that it can never be started again. A crash between the two steps is safe, because the old
+ * replica cannot form a quorum by itself.
  */
 export async function recover(
   options: RecoverOptions,

@@ -1,4 +1,4 @@
-/** Encodes replies as RESP2 or RESP3 into memory from a slab. */
+/** Encodes replies as RESP2 or RESP3, into memory from a shared bump allocator (`Slab`). */
 import type { ReplySink } from './reply-sink.ts';
 import type { Slab } from './slab.ts';
 
@@ -13,7 +13,7 @@ const noBytes = Buffer.alloc(0);
 
 /**
  * Replies accumulate until `take` returns them as one buffer, which is never written to again. Once
- * they would exceed `bytesMax`, `overflowed` is set and further output is dropped.
+ * the replies would exceed `bytesMax`, `overflowed` is set and further output is dropped.
  */
 export class ReplyWriter implements ReplySink {
   version: RespVersion = 2;
@@ -108,25 +108,25 @@ export class ReplyWriter implements ReplySink {
     this.#offset += bytes.length;
   }
 
-  #writeLine(kind: number, text: string): void {
+  #writeLine(typeByte: number, text: string): void {
     if (!this.#reserve(text.length + 3)) return;
-    this.#bytes[this.#offset++] = kind;
+    this.#bytes[this.#offset++] = typeByte;
     this.#writeText(text);
     this.#endLine();
   }
 
-  #writeHeader(kind: number, value: number): void {
-    if (this.#reserve(24)) this.#writeNumber(kind, value);
+  #writeHeader(typeByte: number, value: number): void {
+    if (this.#reserve(24)) this.#writeNumber(typeByte, value);
   }
 
   #writeRaw(text: string): void {
     if (this.#reserve(text.length)) this.#writeText(text);
   }
 
-  #writeNumber(kind: number, value: number): void {
+  #writeNumber(typeByte: number, value: number): void {
     const bytes = this.#bytes;
     let offset = this.#offset;
-    bytes[offset++] = kind;
+    bytes[offset++] = typeByte;
     if (value < 0) bytes[offset++] = minus;
     let rest = Math.abs(value);
     let digits = 1;

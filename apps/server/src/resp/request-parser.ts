@@ -30,8 +30,9 @@ export class RequestParser {
   /** `#bytes` is the parser's own buffer rather than a socket chunk, so it can be appended to. */
   #ownsBuffer = false;
   #end = 0;
-  /** The start of the current command. `#offset` is the parse position within it. */
+  /** The offset in `#bytes` at which the current command starts. */
   #commandStart = 0;
+  /** The offset in `#bytes` of the next byte to parse. */
   #offset = 0;
   /** Array elements not yet read, including the name. 0 between commands. */
   #remainingArgs = 0;
@@ -71,7 +72,7 @@ export class RequestParser {
 
   /**
    * Returns true if a command was parsed, or false if more input is needed. Throws ProtocolError.
-   * `args`, and the name at `nameStart` to `nameEnd` of `args.bytes`, last until the next call.
+   * The result is in `args`, `nameStart` and `nameEnd`, and is valid until the next call.
    */
   next(): boolean {
     while (true) {
@@ -88,7 +89,7 @@ export class RequestParser {
     }
   }
 
-  /** Reads an array header or a whole inline command. Either may be empty. */
+  /** Reads an array header or a whole inline command. Returns false if more input is needed. */
   #startCommand(): boolean {
     if (this.#offset >= this.#end) return false;
     if (this.#bytes[this.#offset] !== star) return this.#readInline();

@@ -8,7 +8,7 @@ export class Slab {
   /** The start of the unreserved space. */
   offset = 0;
 
-  /** Returns the start of the reserved range in `bytes`, which this call may replace. */
+  /** Returns the range's offset in `this.bytes`. Read `this.bytes` afterwards, as it may change. */
   reserve(length: number): number {
     if (this.offset + length > this.bytes.length) {
       this.bytes = Buffer.allocUnsafeSlow(Math.max(slabBytes, length));
@@ -19,7 +19,7 @@ export class Slab {
     return start;
   }
 
-  /** Moves the end of a range. Returns false unless it is the last range and the new end fits. */
+  /** Moves the end of the most recent range. Returns false for other ranges or without space. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;

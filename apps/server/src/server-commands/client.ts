@@ -96,7 +96,7 @@ function describe(client: ClientContext): string {
   return `${pairs.join(' ')}\n`;
 }
 
-/** Accepts LINEARIZABLE, LOCAL, or AT-LEAST with a slot from RSL.SLOT on another connection. */
+/** Parses LINEARIZABLE, LOCAL, or AT-LEAST followed by a slot that RSL.SLOT returned. */
 function setReadLevel(context: ClientContext, args: Args, reply: ReplySink): void {
   if (args.is(1, 'AT-LEAST')) {
     const slot = args.count > 2 ? parseInteger(args.text(2)) : 0;
@@ -111,6 +111,7 @@ function setReadLevel(context: ClientContext, args: Args, reply: ReplySink): voi
   reply.simple('OK');
 }
 
+/** Accepts ON or OFF for compatibility with Redis, without any effect. */
 function ignoreToggle(_: ClientContext, args: Args, reply: ReplySink): void {
   if (!args.is(1, 'ON') && !args.is(1, 'OFF')) throw new CommandError(syntaxError);
   reply.simple('OK');

@@ -42,7 +42,7 @@ class CommandTable {
   }
 }
 
-/** Masks out the bit that distinguishes lower case from upper case. */
+/** Hashes a name case-insensitively, by masking out the bit that marks lower case in ASCII. */
 function bucketOf(bytes: Uint8Array, start: number, end: number): number {
   const last = Math.min(end, start + 32);
   let hash = end - start;

@@ -21,7 +21,7 @@ export interface TransactionCommand extends CommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
-/** RSL.SLOT, whose reply is known only after all earlier commands. `Pipeline` implements it. */
+/** RSL.SLOT, which returns the last executed slot once all earlier commands have completed. */
 export interface SlotCommand extends CommandSpec {
   readonly kind: 'slot';
 }
@@ -77,11 +77,13 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
+  /** Currently open connections. `accepted` and `rejected` count connections since startup. */
   connections: number;
   accepted: number;
   rejected: number;
   commands: number;
   /** Connections that the server closed for a protocol error, a stall or an exceeded limit. */
   closed: number;
+  /** The memory held by partial and unanswered commands of all connections. */
   bufferedBytes: number;
 }

@@ -93,7 +93,7 @@ const sections: Readonly<
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({
-    // Clients wait for 0 before sending commands. A replica queues commands until it is ready.
+    // Redis clients wait until this is 0. That is unnecessary, as a replica queues early commands.
     loading: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.state, startedAtMs)),
     aof_enabled: 1,
@@ -195,7 +195,7 @@ function formatSection(name: string, fields: InfoFields): string {
   return `# ${name}\r\n${lines.join('')}`;
 }
 
-/** Uses the Redis reply format, but with peer addresses instead of client addresses. */
+/** Writes the ROLE reply as Redis does, but with peer addresses instead of client addresses. */
 function writeRole(status: ReplicaStatus, reply: ReplySink): void {
   const addressOf = (id: number | undefined): [string, string] => {
     const member = status.members.find((candidate) => candidate.id === id);

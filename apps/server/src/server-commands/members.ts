@@ -64,7 +64,7 @@ function parseOptions(words: readonly string[]): ChangeOptions {
   return { force, timeoutMs };
 }
 
-/** Bootstraps the group from any of its future members. Idempotent for the same member list. */
+/** Bootstraps the group. Any listed member may run it, and repeating the same list is safe. */
 async function init(
   { replica }: ServerContext,
   { words, options }: MembersRequest,

@@ -18,7 +18,7 @@ const common = {
   group: 'server',
 } as const;
 
-/** The most that one RSL.SNAPSHOT READ returns. */
+/** The maximum size of a reply to RSL.SNAPSHOT READ. */
 const readBytesMax = 256 * 1024;
 
 export const persistenceCommands: readonly ConnectionCommand[] = [
@@ -49,7 +49,7 @@ export const persistenceCommands: readonly ConnectionCommand[] = [
   },
 ];
 
-/** These block only the calling connection. */
+/** While one of these commands runs, only the connection that sent it waits. */
 export const snapshotCommands: readonly AsyncCommand[] = [
   {
     ...common,

@@ -1,4 +1,4 @@
-/** Implements `rsl-server snapshot` by calling a running server. Prints one JSON line each. */
+/** Implements `rsl-server snapshot` by calling a running server. Results are printed as JSON. */
 import { SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { copySnapshot, type SavedSnapshot } from '@rsl/snapshot';
@@ -7,7 +7,7 @@ import { printJson, printToStderr } from '../cli-common/output.ts';
 import type { SnapshotActions } from './snapshot-command.ts';
 
 const chunkBytes = 256 * 1024;
-/** A copy restarts with the newest snapshot if the server deletes the one being copied. */
+/** Copying restarts with the newest snapshot if the server deletes the snapshot being copied. */
 const attemptsMax = 5;
 
 export const snapshotActions: SnapshotActions = {

@@ -14,7 +14,7 @@ interface OpenSnapshot {
   /** The last queued read. A reader supports only one read at a time. */
   lastRead: Promise<unknown>;
   lastUsedMs: number;
-  /** A client has read to the end, so the reader may be closed early. */
+  /** A client has read to the end, so the reader may be closed to make way for another. */
   isDone: boolean;
 }
 
@@ -31,7 +31,7 @@ export class SnapshotAdmin {
     setInterval(() => this.#closeIdle(), idleTimeoutMs / 2).unref();
   }
 
-  /** Pass this as the `onProgress` option of the layer, then `attach` the layer. */
+  /** Pass this as the `onProgress` option of `snapshots()`, then pass the result to `attach`. */
   readonly onProgress = (progress: SnapshotProgress): void => this.#tracker.onProgress(progress);
 
   attach(snapshots: Snapshots): void {
@@ -52,27 +52,28 @@ export class SnapshotAdmin {
     return this.#tracker.lastSaveMs;
   }
 
-  /** Resolves once durable. Rejects with RSL_STORAGE_FULL, RSL_STORAGE_FAILED or RSL_CLOSED. */
+  /** Resolves once the snapshot is durable. Rejects with a storage error or RSL_CLOSED. */
   async save(): Promise<SavedSnapshot> {
-    return this.#layer.saveNow();
+    return this.#attachedSnapshots.saveNow();
   }
 
   /** Suspends automatic snapshots until `resume`. */
   pause(): void {
-    this.#layer.pauseSaving();
+    this.#attachedSnapshots.pauseSaving();
     this.#isPaused = true;
     this.#logger.warn({ event: 'snapshots-paused' }, 'automatic snapshots paused');
   }
 
   resume(): void {
-    this.#layer.resumeSaving();
+    this.#attachedSnapshots.resumeSaving();
     this.#isPaused = false;
     this.#logger.info({ event: 'snapshots-resumed' }, 'automatic snapshots resumed');
   }
 
   /**
-   * Returns verified bytes. A partly read snapshot stays readable for a minute after each call.
-   * Rejects with RSL_SNAPSHOT_GONE, RSL_SNAPSHOT_CORRUPT, or RSL_OVERLOADED at `readersMax`.
+   * Returns checksum-verified bytes. A partly read snapshot stays readable for a minute after each
+   * call. Rejects with RSL_SNAPSHOT_GONE or RSL_SNAPSHOT_CORRUPT, or with RSL_OVERLOADED if
+   * `readersMax` other snapshots are being read.
    */
   async read(digest: string, offset: number, bytesMax: number): Promise<Uint8Array> {
     const entry = this.#openByDigest.get(digest) ?? this.#open(digest);
@@ -85,7 +86,7 @@ export class SnapshotAdmin {
     return bytes;
   }
 
-  get #layer(): Snapshots {
+  get #attachedSnapshots(): Snapshots {
     if (this.#snapshots === undefined) throw new Error('the snapshot layer is not attached yet');
     return this.#snapshots;
   }
@@ -97,7 +98,7 @@ export class SnapshotAdmin {
     if (this.#openByDigest.size >= readersMax) {
       throw new OverloadedError('readersMax', `${readersMax} snapshots are already being copied`);
     }
-    const reader = this.#layer.open(meta);
+    const reader = this.#attachedSnapshots.open(meta);
     const lastRead = Promise.resolve();
     const entry: OpenSnapshot = { reader, lastRead, lastUsedMs: performance.now(), isDone: false };
     this.#openByDigest.set(digest, entry);

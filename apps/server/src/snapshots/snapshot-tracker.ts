@@ -1,4 +1,4 @@
-/** Tracks snapshot progress for INFO and RSL.STATUS, and logs events that the layer does not. */
+/** Tracks snapshot progress for INFO and RSL.STATUS, and logs what @rsl/snapshot does not log. */
 import type { Logger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotProgress } from '@rsl/snapshot';
@@ -26,7 +26,7 @@ export interface SnapshotStatus {
   } | null;
   /** The most recent snapshot error. A successful save clears it. */
   readonly lastError: string | null;
-  /** Totals since startup. */
+  /** Totals since startup. `copied` means from a peer, and `quarantined` means found corrupt. */
   readonly counters: Readonly<
     Record<'saved' | 'failed' | 'copied' | 'loaded' | 'quarantined', number>
   >;

@@ -14,13 +14,14 @@ export interface CommandSpec {
   readonly keys: KeyPositions;
   /** As reported by COMMAND INFO. */
   readonly flags: readonly string[];
+  /** The Redis command category, such as `string` or `hash`. */
   readonly group: string;
   readonly summary: string;
 }
 
 /**
  * - `write` goes through the log.
- * - `timed-read` changes nothing, but goes through the log because it needs a current timestamp.
+ * - `timed-read` changes nothing, but needs the current time, which only a logged command receives.
  * - `read` is served from this replica's state.
  * - `pure` needs no state, but may be part of a transaction.
  */
@@ -30,7 +31,7 @@ export interface StateCommand extends CommandSpec {
   readonly id: number;
   /**
    * Writes exactly one reply, or throws CommandError before replying or changing anything. Must be
-   * deterministic, using only the keyspace and `args`, which excludes the command name.
+   * deterministic, using only the keyspace and `args`. `args` excludes the command name.
    */
   execute(keyspace: Keyspace, args: Args, reply: ReplySink): void;
 }

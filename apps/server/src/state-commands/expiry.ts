@@ -1,4 +1,7 @@
-/** The commands that read and change a key's time to live. */
+/**
+ * The commands on a key's time to live. The current time is `keyspace.timeMs`, which comes
+ * from timestamps in the log and is therefore the same on all replicas.
+ */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ReadonlyEntry } from '../state/entry.ts';
@@ -69,7 +72,7 @@ export const expiryCommands: readonly StateCommand[] = [
   },
 ];
 
-/** Returns the group time `durationMs` from now, which is in the past for a negative duration. */
+/** Returns the time that is `durationMs` from now. The duration may be negative. */
 export function computeExpireAtMs(keyspace: Keyspace, durationMs: number, command: string): number {
   const timeMs = keyspace.timeMs + durationMs;
   if (Math.abs(timeMs) <= stateLimits.expireAtMsMax) return timeMs;

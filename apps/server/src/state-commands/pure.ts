@@ -1,4 +1,4 @@
-/** Commands that need no state. They are state commands so that transactions can include them. */
+/** Commands that need no state. They can run in the state machine, as part of a transaction. */
 import { notAnInteger, formatWrongArity } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import { CommandError, type StateCommand } from './command.ts';

@@ -15,7 +15,7 @@ import { type Integer, parseInteger } from '../state/integers.ts';
 import { stateLimits } from '../state/state-limits.ts';
 import { CommandError } from './command.ts';
 
-/** Like the three functions below, returns undefined for a missing key and rejects other types. */
+/** Each of these accessors returns undefined for a missing key, and throws for the wrong type. */
 export function stringOf(entry: ReadonlyEntry | undefined): string | undefined {
   if (entry === undefined) return undefined;
   if (typeof entry.value !== 'string') throw new CommandError(wrongType);
@@ -40,11 +40,11 @@ export function setOf(entry: ReadonlyEntry | undefined): ReadonlySetValue | unde
   throw new CommandError(wrongType);
 }
 
-/** Must be called after adding fields to a hash. */
+/** Switches to the representation for large hashes if needed. Call it after adding fields. */
 export const upgradeHashIfLarge = (hash: HashValue): HashValue =>
   hash instanceof Map && hash.size > smallItemsMax ? new LargeHash(hash) : hash;
 
-/** Must be called after adding members to a set. */
+/** Switches to the representation for large sets if needed. Call it after adding members. */
 export const upgradeSetIfLarge = (members: SetValue): SetValue =>
   members instanceof Set && members.size > smallItemsMax ? new LargeSet(members) : members;
 

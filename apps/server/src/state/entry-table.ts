@@ -1,4 +1,4 @@
-/** A dense, copy-on-write array of all entries, which defines their order in a snapshot. */
+/** A dense array of all keyspace entries, which defines their order in a snapshot. */
 import type { Entry } from './entry.ts';
 
 const shardBits = 10;
@@ -6,12 +6,14 @@ const shardEntries = 1 << shardBits;
 
 /**
  * New entries are appended, and the last entry fills the gap of a removed one. The order thus
- * depends only on the executed commands, and loading a snapshot reproduces it. A shard that a view
- * may share is copied before its first change.
+ * depends only on the executed commands, and loading a snapshot reproduces it.
+ *
+ * The array is split into shards. `freeze` opens a point-in-time view that shares them, so a shard
+ * is copied before its first change after a `freeze`.
  */
 export class EntryTable {
   #shards: Entry[][] = [];
-  /** Per shard, the value of `#viewsOpened` when it was created. Only later views share it. */
+  /** For each shard, `#viewsOpened` at its creation. Only views opened later share the shard. */
   #generations: number[] = [];
   #size = 0;
   #viewsOpened = 0;
@@ -43,7 +45,7 @@ export class EntryTable {
     this.#size = 0;
   }
 
-  /** Returns the current shards. The generator releases each shard as it yields it. */
+  /** Returns the current shards. The generator drops its reference to each shard that it yields. */
   freeze(): Generator<readonly Entry[], void, undefined> {
     this.#viewsOpened++;
     return consume([...this.#shards]);
@@ -56,12 +58,12 @@ export class EntryTable {
 
   #writableShard(index: number): Entry[] {
     const shard = this.#shards[index];
-    // Closed views count too, which at worst costs an unnecessary copy of a few microseconds.
+    // Closed views are not tracked, so a shard may be copied needlessly. That takes microseconds.
     if (shard !== undefined && this.#generations[index] === this.#viewsOpened) return shard;
-    const own = shard?.slice() ?? [];
-    this.#shards[index] = own;
+    const copy = shard?.slice() ?? [];
+    this.#shards[index] = copy;
     this.#generations[index] = this.#viewsOpened;
-    return own;
+    return copy;
   }
 }
 

@@ -12,7 +12,7 @@ export type ReadonlyList = Pick<List, 'at' | 'length'>;
 export type ReadonlyHashValue = Pick<HashValue, 'get' | 'size'> & Iterable<[string, string]>;
 export type ReadonlySetValue = Pick<SetValue, 'has' | 'size'> & Iterable<string>;
 
-/** An entry that a view may share. Call `Keyspace.makeWritable` before changing it. */
+/** An entry that a snapshot in progress may share. To change it, call `Keyspace.makeWritable`. */
 export interface ReadonlyEntry {
   readonly key: string;
   readonly value: string | ReadonlyList | ReadonlyHashValue | ReadonlySetValue;
@@ -23,17 +23,17 @@ export interface ReadonlyEntry {
 export class Entry implements ReadonlyEntry {
   readonly key: string;
   value: Value;
-  /** Taken from the keyspace's change counter on every change. WATCH compares it. */
+  /** Increases whenever the key changes. WATCH uses it to detect changes. */
   version = 0;
-  /** The group time at which the key expires, or 0 for never. */
+  /** When the key expires, by the timestamps in the log, or 0 for never. */
   expireAtMs = 0;
   /** The index in the expiry heap, or −1 if the key does not expire. */
   heapIndex = -1;
   /** The index in the entry table. */
   tableIndex = -1;
-  /** The number of APPENDs since the string was last flattened. */
+  /** The number of APPENDs since the string was last copied into one contiguous piece. */
   fragmentCount = 0;
-  /** The number of views opened before this object was created. Only later views share it. */
+  /** The number of snapshots begun before this object was created. Only later ones share it. */
   readonly generation: number;
 
   constructor(key: string, value: Value, generation: number) {

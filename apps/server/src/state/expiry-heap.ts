@@ -24,7 +24,7 @@ export class ExpiryHeap {
     this.#sift(entry);
   }
 
-  /** Does not reset `expireAtMs`, because a view may share the entry. */
+  /** Does not reset `expireAtMs`, because a snapshot in progress may still read the entry. */
   remove(entry: Entry): void {
     const index = entry.heapIndex;
     if (index < 0) return;

@@ -7,12 +7,13 @@ type LargeValue = LargeHash | LargeSet;
 
 export class KeyspaceView {
   readonly timeMs: number;
+  /** The number of changes made to the keyspace before this view was opened. */
   readonly changes: number;
   readonly size: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
   readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
-  /** Large hashes and sets, each frozen when it is first changed or read by `itemsOf`. */
+  /** Point-in-time copies of large hashes and sets, made at their first change or `itemsOf`. */
   readonly #frozen = new Map<Entry, FrozenMap<string, string | true>>();
   readonly #onClose: () => void;
 
@@ -39,9 +40,10 @@ export class KeyspaceView {
     return this.#freezeOnce(entry, value);
   }
 
-  /** Must be called before a copy of `entry` changes the large hash or set that they share. */
+  /** Retains the current items of a large hash or set. Call it before those items are changed. */
   preserve(entry: Entry): void {
     const { value } = entry;
+    // An entry created after this view was opened is not part of the view.
     if (entry.generation >= this.generation) return;
     if (value instanceof LargeHash || value instanceof LargeSet) this.#freezeOnce(entry, value);
   }

@@ -1,4 +1,4 @@
-/** All keys and their values, with expiry and copy-on-write views for snapshots. */
+/** All keys and their values, with expiry and with point-in-time views for saving snapshots. */
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../encoding.ts';
 import { Entry, type ReadonlyEntry, type Value } from './entry.ts';
@@ -8,13 +8,13 @@ import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { stateLimits } from './state-limits.ts';
 
-/** Any further expired keys are hidden from commands, and removed by later batches. */
-const removedPerBatchMax = 10_000;
+/** Expired keys beyond this limit are hidden from commands, and removed by later batches. */
+const expiredPerBatchMax = 10_000;
 
-/** Entries change in place, except that one shared with an open view is copied first. */
+/** Entries are changed in place, unless an open view shares them. Those are copied first. */
 export class Keyspace {
   readonly expiries = new ExpiryHeap();
-  /** The group time of the last batch. */
+  /** The timestamp of the last executed batch, which is the same on all replicas. */
   timeMs = 0;
   /** Counts all changes. A changed key takes the new count as its version. */
   changes = 0;
@@ -22,8 +22,8 @@ export class Keyspace {
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
   #viewsOpened = 0;
-  /** The generation of the newest open view, or 0. Entries of lower generations are shared. */
-  #newestView = 0;
+  /** The number of the newest open view, or 0. Entries with a lower `generation` are shared. */
+  #newestOpenView = 0;
 
   get size(): number {
     return this.#table.size;
@@ -46,7 +46,7 @@ export class Keyspace {
   /** Returns an entry that is safe to change in place. Call it before a command's first change. */
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = current as Entry;
-    if (entry.generation >= this.#newestView) return entry;
+    if (entry.generation >= this.#newestOpenView) return entry;
     for (const view of this.#views) view.preserve(entry);
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
@@ -56,7 +56,7 @@ export class Keyspace {
     const current = this.#index.get(key);
     if (current !== undefined && !this.#isExpired(current)) {
       const entry =
-        current.generation >= this.#newestView
+        current.generation >= this.#newestOpenView
           ? current
           : this.#replace(current, current.withValue(value, this.#viewsOpened));
       entry.value = value;
@@ -93,10 +93,10 @@ export class Keyspace {
     this.changes++;
   }
 
-  /** Advances group time, which never goes backwards, and removes expired keys. */
+  /** Advances `timeMs`, which never goes backwards, and removes expired keys. */
   advanceTime(timeMs: number): void {
     this.timeMs = Math.max(this.timeMs, timeMs);
-    for (let removed = 0; removed < removedPerBatchMax; removed++) {
+    for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
       this.remove(first);
@@ -114,10 +114,10 @@ export class Keyspace {
 
   /** Opens a view of the current state. It can be iterated once, and must then be closed. */
   freeze(): KeyspaceView {
-    this.#newestView = ++this.#viewsOpened;
-    const view = new KeyspaceView(this, this.#table.freeze(), this.#newestView, () => {
+    this.#newestOpenView = ++this.#viewsOpened;
+    const view = new KeyspaceView(this, this.#table.freeze(), this.#newestOpenView, () => {
       this.#views.delete(view);
-      this.#newestView = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
+      this.#newestOpenView = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
     });
     this.#views.add(view);
     return view;

@@ -5,8 +5,8 @@ import { type FrozenMap, SnapshotMap } from '@rsl/snapshot';
 export const smallItemsMax = 128;
 
 /**
- * A large hash never converts back, so replicas agree on which hashes are large, and therefore on
- * the order of replies: insertion order for small hashes, and `SnapshotMap` order for large ones.
+ * A large hash never becomes small again, so replicas agree on which hashes are large. This matters
+ * because the order of fields in replies differs: only small hashes use insertion order.
  */
 export class LargeHash extends SnapshotMap<string, string> {
   constructor(fields: Iterable<readonly [string, string]> = []) {

@@ -2,11 +2,12 @@
 import { Deque } from './deque.ts';
 
 const blockItems = 512;
+/** When the front or back reaches this size, one block of its items moves to the middle. */
 const endItemsMax = 2 * blockItems;
 
 /**
- * Items between the two ends are stored in immutable blocks that copies share. A copy therefore
- * costs only the two ends plus one pointer per block.
+ * A list has a front, a middle and a back. The middle consists of immutable blocks that copies of
+ * the list share, so `copy` duplicates only the front, the back and one pointer per block.
  */
 export class List {
   /** Undefined while the list is short, in which case `#back` holds all items. */

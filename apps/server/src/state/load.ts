@@ -44,8 +44,9 @@ function blockEnd(buffer: Buffer): number {
 class Loader {
   readonly #keyspace = new Keyspace();
   readonly #cursor = new Cursor();
+  /** The number of keys according to the header, or −1 until the header has been read. */
   #keyCount = -1;
-  /** The list, hash or set being filled. It still needs `#remainingItems` items. */
+  /** The list, hash or set being filled, which still lacks `#remainingItems` items. */
   #value: Value = '';
   #remainingItems = 0;
   #hasEnded = false;

@@ -18,15 +18,15 @@ export const snapshotEntryKinds = {
 } as const;
 
 const blockBytes = 64 * 1024;
-/** Extra capacity for the item that fills a block. A larger item causes a reallocation. */
+/** Extra capacity for a block's last item, which may overrun `blockBytes`. */
 const spareBytes = 4 * 1024;
 
 /**
- * Captures the keyspace at the time of the call, and encodes it lazily. Each block has a 32-bit
- * little-endian length prefix, and ends between two items at about 64 KiB. Numbers are varints,
- * and strings are length-prefixed.
+ * Captures the keyspace at the time of the call, and encodes it lazily as blocks of about 64 KiB.
+ * Each block has a 32-bit little-endian length prefix and never splits an item. Numbers are
+ * varints, and strings are length-prefixed.
  *
- *     header  format version, group time, change count, key count
+ *     header  format version, timestamp of the last batch, change count, key count
  *     key     kind, key, version, expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash)
  *     end     kind 0, key count

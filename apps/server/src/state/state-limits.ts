@@ -5,7 +5,7 @@ export const stateLimits = {
   keysMax: 100_000_000,
   /** Per list, hash or set. */
   itemsMax: 16_000_000,
-  /** APPEND can grow a string beyond the size limit of a command. */
+  /** Needed because APPEND can grow a string beyond the size limit of a single command. */
   stringBytesMax: 32 * 1024 * 1024,
   /** Later times (after about 285,000 years) would lose millisecond precision. */
   expireAtMsMax: Number.MAX_SAFE_INTEGER,

@@ -1,23 +1,23 @@
-/** Remembers the engine inputs that must carry over to the next configuration's protocol. */
+/** Remembers pending reads and a full disk, for the next configuration's protocol instance. */
 import type { Input, ReadId } from '@rsl/core/protocol';
 
 export class CarriedInputs {
-  readonly #reads = new Set<ReadId>();
-  #isFull = false;
+  readonly #pendingReads = new Set<ReadId>();
+  #isDiskFull = false;
 
   record(input: Input): void {
-    if (input.kind === 'read') this.#reads.add(input.read);
-    else if (input.kind === 'cancel-read') this.#reads.delete(input.read);
-    else if (input.kind === 'storage') this.#isFull = input.isDiskFull;
+    if (input.kind === 'read') this.#pendingReads.add(input.read);
+    else if (input.kind === 'cancel-read') this.#pendingReads.delete(input.read);
+    else if (input.kind === 'storage') this.#isDiskFull = input.isDiskFull;
   }
 
   onReadReady(read: ReadId): void {
-    this.#reads.delete(read);
+    this.#pendingReads.delete(read);
   }
 
-  /** Open reads must be confirmed by the new configuration, so they are submitted again. */
+  /** The inputs to submit again. The new configuration must confirm each pending read itself. */
   *replay(): Iterable<Input> {
-    if (this.#isFull) yield { kind: 'storage', isDiskFull: true };
-    for (const read of this.#reads) yield { kind: 'read', read };
+    if (this.#isDiskFull) yield { kind: 'storage', isDiskFull: true };
+    for (const read of this.#pendingReads) yield { kind: 'read', read };
   }
 }

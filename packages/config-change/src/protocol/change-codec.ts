@@ -33,6 +33,7 @@ const unknownLag = Number.MAX_SAFE_INTEGER;
 
 export const createChangeCodec = (membersMax: number): LayerCodec => ({
   kindOf: (message) => messageCodes[(message as ConfigMessage).kind],
+  // Each peer has two ordered streams (lanes). Use the one for votes, not the one for bulk data.
   laneOf: () => 'votes',
   write: (message, out) => write(message as ConfigMessage, out),
   read(frame) {

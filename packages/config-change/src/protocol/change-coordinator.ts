@@ -1,4 +1,7 @@
-/** The leader's side of reconfiguration: validates and drives one change at a time. */
+/**
+ * The leader's side of reconfiguration: validates one change at a time, waits for its members to
+ * catch up, and then proposes a stop, the log value that ends the current configuration.
+ */
 import {
   type Member,
   type Membership,
@@ -27,6 +30,7 @@ export interface ChangeCoordinatorContext {
   readonly self: ReplicaId;
   readonly membersMax: number;
   readonly peers: PeerTracker;
+  /** Whether to automatically re-add a member that returns with a different store ID. */
   readonly renewsLostStores: boolean;
   send(to: ReplicaId, message: ConfigMessage, nowMs: number): void;
   /** Sends the current configuration to a replica that is behind. */
@@ -36,7 +40,7 @@ export interface ChangeCoordinatorContext {
   propose(value: Value, nowMs: number): void;
 }
 
-/** Added to `silentMsMax` before the leader concludes that a silent peer is down. */
+/** Extra time, beyond `PeerTracker.silentMsMax`, before a silent peer causes a refusal. */
 const livenessMarginMs = 500;
 const progressIntervalMs = 250;
 
@@ -48,8 +52,8 @@ export class ChangeCoordinator {
   #lagging: readonly LaggingMember[] = [];
   #leaderSinceMs = Infinity;
   #lastProgressMs = -Infinity;
-  #notifiedThrough: Slot = 0;
-  /** Removed members. They stay connected until they are not needed and have shut down. */
+  #lastSeenDecided: Slot = 0;
+  /** Removed members. The leader stays connected until they are not needed and have shut down. */
   #removedPeers: readonly PeerAddress[] = [];
   /** Members that the current change adds. */
   #addedPeers: readonly PeerAddress[] = [];
@@ -72,8 +76,8 @@ export class ChangeCoordinator {
 
   /** Returns true if more was decided since the last call, or on the first call as leader. */
   advanceDecided(decidedThrough: Slot): boolean {
-    const hasAdvanced = decidedThrough > this.#notifiedThrough;
-    this.#notifiedThrough = decidedThrough;
+    const hasAdvanced = decidedThrough > this.#lastSeenDecided;
+    this.#lastSeenDecided = decidedThrough;
     return hasAdvanced;
   }
 
@@ -85,7 +89,7 @@ export class ChangeCoordinator {
     this.#setPeers(removed, []);
   }
 
-  /** Drops removed members that have shut down. Running ones still serve their clients. */
+  /** Drops removed members that have shut down. Running ones need the leader for their clients. */
   releaseRemovedPeers(nowMs: number): void {
     if (this.#removedPeers.length === 0) return;
     const { peers } = this.#context;
@@ -103,7 +107,7 @@ export class ChangeCoordinator {
   onChangeRequest(from: ReplicaId, request: ChangeMessage, view: ReplicaView, nowMs: number): void {
     if (view.role !== 'phase2') return;
     const { requestId, target } = request;
-    // The requester has not learned the outcome yet.
+    // The requester is still in an earlier configuration, so send it the current one.
     if (target.number <= view.membership.number) return this.#context.announce(from);
     const refusal = this.#refusals.get(from, request, nowMs) ?? this.#validate(request, view);
     if (refusal !== undefined) return this.#sendRefusal(from, request, refusal, nowMs);
@@ -128,13 +132,13 @@ export class ChangeCoordinator {
   onTick(view: ReplicaView, isQuorumCaughtUp: boolean, nowMs: number): void {
     if (view.role !== 'phase2') {
       this.#leaderSinceMs = Infinity;
-      this.#notifiedThrough = 0;
+      this.#lastSeenDecided = 0;
       return this.#abandon();
     }
     if (this.#leaderSinceMs === Infinity) this.#leaderSinceMs = nowMs;
     this.#lagTracker.record(view.dispatchedThrough, nowMs);
     const context = this.#changeContext(view, nowMs);
-    if (this.#change === undefined) return this.#renewLostStore(context);
+    if (this.#change === undefined) return this.#replaceLostStore(context);
     if (this.#change.isExpired(nowMs)) return this.#abandon();
     this.#advance(this.#change, context, isQuorumCaughtUp);
   }
@@ -143,8 +147,8 @@ export class ChangeCoordinator {
     const { nowMs } = context;
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
-    // Wait before refusing, because contact times are stale after quiescence. Never refuse while
-    // a stop is in flight, because it may still be decided.
+    // Wait before refusing, because an idle group sends no heartbeats and contact times go stale.
+    // Never refuse while a stop is in flight (`freeSlots` is 0), because it may still be decided.
     const graceMs = context.peers.silentMsMax + livenessMarginMs;
     const canRefuse =
       context.freeSlots > 0 &&
@@ -186,8 +190,8 @@ export class ChangeCoordinator {
     this.#setPeers(this.#removedPeers, []);
   }
 
-  /** Starts an automatic change for a member that has come back with a different store. */
-  #renewLostStore({ current, nowMs, peers, self }: ChangeContext): void {
+  /** Starts an automatic change for a member that has come back with a different store ID. */
+  #replaceLostStore({ current, nowMs, peers, self }: ChangeContext): void {
     if (!this.#context.renewsLostStores) return;
     const lost = current.members.find(({ id }) => {
       const store = peers.get(id)?.store;

@@ -12,7 +12,7 @@ import {
 } from '@rsl/core/protocol';
 import type { MembersEdit, NewMember } from '../api.ts';
 
-/** A placeholder for a new member's store ID, which the leader fills in when it proposes. */
+/** Stands for the ID of a new member's store (its on-disk data), until the leader fills it in. */
 export const anyStore: StoreId = '0000000000000000';
 
 /** The rules that a change must satisfy. docs/guide/reconfiguration.md lists the remedies. */
@@ -52,6 +52,7 @@ export function applyEdit(
     updateMembers(members, edit.promote ?? [], () => ({ role: 'voter' })) ??
     updateMembers(members, edit.demote ?? [], () => ({ role: 'observer' })) ??
     moveMembers(members, edit.move ?? []) ??
+    // Renewing a member gives it a new store ID, after its data was lost or rolled back.
     updateMembers(members, edit.renew ?? [], () => ({ store: anyStore }));
   if (refusal !== undefined) return refusal;
   const cookie = edit.cookie ?? current.cookie;
@@ -65,7 +66,7 @@ export function applyEdit(
   };
   const hasNewStore = target.members.some(({ store }) => store === anyStore);
   const isChanged = hasNewStore || !isEquivalentMembership(current, target);
-  return validateMembership(target, membersMax) ?? (isChanged ? target : unchanged);
+  return validateMembership(target, membersMax) ?? (isChanged ? target : noChangeRefusal);
 }
 
 /** Checks the rules that do not depend on the current configuration. */
@@ -93,7 +94,7 @@ export function matchesTarget(next: Membership, target: Membership, current: Mem
   return isEquivalentMembership(next, { ...target, members });
 }
 
-/** Compares the cookie and each member's ID, role, store and addresses. */
+/** Compares the cookie (opaque application data) and the members, including addresses. */
 export const isEquivalentMembership = (a: Membership, b: Membership): boolean =>
   a.cookie === b.cookie &&
   a.members.length === b.members.length &&
@@ -109,7 +110,7 @@ function isSameMember(a: Member, b: Member): boolean {
 type Members = Map<ReplicaId, Member>;
 
 const refuse = (rule: ChangeRule, reason: string): Refusal => ({ rule, reason });
-const unchanged = refuse('is-change', 'the edit changes nothing');
+const noChangeRefusal = refuse('is-change', 'the edit changes nothing');
 const notAMember = (id: ReplicaId): Refusal => refuse('known-member', `${id} is not a member`);
 
 function removeMembers(members: Members, ids: readonly ReplicaId[]): Refusal | undefined {

@@ -1,6 +1,7 @@
 /**
- * Announces a configuration until each member confirms that it has all earlier slots on disk; until
- * then the previous members are needed. Also runs after a restart, in case no other replica does.
+ * Announces a configuration until each member confirms that it has all earlier slots on disk. Until
+ * then, the previous configuration's members must stay up to serve those slots. A restarted replica
+ * announces again, in case no other replica is still announcing.
  */
 import { ensures } from '@rsl/contracts';
 import { type Membership, memberOf, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
@@ -10,8 +11,8 @@ export interface StatusReport extends ReplicaPosition {
   readonly from: ReplicaId;
 }
 
-const announceMsMin = 150;
-const announceMsMax = 2_000;
+const intervalMsMin = 150;
+const intervalMsMax = 2_000;
 
 export class ConfigAnnouncer {
   readonly #membership: Membership;
@@ -19,8 +20,8 @@ export class ConfigAnnouncer {
   readonly #self: ReplicaId;
   readonly #unconfirmed: Set<ReplicaId>;
   #hasAckedSelf = false;
-  #announcedMs = -Infinity;
-  #waitMs = announceMsMin;
+  #announcedAtMs = -Infinity;
+  #waitMs = intervalMsMin;
 
   constructor(membership: Membership, self: ReplicaId) {
     this.#membership = membership;
@@ -31,7 +32,7 @@ export class ConfigAnnouncer {
     this.#unconfirmed = new Set(members.map(({ id }) => id));
   }
 
-  /** A status from this configuration counts only if it comes from the member's named store. */
+  /** A status from this configuration counts only if its store ID matches the member's. */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: current } = this.#membership;
     const isMember = memberOf(this.#membership, from, store) !== undefined || number > current;
@@ -49,7 +50,7 @@ export class ConfigAnnouncer {
     return this.#unconfirmed.size === 0 ? [] : [...this.#unconfirmed];
   }
 
-  /** True once, when this replica has all earlier slots. It confirms to itself after the fsync. */
+  /** True once, when this replica has all earlier slots. It then sends itself a durable status. */
   shouldAckSelf(through: Slot): boolean {
     const hasAll = through >= this.#membership.firstSlot - 1;
     if (this.#hasAckedSelf || !hasAll || !this.#unconfirmed.has(this.#self)) return false;
@@ -67,9 +68,9 @@ export class ConfigAnnouncer {
   /** The members to announce to now. Backs off exponentially. */
   takeDueRecipients(nowMs: number): readonly ReplicaId[] {
     const others = this.waitingFor.filter((id) => id !== this.#self);
-    if (others.length === 0 || nowMs - this.#announcedMs < this.#waitMs) return [];
-    if (this.#announcedMs > -Infinity) this.#waitMs = Math.min(announceMsMax, 2 * this.#waitMs);
-    this.#announcedMs = nowMs;
+    if (others.length === 0 || nowMs - this.#announcedAtMs < this.#waitMs) return [];
+    if (this.#announcedAtMs > -Infinity) this.#waitMs = Math.min(intervalMsMax, 2 * this.#waitMs);
+    this.#announcedAtMs = nowMs;
     return others;
   }
 }

@@ -1,4 +1,7 @@
-/** Exchanges configuration messages with peers, and reports group state to the application. */
+/**
+ * Exchanges configuration messages with peers, and reports group state to the application. A "stop"
+ * is the log value that ends a configuration; "dispatched" means decided and sent to execute.
+ */
 import {
   type Input,
   isVoter,
@@ -30,14 +33,14 @@ export interface ConfigExchangeContext {
   /** The initial configuration. */
   readonly membership: Membership;
   readonly renewsLostStores: boolean;
-  /** The view of the current configuration's protocol. */
+  /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
   stepProtocol(input: Input, nowMs: number): void;
   /** Switches to `next` without waiting for the stop. Safe only for a non-voter. */
   adoptConfiguration(next: Membership, nowMs: number): void;
 }
 
-/** How often status is sent to peers, and the group view to the application side. */
+/** How often status is sent to peers, and the group view to the application. */
 const statusIntervalMs = 1_000;
 /** A change is assumed to have ended if its leader sends no `change-status` for this long. */
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
@@ -55,13 +58,14 @@ export class ConfigExchange {
   #isRetiring = false;
   /** This replica was removed and is about to stop. It must restart before it can be added. */
   #isRetired = false;
-  #reportedMs = -Infinity;
+  #reportedAtMs = -Infinity;
   #reportedThrough = 0;
-  /** The last group view showed a change in progress, so another view must follow. */
+  /** The last group view showed a change in progress, so a later view must report its end. */
   #isChangeReported = false;
+  /** The last `change-status` received from the leader. */
   #leaderChange: { readonly change: ActiveChange; readonly atMs: number } | undefined;
-  /** No member needs the previous configuration's members any more. */
-  #isSettled = false;
+  /** Every member has all earlier slots, so the previous members are not needed any more. */
+  #areAllMembersCaughtUp = false;
 
   constructor(context: ConfigExchangeContext) {
     const { layerContext, membership, outbox, renewsLostStores } = context;
@@ -86,11 +90,11 @@ export class ConfigExchange {
 
   /** A non-member is never idle, because it must poll for decided slots. */
   get isIdle(): boolean {
-    const isSettled =
+    const isLastChangeComplete =
       this.#announcer.waitingFor.length === 0 && !this.#coordinator.hasNonMemberPeers;
     const isChanging =
       !this.#pending.isEmpty || !this.#coordinator.isIdle || this.#isChangeReported;
-    return this.#isMember && isSettled && !isChanging;
+    return this.#isMember && isLastChangeComplete && !isChanging;
   }
 
   recordContact(from: ReplicaId, nowMs: number): void {
@@ -102,7 +106,7 @@ export class ConfigExchange {
     this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
   }
 
-  /** Either side may have missed a configuration, and may have no other peer to learn it from. */
+  /** Exchanges status, since either end may have missed a configuration and have no other peer. */
   onConnection(peer: ReplicaId, up: boolean): void {
     if (!up) return this.#peers.onDisconnected(peer);
     this.#peers.onConnected(peer);
@@ -111,7 +115,7 @@ export class ConfigExchange {
 
   /** Handles a frame from an earlier or later configuration. */
   onConfigurationMismatch(from: ReplicaId, configuration: number, nowMs: number): void {
-    if (this.#peers.shouldInform(from, nowMs)) this.#reconcile(from, configuration);
+    if (this.#peers.shouldInform(from, nowMs)) this.#reconcileConfiguration(from, configuration);
   }
 
   onConfigurationStarted(next: Membership, nowMs: number): void {
@@ -126,8 +130,8 @@ export class ConfigExchange {
     this.#peers.onConfigurationStarted(next);
     this.#coordinator.onConfigurationStarted(next);
     this.#pending.onConfigurationStarted(next);
-    this.#isSettled = false;
-    this.#reportedMs = -Infinity;
+    this.#areAllMembersCaughtUp = false;
+    this.#reportedAtMs = -Infinity;
     this.onTick(nowMs);
   }
 
@@ -138,13 +142,13 @@ export class ConfigExchange {
         this.#announcer.onStatus({ from, ...message });
         if (from === this.#context.layerContext.self) return;
         this.#peers.recordStatus(from, message.store, message.through, nowMs);
-        return this.#reconcile(from, message.number);
+        return this.#reconcileConfiguration(from, message.number);
       case 'announce':
         return this.#onAnnounced(from, message.membership, nowMs);
       case 'follow':
         this.#peers.recordStatus(from, message.store, message.through, nowMs);
         if (!memberOf(this.#membership, from, message.store)) this.#peers.addNonMember(from);
-        this.#reconcile(from, message.number);
+        this.#reconcileConfiguration(from, message.number);
         return this.#sendLeaderInfo(from);
       case 'leader-info':
         return this.#onLeaderInfo(from, message, nowMs);
@@ -163,12 +167,12 @@ export class ConfigExchange {
   }
 
   /** Announces to a peer that is behind. Prompts a peer that is ahead to announce. */
-  #reconcile(from: ReplicaId, number: number): void {
+  #reconcileConfiguration(from: ReplicaId, number: number): void {
     if (number < this.#membership.number) this.#announce(from);
     else if (number > this.#membership.number) this.#sendStatus(from);
   }
 
-  /** A voter must learn slots up to the stop, as peers may need its votes. Others skip ahead. */
+  /** A voter must first learn up to the stop, as peers may need its votes. Others skip ahead. */
   #onAnnounced(from: ReplicaId, next: Membership, nowMs: number): void {
     const context = this.#context;
     if (next.number > this.#membership.number) {
@@ -176,7 +180,7 @@ export class ConfigExchange {
       const through = next.firstSlot - 1;
       context.stepProtocol({ kind: 'decided-hint', from, through, leader: undefined }, nowMs);
     }
-    // Do not reply before reaching `next`: that status would only trigger another announcement.
+    // Do not reply before reaching `next`: an older status would only trigger another announcement.
     if (next.number <= this.#membership.number) this.#sendStatus(from);
   }
 
@@ -207,12 +211,12 @@ export class ConfigExchange {
   #sendStatus(to: ReplicaId): void {
     const { number } = this.#membership;
     const { dispatchedThrough: through } = this.#context.view();
-    const store = this.#store;
+    const store = this.#storeToSend;
     this.#context.outbox.sendWhenDurable(to, { kind: 'status', number, store, through });
   }
 
-  /** A retired replica hides its store ID, so that the leader does not add it again. */
-  get #store(): StoreId {
+  /** A removed replica that is about to stop hides its store ID, so that it is not added again. */
+  get #storeToSend(): StoreId {
     return this.#isRetired ? anyStore : this.#context.layerContext.store;
   }
 
@@ -227,7 +231,7 @@ export class ConfigExchange {
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
     if (this.#announcer.shouldAckSelf(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
-    if (!this.#isMember) this.#follow(view, nowMs);
+    if (!this.#isMember) this.#pollMembers(view, nowMs);
     const { leader } = view;
     const due = leader === undefined ? [] : this.#pending.takeDueRequests(leader.ballot, nowMs);
     for (const request of due) this.#send(leader?.id ?? 0, request, nowMs);
@@ -238,18 +242,18 @@ export class ConfigExchange {
       this.#isRetired = true;
       this.#context.outbox.request({ kind: 'retired', membership: this.#membership });
     }
-    if (nowMs - this.#reportedMs >= statusIntervalMs) this.#report(view, waitingFor, nowMs);
+    if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
-    if (!this.#isSettled) this.#onSettled();
+    if (!this.#areAllMembersCaughtUp) this.#onAllMembersCaughtUp();
     this.#coordinator.releaseRemovedPeers(nowMs);
   }
 
-  #onSettled(): void {
-    this.#isSettled = true;
+  #onAllMembersCaughtUp(): void {
+    this.#areAllMembersCaughtUp = true;
     if (this.#membership.number > 1) this.#context.outbox.add({ kind: 'settled' });
   }
 
-  /** The leader notifies non-members of new decisions immediately, as it does its members. */
+  /** Runs after each event loop pass. A leader notifies non-members of new decisions at once. */
   onTurnEnd(nowMs: number): void {
     const { dispatchedThrough, role } = this.#context.view();
     if (role !== 'phase2' || !this.#coordinator.advanceDecided(dispatchedThrough)) return;
@@ -258,21 +262,21 @@ export class ConfigExchange {
     }
   }
 
-  #follow({ dispatchedThrough: through }: ReplicaView, nowMs: number): void {
+  #pollMembers({ dispatchedThrough: through }: ReplicaView, nowMs: number): void {
     if (!this.#followTimer.isDue(through, nowMs)) return;
     const { layerContext, outbox } = this.#context;
     const { members, number } = this.#membership;
-    const message: ConfigMessage = { kind: 'follow', number, store: this.#store, through };
+    const message: ConfigMessage = { kind: 'follow', number, store: this.#storeToSend, through };
     for (const to of peerIdsOf(members, layerContext.self)) outbox.send(to, message);
   }
 
-  #report(view: ReplicaView, waitingFor: readonly ReplicaId[], nowMs: number): void {
+  #reportStatus(view: ReplicaView, waitingFor: readonly ReplicaId[], nowMs: number): void {
     const { layerContext, outbox } = this.#context;
-    const isFirstReport = this.#reportedMs === -Infinity;
+    const isFirstReport = this.#reportedAtMs === -Infinity;
     const peers = this.#peers.statuses(nowMs);
     const change = this.#broadcastChange() ?? this.#recentLeaderChange(nowMs);
     this.#isChangeReported = change !== undefined;
-    this.#reportedMs = nowMs;
+    this.#reportedAtMs = nowMs;
     if (view.dispatchedThrough !== this.#reportedThrough || isFirstReport) {
       this.#reportedThrough = view.dispatchedThrough;
       for (const to of peerIdsOf(this.#membership.members, layerContext.self)) this.#sendStatus(to);

@@ -3,8 +3,9 @@
  *
  *   configuration 1 … stop │ configuration 2, from the slot after the stop … stop │ …
  *
- * A voter advances only by reaching the stop or loading a snapshot that includes it, because peers
- * may need its votes to learn what was decided. A non-voter follows an announcement immediately.
+ * A stop is the log value that ends a configuration and names the next one's members. A voter
+ * advances only by reaching the stop or loading a snapshot that includes it, because peers may need
+ * its votes to learn what was decided. A non-voter switches as soon as a peer announces the change.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -42,7 +43,7 @@ export interface ConfigurationChainOptions {
   readonly renewsLostStores: boolean;
 }
 
-/** The stop that ended a configuration. */
+/** A stop that was dispatched: decided, and handed to the state machine. */
 interface DispatchedStop {
   readonly slot: Slot;
   readonly value: Value;
@@ -53,7 +54,7 @@ export class ConfigurationChain implements Protocol {
   readonly #options: ConfigurationChainOptions;
   readonly #outbox = new LayerOutbox<ConfigMessage, ChangeNotification>(changeChannel);
   readonly #earlyMessages = new EarlyMessageBuffer();
-  readonly #carried = new CarriedInputs();
+  readonly #carriedInputs = new CarriedInputs();
   readonly #exchange: ConfigExchange;
   #inner: Protocol;
   #membership: Membership;
@@ -126,7 +127,7 @@ export class ConfigurationChain implements Protocol {
   }
 
   #stepInner(input: Input, nowMs: number): void {
-    this.#carried.record(input);
+    this.#carriedInputs.record(input);
     const effects = this.#inner.step(input, nowMs);
     if (effects.length === 0) return;
     const stop = this.#scanEffects(effects);
@@ -143,12 +144,12 @@ export class ConfigurationChain implements Protocol {
         stop = { slot: effect.slot, value, wasLeader: this.#isLeader };
       } else if (effect.kind === 'leading') this.#isLeader = true;
       else if (effect.kind === 'following') this.#isLeader = false;
-      else if (effect.kind === 'read-ready') this.#carried.onReadReady(effect.read);
+      else if (effect.kind === 'read-ready') this.#carriedInputs.onReadReady(effect.read);
     }
     return stop;
   }
 
-  /** Starts the configuration that a dispatched stop describes. */
+  /** Starts the configuration that the stop describes. */
   #onStop({ slot, value, wasLeader }: DispatchedStop, nowMs: number): void {
     const { limits, self, timings } = this.#options.layerContext;
     const { cookie, nextLeader, members } = readStop(value, limits.membersMax);
@@ -164,37 +165,39 @@ export class ConfigurationChain implements Protocol {
       ...(initialState === undefined ? {} : { initialState }),
     };
     this.#start(next, slot, nowMs);
-    // Campaign at once, because nothing is decided without a leader. A replica that reaches the
-    // stop late must not, or it would depose the leader elected in the meantime.
-    const isTimely = wasLeader || hasRecentLeader;
-    if (nextLeader === self && isTimely) this.#stepInner({ kind: 'campaign' }, nowMs);
+    // The leader named in the stop campaigns at once, because nothing is decided without a leader.
+    // If it reaches the stop late, it must not: it would depose any leader elected in the meantime.
+    const reachedStopPromptly = wasLeader || hasRecentLeader;
+    if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
   }
 
-  /** Switches to `next`. The state machine has applied, or will apply, up to `stateThrough`. */
+  /** Switches to `next`. The state machine has applied, or will apply, slots to `stateThrough`. */
   #start(next: Membership, stateThrough: Slot, nowMs: number): void {
     const { layerContext, createProtocol } = this.#options;
     const { view } = this.#inner;
     const { executedThrough, firstSlot, promised, dispatchedThrough, isVoter: wasVoter } = view;
-    const before = this.#membership;
-    requires(() => next.number > before.number, 'chain-1 configuration numbers only increase (R6)');
+    const ending = this.#membership;
+    requires(() => next.number > ending.number, 'chain-1 configuration numbers only increase (R6)');
     requires(
       () => stateThrough >= next.firstSlot - 1,
       'chain-2 a voter advances only by its stop or a snapshot that includes it (R2)',
       () => wasVoter,
     );
-    // After a stop the log holds every slot up to it, but possibly only as votes, which the new
-    // configuration voids; so record them as decided. After a snapshot it may hold none of them.
+    // After a stop, the log holds every slot up to it, but possibly only as votes. The new
+    // configuration discards votes, so record those slots as decided. After a snapshot the log may
+    // hold none of them, so record nothing.
     this.#persistConfiguration(next, stateThrough === dispatchedThrough ? dispatchedThrough : 0);
-    // Votes for slots after the stop are void.
+    // Votes for slots after the stop are discarded.
     const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
+    // An existing store may have been rolled back, so a new voter waits for the rollback check.
     const isAwaitingAdmission =
       !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
     this.#inner = createProtocol(next, { ...votes, ...slots, isAwaitingAdmission });
     this.#membership = next;
     this.#lastHeartbeatMs = -Infinity;
     this.#exchange.onConfigurationStarted(next, nowMs);
-    for (const input of this.#carried.replay()) this.#stepInner(input, nowMs);
+    for (const input of this.#carriedInputs.replay()) this.#stepInner(input, nowMs);
     for (const input of this.#earlyMessages.drain(next)) this.#stepInner(input, nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough >= dispatchedThrough,

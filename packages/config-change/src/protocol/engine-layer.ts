@@ -1,12 +1,12 @@
-/** The engine side of the layer, which wraps the protocol in a `ConfigurationChain`. */
+/** Plugs reconfiguration into the engine (the Paxos driver) by wrapping its protocol. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import { createChangeCodec } from './change-codec.ts';
 import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
   /**
-   * Automatically renews a member whose store was lost or rolled back, once its new store has
-   * caught up. Defaults to false, which requires an explicit `change({ renew })`.
+   * If a member's on-disk data was lost or rolled back, automatically re-adds it under its new
+   * store ID once it has caught up. Defaults to false, which requires a `change({ renew })` call.
    */
   readonly renewsLostStores: boolean;
 }

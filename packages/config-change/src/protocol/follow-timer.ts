@@ -1,6 +1,6 @@
 /**
- * Schedules the `follow` messages of a non-member, which gets no heartbeats and has to poll. They
- * go to every member, so that the next leader already knows which replicas follow.
+ * Schedules the `follow` messages with which a non-member polls for decided slots, since it gets no
+ * heartbeats. They go to every member, so that any future leader already knows of the non-member.
  */
 import type { Slot } from '@rsl/core/protocol';
 
@@ -9,8 +9,9 @@ const idleIntervalMs = 1_000;
 const activeIntervalMs = 100;
 
 export class FollowTimer {
-  #sentMs = -Infinity;
+  #sentAtMs = -Infinity;
   #sentThrough: Slot = 0;
+  /** A reply to the latest poll named a leader. */
   #isLeaderKnown = false;
   /** The poll interval while no leader is known. Doubles with each poll. */
   #backoffMs = activeIntervalMs;
@@ -24,9 +25,9 @@ export class FollowTimer {
   isDue(through: Slot, nowMs: number): boolean {
     const hasAdvanced = through > this.#sentThrough;
     const waitMs = this.#isLeaderKnown ? idleIntervalMs : this.#backoffMs;
-    if (nowMs - this.#sentMs < (hasAdvanced ? activeIntervalMs : waitMs)) return false;
+    if (nowMs - this.#sentAtMs < (hasAdvanced ? activeIntervalMs : waitMs)) return false;
     if (!this.#isLeaderKnown) this.#backoffMs = Math.min(idleIntervalMs, 2 * this.#backoffMs);
-    this.#sentMs = nowMs;
+    this.#sentAtMs = nowMs;
     this.#sentThrough = through;
     this.#isLeaderKnown = false;
     return true;

@@ -1,4 +1,4 @@
-/** Samples the leader's decided slot, to measure lag in time, which is independent of load. */
+/** Samples the leader's decided slot, to measure lag in time: lag in slots would vary with load. */
 import type { Slot } from '@rsl/core/protocol';
 
 interface Sample {
@@ -21,7 +21,7 @@ export class LagTracker {
     if (this.#samples.length > samplesMax) this.#samples.shift();
   }
 
-  /** Whether a replica that reported `through` at `atMs` lagged by at most `lagMsMax`. */
+  /** Whether a replica that had slots up to `through` at `atMs` lagged by at most `lagMsMax`. */
   isCaughtUp(through: Slot, atMs: number, decidedThrough: Slot): boolean {
     if (through >= decidedThrough) return true;
     const baseline = this.#samples.findLast((sample) => sample.atMs <= atMs - lagMsMax);

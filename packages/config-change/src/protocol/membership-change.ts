@@ -1,6 +1,6 @@
 /**
- * A change that the leader has accepted but not yet proposed. New voters must catch up first, so
- * that the next configuration does not stall while they learn earlier slots.
+ * A change that the leader has accepted but not yet proposed as a stop (the log value that ends a
+ * configuration). New voters must catch up first, or the next configuration would stall on them.
  */
 import { requires } from '@rsl/contracts';
 import {
@@ -111,20 +111,20 @@ export class MembershipChange {
     return sealStop({ members, cookie, nextLeader: chooseNextLeader(members, context) });
   }
 
-  /** Whether this member of the target, with its target store, is not currently a voter. */
+  /** Whether the target's member `id` is not a voter now, or is one under a different store ID. */
   #isNewVoter(id: ReplicaId, { current }: ChangeContext): boolean {
     return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role !== 'voter';
   }
 
   #isReady(member: Member, context: ChangeContext): boolean {
     const { id, role, store } = member;
-    const isKnown = store !== anyStore || resolveStore(id, context) !== undefined;
-    if (!this.#isNewVoter(id, context) || !isKnown) return isKnown;
+    const isStoreKnown = store !== anyStore || resolveStore(id, context) !== undefined;
+    if (!this.#isNewVoter(id, context) || !isStoreKnown) return isStoreKnown;
     if (role === 'observer' || this.isForced) return true;
     return this.#isCaughtUp(id, context);
   }
 
-  /** Only the store named in the target counts: a different store is a different member. */
+  /** The peer must have the store ID in the target: with other data, it is a different member. */
   #isUp(id: ReplicaId, context: ChangeContext): boolean {
     const store = this.#targetStore(id);
     return id === context.self || context.peers.isUp(id, context.nowMs, store);
@@ -138,7 +138,7 @@ export class MembershipChange {
     return lagTracker.isCaughtUp(peer.through, peer.reportedAtMs, decidedThrough);
   }
 
-  /** Undefined if the target has `anyStore` for this member. */
+  /** Undefined if the target has only the `anyStore` placeholder for this member. */
   #targetStore(id: ReplicaId): StoreId | undefined {
     const store = this.target.members.find((member) => member.id === id)?.store;
     return store === anyStore ? undefined : store;
@@ -146,9 +146,9 @@ export class MembershipChange {
 }
 
 /**
- * The store ID to fill in for `anyStore`. Undefined if the peer's store is already a member, if the
- * peer is retired, or if it is down: it could return with a different store, and the member named
- * in the stop would then never appear.
+ * The store ID to fill in for the `anyStore` placeholder. Undefined if the peer's store is already
+ * a member, or the peer was removed and is shutting down. Also undefined if the peer is down: it
+ * could return with a different store, and the member named in the stop would then never appear.
  */
 function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): string | undefined {
   const store = peers.storeOf(id, nowMs);

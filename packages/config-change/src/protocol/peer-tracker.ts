@@ -1,4 +1,4 @@
-/** Tracks the liveness, store ID and progress of each peer. */
+/** Tracks each peer's liveness, progress and store ID (the identity of its on-disk data). */
 import type { Timings } from '@rsl/core';
 import type { Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import type { PeerStatus } from '../messages.ts';
@@ -18,9 +18,10 @@ export interface PeerState {
 
 /** Includes non-members. Beyond this limit, the peer with the oldest contact is evicted. */
 const peersMax = 256;
-const silentMsMin = 1_500;
+/** The peer timeout is the minimum election timeout, but never less than this. */
+const peerTimeoutMsMin = 1_500;
 /** Rate-limits responses to a peer that sends frames from another configuration. */
-const informIntervalMs = 100;
+const mismatchReplyIntervalMs = 100;
 
 export class PeerTracker {
   readonly #peers = new Map<ReplicaId, PeerState>();
@@ -30,7 +31,7 @@ export class PeerTracker {
   readonly silentMsMax: number;
 
   constructor({ electionTimeoutMsMin }: Pick<Timings, 'electionTimeoutMsMin'>) {
-    this.silentMsMax = Math.max(silentMsMin, electionTimeoutMsMin);
+    this.silentMsMax = Math.max(peerTimeoutMsMin, electionTimeoutMsMin);
   }
 
   recordContact(id: ReplicaId, nowMs: number): PeerState {
@@ -75,17 +76,17 @@ export class PeerTracker {
     this.#nonMembers.add(id);
   }
 
-  /** Stops tracking new members as non-members, since they get heartbeats from here on. */
+  /** Removes peers that just became members from `nonMembers`: they get heartbeats from now on. */
   onConfigurationStarted({ members }: Membership): void {
     for (const { id, store } of members) {
       if (this.get(id)?.store === store) this.#nonMembers.delete(id);
     }
   }
 
-  /** Returns true at most once per `informIntervalMs` for each peer. */
+  /** Whether to respond to a frame from another configuration. Rate-limited for each peer. */
   shouldInform(id: ReplicaId, nowMs: number): boolean {
     const peer = this.recordContact(id, nowMs);
-    if (nowMs - peer.lastInformedMs < informIntervalMs) return false;
+    if (nowMs - peer.lastInformedMs < mismatchReplyIntervalMs) return false;
     peer.lastInformedMs = nowMs;
     return true;
   }
@@ -94,14 +95,14 @@ export class PeerTracker {
     return this.#peers.get(id);
   }
 
-  /** If `store` is given, the peer must have it: a different store is a different member. */
+  /** If `store` is given, the peer must have that ID: with other data, it is a different member. */
   isUp(id: ReplicaId, nowMs: number, store?: StoreId): boolean {
     const peer = this.#peers.get(id);
     if (peer === undefined || (store !== undefined && peer.store !== store)) return false;
     return nowMs - peer.lastContactMs < this.silentMsMax;
   }
 
-  /** Non-members that follow the group. */
+  /** Non-members that are replicating the group's log. */
   get nonMembers(): ReadonlySet<ReplicaId> {
     return this.#nonMembers;
   }

@@ -16,7 +16,7 @@ import { applyEdit, matchesTarget, isRefusal } from './change-rules.ts';
 
 /** The leader abandons a change that is not requested regularly. */
 const resendIntervalMs = 500;
-/** The limit per replica. */
+/** The limit on concurrent `change` calls on one replica. */
 export const pendingChangesMax = 64;
 
 interface PendingChange {
@@ -35,12 +35,13 @@ interface PendingChange {
   hasLeaderChanged?: boolean;
 }
 
-/** The configuration that took the target's number, or undefined if it cannot be determined. */
+/** The configuration that was decided under the target's number, or undefined if it is unknown. */
 function findOutcome(latest: Membership, { base, target }: PendingChange): Membership | undefined {
   if (latest.number === target.number) return latest;
   if (latest.number !== target.number + 1) return undefined;
   const previous = { ...latest, members: latest.previous };
-  // The previous cookie is unknown, so the outcome is ambiguous if only the cookie differs.
+  // `latest` records the previous members but not their cookie (opaque application data). So if
+  // the members match the target and only the cookie differs, the outcome is unknown.
   const { cookie: _, ...rest } = target;
   const { cookie } = latest;
   const candidate = cookie === undefined ? rest : { ...rest, cookie };
@@ -99,7 +100,7 @@ export class PendingChanges {
     if (change === undefined || change.isApplied) return;
     this.#changes.delete(requestId);
     const { hasLeaderChanged, lagging } = change;
-    // An earlier leader may have proposed the stop, and a later one may still adopt it.
+    // An earlier leader may have proposed the change, and a later leader may still get it decided.
     if (hasLeaderChanged) this.#notify({ kind: 'unfinished', requestId, lagging });
     else this.#notify({ kind: 'refused', requestId, rule, reason });
   }

@@ -1,6 +1,6 @@
 /**
- * Remembers recent refusals. A retry that was in flight when the leader refused must not start the
- * change, because the caller has been informed that nothing changed.
+ * Remembers the membership changes that the leader recently refused. A retry that was already in
+ * flight must not start the change, because the caller has been informed that nothing changed.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '@rsl/core/protocol';

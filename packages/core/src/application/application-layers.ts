@@ -1,4 +1,4 @@
-/** Manages the application side of each layer, keyed by channel. */
+/** Manages the state machine's side of each layer (protocol plug-in), keyed by channel number. */
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type {
@@ -32,13 +32,13 @@ export class ApplicationLayers implements SnapshotSource {
     context: PortContext,
     options: ApplicationLayersOptions,
   ): Promise<ApplicationLayers> {
-    const opened = new ApplicationLayers(options, context.logger);
+    const instance = new ApplicationLayers(options, context.logger);
     try {
       for (const { application, channel } of layers)
-        opened.#layers.set(channel, await application.open(context));
-      return opened;
+        instance.#layers.set(channel, await application.open(context));
+      return instance;
     } catch (error) {
-      await opened.close();
+      await instance.close();
       throw error;
     }
   }

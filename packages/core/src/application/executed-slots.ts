@@ -1,6 +1,6 @@
 /**
- * Retains the most recently executed slots, up to `streamBytesMax` bytes, as the source for all
- * streams. Retention is independent of readers, so a slow one cannot block the replica or grow it.
+ * Retains the most recently executed slots, up to `streamBytesMax` bytes, for the streams through
+ * which users follow execution. A slow reader neither blocks the replica nor increases retention.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -15,11 +15,11 @@ import type { Value } from '../paxos/value.ts';
 
 export interface RetainedSlot {
   readonly slot: Slot;
-  /** Group time after this slot. */
+  /** Replicated time after this slot. */
   readonly timeMs: number;
   /** The batch, or undefined if none of its commands executed. */
   readonly value: Value | undefined;
-  /** The positions of the commands that executed, or undefined if all did. */
+  /** The indexes in the batch of the commands that executed, or undefined if all did. */
   readonly positions: Uint32Array | undefined;
 }
 
@@ -61,7 +61,7 @@ export class ExecutedSlots {
     this.#next = slot + 1;
   }
 
-  /** Resets and wakes the waiting streams, which fail if they need a skipped slot. */
+  /** Like `reset`, but also wakes the waiting streams. Those that need a skipped slot fail. */
   skipThrough(slot: Slot): void {
     this.reset(slot);
     this.#wake();

@@ -15,7 +15,7 @@ export interface StreamOptions<C> {
 }
 
 /** After this many bytes a stream yields to the event loop, so that the replica can run. */
-const turnBytesMax = 256 * 1024;
+const bytesPerYield = 256 * 1024;
 
 export async function* streamExecutedSlots<C>(
   slots: ExecutedSlots,
@@ -29,7 +29,7 @@ export async function* streamExecutedSlots<C>(
     const retained = slots.at(next);
     if (retained === undefined) {
       await slots.waitForChange(signal);
-    } else if (bytes >= turnBytesMax) {
+    } else if (bytes >= bytesPerYield) {
       bytes = 0;
       await new Promise<void>((resolve) => clock.defer(resolve));
     } else {

@@ -1,11 +1,11 @@
 /**
- * The snapshot image: all replicated state after one slot. Every replica produces the same bytes
- * for a slot, provided that the state machine saves deterministically. Little-endian.
+ * The format of a snapshot image, which is all replicated state after one slot, serialized. Every
+ * replica produces the same bytes for a slot if the state machine does. Fields are little-endian.
  *
  *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
- *    8  header    u8 format, 1; u64 slot; u64 group time in ms; the highest ballot of an executed
- *                 batch: u32 configuration, u32 round, u16 proposer; then the sessions
+ *    8  header: u8 format (1); u64 slot; u64 replicated time in ms; the highest ballot of an
+ *       executed batch (u32 configuration, u32 round, u16 proposer); the client session table
  *       then the bytes saved by the state machine
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
@@ -50,8 +50,8 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
 export class ImageReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
   /** Bytes read from `#chunks` but not yet returned. */
-  #parts: Uint8Array[] = [];
-  #bytes = 0;
+  #buffered: Uint8Array[] = [];
+  #bufferedBytes = 0;
 
   constructor(chunks: AsyncIterable<Uint8Array>) {
     this.#chunks = chunks[Symbol.asyncIterator]();
@@ -77,7 +77,7 @@ export class ImageReader {
 
   /** Streams the bytes after the header. */
   async *readBody(): AsyncGenerator<Uint8Array, void, void> {
-    for (const part of this.#parts.splice(0)) yield part;
+    for (const part of this.#buffered.splice(0)) yield part;
     for (;;) {
       const { done, value } = await this.#chunks.next();
       if (done === true) return;
@@ -91,24 +91,24 @@ export class ImageReader {
   }
 
   async #take(count: number): Promise<Uint8Array> {
-    while (this.#bytes < count) {
+    while (this.#bufferedBytes < count) {
       const { done, value } = await this.#chunks.next();
       if (done === true) throw new FrameError('the image ends inside its header');
       if (value.length === 0) continue;
-      this.#parts.push(value);
-      this.#bytes += value.length;
+      this.#buffered.push(value);
+      this.#bufferedBytes += value.length;
     }
-    const whole = this.#parts.length === 1 ? this.#parts[0] : Buffer.concat(this.#parts);
+    const whole = this.#buffered.length === 1 ? this.#buffered[0] : Buffer.concat(this.#buffered);
     const bytes = whole as Uint8Array;
-    this.#bytes -= count;
-    this.#parts = this.#bytes === 0 ? [] : [bytes.subarray(count)];
+    this.#bufferedBytes -= count;
+    this.#buffered = this.#bufferedBytes === 0 ? [] : [bytes.subarray(count)];
     return bytes.subarray(0, count);
   }
 }
 
 /**
- * Converts a snapshot image into the initial state of a new group. It resets the ballot, because
- * ballots restart in a new group, and preserves everything else, so equal images stay equal.
+ * Converts a snapshot image so that a new group can be bootstrapped from it. Only the ballot is
+ * reset, because ballots restart in a new group; equal inputs therefore give equal outputs.
  * Throws FrameError if the input is not a valid image.
  */
 export async function* toInitialStateImage(

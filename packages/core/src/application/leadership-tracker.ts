@@ -1,4 +1,4 @@
-/** Emits the leadership events, and aborts a leadership's signal when it ends. */
+/** Emits the leadership events, and aborts an AbortSignal when this replica stops leading. */
 import { requires } from '@rsl/contracts';
 import type { Leadership } from '../api.ts';
 import type { LeadershipListener } from '../boundary.ts';
@@ -15,7 +15,7 @@ export class LeadershipTracker implements LeadershipListener {
   readonly #emit: EmitEvent;
   #current: Leadership | undefined;
   #controller: AbortController | undefined;
-  /** Maintained only for contracts. */
+  /** Used only by runtime assertions (`CONTRACTS`). */
   #lastBallot: Ballot = zeroBallot;
 
   constructor(emit: EmitEvent) {
@@ -38,6 +38,7 @@ export class LeadershipTracker implements LeadershipListener {
     this.#emit('leading', this.#current);
   }
 
+  /** Called once the leader has executed every slot inherited from earlier leaders. */
   recover(ballot: Ballot): void {
     const current = this.#current;
     requires(
@@ -47,7 +48,7 @@ export class LeadershipTracker implements LeadershipListener {
     if (current !== undefined) this.#emit('recovered', current);
   }
 
-  /** Aborts synchronously, before any event, so a caller that checks the signal stops acting. */
+  /** Aborts the signal synchronously, so code that checks it stops before any event is emitted. */
   end(): void {
     const controller = this.#controller;
     this.#current = undefined;

@@ -1,4 +1,4 @@
-/** The application side of a replica: the state machine and the calls that wait for it. */
+/** Runs the state machine and serves callers. Its counterpart, the engine, runs the protocol. */
 import { requires } from '@rsl/contracts';
 import type { CallOptions, CommandList, ResultListener } from '../api.ts';
 import { ClosedError, type RslError, StorageError } from '../errors/errors.ts';
@@ -24,7 +24,7 @@ import { LocalReplicatedState } from './replicated-state.ts';
 
 export interface LocalApplicationOptions {
   readonly self: ReplicaId;
-  /** A random 48-bit number that identifies this start of the replica. */
+  /** A random 48-bit number that identifies this run of the replica. */
   readonly epoch: number;
   readonly limits: Limits;
   /** Slots whose commands must not be executed. */
@@ -40,7 +40,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
   readonly leadership: LeadershipTracker;
   readonly metrics: Metrics;
-  /** Lets layers save and load snapshots. */
+  /** Lets layers (protocol plug-ins) save and load snapshots. */
   readonly state: LocalReplicatedState;
   readonly #engine: LocalApplicationOptions['engine'];
   readonly #runner: StateMachineRunner;
@@ -75,7 +75,7 @@ export class LocalApplication implements Application, ProposalSink {
     return { commands: this.#proposals.pendingCount, bytes: this.#proposals.pendingBytes };
   }
 
-  /** No slot may be executed while this is true. */
+  /** True while a snapshot is being loaded or awaited. No slot may be executed meanwhile. */
   get isLoading(): boolean {
     return this.state.isLoading;
   }
@@ -110,6 +110,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#proposals.cancel(sequence, reason);
   }
 
+  /** Resolves when reading the local state machine is linearizable. */
   barrier(deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const promise = this.#barriers.waitForRead(deadlineMs, options.signal);
@@ -121,7 +122,7 @@ export class LocalApplication implements Application, ProposalSink {
   async barrierAtLeast(slot: Slot, deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const { executedThrough } = this.#runner;
-    // A partly loaded snapshot must not be read. Waiting for a later slot waits for the load.
+    // A partly loaded snapshot must not be read, and no later slot is reached until it has loaded.
     const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
     if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
@@ -175,7 +176,7 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#barriers.expire(nowMs);
   }
 
-  /** Nothing to flush: event listeners run after the turn anyway. */
+  /** Nothing to do: on a single thread, events are not buffered here. */
   onTurnEnd(): void {}
 
   close(failure: RslError | undefined): void {
@@ -186,6 +187,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner.executedSlots.close(failure);
   }
 
+  /** `voids` counts the batches that were ignored because they came from a superseded leader. */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
     return { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };

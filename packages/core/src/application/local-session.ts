@@ -19,9 +19,9 @@ export class LocalSession<C, R> implements Session<C, R> {
   readonly #controller = new AbortController();
   readonly #stopTicks: () => void;
   readonly #ttlMs: number;
-  /** Finished sequences above the acknowledged one. */
-  readonly #done = new Set<number>();
-  #next = 1;
+  /** Sequence numbers above `#ref.acknowledged` whose commands have finished out of order. */
+  readonly #finished = new Set<number>();
+  #nextSequence = 1;
   #lastUsedMs: number;
   #closing: Promise<void> | undefined;
 
@@ -80,8 +80,8 @@ export class LocalSession<C, R> implements Session<C, R> {
       },
     };
     try {
-      const origin = { session: this.#ref, firstSessionSequence };
-      this.#api.proposeMany(commands, listener, options, origin);
+      const tag = { session: this.#ref, firstSessionSequence };
+      this.#api.proposeMany(commands, listener, options, tag);
     } catch (error) {
       for (let i = 0; i < commands.length; i += 1) this.#finish(firstSessionSequence + i);
       throw error;
@@ -113,25 +113,25 @@ export class LocalSession<C, R> implements Session<C, R> {
     this.end(new SessionExpiredError('the session was closed'));
   }
 
-  /** Reserves `count` sequences and returns the first. A sequence is never reused. */
+  /** Reserves `count` sequence numbers and returns the first. A number is never reused. */
   #reserve(count: number): number {
     if (this.ended.aborted) throw new SessionExpiredError('the session has ended; open a new one');
-    const first = this.#next;
+    const first = this.#nextSequence;
     if (first + count - 1 - this.#ref.acknowledged > sessionWindowMax) {
       const reason = `too many pending session commands (sessionWindowMax = ${sessionWindowMax})`;
       throw new OverloadedError('sessionWindowMax', `${reason}; retry with backoff`);
     }
-    this.#next += count;
+    this.#nextSequence += count;
     this.#lastUsedMs = this.#clock.nowMs();
     return first;
   }
 
   /** The caller has this command's outcome and will not resend it, so it can be acknowledged. */
   #finish(sequence: number): void {
-    this.#done.add(sequence);
-    while (this.#done.delete(this.#ref.acknowledged + 1)) this.#ref.acknowledged += 1;
+    this.#finished.add(sequence);
+    while (this.#finished.delete(this.#ref.acknowledged + 1)) this.#ref.acknowledged += 1;
     ensures(
-      () => this.#ref.acknowledged < this.#next,
+      () => this.#ref.acknowledged < this.#nextSequence,
       'local-session-1 only proposed sequences are acknowledged (P9)',
     );
   }

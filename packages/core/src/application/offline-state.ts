@@ -10,7 +10,7 @@ import { LocalReplicatedState } from './replicated-state.ts';
 
 /**
  * Executes decided slots against a state machine without a running replica. It tracks sessions,
- * group time and ballots as a replica would, but joins no group and returns no results.
+ * replicated time and ballots as a replica would, but joins no group and returns no results.
  */
 export class OfflineState {
   readonly state: ReplicatedState;
@@ -21,7 +21,7 @@ export class OfflineState {
     this.state = new LocalReplicatedState(runner, machine);
   }
 
-  /** Starts before slot 1. `skip` must match the group's `skip` option of `startReplica`. */
+  /** Starts before slot 1. `skip` must list the slots that the replicas were configured to skip. */
   static async open(
     machine: StateMachine,
     skip: ReadonlySet<Slot> = new Set(),

@@ -1,6 +1,7 @@
 /**
- * Tracks callers waiting to read. Linearizable reads that arrive in one turn share a single
- * protocol read. A read at a given slot waits only for local execution.
+ * Tracks read barriers: calls that wait until the local state is recent enough to read.
+ * Linearizable reads that arrive in one pass of the event loop share a single request to the
+ * protocol (a `ReadId`). A read that names a minimum slot waits only for local execution.
  */
 import {
   AbortedError,
@@ -20,6 +21,7 @@ interface Waiter {
   readonly atLeast: Slot | undefined;
   readonly resolve: (slot: Slot) => void;
   readonly reject: (error: RslError) => void;
+  /** True once the promise has been resolved or rejected. */
   settled: boolean;
   /** Removes the abort listener. */
   cleanUp: () => void;
@@ -31,7 +33,7 @@ export class ReadBarriers {
   readonly #inFlight = new Map<ReadId, Waiter[]>();
   readonly #bySlot = new Map<Slot, Set<Waiter>>();
   #lastRead: ReadId = 0;
-  #count = 0;
+  #waiterCount = 0;
   #nextDeadlineMs = Infinity;
 
   constructor(limits: Limits) {
@@ -39,7 +41,7 @@ export class ReadBarriers {
   }
 
   get waiterCount(): number {
-    return this.#count;
+    return this.#waiterCount;
   }
 
   get awaitedSlotCount(): number {
@@ -123,7 +125,7 @@ export class ReadBarriers {
     enqueue: (waiter: Waiter) => void,
   ): Promise<Slot> {
     const { pendingReadsMax } = this.#limits;
-    if (this.#count >= pendingReadsMax) {
+    if (this.#waiterCount >= pendingReadsMax) {
       const reason = `too many pending reads (pendingReadsMax = ${pendingReadsMax})`;
       return Promise.reject(new OverloadedError('pendingReadsMax', `${reason}; retry later`));
     }
@@ -132,7 +134,7 @@ export class ReadBarriers {
       const cleanUp = (): void => {};
       const waiter: Waiter = { deadlineMs, atLeast, resolve, reject, settled: false, cleanUp };
       enqueue(waiter);
-      this.#count += 1;
+      this.#waiterCount += 1;
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
       if (signal === undefined) return;
       const onAbort = (): void => this.#fail(waiter, new AbortedError(signal.reason));
@@ -156,7 +158,7 @@ export class ReadBarriers {
   #settle(waiter: Waiter): void {
     waiter.settled = true;
     waiter.cleanUp();
-    this.#count -= 1;
+    this.#waiterCount -= 1;
     if (waiter.atLeast !== undefined) this.#removeFromSlot(waiter.atLeast, waiter);
   }
 

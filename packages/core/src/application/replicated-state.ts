@@ -1,4 +1,4 @@
-/** Saves and loads all replicated state: the state machine, sessions, group time and ballot. */
+/** Saves and loads images: serialized snapshots of the state machine, sessions, time and ballot. */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -19,7 +19,7 @@ export class LocalReplicatedState implements ReplicatedState {
     this.#machine = machine;
   }
 
-  /** While true, the state machine's contents are invalid and must not be executed on or read. */
+  /** While true, the state machine is invalid: it must not be read or execute commands. */
   get isLoading(): boolean {
     return this.#isLoading || this.#runner.isAwaitingSnapshot;
   }
@@ -36,6 +36,7 @@ export class LocalReplicatedState implements ReplicatedState {
     return !this.isLoading && !this.#runner.isMachineAhead;
   }
 
+  /** True if no session result is missing, so other replicas would save the same bytes. */
   get isComparable(): boolean {
     return this.#runner.sessions.hasAllResults;
   }
@@ -53,8 +54,8 @@ export class LocalReplicatedState implements ReplicatedState {
     const image = new ImageReader(chunks);
     try {
       const header = await image.readHeader();
-      this.#check(slot, header);
-      // Do not overwrite the machine's own durable state if it is at least as new as the image.
+      this.#checkHeader(slot, header);
+      // A state machine that persists its own state may already be at or past `slot`.
       if (!this.#runner.hasApplied(slot)) await this.#loadMachine(slot, image);
       this.#runner.install(slot, header);
     } finally {
@@ -64,7 +65,7 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   /** Validates the header before any state is changed. */
-  #check(slot: Slot, { slot: actual, timeMs, highestBatchBallot }: ImageHeader): void {
+  #checkHeader(slot: Slot, { slot: actual, timeMs, highestBatchBallot }: ImageHeader): void {
     const runner = this.#runner;
     if (actual !== slot) throw new FrameError(`expected an image of slot ${slot}, got ${actual}`);
     if (slot <= runner.executedThrough) {
@@ -74,7 +75,9 @@ export class LocalReplicatedState implements ReplicatedState {
       timeMs < runner.timeMs ||
       compareBallots(highestBatchBallot, runner.highestBatchBallot) < 0
     ) {
-      throw new FrameError(`the image of slot ${slot} would move group time or the ballot back`);
+      throw new FrameError(
+        `the image of slot ${slot} would move replicated time or the ballot back`,
+      );
     }
   }
 

@@ -10,11 +10,11 @@ import type { StateMachineRunner } from './state-machine-runner.ts';
 
 const replayBytesMax = 1024 * 1024;
 
-/** Provides snapshots at startup. In a replica, the layers do this. */
+/** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
 export interface SnapshotSource {
   /**
-   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if no snapshot connects to
-   * the log, which starts at `firstSlot`, and the layer will fetch one from a peer.
+   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if there is a gap between it
+   * and `firstSlot`, where the log starts, and a newer snapshot will be fetched from a peer.
    */
   loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;
@@ -22,8 +22,8 @@ export interface SnapshotSource {
 
 /**
  * Opens the state machine and positions `runner` after the latest snapshot, or else at the start of
- * the log. If that leaves a gap before the log, execution waits for a layer to load a snapshot.
- * Throws RSL_LOG_TRUNCATED if no layer will.
+ * the log. If slots are missing between the snapshot and the log, execution waits for a snapshot
+ * from a peer. Throws RSL_LOG_TRUNCATED if no such snapshot is going to be fetched.
  */
 export async function openStateMachine(
   { firstSlot, decidedThrough }: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
@@ -35,7 +35,8 @@ export async function openStateMachine(
   if (snapshots !== undefined) {
     runner.begin(0, appliedThrough);
     const result = await snapshots.loadLatest(firstSlot);
-    // The machine's own durable state cannot fill a gap: it lacks sessions, group time and ballots.
+    // `appliedThrough` cannot fill a gap: a state machine that persists its own state does not
+    // store the sessions, replicated time or ballot.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;
     if (result !== 'awaiting-snapshot') throw new LogTruncatedError(executedThrough + 1, firstSlot);

@@ -1,4 +1,4 @@
-/** Collects the results of one slot and, once it has executed, passes them to local callers. */
+/** Collects the results of a slot's commands, then passes them to the callers on this replica. */
 import type { BatchReader } from '../codec/batch.ts';
 import {
   OutcomeUnknownError,
@@ -15,14 +15,14 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
-  /** If slots are skipped, a command that its session counts as executed may not have run. */
+  /** True if the `skip` option lists any slot. A duplicate's original may then never have run. */
   readonly #hasSkips: boolean;
   readonly #reader: BatchReader;
   readonly #plan: SlotPlan;
   readonly #proposals: ProposalQueue;
-  /** For each position in the batch, the local proposal's sequence, or 0 if there is none. */
+  /** For each command in the batch, its sequence number in `#proposals`, or 0 if not local. */
   #sequences = new Float64Array(16);
-  #hasLocal = false;
+  #hasLocalCommands = false;
   resultCount = 0;
 
   constructor(
@@ -39,10 +39,11 @@ export class ResultDispatcher implements BatchResults {
     this.#proposals = proposals;
   }
 
+  /** Starts a slot. `live` is false during log replay, when no caller is waiting. */
   begin(live: boolean): void {
     this.resultCount = 0;
-    this.#hasLocal = false;
-    if (live) this.#findLocal();
+    this.#hasLocalCommands = false;
+    if (live) this.#findLocalCommands();
   }
 
   isWanted(i: number): boolean {
@@ -55,10 +56,10 @@ export class ResultDispatcher implements BatchResults {
     if (i < this.#plan.count && this.isWanted(i)) this.#plan.storeResult(i, result);
   }
 
-  /** If the slot was skipped, commands without an outcome are rejected with `skipped`. */
-  dispatch(skipped?: RslError): void {
-    if (!this.#hasLocal) return;
-    this.#hasLocal = false;
+  /** `skipError` is set if the slot was skipped, and fails each command with no other outcome. */
+  dispatch(skipError?: RslError): void {
+    if (!this.#hasLocalCommands) return;
+    this.#hasLocalCommands = false;
     for (let position = 0; position < this.#reader.count; position += 1) {
       const sequence = this.#sequences[position] as number;
       if (sequence === 0) continue;
@@ -66,7 +67,7 @@ export class ResultDispatcher implements BatchResults {
         const { results } = this.#plan;
         const [start, end] = [results.start(position), results.end(position)];
         this.#proposals.resolve(sequence, results.bytes, start, end);
-      } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipped);
+      } else this.#settle(sequence, this.#plan.outcomeAt(position) ?? skipError);
     }
   }
 
@@ -80,16 +81,17 @@ export class ResultDispatcher implements BatchResults {
   }
 
   #isLocal(position: number): boolean {
-    return this.#hasLocal && (this.#sequences[position] as number) > 0;
+    return this.#hasLocalCommands && (this.#sequences[position] as number) > 0;
   }
 
-  #findLocal(): void {
+  /** Finds the command segments (runs of commands) proposed here since the last restart. */
+  #findLocalCommands(): void {
     const { count, segments } = this.#reader;
     const { epoch } = this.#proposals;
     const isLocalSegment = (header: { origin: number; epoch: number }): boolean =>
       header.origin === this.#self && header.epoch === epoch;
-    this.#hasLocal = segments.some(isLocalSegment);
-    if (!this.#hasLocal) return;
+    this.#hasLocalCommands = segments.some(isLocalSegment);
+    if (!this.#hasLocalCommands) return;
     if (this.#sequences.length < count) this.#sequences = new Float64Array(2 * count);
     let offset = 0;
     for (const segment of segments) {

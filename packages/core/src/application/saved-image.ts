@@ -1,17 +1,14 @@
-/** Streams a snapshot image: the library's header, then the state machine's chunks. */
+/** Streams a snapshot being saved: this library's header, then the state machine's chunks. */
 
 /** The maximum size of a yielded piece. Larger chunks from the state machine are sliced. */
 export const imageChunkBytes = 256 * 1024;
 
 type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
 
-/**
- * Yields the image in pieces of at most `imageChunkBytes`. A caller that stops early must call
- * `return`, so that the state machine can release its frozen view.
- */
+/** A caller that stops early must call `return`, so the state machine can release its snapshot. */
 export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
-  #first: Promise<IteratorResult<Uint8Array>> | undefined;
+  #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
   #remaining: Uint8Array;
   #isDone = false;
 
@@ -20,10 +17,10 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
     this.#chunks =
       Symbol.asyncIterator in saved ? saved[Symbol.asyncIterator]() : saved[Symbol.iterator]();
     // The body of a generator does not run until the first `next()`. Call it now, before another
-    // slot executes, or the generator would freeze a later state than the header describes.
-    this.#first = this.#nextChunk();
-    // `next` or `return` reports a failure; until then it must not count as unhandled.
-    this.#first?.catch(() => {});
+    // slot executes, or the generator would capture a later state than the header describes.
+    this.#firstChunk = this.#nextChunk();
+    // A failure surfaces later, in `next` or `return`. Prevent an unhandled rejection until then.
+    this.#firstChunk?.catch(() => {});
   }
 
   [Symbol.asyncIterator](): this {
@@ -33,7 +30,7 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
     while (this.#remaining.length === 0) {
       if (this.#isDone) return doneResult;
-      const { done, value } = await (this.#takeFirst() ?? this.#chunks.next());
+      const { done, value } = await (this.#takeFirstChunk() ?? this.#chunks.next());
       if (done === true) this.#isDone = true;
       else this.#remaining = value;
     }
@@ -47,7 +44,7 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
     this.#isDone = true;
     this.#remaining = noBytes;
     if (wasDone) return doneResult;
-    const first = this.#takeFirst();
+    const first = this.#takeFirstChunk();
     const hasMore = first === undefined || (await first).done !== true;
     if (hasMore) await this.#chunks.return?.();
     return doneResult;
@@ -58,9 +55,9 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
     return this.#chunks.next();
   }
 
-  #takeFirst(): Promise<IteratorResult<Uint8Array>> | undefined {
-    const first = this.#first;
-    this.#first = undefined;
+  #takeFirstChunk(): Promise<IteratorResult<Uint8Array>> | undefined {
+    const first = this.#firstChunk;
+    this.#firstChunk = undefined;
     return first;
   }
 }

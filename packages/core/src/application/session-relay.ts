@@ -22,7 +22,7 @@ import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { controlMarker } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
-/** Truncates a codec's error message, which may quote the whole command, to fit in a frame. */
+/** A codec's error message may quote the whole command, so it is truncated to this length. */
 const detailCharactersMax = 200;
 
 type EncodedApi = Pick<ProposalApi<unknown, unknown>, 'proposeEncoded' | 'proposeMany'>;
@@ -40,7 +40,7 @@ export class LocalSessionRelay implements SessionRelay {
   async open(ttlMs: number, options: CallOptions = {}): Promise<SessionId> {
     checkInteger('ttlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
     const decode = (key: Uint8Array): SessionId => sessionIdOf(decodeSessionKey(key));
-    return this.#control({ kind: 'open', ttlMs }, decode, options);
+    return this.#proposeControl({ kind: 'open', ttlMs }, decode, options);
   }
 
   propose(
@@ -49,13 +49,13 @@ export class LocalSessionRelay implements SessionRelay {
     results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
-    const { slot, offset } = checkedKey(session);
-    const last = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
-    checkInteger('firstSequence', firstSequence, 1, last);
+    const { slot, offset } = parseKey(session);
+    const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
+    checkInteger('firstSequence', firstSequence, 1, firstSequenceMax);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
     checkDecodable(commands, this.#codec);
-    const origin = { session: { slot, offset, acknowledged }, firstSessionSequence: firstSequence };
-    this.#api.proposeMany(commands, results, options, origin);
+    const tag = { session: { slot, offset, acknowledged }, firstSessionSequence: firstSequence };
+    this.#api.proposeMany(commands, results, options, tag);
   }
 
   async keepAlive(
@@ -64,27 +64,27 @@ export class LocalSessionRelay implements SessionRelay {
     options: CallOptions = {},
   ): Promise<void> {
     checkInteger('acknowledged', acknowledged, 0, Number.MAX_SAFE_INTEGER);
-    const key = checkedKey(session);
-    return this.#control({ kind: 'keep-alive', key, acknowledged }, () => {}, options);
+    const key = parseKey(session);
+    return this.#proposeControl({ kind: 'keep-alive', key, acknowledged }, () => {}, options);
   }
 
   async close(session: SessionId, options: CallOptions = {}): Promise<void> {
-    return this.#control({ kind: 'close', key: checkedKey(session) }, () => {}, options);
+    return this.#proposeControl({ kind: 'close', key: parseKey(session) }, () => {}, options);
   }
 
-  #control<T>(
+  #proposeControl<T>(
     control: SessionControl,
     decode: (result: Uint8Array) => T,
     options: CallOptions,
   ): Promise<T> {
-    const origin = (): ProposalOrigin => ({ session: controlMarker });
-    return this.#api.proposeEncoded(() => encodeControl(control), decode, options, origin);
+    const tag = (): ProposalOrigin => ({ session: controlMarker });
+    return this.#api.proposeEncoded(() => encodeControl(control), decode, options, tag);
   }
 }
 
 /**
- * An undecodable command would stop every replica, on every restart. It is rejected here rather
- * than during execution, where replicas of different versions could disagree about it.
+ * An undecodable command in the log would crash every replica, again after each restart. Reject it
+ * before proposing: during execution, replicas of different versions could disagree about it.
  */
 function checkDecodable(commands: CommandList, codec: Decoder): void {
   if (codec.decodeCommand === undefined) return;
@@ -98,7 +98,7 @@ function checkDecodable(commands: CommandList, codec: Decoder): void {
   }
 }
 
-function checkedKey(session: SessionId): SessionKey {
+function parseKey(session: SessionId): SessionKey {
   const key = parseSessionId(session);
   if (key === undefined) throw new InvalidOptionError('session', 'not a valid session ID');
   return key;

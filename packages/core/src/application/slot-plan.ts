@@ -1,7 +1,8 @@
 /**
  * Decides which commands of a slot execute, and presents them to the state machine as a batch.
- * Session control commands, duplicates and rejected commands are excluded. A *position* counts all
- * commands in the slot, while an index `i` counts only those that execute.
+ * Session control commands (open, keep-alive, close), duplicates and rejected commands are
+ * excluded. A `position` is an index into all commands of the slot; `i` is an index into those that
+ * execute. The slot is made of command segments, each a run of commands from one proposer.
  */
 import type { BatchReader } from '../codec/batch.ts';
 import type { SegmentHeader, SegmentSession } from '../codec/segment.ts';
@@ -13,18 +14,21 @@ import type { SessionState } from '../sessions/session-state.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 
-/** Why a command was not executed. Every replica reaches the same verdict. */
+/**
+ * Why a command was not executed, which is the same on every replica. `gone`: a duplicate whose
+ * result was discarded. `expired`, `window-full`: its session ended or retains too many results.
+ */
 export type RejectionReason = 'expired' | 'gone' | 'window-full' | 'too-many-sessions';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
-/** Adjacent commands with consecutive sequences of one session. */
+/** Adjacent commands of one session, with consecutive sequence numbers from `sequence`. */
 interface Run {
   readonly session: SessionState;
   readonly sequence: number;
   readonly position: number;
   readonly count: number;
-  /** A single command that is a duplicate of an earlier one. */
-  readonly isRepeat: boolean;
+  /** True if the run is a single command that repeats an earlier one. */
+  readonly isDuplicate: boolean;
 }
 
 const emptyResult = new Uint8Array(0);
@@ -33,10 +37,10 @@ export class SlotPlan implements Batch {
   readonly #reader: BatchReader;
   readonly #sessions: SessionTable;
   readonly results = new SlotResults();
-  /** The positions of the commands that execute. Unused if `#isPlain`. */
-  #chosen = new Uint32Array(16);
-  #chosenCount = 0;
-  /** By position, for commands that do not execute. */
+  /** The positions of the commands that execute. Unused if the slot involves no sessions. */
+  #included = new Uint32Array(16);
+  #includedCount = 0;
+  /** The outcomes of the commands that do not execute, by position. */
   readonly #outcomes = new Map<number, CommandOutcome>();
   #hasResult = new Uint8Array(16);
   /** Session commands that execute or are duplicates. Usually a whole segment is one run. */
@@ -59,7 +63,7 @@ export class SlotPlan implements Batch {
   // ---- the batch, as the state machine sees it
 
   get count(): number {
-    return this.#isPlain ? this.#reader.count : this.#chosenCount;
+    return this.#isPlain ? this.#reader.count : this.#includedCount;
   }
 
   get bytes(): Uint8Array {
@@ -79,13 +83,13 @@ export class SlotPlan implements Batch {
   }
 
   positionOf(i: number): number {
-    return this.#isPlain ? i : (this.#chosen[i] as number);
+    return this.#isPlain ? i : (this.#included[i] as number);
   }
 
   /** The positions of the commands that execute, or undefined if all do. */
   get positions(): Uint32Array | undefined {
-    const isAll = this.#isPlain || this.#chosenCount === this.#reader.count;
-    return isAll ? undefined : this.#chosen.slice(0, this.#chosenCount);
+    const isAll = this.#isPlain || this.#includedCount === this.#reader.count;
+    return isAll ? undefined : this.#included.slice(0, this.#includedCount);
   }
 
   // ---- before execution
@@ -110,21 +114,21 @@ export class SlotPlan implements Batch {
   #clear(count: number): void {
     this.results.reset(count);
     this.#outcomes.clear();
-    this.#chosenCount = 0;
+    this.#includedCount = 0;
     this.#runs = [];
     this.#runOf.fill(0, 0, count);
     this.#hasResult.fill(0, 0, count);
-    if (this.#chosen.length >= count) return;
+    if (this.#included.length >= count) return;
     this.#runOf = new Uint32Array(2 * count);
     this.#hasResult = new Uint8Array(2 * count);
-    this.#chosen = new Uint32Array(2 * count);
+    this.#included = new Uint32Array(2 * count);
   }
 
   #planSegment({ count, isControl, session }: SegmentHeader, first: number): void {
     if (isControl) {
       for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, this.#applyControl(i));
     } else if (session === undefined) {
-      this.#choose(first, count);
+      this.#include(first, count);
     } else {
       this.#planSession(session, first, count);
     }
@@ -151,21 +155,21 @@ export class SlotPlan implements Batch {
     }
     const isNew = status === 'new';
     const count = isNew ? session.begin(sequence, countMax) : 1;
-    this.#runs.push({ session, sequence, position, count, isRepeat: !isNew });
+    this.#runs.push({ session, sequence, position, count, isDuplicate: !isNew });
     this.#runOf.fill(this.#runs.length, position, position + count);
-    if (isNew) this.#choose(position, count);
+    if (isNew) this.#include(position, count);
     return count;
   }
 
   #runAt(position: number): Run | undefined {
-    const number = this.#runOf[position] as number;
-    return number === 0 ? undefined : this.#runs[number - 1];
+    const runNumber = this.#runOf[position] as number;
+    return runNumber === 0 ? undefined : this.#runs[runNumber - 1];
   }
 
-  #choose(position: number, count: number): void {
-    const [chosen, before] = [this.#chosen, this.#chosenCount];
-    for (let i = 0; i < count; i += 1) chosen[before + i] = position + i;
-    this.#chosenCount += count;
+  #include(position: number, count: number): void {
+    const [included, before] = [this.#included, this.#includedCount];
+    for (let i = 0; i < count; i += 1) included[before + i] = position + i;
+    this.#includedCount += count;
   }
 
   #applyControl(position: number): CommandOutcome {
@@ -201,14 +205,14 @@ export class SlotPlan implements Batch {
     this.#hasResult[position] = 1;
   }
 
-  /** Stores the results in their sessions. `hasResults` is false if the slot did not run here. */
+  /** Stores results in their sessions. `hasResults` is false if the state machine was bypassed. */
   finish(hasResults: boolean): void {
-    for (const run of this.#runs) if (!run.isRepeat) this.#retainResults(run, hasResults);
+    for (const run of this.#runs) if (!run.isDuplicate) this.#retainResults(run, hasResults);
     for (const run of this.#runs)
-      if (run.isRepeat) this.#outcomes.set(run.position, this.#resultOf(run));
+      if (run.isDuplicate) this.#outcomes.set(run.position, this.#resultOf(run));
   }
 
-  /** Results are stored packed, because one object per result would be expensive. */
+  /** Results share buffers, because one object per result would be expensive. */
   #retainResults({ count, position, sequence, session }: Run, hasResults: boolean): void {
     if (!this.#sessions.isOpen(session)) return;
     if (!hasResults) {
@@ -235,12 +239,12 @@ export class SlotPlan implements Batch {
   #resultOf({ sequence, session }: Run): CommandOutcome {
     const retained = session.resultOf(sequence);
     if (retained !== undefined) return retained;
-    // The original ran in this same slot, but its session has since closed or acknowledged it.
+    // The original ran in this same slot, but the session has since dropped its result.
     const isOriginal = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
     const run = this.#runs.find(isOriginal) as Run;
-    const first = run.position + sequence - run.sequence;
-    return this.hasResult(first) ? this.results.copy(first) : 'gone';
+    const original = run.position + sequence - run.sequence;
+    return this.hasResult(original) ? this.results.copy(original) : 'gone';
   }
 }
 

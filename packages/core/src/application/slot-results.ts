@@ -4,7 +4,7 @@ import type { PackedResults } from '../sessions/session-state.ts';
 
 /** A buffer that has grown beyond this is released when the next slot starts. */
 const reusedBytesMax = 1024 * 1024;
-/** Bounds a packed copy, since retaining one of its results retains all of them. */
+/** Limits `copyPacked`: its results share a buffer, which stays alive while any is retained. */
 const packedBytesMax = 16 * 1024;
 
 export class SlotResults {
@@ -12,7 +12,7 @@ export class SlotResults {
   #starts = new Uint32Array(16);
   #ends = new Uint32Array(16);
   #packedEnds = new Uint32Array(16);
-  #used = 0;
+  #usedBytes = 0;
 
   /** Valid until the next `reset`. */
   get bytes(): Uint8Array {
@@ -20,7 +20,7 @@ export class SlotResults {
   }
 
   reset(count: number): void {
-    this.#used = 0;
+    this.#usedBytes = 0;
     if (this.#bytes.length > reusedBytesMax) this.#bytes = new Uint8Array(4_096);
     if (this.#starts.length >= count) return;
     this.#starts = new Uint32Array(2 * count);
@@ -28,15 +28,15 @@ export class SlotResults {
     this.#packedEnds = new Uint32Array(2 * count);
   }
 
-  /** Copies in the result of the command at `position`. Positions must be ascending. */
+  /** Copies in the result of the slot's command number `position`. Call in ascending order. */
   put(position: number, result: Uint8Array): void {
-    const start = this.#used;
+    const start = this.#usedBytes;
     const end = start + result.length;
     if (end > this.#bytes.length) this.#grow(end);
     copyTo(this.#bytes, start, result);
     this.#starts[position] = start;
     this.#ends[position] = end;
-    this.#used = end;
+    this.#usedBytes = end;
   }
 
   start(position: number): number {
@@ -70,7 +70,7 @@ export class SlotResults {
 
   #grow(length: number): void {
     const grown = new Uint8Array(Math.max(length, 2 * this.#bytes.length));
-    grown.set(this.#bytes.subarray(0, this.#used));
+    grown.set(this.#bytes.subarray(0, this.#usedBytes));
     this.#bytes = grown;
   }
 }

@@ -156,7 +156,7 @@ test('uses the newer of the snapshot and the state machine’s own durable state
   expect([older.machine.loads, older.machine.slots]).toEqual([1, [7, 8, 9]]);
   const newer = await startOn(log, { slot: 6, image }, new RecordingMachine(8));
   expect([newer.machine.loads, newer.machine.slots]).toEqual([0, [9]]);
-  // Sessions, group time and ballots still come from the snapshot.
+  // Sessions, replicated time and ballots still come from the snapshot.
   expect(newer.standalone.state.executedThrough).toBe(9);
   expect(newer.standalone.state.timeMs).toBe(older.standalone.state.timeMs);
 });

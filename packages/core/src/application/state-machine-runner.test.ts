@@ -1,4 +1,4 @@
-/** Tests void batches, group time and result delivery in `StateMachineRunner`. */
+/** Tests void batches, replicated time and result delivery in `StateMachineRunner`. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../api.ts';
 import { sealBatch } from '../codec/batch.ts';
@@ -58,7 +58,7 @@ test('executes an earlier leader’s batch if no higher ballot precedes it', () 
   expect(executed).toHaveLength(3);
 });
 
-test('group time never decreases, even if timestamps do (P10)', () => {
+test('replicated time never decreases, even if timestamps do (P10)', () => {
   const { runner, executed } = setUp();
   for (const [i, stampMs] of [50, 40, 60].entries()) {
     runner.execute(i + 1, batch(1, stampMs, 'x'), true);

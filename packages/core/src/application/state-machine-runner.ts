@@ -34,15 +34,15 @@ export class StateMachineRunner {
   /** The state machine's own durable state already includes the slots up to this one. */
   #appliedThrough: Slot = 0;
   #isAwaitingSnapshot = false;
-  /** Slots up to this one were executed before the last restart, so they are not live. */
+  /** Slots up to this one were executed before the last restart, so they count as replayed. */
   #replayThrough: Slot = 0;
   executedThrough: Slot = 0;
-  /** Group time: the highest timestamp of any executed batch. */
+  /** Replicated time: the highest timestamp of any executed batch. */
   timeMs = 0;
-  /** The highest ballot in which an executed batch was sealed. */
+  /** The highest ballot whose leader created a batch that has executed. */
   highestBatchBallot: Ballot = zeroBallot;
   commandsExecuted = 0;
-  /** See `execute`. */
+  /** Batches ignored because they came from a superseded leader; see `execute`. */
   voidBatches = 0;
   /** Batches not executed because of the `skip` option. */
   skippedBatches = 0;
@@ -64,8 +64,8 @@ export class StateMachineRunner {
   }
 
   /**
-   * Starts after `executedThrough`. Slots up to `appliedThrough` update only group time, ballots
-   * and sessions, because the state machine has already applied them.
+   * Starts after `executedThrough`. Slots up to `appliedThrough` update only the replicated time,
+   * ballot and sessions, because the state machine has already applied them.
    */
   begin(executedThrough: Slot, appliedThrough: Slot): void {
     this.executedThrough = executedThrough;
@@ -96,9 +96,9 @@ export class StateMachineRunner {
   }
 
   /**
-   * Continues after a snapshot of `slot`, which the state machine has already loaded. A command in
-   * flight may or may not be in the snapshot, and no later ballot can tell which. It is therefore
-   * resent if it has a session, and fails with RSL_OUTCOME_UNKNOWN otherwise.
+   * Continues after a snapshot of `slot`, which the state machine has already loaded. There is no
+   * way to tell whether the snapshot includes a command that is in flight. Such a command is resent
+   * if it has a session, which deduplicates it, and fails with RSL_OUTCOME_UNKNOWN otherwise.
    */
   install(slot: Slot, { timeMs, highestBatchBallot, sessions }: SnapshotExecutionState): void {
     requires(() => slot > this.executedThrough, 'executed-4 snapshots only move forward (P7)');
@@ -112,20 +112,22 @@ export class StateMachineRunner {
     this.#proposals.onSnapshotInstalled();
     ensures(
       () => timeMs >= before.timeMs && compareBallots(highestBatchBallot, before.ballot) >= 0,
-      'executed-5 a snapshot never lowers group time or the ballot (P10)',
+      'executed-5 a snapshot never lowers replicated time or the ballot (P10)',
     );
   }
 
-  /** The group time at which the state machine's next timer is due, if it has one. */
+  /** The replicated time at which the state machine's next timer is due, if it has one. */
   get wakeAtMs(): number | undefined {
     return this.#machine.wakeAtMs?.();
   }
 
   /**
-   * Executes a slot. A batch sealed in a lower ballot than an earlier batch is void on every
-   * replica. Such a batch was never decided in its own ballot: an acceptor voted for it after a
-   * newer leader had taken over, and a still newer leader adopted that vote. Voiding it lets a
-   * replica safely resend the commands that it had sent to the old leader.
+   * Executes a slot. `isNew` is false during log replay.
+   *
+   * Each batch carries the ballot of the leader that created it. If an earlier slot held a batch
+   * with a higher ballot, this batch is *void*: every replica ignores it. That happens when an
+   * acceptor votes for an old leader's batch after a newer leader has taken over, and a still newer
+   * leader adopts the vote. The rule makes it safe to resend commands that went to the old leader.
    *
    * Any exception from the state machine is rethrown as StateMachineFailedError, which is fatal.
    */
@@ -138,18 +140,18 @@ export class StateMachineRunner {
     const live = isNew && slot > this.#replayThrough;
     const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
     const isSkipped = this.#skip.has(slot);
-    let isValidBatch = false;
+    let isUsableBatch = false;
     try {
-      isValidBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
-      if (isValidBatch) this.#processBatch(slot, live, isSkipped);
+      isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
+      if (isUsableBatch) this.#processBatch(slot, live, isSkipped);
     } catch (error) {
       throw error instanceof RslError && error.code === 'RSL_STATE_MACHINE_FAILED'
         ? error
         : new StateMachineFailedError(slot, error);
     }
     this.executedThrough = slot;
-    this.#retain(slot, isValidBatch && !isSkipped ? value : undefined);
-    ensures(() => this.timeMs >= before.timeMs, 'executed-2 group time never decreases (P10)');
+    this.#retain(slot, isUsableBatch && !isSkipped ? value : undefined);
+    ensures(() => this.timeMs >= before.timeMs, 'executed-2 replicated time never decreases (P10)');
     ensures(
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3 a batch sealed in a lower ballot than an executed one is void',

@@ -1,10 +1,13 @@
 /**
- * Tracks a cooldown for each address that a client has left. Without it, the client would keep
- * following hints to a leader that is down, or that only this client cannot reach.
+ * Tracks a cooldown for each address that a client has disconnected from. Without it, the client
+ * would keep following redirects to a leader that is down, or that only this client cannot reach.
  */
 import type { ClientTimings } from './client-options.ts';
 
-/** Above 1, so that bouncing between two replicas that name each other keeps backing off. */
+/**
+ * A connection that lasts this many cooldowns resets the backoff. With a factor of 1, a client that
+ * two replicas keep redirecting to each other would reset it every time.
+ */
 const resetFactor = 4;
 
 interface Cooldown {
@@ -12,7 +15,7 @@ interface Cooldown {
   readonly untilMs: number;
 }
 
-/** Addresses come from replicas, so only this many of the most recent are tracked. */
+/** Replicas can redirect to any number of addresses, so only the most recent ones are tracked. */
 const addressesMax = 64;
 
 export class AddressBackoff {

@@ -4,7 +4,7 @@
  *   client                          replica
  *     │ ── hello (group) ───────────▶ │
  *     │ ◀─ welcome (leader) / refused │
- *     │ ── request (open session) ──▶ │  proposes a session control command
+ *     │ ── request (open session) ──▶ │  replicates the opening of the session
  *     │ ◀─ response (session key) ─── │
  *     │ ── commands 1 … 64 ─────────▶ │  SessionRelay.propose
  *     │ ── commands 65 … 80 ────────▶ │
@@ -44,20 +44,20 @@ export interface ConnectionRefused {
   readonly reason: string;
 }
 
-/** A segment of session commands. Its origin sequences equal its session sequences. */
+/** Consecutive commands of one session, packed in the segment format of codec/segment.ts. */
 export interface ClientCommands {
   readonly kind: 'commands';
   readonly timeoutMs: number;
   readonly segment: Uint8Array;
 }
 
-/** The results for consecutive sequences, packed as a session segment. */
+/** The results of consecutive commands of one session, packed in the same format as commands. */
 export interface ClientResults {
   readonly kind: 'results';
   readonly segment: Uint8Array;
 }
 
-/** One command failed. `slot` and `offset` are its session key. */
+/** One command failed. `slot` and `offset` identify its session by where it was opened. */
 export interface CommandFailed {
   readonly kind: 'failed';
   readonly slot: number;
@@ -72,7 +72,7 @@ export interface WireError {
   readonly message: string;
 }
 
-/** Any request other than a command. `body` is sent as JSON. */
+/** Any request other than a command. The reply repeats its `number`. `body` is sent as JSON. */
 export interface ClientRequest {
   readonly kind: 'request';
   readonly number: number;
@@ -82,6 +82,7 @@ export interface ClientRequest {
   readonly bytes: Uint8Array;
 }
 
+/** `open`, `use` (a keep-alive) and `close` concern a session; `watch` subscribes to status. */
 export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
   | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
@@ -143,11 +144,12 @@ const kindOfCode = new Map<number, ClientMessageKind>(
   Object.entries(clientMessageKinds).map(([kind, code]) => [code, kind as ClientMessageKind]),
 );
 
+/** The frame header's Paxos fields, which client messages do not use. */
 const envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
 /** Shared, because creating a writer costs more than encoding a frame. */
 const writer = new FrameWriter();
 
-/** Returns the parts of the frame, which the caller owns. */
+/** Returns the buffers that make up the frame. The caller owns them. */
 export function encodeClientMessage(message: ClientMessage): readonly Uint8Array[] {
   writer.begin(channels.clients, clientMessageKinds[message.kind], envelope);
   writeFields(message, writer);

@@ -14,14 +14,14 @@ const MiB = 1024 * KiB;
 
 /** The default limits of a client. */
 export const defaultClientLimits = {
-  /** Counted from the oldest pending command to the newest. At most `sessionWindowMax`. */
+  /** Finished commands count until all older ones have finished. At most `sessionWindowMax`. */
   pendingCommandsMax: sessionLimits.sessionWindowMax as number,
   pendingBytesMax: 16 * MiB,
   /** The size of one encoded command. The connected replica's limit applies if it is lower. */
   commandBytesMax: 1 * MiB,
   /** Queries and other requests that await a response. */
   pendingRequestsMax: 1_024,
-  /** Commands, and their total size, per frame. A single large command may exceed the size. */
+  /** The commands in one frame, by number and by size. A single command may exceed the size. */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
 } as const;
@@ -29,7 +29,7 @@ export const defaultClientLimits = {
 /** The limits of a client: integers from 1 to 2^31. */
 export type ClientLimits = { readonly [K in keyof typeof defaultClientLimits]: number };
 
-/** How long a replica tries a command before reporting failure; the client then resends it. */
+/** How long a replica tries to execute a command before it reports failure to the client. */
 export const relayTimeoutMs = 10_000;
 
 /** The default timings of a client, in milliseconds of a monotonic clock. */
@@ -47,8 +47,8 @@ export const defaultClientTimings = {
   responseTimeoutMsMin: 2_000,
   responseTimeoutMsMax: 8_000,
   /**
-   * After leaving an address, the client ignores leader hints to it for this long. The cooldown
-   * doubles each time, up to the maximum, and resets after a connection four times as long.
+   * After disconnecting from an address, the client ignores redirects to it for this long. The
+   * cooldown doubles each time, up to the maximum. Staying connected for four cooldowns resets it.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,
@@ -65,14 +65,14 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
   /**
-   * With `leader`, the default, the client follows the leader. With `any` it stays on the first
-   * replica that accepts it, which forwards its commands. That spreads queries that do not need the
-   * leader across the replicas.
+   * With `leader`, the default, the client moves to whichever replica leads. With `any` it stays on
+   * the first replica that accepts it, and that replica forwards commands to the leader. Use `any`
+   * to spread `local` and `atLeast` queries across the replicas.
    */
   readonly connectTo?: 'leader' | 'any';
   /** The state machine's codec, such as `typed(…).codec`. Defaults to raw bytes. */
   readonly codec?: CommandCodec<C, R>;
-  /** The session expires after this long without use: 1,000 to 86,400,000; defaults to 30,000. */
+  /** The session expires after this long unused: 1,000 to 86,400,000 ms. Defaults to 30,000. */
   readonly sessionTtlMs?: number;
   readonly limits?: Partial<ClientLimits>;
   readonly timings?: Partial<ClientTimings>;

@@ -38,9 +38,9 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   /** Runs `StateMachine.query` on the connected replica. */
   query<Q = Uint8Array, A = Uint8Array>(query: Q, options?: QueryOptions): Promise<A>;
   /**
-   * Runs many encoded queries without a promise for each; the results are not decoded. Queries
-   * answered in the same frame see the same state, and later frames may see a later state. Throws
-   * only for invalid options, before sending anything.
+   * Runs many encoded queries without a promise for each; the results are not decoded. Large calls
+   * are split into several requests, so later queries may see a later state than earlier ones.
+   * Throws only for invalid options, before sending anything.
    */
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options?: QueryOptions): void;
   /**
@@ -51,7 +51,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   readonly seenThrough: Slot;
   /** Fetches the status of the connected replica. */
   status(options?: CallOptions): Promise<ReplicaStatus>;
-  /** Calls `listener` periodically with that status. Returns a function that unsubscribes. */
+  /** Calls `listener` periodically with the replica's status. Returns an unsubscribe function. */
   watch(listener: (status: ReplicaStatus) => void): () => void;
   /** The address of the connected replica, or undefined while disconnected. */
   readonly connectedTo: string | undefined;

@@ -1,4 +1,4 @@
-/** The replica's side of one client connection. */
+/** The replica's end of one client connection: relays its commands and answers its requests. */
 import { setMaxListeners } from 'node:events';
 import type { CommandList, ReadLevel, Replica } from '../api.ts';
 import { readFrame } from '../codec/frame.ts';
@@ -55,10 +55,11 @@ export class GatewayConnection implements ClientConnectionEvents {
   #hasHandshake = false;
   #isClosed = false;
   #isPaused = false;
-  /** Results are waiting for space in the send queue. */
+  /** Whether some results are waiting for space in the send queue. */
   #hasResultBacklog = false;
   #isFlushScheduled = false;
   #pendingCount = 0;
+  /** Whether the client has subscribed to periodic status messages. */
   isWatching = false;
 
   constructor(context: GatewayContext) {
@@ -123,6 +124,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader: leaderAddress(), commandBytesMax });
   }
 
+  /** `segment` is an encoded run of consecutive commands of one session. */
   #onCommands({ segment, timeoutMs }: ClientCommands): void {
     const header = checkSegment(segment);
     const { session } = header;
@@ -148,11 +150,12 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#context.replica.relay.propose(range, commands, results, clampTimeout(timeoutMs));
     } catch (error) {
       const count = commandCountOf(commands);
-      // Retry one by one. The others may have executed earlier, so `not-executed` could be wrong.
-      const isCausedByOne = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
+      // If one command is undecodable, propose each separately. Failing the readable ones as
+      // `not-executed` could be wrong, because an earlier attempt may have executed them.
+      const hasUnreadable = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
       for (let i = 0; i < count; i += 1) {
         const single = { ...session, firstSequence: firstSequence + i };
-        if (isCausedByOne) this.#propose(single, [commandAt(commands, i)], timeoutMs);
+        if (hasUnreadable) this.#propose(single, [commandAt(commands, i)], timeoutMs);
         else results.error(i, error);
       }
     }
@@ -233,7 +236,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
     await replica.barrier(parseLevel(level), { ...options, signal: this.#abort.signal });
     try {
-      // More slots may have executed since the barrier, and monotonic reads need the actual slot.
+      // More slots may have executed during the `await`, and monotonic reads need the actual slot.
       return { slot: replica.executedThrough, bytes: run(query) };
     } catch (error) {
       throw new QueryFailedError(String(error), { cause: error });
@@ -242,7 +245,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   // ---- flow control
 
-  /** Adjusts the count of pending calls, and pauses reading at the limit or under backpressure. */
+  /** Adjusts the pending count, and pauses or resumes reading. 0 only rechecks the backlogs. */
   #addPending(delta: number): void {
     this.#pendingCount += delta;
     const { connection, commandsMax } = this.#context;

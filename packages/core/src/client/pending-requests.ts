@@ -26,12 +26,12 @@ interface PendingRequest {
 const retryableCodes = new Set(['RSL_CLOSED', 'RSL_NOT_LEADER', 'RSL_OVERLOADED']);
 
 export class PendingRequests {
-  readonly #max: number;
+  readonly #pendingMax: number;
   readonly #pending = new Map<number, PendingRequest>();
-  #lastNumber = 0;
+  #lastRequestNumber = 0;
 
-  constructor(max: number) {
-    this.#max = max;
+  constructor(pendingMax: number) {
+    this.#pendingMax = pendingMax;
   }
 
   get count(): number {
@@ -51,12 +51,12 @@ export class PendingRequests {
   ): Promise<ClientResponse> {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw new AbortedError(signal.reason);
-      if (this.#pending.size >= this.#max) {
-        const message = `too many pending requests (pendingRequestsMax = ${this.#max})`;
+      if (this.#pending.size >= this.#pendingMax) {
+        const message = `too many pending requests (pendingRequestsMax = ${this.#pendingMax})`;
         throw new OverloadedError('pendingRequestsMax', `${message}; retry with backoff`);
       }
-      this.#lastNumber = (this.#lastNumber % (2 ** 32 - 1)) + 1;
-      const number = this.#lastNumber;
+      this.#lastRequestNumber = (this.#lastRequestNumber % (2 ** 32 - 1)) + 1;
+      const number = this.#lastRequestNumber;
       const onAbort = (): void => this.#fail(number, new AbortedError(signal?.reason));
       signal?.addEventListener('abort', onAbort, { once: true });
       const cleanUp = (): void => signal?.removeEventListener('abort', onAbort);
@@ -102,7 +102,7 @@ export class PendingRequests {
     return false;
   }
 
-  /** Fails overdue requests. `cause` is the reason why the client is disconnected, if it is. */
+  /** Fails overdue requests. If the client is disconnected, `cause` is the reason. */
   expire(nowMs: number, cause?: Error): void {
     for (const [number, { request, deadlineMs }] of this.#pending) {
       if (deadlineMs <= nowMs) this.#fail(number, timeoutError(request.body, cause));

@@ -1,6 +1,7 @@
 /**
- * Sends many queries in one frame and their results in another, each packed as a segment. A failed
- * query has an empty result, and its error is in a second segment that follows the results.
+ * Sends many queries in one frame and their results in another. Both reuse the segment format, a
+ * header plus a list of byte strings, that was made for commands. A failed query has an empty
+ * result, and its error is in a second segment that follows the results.
  */
 import type { ResultListener } from '../api.ts';
 import {
@@ -15,13 +16,14 @@ import { FrameError, QueryFailedError, RslError } from '../errors/errors.ts';
 import { parseJsonObject } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
-const noOrigin = { origin: 0, epoch: 0, firstSequence: 0 } as const;
+/** The header fields that identify a proposer, which queries do not have. */
+const blankHeader = { origin: 0, epoch: 0, firstSequence: 0 } as const;
 const emptyBytes = new Uint8Array(0);
 
 /** Bounds on one response. The client resends the queries that were not answered. */
 const resultsMax = 4_096;
 const responseBytesMax = 256 * 1024;
-const messageLengthMax = 1_000;
+const errorMessageLengthMax = 1_000;
 
 /**
  * Runs the queries in a segment, copying each result before the next call to `query`. Throws
@@ -45,14 +47,14 @@ export function executeQueryBatch(
       if (result.length > resultBytesMax) throw tooLargeError(result.length, resultBytesMax);
       results.add(result, 0, result.length);
     } catch (error) {
-      const message = String(error).slice(0, messageLengthMax);
+      const message = String(error).slice(0, errorMessageLengthMax);
       const failure = Buffer.from(JSON.stringify({ at: results.count, message }));
       failures.add(failure, 0, failure.length);
       results.add(emptyBytes, 0, 0);
     }
   }
-  const encoded = results.encode(noOrigin);
-  return failures.count === 0 ? encoded : Buffer.concat([encoded, failures.encode(noOrigin)]);
+  const encoded = results.encode(blankHeader);
+  return failures.count === 0 ? encoded : Buffer.concat([encoded, failures.encode(blankHeader)]);
 }
 
 const tooLargeError = (bytes: number, max: number): RangeError =>
@@ -89,7 +91,7 @@ export async function sendQueryBatch(
   await Promise.all(frames);
 }
 
-/** Sends queries `[from, to)`, and resends any that did not fit in the response. */
+/** Sends queries `[from, to)`, and resends those whose results did not fit in the response. */
 async function sendRange(
   { request, queries, results }: QueryBatch,
   from: number,
@@ -98,7 +100,7 @@ async function sendRange(
   let next = from;
   try {
     while (next < to) {
-      const response = await request(encodeSegment(noOrigin, queries.slice(next, to)));
+      const response = await request(encodeSegment(blankHeader, queries.slice(next, to)));
       next += readResults(response, to - next, next, results);
     }
   } catch (error) {

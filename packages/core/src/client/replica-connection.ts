@@ -43,13 +43,14 @@ export class ReplicaConnection {
   #address = '';
   /** If not empty, the address to dial next instead of a configured one. */
   #redirect = '';
+  /** The position in `addresses` to try next. */
   #nextIndex: number;
   #failures = 0;
   #retryAtMs = 0;
   #handshakeDeadlineMs = Infinity;
   #upSinceMs = 0;
   /** The leader's address, according to the connected replica. */
-  #leader = '';
+  #leaderAddress = '';
   readonly #backoff: AddressBackoff;
   #lastError: Error | undefined;
 
@@ -71,12 +72,12 @@ export class ReplicaConnection {
     return this.#isUp ? undefined : this.#lastError;
   }
 
-  /** Returns false if nothing was sent; `drain` or `down` follows. */
+  /** Returns false if nothing was sent. A `drain` or `down` event then follows. */
   send(message: ClientMessage): boolean {
     return this.#isUp && (this.#connection?.send(encodeClientMessage(message)) ?? false);
   }
 
-  /** Reconnects, times out the handshake, or moves to the leader once its cooldown has ended. */
+  /** Reconnects, times out the handshake, or moves to the leader once backoff allows it. */
   onTick(): void {
     const nowMs = this.#options.clock.nowMs();
     if (this.#isClosed) return;
@@ -91,12 +92,12 @@ export class ReplicaConnection {
 
   /** `address` is empty if the leader is unknown. */
   onLeaderHint(address: string): void {
-    this.#leader = address;
+    this.#leaderAddress = address;
     this.#followLeader(this.#options.clock.nowMs());
   }
 
   #followLeader(nowMs: number): void {
-    const leader = this.#leader;
+    const leader = this.#leaderAddress;
     if (this.#options.connectTo === 'any') return;
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
@@ -160,7 +161,7 @@ export class ReplicaConnection {
     const wasUp = this.#isUp;
     this.#backoff.onDisconnect(this.#address, wasUp ? nowMs - this.#upSinceMs : 0, nowMs);
     this.#lastError = new Error(`${this.#address}: ${reason}`);
-    this.#leader = '';
+    this.#leaderAddress = '';
     this.#connection?.close();
     this.#connection = undefined;
     this.#isUp = false;

@@ -1,7 +1,7 @@
 /**
  * Sends a client's commands within its session, and resends unanswered ones after a reconnect. It
- * reuses a replica's ProposalQueue: the queue's sequences are the session's, and the connection
- * number plays the role of the ballot.
+ * reuses a replica's ProposalQueue, which tags each sent command with a ballot. Each connection
+ * gets a higher fake ballot, so that the queue can resend what was sent on earlier connections.
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -66,16 +66,18 @@ export class RequestDispatcher implements ProposalSink {
   readonly #responseTimeout: ResponseTimeout;
   /** `commandBytesMax` is the lower of the client's limit and the connected replica's. */
   readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
-  /** `slot` is 0 while there is no session. */
+  /** Identifies the session by where it was opened in the log. `slot` is 0 if there is none. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
+  /** How many connections have been established so far. */
   #connectionCount = 0;
-  #isOpening = false;
+  #isOpeningSession = false;
   #isWatching = false;
-  #unsent: ClientCommands | undefined;
-  #lastUsedMs = 0;
+  /** A frame of commands taken from the queue that the connection has not accepted yet. */
+  #unsentFrame: ClientCommands | undefined;
+  #sessionUsedMs = 0;
   #pausedUntilMs = 0;
   #pauseMs = pauseMsMin;
-  #isPumpScheduled = false;
+  #isSendScheduled = false;
   #isClosed = false;
 
   constructor(options: RequestDispatcherOptions) {
@@ -89,7 +91,7 @@ export class RequestDispatcher implements ProposalSink {
       up: (welcome: Welcome) => this.#onUp(welcome),
       down: (reason: string) => logger.debug({ reason }, 'disconnected from replica'),
       message: (message: ClientMessage) => this.#onMessage(message),
-      drain: () => this.#schedulePump(),
+      drain: () => this.#scheduleSend(),
     };
     this.#connection = new ReplicaConnection({ ...options, on });
     clock.defer(() => this.#connection.onTick());
@@ -109,7 +111,7 @@ export class RequestDispatcher implements ProposalSink {
     if (this.#isClosed) throw new ClosedError('the client was closed');
     const { nextSequence } = this.#proposals;
     const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
-    this.#schedulePump();
+    this.#scheduleSend();
     return first;
   }
 
@@ -125,7 +127,7 @@ export class RequestDispatcher implements ProposalSink {
   ): Promise<ClientResponse> {
     if (this.#isClosed) throw new ClosedError('the client was closed');
     const response = this.#requests.add(body, bytes, deadlineMs, signal);
-    this.#schedulePump();
+    this.#scheduleSend();
     return response;
   }
 
@@ -149,8 +151,8 @@ export class RequestDispatcher implements ProposalSink {
     const { disconnectReason } = this.#connection;
     this.#proposals.expire(nowMs, disconnectReason);
     this.#requests.expire(nowMs, disconnectReason);
-    if (nowMs - this.#lastUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();
-    this.#pump();
+    if (nowMs - this.#sessionUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();
+    this.#sendPending();
   }
 
   // ---- the connection
@@ -166,14 +168,14 @@ export class RequestDispatcher implements ProposalSink {
       this.#options.limits.commandBytesMax,
       commandBytesMax,
     );
-    this.#unsent = undefined;
-    this.#proposals.resendBelow(this.#ballot);
+    this.#unsentFrame = undefined;
+    this.#proposals.resendBelow(this.#connectionBallot);
     this.#requests.requeueAll();
     if (this.#isWatching) this.#sendWatch();
-    this.#schedulePump();
+    this.#scheduleSend();
   }
 
-  get #ballot(): { configuration: number; round: number; proposer: number } {
+  get #connectionBallot(): { configuration: number; round: number; proposer: number } {
     return { configuration: 1, round: this.#connectionCount, proposer: 0 };
   }
 
@@ -199,11 +201,12 @@ export class RequestDispatcher implements ProposalSink {
     }
   }
 
+  /** `segment` holds the results of consecutive commands, encoded like a run of commands. */
   #onResults(segment: Uint8Array): void {
     const header = checkSegment(segment);
     const { session } = header;
     if (session === undefined) throw new FrameError('received results without a session');
-    // Commands of an earlier session have already been failed.
+    // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
     this.#pauseMs = pauseMsMin;
     this.#responseTimeout.onResponse();
@@ -212,7 +215,7 @@ export class RequestDispatcher implements ProposalSink {
       this.#checkSent(firstSequence + i);
       this.#proposals.resolve(firstSequence + i, segment, start, end);
     });
-    this.#schedulePump();
+    this.#scheduleSend();
   }
 
   #onFailed(message: CommandFailed): void {
@@ -230,8 +233,8 @@ export class RequestDispatcher implements ProposalSink {
 
   /** After a reconnect, `not-executed` is unreliable: an earlier attempt may have executed. */
   #adjustOutcome(error: RslError): RslError {
-    const isReliable = error.outcome !== 'not-executed' || error.code === 'RSL_SLOT_SKIPPED';
-    if (isReliable || this.#connectionCount === 1) return error;
+    const isOutcomeReliable = error.outcome !== 'not-executed' || error.code === 'RSL_SLOT_SKIPPED';
+    if (isOutcomeReliable || this.#connectionCount === 1) return error;
     const reason = 'this replica rejected the command, but an earlier attempt may have executed';
     return new OutcomeUnknownError(`${reason}: ${error.message}`, { cause: error });
   }
@@ -248,21 +251,21 @@ export class RequestDispatcher implements ProposalSink {
   // ---- the session
 
   #openSession(): void {
-    if (this.#isOpening) return;
-    this.#isOpening = true;
+    if (this.#isOpeningSession) return;
+    this.#isOpeningSession = true;
     const { clock, ttlMs } = this.#options;
     const deadlineMs = clock.nowMs() + relayTimeoutMs;
     this.#requests.add({ what: 'open', ttlMs }, emptyBytes, deadlineMs).then(
       ({ bytes }) => {
-        this.#isOpening = false;
+        this.#isOpeningSession = false;
         const { slot, offset } = decodeSessionKey(bytes);
         this.#sessionRef.slot = slot;
         this.#sessionRef.offset = offset;
-        this.#lastUsedMs = clock.nowMs();
-        this.#schedulePump();
+        this.#sessionUsedMs = clock.nowMs();
+        this.#scheduleSend();
       },
       () => {
-        this.#isOpening = false;
+        this.#isOpeningSession = false;
         // Back off, or a group with a full disk would be flooded with requests to open a session.
         this.#backOff();
       },
@@ -273,10 +276,10 @@ export class RequestDispatcher implements ProposalSink {
     const { session } = this;
     if (session === undefined) return;
     const { clock, ttlMs } = this.#options;
-    this.#lastUsedMs = clock.nowMs();
+    this.#sessionUsedMs = clock.nowMs();
     const acknowledged = this.#proposals.doneThrough;
     const body = { what: 'use', session, acknowledged } as const;
-    this.#requests.add(body, emptyBytes, this.#lastUsedMs + ttlMs).catch((error: unknown) => {
+    this.#requests.add(body, emptyBytes, this.#sessionUsedMs + ttlMs).catch((error: unknown) => {
       const isExpired = error instanceof RslError && error.code === 'RSL_SESSION_EXPIRED';
       if (isExpired && this.session === session) this.#onSessionExpired(error);
     });
@@ -285,23 +288,23 @@ export class RequestDispatcher implements ProposalSink {
   /** Fails the commands sent in the expired session; their outcome can never be determined. */
   #onSessionExpired(error: RslError): void {
     this.#sessionRef.slot = 0;
-    this.#unsent = undefined;
+    this.#unsentFrame = undefined;
     this.#proposals.rejectSent(error);
-    this.#schedulePump();
+    this.#scheduleSend();
   }
 
   // ---- sending
 
-  #schedulePump(): void {
-    if (this.#isPumpScheduled || this.#isClosed) return;
-    this.#isPumpScheduled = true;
+  #scheduleSend(): void {
+    if (this.#isSendScheduled || this.#isClosed) return;
+    this.#isSendScheduled = true;
     this.#options.clock.defer(() => {
-      this.#isPumpScheduled = false;
-      this.#pump();
+      this.#isSendScheduled = false;
+      this.#sendPending();
     });
   }
 
-  #pump(): void {
+  #sendPending(): void {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
@@ -312,15 +315,15 @@ export class RequestDispatcher implements ProposalSink {
   #sendCommands(nowMs: number): void {
     const { frameCommandBytesMax: bytesMax, frameCommandsMax: countMax } = this.#options.limits;
     for (;;) {
-      if (this.#unsent !== undefined) {
-        if (!this.#sendOrReject(this.#unsent)) return;
-        this.#unsent = undefined;
+      if (this.#unsentFrame !== undefined) {
+        if (!this.#sendOrReject(this.#unsentFrame)) return;
+        this.#unsentFrame = undefined;
       }
       this.#sessionRef.acknowledged = this.#proposals.doneThrough;
-      const segment = this.#proposals.takeSegment(this.#ballot, countMax, bytesMax);
+      const segment = this.#proposals.takeSegment(this.#connectionBallot, countMax, bytesMax);
       if (segment === undefined) return;
-      this.#lastUsedMs = nowMs;
-      this.#unsent = { kind: 'commands', timeoutMs: relayTimeoutMs, segment };
+      this.#sessionUsedMs = nowMs;
+      this.#unsentFrame = { kind: 'commands', timeoutMs: relayTimeoutMs, segment };
     }
   }
 
@@ -337,7 +340,7 @@ export class RequestDispatcher implements ProposalSink {
     }
   }
 
-  /** After a reconnect the outcome is unknown: an earlier connection may have had larger frames. */
+  /** After a reconnect the outcome is unknown: an earlier connection may have accepted it. */
   #tooLargeError(detail: string): RslError {
     const reason = `the command is too large for this connection: ${detail}`;
     if (this.#connectionCount > 1) return new OutcomeUnknownError(reason);
@@ -349,7 +352,7 @@ export class RequestDispatcher implements ProposalSink {
     const body = { what: 'watch', on: this.#isWatching } as const;
     const deadlineMs = this.#options.clock.nowMs() + relayTimeoutMs;
     this.#requests.add(body, emptyBytes, deadlineMs).catch(() => undefined);
-    this.#schedulePump();
+    this.#scheduleSend();
   }
 
   /** Pauses sending, with exponential backoff and jitter. */

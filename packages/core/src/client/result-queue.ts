@@ -3,11 +3,11 @@ import type { SegmentSession, SessionKey } from '../codec/segment.ts';
 import { encodeClientMessage } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
-/** A single large result may exceed this. */
+/** The result bytes in one frame. A single large result may exceed this. */
 const frameResultBytesMax = 256 * 1024;
 
-/** The results for consecutive sequences of one session. */
-class Run extends SegmentBuilder {
+/** The results of consecutive commands of one session, which become one frame. */
+class ResultRun extends SegmentBuilder {
   readonly session: SegmentSession;
 
   constructor({ slot, offset }: SessionKey, firstSequence: number) {
@@ -23,30 +23,31 @@ class Run extends SegmentBuilder {
 
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
+    // Results reuse the format of a run of commands. Its proposer fields are unused, and so 0.
     const header = { origin: 0, epoch: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }
 
-  split(): readonly Run[] {
+  split(): readonly ResultRun[] {
     const middle = this.count >> 1;
     return [this.#slice(0, middle), this.#slice(middle, this.count)];
   }
 
-  #slice(from: number, to: number): Run {
-    const part = new Run(this.session, this.session.firstSequence + from);
+  #slice(from: number, to: number): ResultRun {
+    const part = new ResultRun(this.session, this.session.firstSequence + from);
     this.copyInto(part, from, to);
     return part;
   }
 }
 
 export class ResultQueue {
-  #runs: Run[] = [];
+  #runs: ResultRun[] = [];
 
   get isEmpty(): boolean {
     return this.#runs.length === 0;
   }
 
-  /** Copies `bytes[start, end)`. */
+  /** Queues a copy of `bytes[start, end)` as the result of command number `sequence`. */
   add(
     session: SessionKey,
     sequence: number,
@@ -55,11 +56,11 @@ export class ResultQueue {
     end = bytes.length,
   ): void {
     const last = this.#runs.at(-1);
-    const follows =
+    const canExtendLast =
       last?.isFollowedBy(session, sequence) === true &&
       last.usedBytes + end - start <= frameResultBytesMax;
-    const run = follows ? last : new Run(session, sequence);
-    if (!follows) this.#runs.push(run);
+    const run = canExtendLast ? last : new ResultRun(session, sequence);
+    if (!canExtendLast) this.#runs.push(run);
     run.add(bytes, start, end);
   }
 

@@ -12,10 +12,11 @@ import { GatewayConnection } from './gateway-connection.ts';
 
 /** Options for `serveClients`. */
 export interface ServeClientsOptions {
+  /** A factory for the listener, such as `tcpListener(address)`. */
   readonly listen: Port<ClientListener>;
   /** The state machine passed to `startReplica`. Without it, queries fail. */
   readonly stateMachine?: Pick<StateMachine, 'query'>;
-  /** Pending commands at which a connection is paused: 1 to 1,048,576. Defaults to 16,384. */
+  /** A connection is not read while this many commands are pending: 1 to 2^20; default 16,384. */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
   readonly clock?: Clock;
@@ -35,8 +36,8 @@ const statusIntervalMs = 500;
 
 /**
  * Serves client sessions, commands and queries through the public API of a local replica, until
- * that replica stops. Clients are redirected to the leader's address named `client`, so include one
- * for each member in `bootstrap`. Rejects with RSL_INVALID_OPTION or with the listener's error.
+ * that replica stops. Clients are redirected to the leader's `addresses.client`, so set it for each
+ * member in `bootstrap`. Rejects with RSL_INVALID_OPTION or with the listener's error.
  */
 export async function serveClients<C, R>(
   replica: Replica<C, R>,

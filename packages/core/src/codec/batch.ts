@@ -1,16 +1,16 @@
 /**
- * Encodes batches: a header followed by segments. The leader concatenates segments without parsing
- * their commands. All fields are little-endian.
+ * Encodes batches: a header followed by command segments (runs of commands from one replica), which
+ * the leader concatenates without parsing. All fields are little-endian.
  *
  *    0  u8   value kind, 1 (batch)
  *    1  u8   format, 1
  *    2  u16  segment count
  *    4  u32  command count
  *    8  u64  timestamp, ms since the Unix epoch
- *   16       ballot in which the batch was sealed: u32, u32, u16
- *   26  u16  0
+ *   16       ballot of the leader that built the batch: u32, u32, u16
+ *   26  u16  reserved, 0
  *   28  u32  leader time: ms during which the leader could propose since its previous batch
- *   32  …    segments
+ *   32  …    command segments
  */
 import { FrameError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
@@ -22,9 +22,9 @@ import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segmen
 const format = 1;
 export const batchHeaderBytes = 32;
 
-/** Builds a batch value. A batch without segments only advances time. */
+/** Builds an immutable, checksummed batch. One without segments only advances replicated time. */
 export function sealBatch(
-  stampMs: number,
+  timestampMs: number,
   ballot: Ballot,
   segments: readonly Uint8Array[],
   leaderTimeMs = 0,
@@ -43,7 +43,7 @@ export function sealBatch(
   bytes[1] = format;
   put16(bytes, 2, segments.length);
   put32(bytes, 4, count);
-  put64(bytes, 8, stampMs);
+  put64(bytes, 8, timestampMs);
   put32(bytes, 16, ballot.configuration);
   put32(bytes, 20, ballot.round);
   put16(bytes, 24, ballot.proposer);
@@ -92,6 +92,7 @@ export class BatchReader {
       throw new FrameError('batch does not match its header');
   }
 
+  /** The offset in `bytes` at which command `i` starts. */
   start(i: number): number {
     return this.#starts[i] as number;
   }

@@ -5,9 +5,9 @@ import { isSlot, type Slot } from '../paxos/slot.ts';
 
 const two32 = 2 ** 32;
 
-/** Up to this size, a loop is faster than a native call. */
+/** Up to this size, copying in a loop is faster than calling `slice` or `set`. */
 const loopCopyBytesMax = 32;
-/** `slice` zero-fills first; above this size, copying from a view is faster. */
+/** `slice` zero-fills its result first, so above this size `new Uint8Array(view)` is faster. */
 const sliceCopyBytesMax = 4_096;
 
 /**

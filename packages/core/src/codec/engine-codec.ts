@@ -1,4 +1,4 @@
-/** Engine messages outside Paxos: forwarding, quiescence, bootstrap and rollback detection. */
+/** Encodes the non-Paxos messages: forwarding, idling, bootstrap and store rollback detection. */
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
@@ -9,24 +9,26 @@ import type { ByteReader, ByteWriter } from './bytes.ts';
 import { channels, type Frame, type FrameWriter, indexByWireCode, type WireCode } from './frame.ts';
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
 
-/** Commands for the leader of `ballot`. Numbered from 1 per ballot and sender epoch. */
+/** Commands that a follower forwards to the leader of `ballot`. */
 export interface ForwardMessage {
   readonly kind: 'forward';
   readonly ballot: Ballot;
+  /** Counts from 1, and starts again when the ballot changes or the sender restarts. */
   readonly number: number;
-  /** One or more concatenated segments, all from the same epoch. */
+  /** One or more concatenated command segments (see segment.ts), all with the same `epoch`. */
   readonly segments: Uint8Array;
 }
 
-/** The leader has received every forward up to and including number `received`. */
+/** The leader has received every forward message up to and including number `received`. */
 export interface ForwardAck {
   readonly kind: 'forward-ack';
   readonly ballot: Ballot;
+  /** The random number that identifies the current run of the follower that is acknowledged. */
   readonly epoch: number;
   readonly received: number;
 }
 
-/** An idle leader asks the recipient to suspend its ticks. */
+/** An idle leader asks the recipient to become quiescent, that is, to suspend its timers. */
 export interface QuiesceRequest {
   readonly kind: 'quiesce';
   readonly ballot: Ballot;
@@ -36,20 +38,20 @@ export interface QuiesceRequest {
   readonly decidedThrough: Slot;
 }
 
-/** The sender has executed through the requested slot and is quiescent. */
+/** The sender has executed through the request's `decidedThrough` and suspended its timers. */
 export interface QuiesceAck {
   readonly kind: 'quiesce-ack';
   readonly ballot: Ballot;
   readonly round: number;
 }
 
-/** A follower of `ballot` has woken up, and its leader must wake up too. */
+/** A follower has resumed its timers, and asks the leader of `ballot` to do the same. */
 export interface WakeMessage {
   readonly kind: 'wake';
   readonly ballot: Ballot;
 }
 
-/** Sent by a replica without a configuration to ask for one. */
+/** Sent by a replica that knows no configuration, to ask a peer for the current one. */
 export interface DiscoverRequest {
   readonly kind: 'discover';
 }
@@ -66,7 +68,7 @@ export interface BootstrapAccepted {
   readonly group: string;
 }
 
-/** The sender has already agreed to a different membership, or is not in this one. */
+/** The sender has already agreed to a different membership, or is not in the proposed one. */
 export interface BootstrapRefused {
   readonly kind: 'bootstrap-refused';
   readonly group: string;
@@ -79,16 +81,16 @@ export interface BootstrappedMessage {
   readonly membership: Membership;
 }
 
-/** Like `bootstrapped`, and the previous configuration is obsolete. */
+/** Like `bootstrapped`, and no member needs the previous configuration's members any more. */
 export interface SettledMessage {
   readonly kind: 'settled';
   readonly membership: Membership;
 }
 
-/** The sender's current store version, and the version that it found at startup. */
+/** The sender's store version (start count, start nonce, log position), now and at startup. */
 export interface StoreVersionMessage {
   readonly kind: 'store-version';
-  /** Asks the recipient to compare `atStartup` with the version it has on record. */
+  /** Asks the recipient to compare `atStartup` with the last version it recorded for the sender. */
   readonly wantsReply: boolean;
   readonly count: number;
   readonly nonce: number;
@@ -100,7 +102,7 @@ export interface StoreVersionMessage {
 export interface StoreVersionReply {
   readonly kind: 'store-version-reply';
   readonly nonce: number;
-  /** The recorded version is later than the store's version at startup. */
+  /** The recorded version is later than `atStartup`, so the store was replaced by an older copy. */
   readonly isRollback: boolean;
   readonly position: number;
 }

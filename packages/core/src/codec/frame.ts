@@ -4,13 +4,13 @@
  *   offset  bytes
  *        0      1  'R' (0x52)
  *        1      1  version, 1
- *        2      1  channel: 0 paxos, 1 learning, 2 requests, 3 bootstrap, 4 clients, 16+ layers
- *        3      1  kind, within the channel
- *        4      4  CRC-32 of the head, excluding this field
+ *        2      1  channel (message family): see `channels`; 16 and up are for protocol middleware
+ *        3      1  message kind, within the channel
+ *        4      4  CRC-32 of the head (this header plus the message fields), excluding this field
  *        8      8  group ID; zero before bootstrap
  *       16      4  the sender's configuration number
- *       20      4  fingerprint of that configuration
- *       24      4  length of the head: this header plus the message fields
+ *       20      4  fingerprint (checksum) of that configuration
+ *       24      4  length of the head
  *       28      4  length of the frame
  *       32      …  message fields; see message-codec.ts
  *        …      …  value bytes; the length and checksum of each value are message fields
@@ -103,7 +103,7 @@ export class FrameWriter {
     this.fields.patch32(28, this.fields.length + this.#valueBytes);
     const head = allocateFromSlab(this.fields.length);
     head.set(this.fields.peek());
-    put32(head, 4, checksumOf(head, head.length));
+    put32(head, 4, headChecksumOf(head, head.length));
     if (this.#values.length === 0) return [head];
     const parts = [head, ...this.#values];
     this.#values = [];
@@ -127,7 +127,7 @@ export function readFrame(bytes: Uint8Array): Frame {
   if (headBytes < frameHeaderBytes || headBytes > bytes.length)
     throw new FrameError(`invalid frame head length ${headBytes}`);
   if (header.u32() !== bytes.length) throw new FrameError('frame length mismatch');
-  if (checksumOf(bytes, headBytes) !== checksum) throw new FrameError('frame head is corrupt');
+  if (headChecksumOf(bytes, headBytes) !== checksum) throw new FrameError('frame head is corrupt');
   const fields = new ByteReader(bytes, frameHeaderBytes, headBytes);
   const values = new ValueReader(bytes, headBytes);
   return { channel, kind, group, configuration, fingerprint, fields, values };
@@ -167,7 +167,7 @@ class ValueReader {
   }
 }
 
-const checksumOf = (frame: Uint8Array, headBytes: number): number =>
+const headChecksumOf = (frame: Uint8Array, headBytes: number): number =>
   crc32(frame, crc32(frame, 0, 0, 4), 8, headBytes);
 
 const encodeGroupId = (id: GroupId): Uint8Array => Buffer.from(id, 'hex');

@@ -1,4 +1,4 @@
-/** Encodes memberships and stop values with msgpack, and derives group IDs and fingerprints. */
+/** Encodes memberships and stop values (which end a configuration), and derives group IDs. */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
 import { FrameError } from '../errors/errors.ts';
@@ -11,11 +11,17 @@ const unpackr = new Unpackr({ useRecords: false });
 
 /** Encodes a membership canonically: equal memberships yield equal bytes. */
 export function encodeMembership(m: Membership): Uint8Array {
-  const stateRow = stateRowOf(m.initialState);
-  const rest = m.cookie === undefined ? [stateRow] : [stateRow, m.cookie];
+  const stateRow = initialStateRowOf(m.initialState);
+  const optionalFields = m.cookie === undefined ? [stateRow] : [stateRow, m.cookie];
   const lists = [rowsOf(m.members), rowsOf(m.previous)];
-  const isPlain = m.initialState === undefined && m.cookie === undefined;
-  return packr.pack([m.group, m.number, m.firstSlot, ...lists, ...(isPlain ? [] : rest)]);
+  const hasNoOptionalFields = m.initialState === undefined && m.cookie === undefined;
+  return packr.pack([
+    m.group,
+    m.number,
+    m.firstSlot,
+    ...lists,
+    ...(hasNoOptionalFields ? [] : optionalFields),
+  ]);
 }
 
 const rowsOf = (members: readonly Member[]): unknown[] =>
@@ -53,11 +59,12 @@ function toMemberSet(rows: unknown, membersMax: number): readonly Member[] {
   return members;
 }
 
-/** The content of a stop: the next configuration, whose first slot follows from the stop's slot. */
+/** The content of a stop value: the next configuration, which starts in the slot after the stop. */
 export interface Stop {
   readonly members: readonly Member[];
-  /** The member that campaigns immediately: the current leader, if it remains a member. */
+  /** The member that campaigns immediately: the current leader, if it remains a voter. */
   readonly nextLeader: ReplicaId;
+  /** The application data for the next configuration; see `Membership.cookie`. */
   readonly cookie: string | undefined;
 }
 
@@ -78,7 +85,7 @@ export function readStop({ bytes }: Pick<Value, 'bytes'>, membersMax: number): S
   };
 }
 
-/** The maximum size of a membership cookie, in bytes of UTF-8. */
+/** The maximum size of a membership's cookie (opaque application data), in bytes of UTF-8. */
 export const membershipCookieBytesMax = 8_192;
 
 function toCookie(value: unknown): string {
@@ -95,19 +102,19 @@ function unpack(bytes: Uint8Array): unknown {
   }
 }
 
-/** Distinguishes configurations that have the same number. Ignores addresses. */
+/** A checksum that distinguishes configurations with the same number. Ignores addresses. */
 export function fingerprintOf(m: Membership): number {
   const members = m.members.map(({ id, store, role }) => [id, store, role]);
   return crc32(packr.pack([m.group, m.number, m.firstSlot, members]));
 }
 
-/** A group ID is a hash of the group's name, initial members and initial state. */
+/** Hashes the group's name, its initial members and the snapshot that it starts from, if any. */
 export function groupIdOf(name: string, members: readonly Member[], state?: InitialState): string {
   const sorted = [...members].sort((a, b) => a.id - b.id).map((m) => [m.id, m.store]);
-  return digest64(JSON.stringify([name, sorted, ...stateRowOf(state)]));
+  return digest64(JSON.stringify([name, sorted, ...initialStateRowOf(state)]));
 }
 
-function stateRowOf(initialState: InitialState | undefined): readonly (number | string)[] {
+function initialStateRowOf(initialState: InitialState | undefined): readonly (number | string)[] {
   if (initialState === undefined) return [];
   const { digest, from, slot } = initialState;
   return [slot, digest, ...(from === undefined ? [] : [from])];

@@ -4,7 +4,7 @@ import { isDigest } from './membership-codec.ts';
 
 const nameLengthMax = 128;
 
-/** The key under which the disk and wire formats store `Membership.initialState`. */
+/** The JSON key for `Membership.initialState`. It is part of the disk and wire formats. */
 const initialStateKey = 'founding';
 
 /** Encodes a membership as UTF-8 JSON. */
@@ -37,7 +37,7 @@ export function parseMembership(parsed: unknown): Membership | undefined {
   if (!isObject(parsed)) return undefined;
   const { cookie, group, number, firstSlot } = parsed;
   if (!isName(group)) return undefined;
-  if (!isCount(number) || !isCount(firstSlot)) return undefined;
+  if (!isNonNegativeInteger(number) || !isNonNegativeInteger(firstSlot)) return undefined;
   const members = parseMembers(parsed['members']);
   const previous = parseMembers(parsed['previous']);
   if (members === undefined || previous === undefined) return undefined;
@@ -52,7 +52,7 @@ export function parseMembership(parsed: unknown): Membership | undefined {
 function parseInitialState(value: unknown): InitialState | undefined {
   if (!isObject(value)) return undefined;
   const { slot, digest, from } = value;
-  if (!isCount(slot) || slot === 0 || !isDigest(digest)) return undefined;
+  if (!isNonNegativeInteger(slot) || slot === 0 || !isDigest(digest)) return undefined;
   if (from === undefined) return { slot, digest };
   return isName(from) ? { slot, digest, from } : undefined;
 }
@@ -66,7 +66,7 @@ function parseMembers(value: unknown): Member[] | undefined {
 function parseMember(value: unknown): Member | undefined {
   if (!isObject(value)) return undefined;
   const { id, store, role } = value;
-  if (!isCount(id) || id > 65_535) return undefined;
+  if (!isNonNegativeInteger(id) || id > 65_535) return undefined;
   if (!isName(store)) return undefined;
   if (role !== 'voter' && role !== 'observer') return undefined;
   const addresses = parseAddresses(value['addresses']);
@@ -88,5 +88,5 @@ const isName = (value: unknown): value is string =>
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-const isCount = (value: unknown): value is number =>
+const isNonNegativeInteger = (value: unknown): value is number =>
   Number.isSafeInteger(value) && (value as number) >= 0;

@@ -203,7 +203,7 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reports };
 }
 
-/** Slots must be ascending and lie in `[fromSlot, nextSlot)`. A partial 1b must not be empty. */
+/** Slots must ascend within `[fromSlot, nextSlot)`. A 1b with a `nextSlot` must report a slot. */
 function checkOrder(
   fromSlot: Slot,
   reports: readonly SlotReport[],
@@ -243,6 +243,7 @@ function readCount(fields: ByteReader, itemBytesMin: number): number {
   return items;
 }
 
+/** A cookie is an opaque field that the wire format reserves in a 1a and a 2a. */
 function writeCookie(bytes: Uint8Array, fields: ByteWriter): void {
   fields.u16(bytes.length);
   fields.raw(bytes);

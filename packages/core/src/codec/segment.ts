@@ -1,20 +1,20 @@
 /**
- * Encodes segments: consecutive commands proposed on one replica. A segment is replicated exactly
- * as that replica encoded it. All fields are little-endian.
+ * Encodes command segments: runs of consecutive commands that one replica (the origin) submitted.
+ * A segment is copied into a batch exactly as the origin encoded it. All fields are little-endian.
  *
  *    0  u16  origin replica ID
  *    2  u16  kind: 0 commands, 1 commands of one session, 2 session control commands
  *    4  u32  command count
- *    8  u64  epoch of the origin
- *   16  u64  sequence of the first command
+ *    8  u64  epoch: a random number that identifies one run of the origin
+ *   16  u64  the origin's sequence number for the first command
  *   24  u32  segment length
  *   28  u32  reserved, 0
  *
  * Only for kind 1:
- *   32  u64  slot of the session key
- *   40  u64  session sequence of the first command
- *   48  u64  session sequence through which the client has all results
- *   56  u32  offset of the session key
+ *   32  u64  session key: the slot of the command that opened the session
+ *   40  u64  the session's sequence number for the first command
+ *   48  u64  the session's sequence number through which the client has all results
+ *   56  u32  session key: the position of that opening command within its slot
  *   60  u32  reserved, 0
  *
  * Then a u32 end offset per command, relative to the first command, and then the commands.
@@ -40,7 +40,7 @@ export interface SegmentSession extends SessionKey {
 
 export interface SegmentOrigin {
   readonly origin: ReplicaId;
-  /** Random per start of the replica, so that sequences from different starts never collide. */
+  /** Chosen at random on each start, so that sequence numbers from different runs never collide. */
   readonly epoch: number;
   readonly firstSequence: number;
   /** The segment holds session control commands, which the state machine does not see. */
@@ -78,13 +78,13 @@ export class SegmentWriter {
   readonly #commandsStart: number;
   /** Where to write the next end offset. */
   #endOffsetPosition: number;
-  #used = 0;
+  #copiedBytes = 0;
   /** The source range that has been added but not yet copied. */
   #source: Uint8Array = emptyBytes;
   #sourceStart = 0;
   #sourceEnd = 0;
 
-  /** `size` is the total length of the commands. With `scratch`, copy the result immediately. */
+  /** `size` is the commands' total length. If `scratch` is given, `end` returns a view into it. */
   constructor(header: SegmentOrigin, count: number, size: number, scratch?: ScratchBuffer) {
     this.#endOffsetPosition = segmentHeaderBytesOf(header);
     this.#commandsStart = this.#endOffsetPosition + 4 * count;
@@ -100,7 +100,7 @@ export class SegmentWriter {
       this.#sourceStart = start;
     }
     this.#sourceEnd = end;
-    put32(this.#bytes, this.#endOffsetPosition, this.#used + end - this.#sourceStart);
+    put32(this.#bytes, this.#endOffsetPosition, this.#copiedBytes + end - this.#sourceStart);
     this.#endOffsetPosition += 4;
   }
 
@@ -111,8 +111,8 @@ export class SegmentWriter {
 
   #copyPending(): void {
     const [start, end] = [this.#sourceStart, this.#sourceEnd];
-    copyTo(this.#bytes, this.#commandsStart + this.#used, this.#source, start, end);
-    this.#used += end - start;
+    copyTo(this.#bytes, this.#commandsStart + this.#copiedBytes, this.#source, start, end);
+    this.#copiedBytes += end - start;
     this.#sourceStart = end;
   }
 }

@@ -1,8 +1,8 @@
 /** The shape of a conformance case, and helpers that several suites share. */
 
 /**
- * One requirement of a port, as an executable check. Cases need no test runner, so they run under
- * any runner, or from a script on a machine that has the real device.
+ * One requirement of a pluggable interface such as `LogStore`, as an executable check. Cases work
+ * with any test runner or none. `Open` is the function that creates the implementation under test.
  */
 export interface ConformanceCase<Open> {
   /** The requirement, usable as a test title. */

@@ -23,17 +23,17 @@ function assertInOrder(probe: ConnectionProbe, count: number): void {
 async function sendUntilBlocked(
   fixture: ClientTransportFixture,
   from: ConnectionProbe,
-  bytes: number,
+  frameBytes: number,
 ): Promise<number> {
-  // More than any kernel buffers for one connection.
+  // More than any kernel will buffer for one connection.
   const bytesMax = 64 * MiB;
-  const filler = new Uint8Array(bytes - 8);
-  for (let sent = 0; sent * bytes < bytesMax; sent++) {
+  const filler = new Uint8Array(frameBytes - 8);
+  for (let sent = 0; sent * frameBytes < bytesMax; sent++) {
     if (from.connection.send([numberedFrame(sent), filler])) continue;
-    const { drains } = from;
-    // Buffers along the way may still absorb more.
+    const { drains: drainsBefore } = from;
+    // The send was refused. If a drain follows, a buffer still had space, so retry the same frame.
     await fixture.runRoundTrips(20);
-    if (from.drains === drains) return sent;
+    if (from.drains === drainsBefore) return sent;
     sent -= 1;
   }
   assert.fail(`sent ${bytesMax} bytes to a paused receiver without backpressure`);
@@ -136,10 +136,10 @@ const backpressureCases: readonly ClientCase[] = [
       let peakBytes = 0;
       for (let round = 0; round < 5; round++) {
         const before = replica.frames.length;
-        const { drains } = client;
+        const { drains: drainsBefore } = client;
         const sent = fillSendQueue(client, new Uint8Array(32 * KiB));
         peakBytes = Math.max(peakBytes, client.connection.queuedBytes);
-        await until(() => client.drains > drains, 'a drain follows');
+        await until(() => client.drains > drainsBefore, 'a drain follows');
         await until(() => replica.frames.length >= before + sent, 'the queued frames arrive');
         await until(() => client.connection.queuedBytes === 0, 'the queue is empty');
         assert.equal(replica.frames.length, before + sent);

@@ -38,7 +38,7 @@ export class ConnectionProbe {
 
   readonly on = {
     open: () => this.#record('open'),
-    // `Buffer.slice` does not copy, so this exposes a transport that wrongly passes a Buffer.
+    // Frames must be plain Uint8Arrays. `slice` would not copy a Buffer, which exposes the mistake.
     frame: (frame: Uint8Array) => {
       this.frames.push(frame.slice());
       this.#record('frame');
@@ -133,7 +133,7 @@ export class ClientTransportFixture {
     return this.connect(await this.startServer(onAccept));
   }
 
-  /** Lets pending events arrive, by exchanging frames on a separate connection. */
+  /** Gives pending events time to arrive, by exchanging frames on a separate connection. */
   async runRoundTrips(times = 50): Promise<void> {
     const [client, replica] = await this.connectPair();
     for (let i = 1; i <= times; i++) {

@@ -1,5 +1,5 @@
 /**
- * Conformance suites: runner-independent test cases for implementations of each port.
+ * Conformance suites: runner-independent tests for custom stores, transports and state machines.
  *
  * @module @rsl/core/conformance
  */

@@ -51,7 +51,7 @@ export const failingLogStoreCases: readonly ConformanceCase<OpenFailingLogStore>
   },
 ];
 
-const fullCode = 'RSL_STORAGE_FULL';
+const storageFullCode = 'RSL_STORAGE_FULL';
 const slotsMax = 10_000;
 
 /** Additional cases for stores whose disk can be filled. */
@@ -63,22 +63,22 @@ export const fullLogStoreCases: readonly ConformanceCase<OpenFullLogStore>[] = [
       await log.recover(() => {});
       await appendRecords(log, [voteRecord(1)]);
       fill();
-      const fullSlot = await appendUntilFull(log, 2);
+      const rejectedSlot = await appendUntilFull(log, 2);
       const errors: unknown[] = [];
       const collect = (error: unknown) => errors.push(error);
       await Promise.all([
-        appendRecords(log, [voteRecord(fullSlot, 1, 9_000)]).catch(collect),
-        appendRecords(log, [voteRecord(fullSlot + 1)]).catch(collect),
+        appendRecords(log, [voteRecord(rejectedSlot, 1, 9_000)]).catch(collect),
+        appendRecords(log, [voteRecord(rejectedSlot + 1)]).catch(collect),
         appendRecords(log, []).catch(collect),
       ]);
       assert.equal(errors.length, 3);
-      for (const error of errors) assert.equal((error as { code?: unknown }).code, fullCode);
+      for (const error of errors) assert.equal((error as { code?: unknown }).code, storageFullCode);
       // The failure is not permanent: later appends are attempted.
       await appendRecords(log, []);
-      assert.deepEqual(slotsOf(await log.read(fullSlot, fullSlot + 1, MiB)), []);
+      assert.deepEqual(slotsOf(await log.read(rejectedSlot, rejectedSlot + 1, MiB)), []);
       free();
-      await appendRecords(log, [voteRecord(fullSlot, 1, 9_000)]);
-      assert.deepEqual(slotsOf(await log.read(fullSlot, fullSlot, MiB)), [fullSlot]);
+      await appendRecords(log, [voteRecord(rejectedSlot, 1, 9_000)]);
+      assert.deepEqual(slotsOf(await log.read(rejectedSlot, rejectedSlot, MiB)), [rejectedSlot]);
       await log.close();
     },
   },
@@ -90,7 +90,7 @@ async function appendUntilFull(log: LogStore, from: number): Promise<number> {
     try {
       await appendRecords(log, [voteRecord(slot, 1, 9_000)]);
     } catch (error) {
-      assert.equal((error as { code?: unknown }).code, fullCode);
+      assert.equal((error as { code?: unknown }).code, storageFullCode);
       return slot;
     }
   }

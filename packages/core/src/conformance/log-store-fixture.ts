@@ -69,7 +69,7 @@ export async function readValues(
   return values.map((stored) => ({ ...stored, value: copyValue(stored.value) }));
 }
 
-/** Copies a record, because a value's bytes are valid only during `visit`. */
+/** Copies a record, because a value's bytes are valid only during the callback of `recover`. */
 export function copyRecord(record: LogRecord): LogRecord {
   if (record.kind === 'decided') return { ...record, value: copyValue(record.value) };
   if (record.kind !== 'vote') return record;
@@ -120,7 +120,7 @@ export const storedDecision = (slot: Slot): StoredValue => ({
 
 export const slotsOf = (values: readonly StoredValue[]): Slot[] => values.map(({ slot }) => slot);
 
-/** Filters out promises too: a store may turn the ballot of a truncated vote into a promise. */
+/** Returns only the votes, ignoring any promise that a store adds in place of a truncated vote. */
 export const votesOf = (records: readonly LogRecord[]): LogRecord[] =>
   records.filter((record) => record.kind === 'vote');
 

@@ -1,4 +1,7 @@
-/** LogStore conformance cases: store identity, position, retained records and `renew`. */
+/**
+ * LogStore conformance cases: `position`, the records that survive truncation, and `renew`, which
+ * gives a store a new ID. A store version is a start count and log position that reveal a rollback.
+ */
 import assert from 'node:assert/strict';
 import { compareBallots } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
@@ -86,7 +89,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
   {
     name: 'retains the longest lease after truncation (Q2)',
     async run(open) {
-      // Append enough to force reclamation. The latest lease is deliberately not the longest.
+      // Append enough to force the store to reclaim space. The latest lease is not the longest.
       const log = await openTestLog(open);
       await appendRecords(log, [
         { kind: 'lease', leaseMs: 100 },

@@ -231,10 +231,10 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
   {
     name: 'reopening a store repeatedly does not change its records',
     async run(open) {
-      for (const start of range(1, 5)) {
+      for (const startCount of range(1, 5)) {
         const { log, records } = await openAndRecover(open);
-        assert.equal(records.length, start - 1);
-        await appendRecords(log, [{ kind: 'start', count: start, nonce: start }]);
+        assert.equal(records.length, startCount - 1);
+        await appendRecords(log, [{ kind: 'start', count: startCount, nonce: startCount }]);
         await log.close();
       }
       for (const _ of range(1, 3)) {

@@ -219,7 +219,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
       const order: string[] = [];
       await new Promise<void>((resolve) => {
         log.append([voteRecord(1)], () => {
-          log.append([], () => order.push('barrier in 1'));
+          log.append([], () => order.push('empty append from 1'));
           log.append([voteRecord(3)], () => {
             order.push('3');
             resolve();
@@ -228,7 +228,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
         });
         log.append([voteRecord(2)], () => order.push('2'));
       });
-      assert.deepEqual(order, ['1', '2', 'barrier in 1', '3']);
+      assert.deepEqual(order, ['1', '2', 'empty append from 1', '3']);
       assert.equal((await reopenLog(log, open)).records.length, 3);
     },
   },

@@ -1,4 +1,4 @@
-/** The SnapshotStore conformance suites. */
+/** The SnapshotStore conformance suites. A "copy" is a snapshot received from another replica. */
 import assert from 'node:assert/strict';
 import { type ConformanceCase, withClosing } from './case.ts';
 import {
@@ -194,11 +194,11 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     name: 'allows one copy at a time, concurrently with one create',
     async run(open) {
       const store = await open();
-      const created = await store.create(sampleDescriptor(2));
-      const copied = await store.copy(expectedMeta(3, 10));
+      const createWriter = await store.create(sampleDescriptor(2));
+      const copyWriter = await store.copy(expectedMeta(3, 10));
       await assert.rejects(store.copy(expectedMeta(4, 10)), { code: 'RSL_INVALID_OPTION' });
-      await copied.abort();
-      await created.abort();
+      await copyWriter.abort();
+      await createWriter.abort();
       await (await store.copy(expectedMeta(4, 10))).abort();
     },
   },

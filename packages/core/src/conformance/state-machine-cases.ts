@@ -80,7 +80,7 @@ async function* inChunks(bytes: Uint8Array, size: number): AsyncIterable<Uint8Ar
   for (let i = 0; i < bytes.length; i += size) yield bytes.slice(i, i + size);
 }
 
-const perSlot = 5;
+const commandsPerSlot = 5;
 
 /** The cases that every `StateMachine` must pass. */
 export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
@@ -89,8 +89,8 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
     async run(open) {
       const [a, b] = [open(), open()];
       assert.deepEqual(
-        executeAll(a.machine, a.commands, perSlot),
-        executeAll(b.machine, b.commands, perSlot),
+        executeAll(a.machine, a.commands, commandsPerSlot),
+        executeAll(b.machine, b.commands, commandsPerSlot),
       );
     },
   },
@@ -98,8 +98,8 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
     name: 'the same batches produce the same snapshot',
     async run(open) {
       const [a, b] = [open(), open()];
-      executeAll(a.machine, a.commands, perSlot);
-      executeAll(b.machine, b.commands, perSlot);
+      executeAll(a.machine, a.commands, commandsPerSlot);
+      executeAll(b.machine, b.commands, commandsPerSlot);
       assert.deepEqual(await saveState(a.machine), await saveState(b.machine));
     },
   },
@@ -118,16 +118,16 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
     async run(open) {
       const [a, b, fresh] = [open(), open(), open()];
       const half = Math.floor(a.commands.length / 2);
-      executeAll(a.machine, a.commands.slice(0, half), perSlot);
-      executeAll(b.machine, b.commands, perSlot);
+      executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
+      executeAll(b.machine, b.commands, commandsPerSlot);
       const state = await saveState(a.machine);
       // Load over both an existing state and an empty one.
       await b.machine.load(inChunks(state, 7));
       await fresh.machine.load(inChunks(state, 1 << 20));
       const rest = a.commands.slice(half);
-      const expected = executeAll(a.machine, rest, perSlot, half + 1);
-      assert.deepEqual(executeAll(b.machine, rest, perSlot, half + 1), expected);
-      assert.deepEqual(executeAll(fresh.machine, rest, perSlot, half + 1), expected);
+      const expected = executeAll(a.machine, rest, commandsPerSlot, half + 1);
+      assert.deepEqual(executeAll(b.machine, rest, commandsPerSlot, half + 1), expected);
+      assert.deepEqual(executeAll(fresh.machine, rest, commandsPerSlot, half + 1), expected);
       assert.deepEqual(await saveState(fresh.machine), await saveState(a.machine));
     },
   },
@@ -136,11 +136,11 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
     async run(open) {
       const [a, b] = [open(), open()];
       const half = Math.floor(a.commands.length / 2);
-      executeAll(a.machine, a.commands.slice(0, half), perSlot);
-      executeAll(b.machine, b.commands.slice(0, half), perSlot);
-      // Read the image as a replica does: the first chunk immediately, the rest later.
+      executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
+      executeAll(b.machine, b.commands.slice(0, half), commandsPerSlot);
+      // Read the saved state as a replica does: the first chunk immediately, the rest later.
       const view = new SavedImage(new Uint8Array(0), a.machine.save());
-      executeAll(a.machine, a.commands.slice(half), perSlot, half + 1);
+      executeAll(a.machine, a.commands.slice(half), commandsPerSlot, half + 1);
       const chunks: Buffer[] = [];
       for await (const chunk of view) chunks.push(Buffer.from(chunk));
       assert.deepEqual(Buffer.concat(chunks), await saveState(b.machine));
@@ -150,9 +150,9 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
     name: 'wakeAtMs advances once its time has been reached',
     async run(open) {
       const { machine, commands } = open();
-      executeAll(machine, commands, perSlot);
-      // Otherwise the leader would propose empty batches forever.
-      for (let slot = commands.length + 1, turns = 0; turns < 1_000; slot += 1, turns += 1) {
+      executeAll(machine, commands, commandsPerSlot);
+      // The leader proposes an empty batch when `wakeAtMs` is due, and must not do so forever.
+      for (let slot = commands.length + 1, wakeUps = 0; wakeUps < 1_000; slot += 1, wakeUps += 1) {
         const wakeAtMs = machine.wakeAtMs?.();
         if (wakeAtMs === undefined) return;
         const timeMs = Math.max(wakeAtMs, startMs + slot);

@@ -1,4 +1,7 @@
-/** The Transport conformance suite. */
+/**
+ * The Transport conformance suite. Two peers are connected by two ordered streams, called lanes:
+ * `votes` for small messages and `bulk` for large ones. An instance ID is unique to each start.
+ */
 import assert from 'node:assert/strict';
 import { type ConformanceCase, KiB } from './case.ts';
 import {
@@ -213,10 +216,10 @@ const connectionCases: readonly TransportCase[] = [
   }),
   defineCase("delivers a peer's frames only between its up and down events", async (fixture) => {
     const one = await fixture.openPeer({ id: 1 });
-    for (let incarnation = 0; incarnation < 5; incarnation++) {
-      const two = await fixture.openPeer({ id: 2, instance: 100 + incarnation });
+    for (let run = 0; run < 5; run++) {
+      const two = await fixture.openPeer({ id: 2, instance: 100 + run });
       setPeers(two, one);
-      await sendAndWait(two, one, `incarnation ${incarnation}`);
+      await sendAndWait(two, one, `run ${run}`);
       for (let i = 0; i < 100; i++) two.endpoint.send(1, 'votes', [bytesOf('last frame')]);
       await two.transport.close();
       await until(() => !isUp(one, 2), 'the peer is down');
@@ -278,7 +281,7 @@ const refusalCases: readonly TransportCase[] = [
     await runRoundTrips(one, two);
     assert.deepEqual(duplicate.events, []);
     await two.transport.close();
-    // The ID is free again, even for a different store. The protocol decides whether it may vote.
+    // The replica ID is free again, even with another store ID. Transports ignore membership.
     await waitUntilConnected(one, duplicate);
     const last = one.events.findLast((event) => event.kind === 'up');
     assert.equal(last?.kind === 'up' ? last.peer.store : '', storeOf(77));

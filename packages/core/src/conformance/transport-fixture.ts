@@ -29,7 +29,7 @@ export type RecordedTransportEvent =
   | { readonly kind: 'frame'; readonly peer: PeerIdentity; readonly bytes: Uint8Array }
   | { readonly kind: 'drain'; readonly to: ReplicaId };
 
-/** One group's endpoint on a transport, with a record of its events. */
+/** One replica's endpoint on a transport, with a record of its events. */
 export interface TestPeer {
   readonly local: LocalIdentity;
   readonly transport: Transport;
@@ -62,7 +62,7 @@ export async function until(condition: () => boolean, description: string): Prom
 export class TransportFixture {
   readonly #open: OpenTransports;
   readonly #transports: Transport[] = [];
-  #instances = 0;
+  #lastInstanceId = 0;
 
   constructor(open: OpenTransports) {
     this.#open = open;
@@ -74,21 +74,21 @@ export class TransportFixture {
     return opened;
   }
 
-  /** Opens an endpoint on `options.opened`, or on a new transport by default. */
+  /** Opens an endpoint on the transport `options.opened`, or on a new transport by default. */
   async openPeer(
     identity: TestPeerOptions,
     options?: { readonly limits?: Partial<Limits>; readonly opened?: TransportUnderTest },
   ): Promise<TestPeer> {
     const { transport, addresses } = options?.opened ?? (await this.openTransport(options?.limits));
-    this.#instances += 1;
+    this.#lastInstanceId += 1;
     const local: LocalIdentity = {
       group: identity.group ?? 'group',
       id: identity.id,
       store: identity.store ?? storeOf(identity.id),
-      instance: identity.instance ?? this.#instances,
+      instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // `Buffer.slice` does not copy, so this exposes a transport that wrongly passes a Buffer.
+    // Frames must be plain Uint8Arrays. `slice` would not copy a Buffer, which exposes the mistake.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),
@@ -169,7 +169,7 @@ export async function sendAndWait(
   }, `'${text}' from ${from.local.id} arrives at ${to.local.id}`);
 }
 
-/** Lets pending events elsewhere arrive, by exchanging frames between two peers. */
+/** Gives pending events of other peers time to arrive, by exchanging frames between `a` and `b`. */
 export async function runRoundTrips(a: TestPeer, b: TestPeer, times = 50): Promise<void> {
   for (let i = 0; i < times; i++) {
     await sendAndWait(a, b, `round trip ${i}`);

@@ -1,6 +1,9 @@
 /**
- * Seals pending commands into batches on the leader, and forwards them to the leader elsewhere. A
- * batch takes what is queued when a slot is free; there is no batching delay.
+ * On the leader, combines pending commands into batches; on a follower, forwards them to the
+ * leader. A batch takes whatever is queued when a slot becomes free; there is no batching delay.
+ *
+ * Client sessions expire by *leader time*, a clock that runs only while a leader can propose. Each
+ * batch carries the leader time that has elapsed since the previous batch.
  */
 import { sealBatch } from '../codec/batch.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
@@ -29,12 +32,13 @@ export class Batcher {
   readonly #options: BatcherOptions;
   readonly #forwarder: Forwarder;
   readonly #forwarded: ForwardQueue;
-  /** Holds encoded segments until they are copied into a batch. */
+  /** Holds command segments (encoded runs of commands) until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
-  /** The ballot of the last batch sealed by this replica. */
+  /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
-  #forwardedFirst = false;
-  /** Time since the last batch in which this leader could propose. Sessions expire by it. */
+  /** Alternates, so that local and forwarded commands take turns if a batch holds only one. */
+  #preferForwarded = false;
+  /** The leader time accumulated since the last batch. */
   #leaderTimeMs = 0;
   #lastTickMs = 0;
 
@@ -52,7 +56,7 @@ export class Batcher {
     this.#lastTickMs = nowMs;
   }
 
-  /** Proposes or forwards as many commands as possible. Called once per turn. */
+  /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */
   pump(protocol: Protocol, propose: (value: Value) => void): void {
     const { clock, execution, proposals } = this.#options;
     const { leader, role, ballot } = protocol.view;
@@ -71,7 +75,7 @@ export class Batcher {
     }
   }
 
-  /** Throws FrameError if forwarded commands are malformed or have another origin. */
+  /** Throws FrameError if forwarded commands are malformed or were not proposed by `from`. */
   onMessage(from: ReplicaId, message: ForwardMessage | ForwardAck): void {
     if (message.kind === 'forward') this.#forwarded.onForward(from, message);
     else this.#forwarder.onAck(message, this.#options.clock.nowMs());
@@ -97,7 +101,7 @@ export class Batcher {
     return dueInMs === Infinity ? undefined : dueInMs;
   }
 
-  /** Acknowledges the forwarded commands received in this turn. */
+  /** Acknowledges the forwarded commands received since the last call. */
   sendAcks(): void {
     this.#forwarded.sendAcks(this.#options.send);
   }
@@ -106,45 +110,45 @@ export class Batcher {
     const { clock, execution } = this.#options;
     const { ballot } = view;
     const segments = this.#takeSegments(ballot);
-    const stampMs = Math.max(execution.timeMs, Math.floor(clock.wallMs()));
-    // A ballot's first batch is sent even if empty: it voids later batches from lower ballots.
+    const timestampMs = Math.max(execution.timeMs, Math.floor(clock.wallMs()));
+    // Propose a ballot's first batch even if empty: after it, batches of older ballots are ignored.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
-    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, stampMs)) return undefined;
+    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
-    return sealBatch(stampMs, ballot, segments, leaderTimeMs);
+    return sealBatch(timestampMs, ballot, segments, leaderTimeMs);
   }
 
   /** Shares the batch between local and forwarded commands, so that neither starves. */
   #takeSegments(ballot: Ballot): Uint8Array[] {
     const { batchBytesMax, batchCommandsMax } = this.#options.limits;
-    this.#forwardedFirst = !this.#forwardedFirst;
-    if (batchCommandsMax === 1 && this.#forwardedFirst && !this.#forwarded.isEmpty) {
+    this.#preferForwarded = !this.#preferForwarded;
+    if (batchCommandsMax === 1 && this.#preferForwarded && !this.#forwarded.isEmpty) {
       return this.#forwarded.take(1, batchBytesMax);
     }
-    const share = this.#forwarded.isEmpty ? 1 : 2;
+    const sources = this.#forwarded.isEmpty ? 1 : 2;
     this.#scratch.clear();
     const local = this.#options.proposals.takeSegments(
       ballot,
-      Math.max(1, Math.floor(batchCommandsMax / share)),
-      Math.floor(batchBytesMax / share),
+      Math.max(1, Math.floor(batchCommandsMax / sources)),
+      Math.floor(batchBytesMax / sources),
       this.#scratch,
     );
     if (local.length === 0) return this.#forwarded.take(batchCommandsMax, batchBytesMax);
     const bytesLeft = batchBytesMax - local.reduce((sum, { length }) => sum + length, 0);
     if (batchCommandsMax === 1 || bytesLeft <= 0) return local;
-    return [...local, ...this.#forwarded.take(Math.floor(batchCommandsMax / share), bytesLeft)];
+    return [...local, ...this.#forwarded.take(Math.floor(batchCommandsMax / sources), bytesLeft)];
   }
 
   /** True if a session expiry or timer is due and no batch in flight will advance the time. */
-  #isTimerDue(view: ReplicaView, stampMs: number): boolean {
+  #isTimerDue(view: ReplicaView, timestampMs: number): boolean {
     const { execution } = this.#options;
     if (view.proposedThrough > view.executedThrough) return false;
     const { wakeAtMs } = execution;
     const { nextExpiryInMs } = execution.sessions;
     if (nextExpiryInMs !== undefined && Math.floor(this.#leaderTimeMs) >= nextExpiryInMs)
       return true;
-    return wakeAtMs !== undefined && wakeAtMs <= stampMs && execution.timeMs < wakeAtMs;
+    return wakeAtMs !== undefined && wakeAtMs <= timestampMs && execution.timeMs < wakeAtMs;
   }
 }

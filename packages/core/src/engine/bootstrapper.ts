@@ -1,7 +1,8 @@
 /**
- * Bootstraps a group. One replica collects the store ID of every member and proposes that initial
- * membership. A store durably accepts at most one in its lifetime, and no member votes until all
- * have accepted. A replica without a configuration asks its peers for one.
+ * Bootstraps a group. One replica collects every member's store ID (the ID of its log) and proposes
+ * them as the initial membership. Each store durably accepts at most one initial membership in its
+ * lifetime, and no member votes until all have accepted. A replica that has no configuration yet
+ * requests one from its peers with `discover` messages.
  */
 import type {
   BootstrapAccepted,
@@ -54,8 +55,9 @@ interface Attempt {
   readonly resolve: (result: 'bootstrapped' | 'already-bootstrapped') => void;
   readonly reject: (error: Error) => void;
   membership: Membership | undefined;
+  /** Members that have accepted `membership`. */
   readonly accepted: Set<number>;
-  /** Members that have durably stored the configuration. */
+  /** Members that have also durably stored it as their configuration, after all had accepted. */
   readonly confirmed: Set<number>;
 }
 
@@ -64,13 +66,14 @@ export class Bootstrapper {
   #membership: Membership | undefined;
   /** The initial membership that this store has accepted. */
   #agreed: Membership | undefined;
+  /** Identifies the backup that this replica's state was restored from, if any. */
   #initialState: InitialState | undefined;
   #snapshotMembership: Membership | undefined;
   #attempt: Attempt | undefined;
-  #isSettled = false;
-  #discoveredAtMs = -Infinity;
+  #areAllCaughtUp = false;
+  #lastDiscoverMs = -Infinity;
   /** True while a record is being written. No other membership is accepted until then. */
-  #writing = false;
+  #isWriting = false;
 
   constructor(
     context: BootstrapperContext,
@@ -85,15 +88,15 @@ export class Bootstrapper {
   /** Records a later configuration, to be returned in reply to `discover` requests. */
   onConfigured(membership: Membership): void {
     this.#membership = membership;
-    this.#isSettled = false;
+    this.#areAllCaughtUp = false;
   }
 
-  /** The current configuration has settled: its predecessor is not needed any more. */
+  /** Called once all members have caught up, so the previous configuration is not needed. */
   onSettled(): void {
-    this.#isSettled = true;
+    this.#areAllCaughtUp = true;
   }
 
-  /** Declares that the state came from a backup. Only a group that starts from it is joined. */
+  /** Declares that the state came from a backup. The replica joins only a group based on it. */
   setInitialState(initialState: InitialState): void {
     this.#initialState = initialState;
   }
@@ -108,7 +111,7 @@ export class Bootstrapper {
     const current = this.#membership;
     const fromSnapshot = this.#snapshotMembership;
     if (fromSnapshot !== undefined && fromSnapshot.number > (current?.number ?? 0))
-      this.#adopt(fromSnapshot);
+      this.#enterConfiguration(fromSnapshot);
     else if (current !== undefined) this.#context.onBootstrapped(current);
   }
 
@@ -135,8 +138,8 @@ export class Bootstrapper {
     const attempt = this.#attempt;
     if (attempt === undefined && this.#membership !== undefined && context.isAdmitted()) return;
     if (attempt !== undefined && nowMs >= attempt.deadlineMs) this.#onTimeout(attempt);
-    if (nowMs - this.#discoveredAtMs < intervalMs) return;
-    this.#discoveredAtMs = nowMs;
+    if (nowMs - this.#lastDiscoverMs < intervalMs) return;
+    this.#lastDiscoverMs = nowMs;
     for (const { id } of context.connectedPeers()) context.send(id, { kind: 'discover' });
     if (this.#attempt !== undefined) this.#advance(this.#attempt);
   }
@@ -155,7 +158,7 @@ export class Bootstrapper {
         this.#onConfirmed(from, message.membership);
         return this.#onBootstrapped(message);
       case 'settled':
-        return this.#onLaterMembership(message.membership, 1);
+        return this.#skipAheadIfSafe(message.membership, 1);
       default:
         return unreachable(message);
     }
@@ -169,7 +172,7 @@ export class Bootstrapper {
   #onDiscover(from: PeerIdentity): void {
     if (this.#membership === undefined) return;
     this.#context.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
-    if (!this.#isSettled) return;
+    if (!this.#areAllCaughtUp) return;
     this.#context.send(from.id, { kind: 'settled', membership: this.#membership });
   }
 
@@ -180,7 +183,7 @@ export class Bootstrapper {
       this.#context.send(from.id, { kind: 'bootstrap-refused', group, reason });
     } else if (this.#agreed?.group === group) {
       this.#context.send(from.id, { kind: 'bootstrap-accepted', group });
-    } else if (!this.#writing) {
+    } else if (!this.#isWriting) {
       this.#agree(membership, () =>
         this.#context.send(from.id, { kind: 'bootstrap-accepted', group }),
       );
@@ -207,9 +210,9 @@ export class Bootstrapper {
   }
 
   #agree(membership: Membership, then: () => void): void {
-    this.#writing = true;
+    this.#isWriting = true;
     this.#context.persist({ kind: 'bootstrap', membership }, () => {
-      this.#writing = false;
+      this.#isWriting = false;
       this.#agreed = membership;
       then();
     });
@@ -232,8 +235,8 @@ export class Bootstrapper {
   }
 
   /**
-   * Resolves the call once a quorum has stored the configuration. If fewer had, losing a minority
-   * could leave the rest bound to a membership without ever learning that all members accepted it.
+   * Resolves the `bootstrap` call once a quorum has stored the configuration. If fewer had and they
+   * failed, the rest would be stuck: bound to the membership, but unaware that all had accepted it.
    */
   #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
@@ -246,39 +249,39 @@ export class Bootstrapper {
   }
 
   #onBootstrapped({ membership }: BootstrappedMessage): void {
-    if (this.#membership !== undefined) return this.#onLaterMembership(membership, 2);
+    if (this.#membership !== undefined) return this.#skipAheadIfSafe(membership, 2);
     const { id, store } = this.#context.self;
     // A replica restored from a backup must never join a group with a different history.
     const restored = this.#initialState;
     if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
     const isFirst = membership.number === 1;
     if (isFirst && !isInitialMembership(this.#context.groupName, membership)) return;
-    // Every initial member accepted the membership, so a member with no record of it rolled back.
+    // All initial members accepted, so a member with no record of that has been rolled back.
     const isMember = memberOf(membership, id, store) !== undefined;
     if (isFirst && isMember && this.#agreed?.group !== membership.group) {
-      if (this.#agreed === undefined && !this.#writing) this.#context.onRollbackDetected();
+      if (this.#agreed === undefined && !this.#isWriting) this.#context.onRollbackDetected();
       return;
     }
-    this.#adopt(membership);
+    this.#enterConfiguration(membership);
   }
 
   /**
-   * Lets a replica that is not yet admitted skip to a later configuration, since the members that
-   * could admit it may be gone. This is safe once its votes are not needed: when the next
-   * configuration has settled, or when one after that exists (a change starts only after a quorum
-   * of the current configuration has all earlier slots).
+   * Lets a replica that has not yet passed its rollback check skip to a later configuration, since
+   * the members that must confirm the check may be gone. Skipping is safe once the replica's votes
+   * are not needed: when the next configuration's members have all caught up (`stepsMin` = 1), or
+   * when the configuration after that exists (`stepsMin` = 2), because a change starts only after a
+   * quorum of the current configuration has all earlier slots.
    */
-  #onLaterMembership(later: Membership, stepsMin: number): void {
+  #skipAheadIfSafe(later: Membership, stepsMin: number): void {
     const current = this.#membership;
     if (current === undefined || this.#context.isAdmitted() || later.group !== current.group)
       return;
-    if (later.number >= current.number + stepsMin) this.#adopt(later);
+    if (later.number >= current.number + stepsMin) this.#enterConfiguration(later);
   }
 
-  /** Takes the next possible step of a bootstrap attempt. */
   #advance(attempt: Attempt): void {
     attempt.membership ??= this.#buildMembership(attempt.addresses);
-    // Prefer the membership accepted earlier: it has the addresses that the others accepted too.
+    // Prefer the copy accepted earlier, whose addresses are the ones that the others accepted.
     if (this.#agreed?.group === attempt.membership?.group) attempt.membership = this.#agreed;
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;
@@ -289,13 +292,13 @@ export class Bootstrapper {
       return;
     }
     if (this.#agreed === undefined) {
-      if (!this.#writing) this.#agree(membership, () => this.#advance(attempt));
+      if (!this.#isWriting) this.#agree(membership, () => this.#advance(attempt));
       return;
     }
     attempt.accepted.add(this.#context.self.id);
     const missing = membership.members.filter((member) => !attempt.accepted.has(member.id));
     for (const { id } of missing) this.#context.send(id, { kind: 'bootstrap-request', membership });
-    if (missing.length === 0) this.#adopt(membership);
+    if (missing.length === 0) this.#enterConfiguration(membership);
   }
 
   /** Builds the initial membership. Undefined until every member is connected. */
@@ -316,11 +319,11 @@ export class Bootstrapper {
     return initialState === undefined ? membership : { ...membership, initialState };
   }
 
-  #adopt(membership: Membership): void {
-    if (this.#writing) return;
-    this.#writing = true;
+  #enterConfiguration(membership: Membership): void {
+    if (this.#isWriting) return;
+    this.#isWriting = true;
     this.#context.persist({ kind: 'configuration', membership }, () => {
-      this.#writing = false;
+      this.#isWriting = false;
       this.#membership = membership;
       for (const { id } of this.#context.connectedPeers())
         this.#context.send(id, { kind: 'bootstrapped', membership });

@@ -1,6 +1,6 @@
 /**
- * Reads decided values from the log for replicas that are far behind. That includes this replica
- * after it has recovered a lost state from a snapshot.
+ * Reads decided values from the log for replicas that are far behind. The reader may be this
+ * replica itself, when it has replaced its lost state with a snapshot and must replay its log.
  */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -18,7 +18,7 @@ export class CatchUpServer {
     this.#context = context;
   }
 
-  /** All dispatched slots must be durable by now, or the log could still return an older vote. */
+  /** The slots' decided values must be durable by now, or the log could return an older vote. */
   serve({ to, fromSlot, through, bytesMax, firstSlot, decidedThrough }: ServeEffect): void {
     if (this.#busy.has(to)) return;
     this.#busy.add(to);

@@ -1,6 +1,7 @@
 /**
- * Tracks the log's free space against a reserve for promises, no-ops and adopted values. The leader
- * rejects commands before followers reject values, so that slots in flight can still be decided.
+ * Compares the log's free space with a reserve that is set aside for the writes of an election. As
+ * space runs out, the leader rejects new commands before followers start rejecting values, so that
+ * slots in flight can still be decided.
  */
 import { ensures } from '@rsl/contracts';
 
@@ -15,7 +16,7 @@ export class DiskSpaceMonitor {
     this.#reserveBytes = reserveBytes;
   }
 
-  /** Returns true if `isLow` changed. Each flag clears at 125% of its limit, to avoid flapping. */
+  /** Returns true if `isLow` changed. To avoid flapping, flags clear at 125% of their threshold. */
   update(bytesFree: number): boolean {
     const wasLow = this.isLow;
     const reserve = this.#reserveBytes;

@@ -1,4 +1,8 @@
-/** The services that `LocalEngine` offers its components. Each component picks those it needs. */
+/**
+ * The services that `LocalEngine` offers its components, each of which picks those it needs. A
+ * *turn* is one pass of the engine's event loop. A *store version* is the log's start count and
+ * write position; peers remember it, to detect a log that was rolled back to an older copy.
+ */
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Input } from '../paxos/input.ts';
@@ -17,11 +21,11 @@ export interface EngineContext extends Instrumentation {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly log: LogStore;
-  /** The store's version as recovered from the log, before this start was recorded. */
+  /** The store version found in the log at startup, before this start was recorded. */
   readonly versionAtStart: StoreVersion;
-  /** The count and nonce of this start, with the log's current durable position. */
+  /** The store version now: this start's count and nonce, and the log's durable position. */
   currentVersion(): StoreVersion;
-  /** Undefined until the replica has been admitted to its group, and after a rollback. */
+  /** Undefined until the replica has joined its group, and after a rollback is detected. */
   protocol(): Protocol | undefined;
   connectedPeers(): Iterable<PeerIdentity>;
   /** Replaces the set of peers that the transport stays connected to. */
@@ -33,9 +37,9 @@ export interface EngineContext extends Instrumentation {
   persist(record: LogRecord, then: () => void): void;
   /** Queues an input for the protocol, without scheduling a turn. */
   pushInput(input: Input): void;
-  /** Schedules a turn that includes a tick. */
+  /** Schedules a turn in which the periodic timer work runs. */
   scheduleTick(): void;
-  /** Leaves quiescence if necessary and schedules a turn. */
+  /** Schedules a turn, and restarts the ticks if they were stopped because the group was idle. */
   wake(): void;
   /** False when disk space is low, so optional writes should be skipped. */
   hasFreeSpace(): boolean;
@@ -43,15 +47,15 @@ export interface EngineContext extends Instrumentation {
   isIdle(): boolean;
   /** True once the rollback check has passed and this start is recorded in the log. */
   isAdmitted(): boolean;
-  /** The rollback check has passed: records this start, then joins the group. */
+  /** Called when the rollback check passes. Records this start, then joins the group. */
   admit(): void;
-  /** Sends and persists the store versions that would otherwise wait for a tick. */
+  /** Sends and persists store versions immediately, instead of at a later tick. */
   flushStoreVersions(): void;
-  /** The replica's configuration is known and durable. */
+  /** Called once the replica's configuration is known and durable. */
   onBootstrapped(membership: Membership): void;
-  /** The store has lost writes. `position` is how far a peer saw it get, if known. */
+  /** Called if the log has lost writes. `position` is the log position a peer last saw, if any. */
   onRollbackDetected(position?: number): void;
-  /** Stops the ticks. */
+  /** Stops the ticks because the group is idle. */
   onQuiesce(): void;
   /** Resumes the ticks. The protocol receives `woken` and then an immediate tick. */
   onWake(): void;

@@ -1,7 +1,8 @@
 /**
  * Forwards commands from a follower to the leader in numbered frames, resent until acknowledged.
- * The leader of a ballot accepts each frame once and in order, despite loss, duplication and
- * reordering. Numbering restarts with each ballot; `ProposalQueue` decides what is sent again.
+ * A frame holds command segments (encoded runs of commands). The leader accepts each frame once and
+ * in order, despite loss, duplication and reordering. On a new ballot, unacknowledged frames are
+ * dropped and numbering restarts; `ProposalQueue` decides which commands are sent again.
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
@@ -86,11 +87,11 @@ export class Forwarder {
   }
 }
 
-/** A forwarding replica. Each start of that replica (epoch) is a separate source. */
+/** One run of a forwarding replica. `epoch` is a random number that changes with each restart. */
 interface Source {
   readonly id: ReplicaId;
   readonly epoch: number;
-  received: number;
+  received: number; // The number of the last frame accepted.
   needsAck: boolean;
 }
 
@@ -145,8 +146,8 @@ export class ForwardQueue {
     if (number !== source.received + 1) return;
     if (this.#bytes + segments.length > this.#limits.forwardedBytesMax) return;
     source.received = number;
-    // A sender with larger limits can send a segment whose batch might not fit in a frame. Drop it,
-    // but count it as received, or every later frame would be blocked forever.
+    // A sender with larger limits may send a segment too large to replicate. Drop its frame, but
+    // count the frame as received, or every later frame would be blocked forever.
     const bytesMax = (this.#limits.frameBytesMax - frameOverheadBytes) / 2;
     if (headers.some(({ bytes }) => bytes > bytesMax)) return;
     let offset = 0;
@@ -165,7 +166,7 @@ export class ForwardQueue {
     let commands = 0;
     for (const segment of this.#segments) {
       bytes += segment.length;
-      commands += u32At(segment, 4);
+      commands += u32At(segment, 4); // The command count in the segment header.
       if (count > 0 && (bytes > bytesMax || commands > commandsMax)) break;
       count += 1;
     }
@@ -203,7 +204,7 @@ export class ForwardQueue {
 const isFrom = (header: SegmentHeader, from: ReplicaId, epoch: number): boolean =>
   header.origin === from && header.epoch === epoch && header.count > 0;
 
-/** An undecodable session control command would stop every replica, so reject it on receipt. */
+/** Rejects undecodable session control commands, which would crash every replica if decided. */
 function checkControls(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
   let offset = 0;
   for (const header of headers) {

@@ -1,6 +1,6 @@
 /**
- * Combines the persist effects of one turn into a single log append. Messages that depend on those
- * records are sent only after the append is durable.
+ * Combines all records that the protocol produces in one pass of the event loop into a single log
+ * append. Messages that depend on those records are sent only after the append is durable.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import type { RslError } from '../errors/errors.ts';
@@ -21,11 +21,11 @@ export class GroupCommit {
   #bytes = 0;
   #dirty = false;
   #callbacks: (() => void)[] = [];
-  /** This field and the next are maintained only for contracts. */
+  /** `#completed` and `#failed` are used only by runtime assertions (`CONTRACTS`). */
   #completed = 0;
   #failed = false;
   appends = 0;
-  #outstanding = 0;
+  #appendsInFlight = 0;
   /** Bytes of values appended but not yet durable. Grows while the disk is stalled. */
   pendingBytes = 0;
 
@@ -43,21 +43,22 @@ export class GroupCommit {
 
   /** True if no append is queued or in flight. */
   get isIdle(): boolean {
-    return !this.#dirty && this.#outstanding === 0;
+    return !this.#dirty && this.#appendsInFlight === 0;
   }
 
-  add(records: readonly LogRecord[], then: readonly Send<DurableMessage>[]): void {
+  /** Queues records for the next `flush`, and messages to send once the records are durable. */
+  add(records: readonly LogRecord[], sends: readonly Send<DurableMessage>[]): void {
     for (const record of records) {
       this.#records.push(record);
       this.#bytes += valueBytesOf(record);
     }
-    for (const send of then) this.#queueSend(send);
+    for (const send of sends) this.#queueSend(send);
     this.#dirty = true;
   }
 
   flush(): void {
     if (!this.#dirty) return;
-    const then = this.#sends;
+    const sends = this.#sends;
     const callbacks = this.#callbacks;
     const records = this.#records;
     const bytes = this.#bytes;
@@ -68,12 +69,12 @@ export class GroupCommit {
     this.#sends = [];
     this.#callbacks = [];
     this.appends += 1;
-    this.#outstanding += 1;
+    this.#appendsInFlight += 1;
     const { appends } = this;
     const startedMs = this.#metrics?.onAppendStart() ?? 0;
     this.#log.append(records, (error) => {
       this.pendingBytes -= bytes;
-      this.#outstanding -= 1;
+      this.#appendsInFlight -= 1;
       this.#metrics?.onAppendEnd(startedMs, records.length, bytes);
       if (CONTRACTS) this.#completed += 1;
       requires(() => this.#completed === appends, 'commit-1 appends complete in order (P2)');
@@ -85,12 +86,12 @@ export class GroupCommit {
       invariant(() => this.pendingBytes >= 0, 'commit-3 pending bytes are never negative');
       if (CONTRACTS && error !== undefined) this.#failed = true;
       if (error !== undefined) return this.#fail(error);
-      for (const send of then) this.#deliver(send);
+      for (const send of sends) this.#deliver(send);
       for (const run of callbacks) run();
     });
   }
 
-  /** Calls `run` once all records added in this turn are durable. */
+  /** Calls `run` once all records up to and including the next `flush` are durable. */
   whenDurable(run: () => void): void {
     this.#callbacks.push(run);
     this.#dirty = true;

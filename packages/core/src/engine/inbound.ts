@@ -13,15 +13,16 @@ type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-confi
 export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
-  /** A layer's message, or a Paxos message from another configuration of this group. */
+  /** For a layer (protocol plug-in): its own message, or one from another configuration. */
   | { readonly to: 'layer'; readonly input: LayerInput }
   /** The frame is dropped. `reason` names the counter to increment. */
   | { readonly to: 'none'; readonly reason: string };
 
 /**
- * Votes, promises and heartbeats are accepted only from stores in the current configuration.
- * Learning and request messages are accepted from any store of the group, and bootstrap messages
- * from any peer. Throws FrameError for a malformed frame.
+ * Votes, promises and heartbeats are accepted only from members of the current configuration.
+ * Catch-up messages and requests are accepted from any replica of the group, and bootstrap messages
+ * from any peer. `envelope` identifies the local group and configuration. Throws FrameError for a
+ * malformed frame.
  */
 export function routeFrame(
   from: PeerIdentity,
@@ -81,7 +82,7 @@ function routeCrossConfig(
 
 const noLayers: ReadonlyMap<number, LayerCodec> = new Map();
 
-/** Only the proposer that owns a ballot may send these messages in it. */
+/** These messages may be sent only by the proposer that owns their ballot. */
 function isWrongProposer(message: Message, from: ReplicaId): boolean {
   switch (message.kind) {
     case '1a':

@@ -1,6 +1,7 @@
 /**
- * The engine's event loop. Each turn feeds queued inputs to the protocol and performs the effects
- * that it returns. See `boundary.ts` for the split between engine and application.
+ * The event loop of the engine, the part of a replica that runs the protocol, log and transport.
+ * Each *turn* of the loop feeds queued inputs to the protocol and performs the effects it returns.
+ * The *application* runs the state machine, and *layers* are protocol plug-ins (see `boundary.ts`).
  */
 import { requires } from '@rsl/contracts';
 import type { Application, Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
@@ -48,11 +49,11 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly application: Application;
-  /** Keyed by channel. */
+  /** The message codec of each layer, keyed by the layer's ID in frame headers (its channel). */
   readonly layers: ReadonlyMap<number, LayerCodec>;
   readonly makeProtocol: ProtocolFactory;
   readonly peers: readonly PeerAddress[];
-  /** A random 48-bit number that identifies this start of the replica. */
+  /** A random 48-bit number that identifies this run of the replica. */
   readonly epoch: number;
   /** Set when leases are enabled, because a lease cannot be trusted after a machine suspend. */
   readonly detectSuspends: boolean;
@@ -78,15 +79,15 @@ export class LocalEngine implements Engine, TransportEvents {
   #protocol: Protocol | undefined;
   #inputs: Input[] = [];
   /** Layer responses that arrived before the protocol was created. */
-  readonly #earlyInputs: Input[] = [];
+  readonly #deferredInputs: Input[] = [];
   #restored: RestoredState;
   /** The highest executed slot that the protocol knows about. */
   #reportedThrough: Slot = 0;
   #turnDue = false;
   #tickDue = false;
   #stopped = false;
-  /** A rollback was detected: the store is getting a new ID, after which the engine fails. */
-  #renewing = false;
+  /** The log was rolled back to an older copy. It gets a new store ID, then the engine fails. */
+  #isRolledBack = false;
   #failure: RslError | undefined;
 
   constructor(options: LocalEngineOptions) {
@@ -183,7 +184,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#schedule();
   }
 
-  /** Calls `run` once every slot dispatched so far is durable in the log. */
+  /** Calls `run` once every slot passed to the application so far is durable in the log. */
   whenDurable(run: () => void): void {
     this.#commit.whenDurable(() => {
       if (!this.#stopped) run();
@@ -207,7 +208,7 @@ export class LocalEngine implements Engine, TransportEvents {
   handleLayerResponse(channel: number, response: LayerResponse): void {
     if (this.#stopped) return;
     const input = { kind: 'layer-response', channel, response } as const;
-    if (this.#protocol === undefined) this.#earlyInputs.push(input);
+    if (this.#protocol === undefined) this.#deferredInputs.push(input);
     else this.#wakeWith(input);
   }
 
@@ -244,11 +245,11 @@ export class LocalEngine implements Engine, TransportEvents {
         this.#quiescence.onQuiescenceMessage(from, message);
         return this.#schedule();
       case 'store-version':
-        return this.#guarded(() => this.#rollbackDetector.onStoreVersion(from, message));
+        return this.#runOrFail(() => this.#rollbackDetector.onStoreVersion(from, message));
       case 'store-version-reply':
-        return this.#guarded(() => this.#rollbackDetector.onStoreVersionReply(from, message));
+        return this.#runOrFail(() => this.#rollbackDetector.onStoreVersionReply(from, message));
       default:
-        return this.#guarded(() => this.#bootstrapper.onMessage(from, message));
+        return this.#runOrFail(() => this.#bootstrapper.onMessage(from, message));
     }
   }
 
@@ -270,7 +271,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   // ---- the loop
 
-  /** Queues an input and wakes the engine if it is quiescent. */
+  /** Queues an input, and restarts the ticks if they were stopped because the group was idle. */
   #wakeWith(input: Input): void {
     this.#quiescence.wake();
     this.#inputs.push(input);
@@ -285,7 +286,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   readonly #runTurn = (): void => {
     this.#turnDue = false;
-    if (!this.#stopped) this.#guarded(() => this.#turn());
+    if (!this.#stopped) this.#runOrFail(() => this.#turn());
   };
 
   #scheduleTick(): void {
@@ -293,8 +294,8 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#schedule();
   }
 
-  /** An exception from the protocol, a contract or the state machine stops only this replica. */
-  #guarded(run: () => void): void {
+  /** An exception, such as a failed assertion, stops this replica rather than the process. */
+  #runOrFail(run: () => void): void {
     try {
       run();
     } catch (error) {
@@ -328,7 +329,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (isTick) this.#options.metrics.onTurnEnd();
   }
 
-  /** While the disk is full or too far behind, the engine accepts no new values. */
+  /** True if the disk is full or too many writes are pending. No new values are accepted then. */
   #isLogFull(): boolean {
     const { logQueueBytesMax } = this.#options.limits;
     return this.#diskSpace.isExhausted || this.#commit.pendingBytes > logQueueBytesMax;
@@ -413,8 +414,8 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'add-peers':
         return this.#membershipTracker.setExtraPeers(effect.peers);
       case 'truncate-log':
-        // This must precede later appends. Otherwise a decided-through record could cover slots
-        // for which the log has no decided value, because a snapshot install skipped them.
+        // Truncate now, before any later append. Otherwise a later decided-through record could
+        // mark slots as decided whose values the log lacks, because a snapshot skipped them.
         return log.truncate(effect.before);
       case 'leading':
         counters.increment('leading');
@@ -445,7 +446,7 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Calls `run` once this turn's writes are durable, unless the engine is shutting down. */
   #afterCommit(run: () => void): void {
     this.#commit.whenDurable(() => {
-      if (!this.#stopped && !this.#renewing) run();
+      if (!this.#stopped && !this.#isRolledBack) run();
     });
   }
 
@@ -462,7 +463,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #deliver(to: ReplicaId, message: Message): void {
-    if (this.#stopped || this.#renewing) return;
+    if (this.#stopped || this.#isRolledBack) return;
     if (to !== this.#options.self) return this.#outbound.sendPaxosMessage(to, message);
     this.#inputs.push({ kind: 'message', from: to, message });
     this.#schedule();
@@ -472,15 +473,15 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#options.log.append([record], (error) => {
       if (this.#stopped) return;
       if (error !== undefined) this.fail(error);
-      else this.#guarded(then);
+      else this.#runOrFail(then);
     });
   }
 
-  // ---- membership and admission
+  // ---- membership and the rollback check
 
   #onBootstrapped(membership: Membership): void {
     // A slow write can finish after the protocol has started. The protocol then reaches this
-    // configuration by itself, and `#onConfigured` repeats the rollback check if it gains a vote.
+    // configuration by itself, and `#onConfigured` repeats the rollback check if it is needed.
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
     this.#rollbackDetector.start(membership, this.#options.recovered.info.created);
@@ -498,12 +499,13 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.emit('configuration', { membership });
   }
 
+  /** The rollback check has passed: records this start in the log, then lets the replica vote. */
   #admit(): void {
     const { epoch: nonce, recovered } = this.#options;
     this.#persist({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
       this.#rollbackDetector.onAdmitted();
       if (this.#protocol !== undefined) this.#wakeWith({ kind: 'admitted' });
-      else if (!this.#renewing) this.#startProtocol();
+      else if (!this.#isRolledBack) this.#startProtocol();
     });
   }
 
@@ -511,7 +513,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { layers, makeProtocol } = this.#options;
     this.#protocol = makeProtocol(this.#membershipTracker.membership, this.#restored);
     this.#reportedThrough = this.#application.progress.executedThrough;
-    this.#inputs.push(...this.#earlyInputs.splice(0));
+    this.#inputs.push(...this.#deferredInputs.splice(0));
     if (layers.size > 0) {
       for (const id of this.#connected.keys())
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
@@ -522,8 +524,8 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** A rolled-back store may have forgotten promises, so it must rejoin under a new store ID. */
   #onRollbackDetected(position: number): void {
-    if (this.#renewing) return;
-    this.#renewing = true;
+    if (this.#isRolledBack) return;
+    this.#isRolledBack = true;
     this.#protocol = undefined;
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
@@ -544,7 +546,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.stop();
   }
 
-  /** Rejects all pending calls. The caller of `openPorts` closes the log and the transport. */
+  /** Rejects all pending calls. The code that opened the log and transport must close them. */
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -584,7 +586,7 @@ export class LocalEngine implements Engine, TransportEvents {
     };
   }
 
-  /** Always undefined: this engine records into the `Metrics` that it was given. */
+  /** Always undefined: the caller reads the `Metrics` that it passed to the constructor. */
   metrics(): EngineMetrics | undefined {
     return undefined;
   }

@@ -1,4 +1,4 @@
-/** Opens an engine's ports, then creates and starts the engine, on whichever thread runs it. */
+/** Opens the log, transport and layers (protocol plug-ins), then runs the engine on them. */
 import type { LeaseOptions } from '../api.ts';
 import { LogTruncatedError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
@@ -13,19 +13,20 @@ import { LocalEngine } from './local-engine.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
 
+/** A `Port<T>` is a factory that opens a `T`. */
 export interface EnginePorts {
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
-  /** Outermost layer first. */
+  /** Each layer wraps the ones after it, and the last wraps Multi-Paxos. */
   readonly layers: readonly Pick<Layer, 'channel' | 'engine'>[];
 }
 
-/** The opened ports. */
+/** The instances opened from `EngineFactories`. */
 export interface EngineResources {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly transport: Transport;
-  /** Keyed by channel, outermost layer first. */
+  /** Keyed by channel (the layer's ID in frame headers), in the order of the factories. */
   readonly layers: ReadonlyMap<number, EngineLayer>;
   close(): Promise<void>;
 }
@@ -36,9 +37,9 @@ export async function openPorts(
   context: PortContext,
 ): Promise<EngineResources> {
   const { log, recovered } = await openLog(ports.log, context);
-  const warnOnFailure = (port: string, closing: Promise<void>): Promise<void> =>
+  const warnOnFailure = (name: string, closing: Promise<void>): Promise<void> =>
     closing.catch((error: unknown) => {
-      context.logger.warn({ err: error }, `failed to close the ${port}`);
+      context.logger.warn({ err: error }, `failed to close the ${name}`);
     });
   const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
@@ -56,12 +57,12 @@ export async function openPorts(
   }
 }
 
-/** Opens and recovers the log. A log whose files were copied gets a new store ID first. */
+/** Opens and recovers the log. If its files are a copy, it first gets a new identity (store ID). */
 async function openLog(
-  port: Port<LogStore>,
+  factory: Port<LogStore>,
   context: PortContext,
 ): Promise<Pick<EngineResources, 'log' | 'recovered'>> {
-  const log = await port.open(context);
+  const log = await factory.open(context);
   try {
     const recovered = await recoverLog(log);
     const { copied, store } = recovered.info;
@@ -77,14 +78,14 @@ async function openLog(
     await log.close().catch(() => undefined);
     throw error;
   }
-  return openLog(port, context);
+  return openLog(factory, context);
 }
 
 export interface EngineOptions {
   readonly timings: Timings;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
-  /** A random 48-bit number that identifies this start of the replica. */
+  /** A random 48-bit number that identifies this run of the replica. */
   readonly epoch: number;
 }
 
@@ -116,7 +117,7 @@ export function createEngine(
   return new LocalEngine({ ...common, ...wiring, log, recovered, makeProtocol, detectSuspends });
 }
 
-/** Connects the engine to its peers. The application must have been restored. */
+/** Connects the engine to its peers. The state machine must already have been restored. */
 export function startEngine(
   engine: LocalEngine,
   { group, self }: PortContext,

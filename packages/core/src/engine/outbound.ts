@@ -16,8 +16,9 @@ export class Outbound {
   readonly #endpoint: () => Endpoint | undefined;
   readonly #writer = new FrameWriter();
   #envelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
-  #last: Message | undefined;
-  #lastParts: readonly Uint8Array[] = [];
+  /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
+  #lastMessage: Message | undefined;
+  #lastFrame: readonly Uint8Array[] = [];
   sent = 0;
   dropped = 0;
 
@@ -33,25 +34,25 @@ export class Outbound {
   setMembership(membership: Membership): void {
     const { group, number: configuration } = membership;
     this.#envelope = { group, configuration, fingerprint: fingerprintOf(membership) };
-    this.#last = undefined;
+    this.#lastMessage = undefined;
   }
 
   sendPaxosMessage(to: ReplicaId, message: Message): void {
-    if (message !== this.#last) {
+    if (message !== this.#lastMessage) {
       const [channel, kind] = messageKinds[message.kind];
       this.#writer.begin(channel, kind, this.#envelope);
       writeMessage(message, this.#writer);
-      this.#lastParts = this.#writer.end();
-      this.#last = message;
+      this.#lastFrame = this.#writer.end();
+      this.#lastMessage = message;
     }
-    this.#send(to, carriesValues(message) ? 'bulk' : 'votes', this.#lastParts);
+    this.#send(to, carriesValues(message) ? 'bulk' : 'votes', this.#lastFrame);
   }
 
-  /** Drops the cached frame, so that its values can be garbage collected. */
+  /** Called after each event loop pass. Drops the cached frame so that it can be collected. */
   onTurnEnd(): void {
-    if (this.#lastParts.length === 0) return;
-    this.#last = undefined;
-    this.#lastParts = [];
+    if (this.#lastFrame.length === 0) return;
+    this.#lastMessage = undefined;
+    this.#lastFrame = [];
   }
 
   sendEngineMessage(to: ReplicaId, message: EngineMessage): void {
@@ -62,7 +63,7 @@ export class Outbound {
   }
 
   sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
-    this.#last = undefined;
+    this.#lastMessage = undefined;
     this.#writer.begin(channel, codec.kindOf(message), this.#envelope);
     codec.write(message, this.#writer);
     this.#send(to, codec.laneOf(message), this.#writer.end());
@@ -75,7 +76,7 @@ export class Outbound {
   }
 }
 
-/** These messages use the bulk lane, so that heartbeats and votes can overtake them. */
+/** These large messages use the transport's `bulk` queue, so heartbeats and votes can pass them. */
 export function carriesValues({ kind }: Message): boolean {
   return kind === '2a' || kind === '1b' || kind === 'learn-reply';
 }

@@ -1,12 +1,12 @@
 /**
  * Stops heartbeats, ticks and timers in an idle group (docs/decisions/0021). The leader sends
- * `quiesce` to every connected member. A follower acknowledges once it has executed everything and
- * is idle, and the leader quiesces when all have. Failure detection is then left to the transport:
- * any connection change wakes the replica.
+ * `quiesce` to every connected member. A follower acknowledges and quiesces once it is idle and has
+ * executed every decided slot. The leader quiesces when all have acknowledged. Failure detection is
+ * then left to the transport: any connection change wakes the replica.
  *
- * This affects only liveness. A quiescent replica has promised nothing and handles every message as
- * usual. A follower that wakes notifies the leader, whose immediate heartbeat wakes the rest. In an
- * idle group such a spurious wakeup happens at most once per `quiesceAfterMs`.
+ * Quiescence cannot affect safety, because a quiescent replica still handles every message as
+ * usual. A follower that wakes notifies the leader, whose immediate heartbeat wakes the others. The
+ * group then stays awake for at least `quiesceAfterMs`, which limits how often it can be woken.
  */
 import { requires } from '@rsl/contracts';
 import type {
@@ -43,8 +43,10 @@ type QuiescenceTimings = Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'
 /** Replies to earlier messages, which do not count as activity. */
 const replyKinds: ReadonlySet<MessageKind> = new Set(['heartbeat-reply', '2b', 'lease-grant']);
 
-interface Round {
+/** One attempt by the leader to quiesce the group. */
+interface Attempt {
   readonly ballot: Ballot;
+  /** Numbers the attempts. Unrelated to the round of a ballot. */
   readonly round: number;
   readonly untilMs: number;
   /** Members that have not acknowledged yet. */
@@ -60,17 +62,17 @@ export class Quiescence {
   readonly #context: QuiescenceContext;
   readonly #timings: QuiescenceTimings;
   #isQuiescent = false;
-  #activeAtMs: number;
-  #roundCount = 0;
-  /** On the leader: the round in progress. Ticks pause until it completes or times out. */
-  #round: Round | undefined;
+  #lastActiveMs: number;
+  #attemptCount = 0;
+  /** On the leader: the attempt in progress. Ticks pause until it completes or times out. */
+  #attempt: Attempt | undefined;
   /** On a follower: the leader's request, to be acknowledged as soon as possible. */
   #pending: PendingRequest | undefined;
 
   constructor(context: QuiescenceContext, timings: QuiescenceTimings) {
     this.#context = context;
     this.#timings = timings;
-    this.#activeAtMs = context.clock.nowMs();
+    this.#lastActiveMs = context.clock.nowMs();
   }
 
   #isEnabled(): boolean {
@@ -86,8 +88,8 @@ export class Quiescence {
   /** Records activity and leaves quiescence. `by` is the peer that caused it, if any. */
   wake(by?: ReplicaId): void {
     if (!this.#isEnabled()) return;
-    this.#activeAtMs = this.#context.clock.nowMs();
-    this.#round = undefined;
+    this.#lastActiveMs = this.#context.clock.nowMs();
+    this.#attempt = undefined;
     this.#pending = undefined;
     if (this.#isQuiescent) this.#resume(by);
   }
@@ -111,17 +113,17 @@ export class Quiescence {
 
   // ---- quiescing
 
-  /** Returns whether to tick the protocol. A leader sends no heartbeats during a round. */
+  /** Returns whether to tick the protocol. A leader sends no heartbeats during an attempt. */
   onTick(nowMs: number): boolean {
     if (this.#isQuiescent) return false;
-    if (this.#round === undefined) return true;
-    if (nowMs < this.#round.untilMs) return false;
-    // The round timed out. The next heartbeat wakes the followers that acknowledged.
+    if (this.#attempt === undefined) return true;
+    if (nowMs < this.#attempt.untilMs) return false;
+    // The attempt timed out. The next heartbeat wakes the followers that acknowledged.
     this.wake();
     return true;
   }
 
-  /** These messages are not activity, except that a follower's `wake` wakes its leader. */
+  /** These messages do not reset the idle timer, except a `wake` that reaches the leader. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':
@@ -135,38 +137,41 @@ export class Quiescence {
     }
   }
 
+  /** Called after each pass of the engine's event loop. */
   onTurnEnd(): void {
     const protocol = this.#context.protocol();
     if (!this.#isEnabled() || protocol === undefined) return;
     const nowMs = this.#context.clock.nowMs();
     if (this.#pending !== undefined) this.#tryAck(this.#pending, protocol, nowMs);
-    else if (this.#round !== undefined) this.#quiesceIfAcked(this.#round, protocol);
-    else this.#startRoundIfDue(protocol, nowMs);
+    else if (this.#attempt !== undefined) this.#quiesceIfAcked(this.#attempt, protocol);
+    else this.#startAttemptIfDue(protocol, nowMs);
   }
 
   /** Asks the connected members to quiesce. A member that connects later wakes the leader. */
-  #startRoundIfDue(protocol: Protocol, nowMs: number): void {
+  #startAttemptIfDue(protocol: Protocol, nowMs: number): void {
     const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
-    if (this.#isQuiescent || nowMs - this.#activeAtMs < quiesceAfterMs) return;
+    if (this.#isQuiescent || nowMs - this.#lastActiveMs < quiesceAfterMs) return;
     const { ballot, membership, dispatchedThrough, role } = protocol.view;
     if (role !== 'phase2' || !protocol.isIdle) return;
+    // The rollback detector does its periodic work on ticks, which are about to stop.
     this.#context.flushStoreVersions();
     if (!this.#canQuiesce(protocol)) return;
     const unacked = this.#connectedMembers(membership);
     unacked.delete(this.#context.self.id);
-    this.#roundCount += 1;
-    const round = this.#roundCount;
-    // Well below the election timeout, so a round that fails does not trigger an election.
-    this.#round = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, unacked };
+    this.#attemptCount += 1;
+    const round = this.#attemptCount;
+    // Time out well before followers would start an election for lack of heartbeats.
+    this.#attempt = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, unacked };
+    // `dispatchedThrough` is the last decided slot: an idle leader has executed all it proposed.
     const request = { ballot, round, decidedThrough: dispatchedThrough };
     for (const to of unacked) this.#context.send(to, { kind: 'quiesce', ...request });
-    this.#quiesceIfAcked(this.#round, protocol);
+    this.#quiesceIfAcked(this.#attempt, protocol);
   }
 
-  #quiesceIfAcked({ unacked }: Round, protocol: Protocol): void {
+  #quiesceIfAcked({ unacked }: Attempt, protocol: Protocol): void {
     if (unacked.size > 0) return;
     if (!this.#canQuiesce(protocol)) return this.wake();
-    this.#round = undefined;
+    this.#attempt = undefined;
     this.#quiesce(protocol);
   }
 
@@ -175,11 +180,11 @@ export class Quiescence {
     const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
     if (!this.#isEnabled() || request.ballot.proposer !== from.id) return;
     // Ignore the request if this replica was active recently.
-    if (!this.#isQuiescent && nowMs - this.#activeAtMs < quiesceAfterMs / 2) return;
+    if (!this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2) return;
     this.#pending = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
   }
 
-  /** Retried every turn until the request expires, since writes may have to finish first. */
+  /** Retried on each pass until the request expires, since writes may have to finish first. */
   #tryAck({ request, untilMs }: PendingRequest, protocol: Protocol, nowMs: number): void {
     if (nowMs >= untilMs) {
       this.#pending = undefined;
@@ -195,20 +200,20 @@ export class Quiescence {
     if (!this.#isQuiescent) this.#quiesce(protocol);
   }
 
-  /** Ignores acks from earlier rounds, whose senders have been woken since. */
+  /** Ignores acks from earlier attempts, whose senders have been woken since. */
   #onAck({ id }: PeerIdentity, { ballot, round }: QuiesceAck): void {
-    if (this.#round?.round !== round || !sameBallot(this.#round.ballot, ballot)) return;
-    this.#round.unacked.delete(id);
+    if (this.#attempt?.round !== round || !sameBallot(this.#attempt.ballot, ballot)) return;
+    this.#attempt.unacked.delete(id);
   }
 
   /** A follower is awake and needs heartbeats. */
   #onFollowerWake({ ballot }: WakeMessage): void {
     const view = this.#context.protocol()?.view;
     if (view === undefined || !sameBallot(view.ballot, ballot)) return;
-    if (this.#isQuiescent || this.#round !== undefined) this.wake();
+    if (this.#isQuiescent || this.#attempt !== undefined) this.wake();
   }
 
-  /** A follower must be connected to its leader, and a leader to a quorum, to detect failures. */
+  /** To detect failures, a follower must be connected to its leader, and a leader to a quorum. */
   #canQuiesce(protocol: Protocol): boolean {
     if (!protocol.isIdle || !this.#context.isIdle()) return false;
     const { leader, membership } = protocol.view;

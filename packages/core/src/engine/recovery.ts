@@ -19,42 +19,42 @@ export interface RecoveredState {
   readonly membership: Membership | undefined;
   /** The initial membership that this store accepted. A store accepts at most one. */
   readonly bootstrapMembership: Membership | undefined;
-  /** How many times this store has been started before. */
+  /** How many times a replica has started on this log before. */
   readonly startCount: number;
   /** The random nonce of the previous start, or 0 if there was none. */
   readonly lastStartNonce: number;
-  /** The store versions last reported by peers, for rollback detection. */
+  /** Each peer's last reported start count and log position, used to detect a rollback. */
   readonly storeVersions: readonly StoreVersion[];
 }
 
 const readBytesMax = 1024 * 1024;
-/** Limits the decided values held in memory after a corrupt slot. Beyond it, recovery fails. */
+/** Recovery fails if the decided values after a corrupt slot need more memory than this. */
 const repairBytesMax = 256 * 1024 * 1024;
 
 /**
- * Loads the values after the last decided-through record into memory. If an earlier slot is
- * corrupt, loads the values after that slot instead, so that it can be learned again.
+ * Scans the log and loads the votes and values of the slots above its decided prefix. If a slot in
+ * that prefix is corrupt, the prefix ends before that slot, which is then fetched from a peer.
  */
 export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
   const info = await log.recover((record) => scan.visit(record));
-  // A group bootstrapped from an initial state has no log for the slots that this state covers.
+  // A group that was bootstrapped from a backup has no log for the slots in that backup.
   const firstSlot = Math.max(info.firstSlot, (scan.membership?.initialState?.slot ?? 0) + 1);
-  // Truncated slots were decided, even if the decided-through record never became durable.
+  // Truncated slots were decided, even if the record that marked them so never became durable.
   scan.decideThrough(firstSlot - 1);
   const { votes, decided, decidedThrough, leaseMs, membership, bootstrapMembership } = scan;
   // A corrupt vote was still cast, so its ballot still counts as promised.
   const promised = [...info.damaged.values()].reduce(higherBallot, scan.promised);
   const lost = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
-  let missing = decidedThrough + 1;
-  for (const slot of lost.keys()) missing = Math.min(missing, slot);
-  for (const { slot, value } of await readIntact(log, missing + 1, decidedThrough, lost)) {
+  let gapSlot = decidedThrough + 1;
+  for (const slot of lost.keys()) gapSlot = Math.min(gapSlot, slot);
+  for (const { slot, value } of await readIntact(log, gapSlot + 1, decidedThrough, lost)) {
     decided.set(slot, value);
   }
   const { startCount, lastStartNonce, storeVersions } = scan;
   return {
     info,
-    restored: { promised, votes, decided, lost, firstSlot, leaseMs, decidedThrough: missing - 1 },
+    restored: { promised, votes, decided, lost, firstSlot, leaseMs, decidedThrough: gapSlot - 1 },
     membership,
     bootstrapMembership,
     startCount,

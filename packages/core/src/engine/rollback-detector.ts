@@ -1,9 +1,10 @@
 /**
- * Detects a store that was rolled back to an earlier copy, and has therefore forgotten promises and
- * votes that it sent. Every replica periodically reports its store version (start count, start
- * nonce and log position), and its peers persist it. A starting replica is admitted only when a
- * quorum and every connected voter confirm that they know no later version. The start is recorded
- * only then, so a rolled-back store cannot catch up by restarting repeatedly.
+ * Detects a store (a replica's log) that was rolled back to an earlier copy, and has therefore
+ * forgotten promises and votes that it sent. Every replica periodically reports its *store
+ * version*: how often it has started, a random nonce for the current start, and its log position.
+ * Its peers persist that version. A starting replica is *admitted* (allowed to vote) only when a
+ * quorum and every connected voter confirm that they know no later version. Its start count is
+ * raised only then, so a rolled-back store cannot reach the reported count by restarting.
  *
  * A rollback that only unreachable members can see goes undetected until one of them reconnects.
  */
@@ -36,12 +37,12 @@ type RollbackDetectorContext = Pick<
 
 /** How many stores are tracked. The least recently reported one is evicted first. */
 const storesMax = 256;
-/** Versions are persisted once peers' positions have grown by this much, or a peer has started. */
+/** Peers' versions are persisted, at most once per interval, when `#growth` reaches this. */
 const growthMin = 128;
-const recordIntervalMs = 10_000;
-/** The threshold for a quiet group. It exceeds the growth caused by these records themselves. */
+const persistIntervalMs = 10_000;
+/** The same for a quiet group. Persisting the versions also grows logs, but by less than this. */
 const quietGrowthMin = 32;
-const quietRecordIntervalMs = 60_000;
+const quietPersistIntervalMs = 60_000;
 
 export class RollbackDetector {
   readonly #context: RollbackDetectorContext;
@@ -53,7 +54,8 @@ export class RollbackDetector {
   #state: 'checking' | 'admitting' | 'admitted' | 'rolled-back' = 'checking';
   #reportedPosition = -1;
   #reportedAtMs = -Infinity;
-  #recordedAtMs = -Infinity;
+  #persistedAtMs = -Infinity;
+  /** How far the peers' log positions have advanced, in total, since versions were persisted. */
   #growth = 0;
 
   constructor(
@@ -66,12 +68,12 @@ export class RollbackDetector {
     for (const version of known) this.#versions.set(version.store, version);
   }
 
-  /** Starts the check. A new store, or one without a vote, is admitted immediately. */
-  start(membership: Membership, isNew: boolean): void {
+  /** Starts the check. A new store or a non-voter is admitted immediately. */
+  start(membership: Membership, isNewStore: boolean): void {
     this.#membership = membership;
     this.#confirmed.clear();
     const { id, store } = this.#context.self;
-    if (isNew || memberOf(membership, id, store)?.role !== 'voter') this.#admit();
+    if (isNewStore || memberOf(membership, id, store)?.role !== 'voter') this.#admit();
     else this.#admitIfConfirmed();
   }
 
@@ -79,18 +81,18 @@ export class RollbackDetector {
    * Switches to a later configuration. If this store becomes a voter, the check is repeated: it may
    * already have voted in that configuration before being rolled back.
    */
-  onConfigured(membership: Membership, isNew: boolean): void {
+  onConfigured(membership: Membership, isNewStore: boolean): void {
     const { id: self, store } = this.#context.self;
     const hadVote = this.#membership !== undefined && isVoter(this.#membership, { self, store });
     this.#membership = membership;
     this.#confirmed.clear();
     const gainsVote = !hadVote && isVoter(membership, { self, store });
-    if (gainsVote && !isNew && this.isAdmitted) this.#state = 'checking';
+    if (gainsVote && !isNewStore && this.isAdmitted) this.#state = 'checking';
     for (const peer of this.#context.connectedPeers()) this.#report(peer.id);
     this.#admitIfConfirmed();
   }
 
-  /** The start is durable. Peers receive the new version before any protocol message. */
+  /** Called once this start is durable. Peers get the new version before any Paxos message. */
   onAdmitted(): void {
     if (this.#state !== 'admitting') return;
     this.#state = 'admitted';
@@ -106,7 +108,7 @@ export class RollbackDetector {
     this.#reportedAtMs = nowMs;
     this.#admitIfConfirmed();
     this.#reportIfChanged();
-    if (this.#shouldRecord(nowMs)) this.#record(nowMs);
+    if (this.#shouldPersist(nowMs)) this.#persistVersions(nowMs);
   }
 
   get isAdmitted(): boolean {
@@ -117,7 +119,8 @@ export class RollbackDetector {
   flush(nowMs: number): void {
     if (!this.isAdmitted) return;
     this.#reportIfChanged();
-    if (this.#growth >= quietGrowthMin && this.#context.hasFreeSpace()) this.#record(nowMs);
+    if (this.#growth >= quietGrowthMin && this.#context.hasFreeSpace())
+      this.#persistVersions(nowMs);
   }
 
   onStoreVersion(from: PeerIdentity, message: StoreVersionMessage): void {
@@ -147,7 +150,7 @@ export class RollbackDetector {
 
   /** Persists the peers' latest versions on a clean shutdown. */
   close(): void {
-    if (this.#growth > 0 && this.#state === 'admitted') this.#record(Infinity);
+    if (this.#growth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);
   }
 
   #admitIfConfirmed(): void {
@@ -196,6 +199,7 @@ export class RollbackDetector {
     const known = this.#versions.get(version.store);
     const isSameStart = known?.count === version.count && known.nonce === version.nonce;
     const position = isSameStart ? Math.max(known.position, version.position) : version.position;
+    // A peer's restart counts as enough growth to be persisted.
     this.#growth += isSameStart ? position - known.position : growthMin;
     this.#versions.delete(version.store);
     this.#versions.set(version.store, { ...version, position });
@@ -206,26 +210,26 @@ export class RollbackDetector {
     ensures(() => this.#versions.size <= storesMax, 'rollback-1 the tracked stores are bounded');
   }
 
-  #shouldRecord(nowMs: number): boolean {
+  #shouldPersist(nowMs: number): boolean {
     if (this.#state !== 'admitted' || !this.#context.hasFreeSpace()) return false;
-    const sinceMs = nowMs - this.#recordedAtMs;
-    if (this.#growth >= growthMin) return sinceMs >= recordIntervalMs;
-    return this.#growth >= quietGrowthMin && sinceMs >= quietRecordIntervalMs;
+    const sinceMs = nowMs - this.#persistedAtMs;
+    if (this.#growth >= growthMin) return sinceMs >= persistIntervalMs;
+    return this.#growth >= quietGrowthMin && sinceMs >= quietPersistIntervalMs;
   }
 
-  #record(nowMs: number): void {
+  #persistVersions(nowMs: number): void {
     this.#growth = 0;
-    this.#recordedAtMs = nowMs;
+    this.#persistedAtMs = nowMs;
     const storeVersions = [...this.#versions.values()];
     this.#context.persist({ kind: 'store-versions', storeVersions }, () => {});
   }
 }
 
 /**
- * True if a store seen at version `a` can start at `b` only after a rollback. A store's start count
- * and position never decrease, and each start has exactly one nonce.
+ * True if `known`, a store's last reported version, is later than the version that the store found
+ * at startup. Start count and position never decrease, and each start has exactly one nonce.
  */
-function isLater(a: StoreVersion, b: Omit<StoreVersion, 'store'>): boolean {
-  if (a.count > b.count || a.position > b.position) return true;
-  return a.count === b.count && a.nonce !== b.nonce;
+function isLater(known: StoreVersion, atStartup: Omit<StoreVersion, 'store'>): boolean {
+  if (known.count > atStartup.count || known.position > atStartup.position) return true;
+  return known.count === atStartup.count && known.nonce !== atStartup.nonce;
 }

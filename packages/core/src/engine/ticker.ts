@@ -1,8 +1,8 @@
-/** Drives the engine's periodic tick, and pauses it while the group is quiescent. */
+/** Drives the engine's periodic tick, and pauses it while the group is idle (quiescent). */
 import type { Batcher } from './batcher.ts';
 import type { EngineContext } from './engine-context.ts';
 
-/** How often, at least, a quiescent leader checks the time while a timer is pending. */
+/** The longest interval between clock checks on a quiescent leader that has a timer pending. */
 const idleCheckMsMax = 500;
 
 export type TickerContext = Pick<
@@ -49,8 +49,8 @@ export class Ticker {
   }
 
   /**
-   * Wakes a quiescent leader when a session expires or a state machine timer is due. It polls often
-   * enough to tell idle time, which counts against session timeouts, from a stall, which does not.
+   * Wakes a quiescent leader when a session expires or a state machine timer is due. It polls,
+   * because `Batcher` treats a long gap between calls as a stall, during which sessions do not age.
    */
   #checkTimers(): void {
     this.stop();

@@ -5,7 +5,7 @@
  * - `not-executed`: it did not execute and never will, so a retry is safe.
  * - `executed`: it executed exactly once.
  * - `unknown`: it may or may not execute, at most once. Only a session makes a retry safe.
- * - `none`: the error does not concern a single command.
+ * - `none`: the error is not about any particular command.
  */
 export type Outcome = 'not-executed' | 'executed' | 'unknown' | 'none';
 
@@ -133,7 +133,9 @@ export const errorCodes = {
     meaning:
       'The log was written without fsync and the machine has since rebooted, so the replica may ' +
       'have lost promises and votes.',
-    action: 'Restart the replica with an empty directory, and renew it as if its disk were lost.',
+    action:
+      'Restart the replica with an empty directory, then restore its vote with a `renew` ' +
+      'membership change.',
   },
   RSL_SNAPSHOT_CORRUPT: {
     class: 'SnapshotCorruptError',
@@ -190,19 +192,19 @@ export const errorCodes = {
     class: 'StorageError',
     outcome: 'none',
     meaning:
-      'The store belongs to another group or replica, has a different format version, or was ' +
-      'abandoned when its group was recovered as a new group.',
+      'The data directory belongs to another group or replica, has a different format version, ' +
+      'or is left over from a group that disaster recovery has replaced with a new one.',
     action: 'Give each replica its own directory, and never copy one between replicas.',
   },
   RSL_STORE_ROLLBACK: {
     class: 'StoreRollbackError',
     outcome: 'none',
     meaning:
-      'The store was rolled back to an older copy: its peers have seen a later version. Because ' +
-      'it may have lost promises and votes, it has been given a new store ID.',
+      "The replica's data was replaced by an older copy: its peers have seen a later version. " +
+      'Because it may have lost promises and votes, it has been given a new store ID.',
     action:
       'Restart the replica, which rejoins as a non-voter. To restore its vote, change the ' +
-      'membership to replace the old store with the new one.',
+      'membership to replace the old store ID with the new one.',
   },
   RSL_STATE_MACHINE_FAILED: {
     class: 'StateMachineFailedError',
@@ -256,7 +258,7 @@ export const errorCodes = {
   RSL_PEER_REFUSED: {
     class: 'PeerRefusedError',
     outcome: 'none',
-    meaning: 'A handshake or join failed: wrong group or version, or a wrong or duplicate ID.',
+    meaning: 'A connection was refused: wrong group or version, or a wrong or duplicate ID.',
     action: 'Compare the group names, addresses and replica IDs on both sides.',
   },
   RSL_LISTEN_FAILED: {

@@ -133,7 +133,7 @@ export class StorageError extends RslError {
   }
 }
 
-/** The store was rolled back to an older copy, and has been given a new store ID. */
+/** The replica's data was replaced by an older copy, so it has been given a new store ID. */
 export class StoreRollbackError extends RslError {
   override readonly name = 'StoreRollbackError';
   constructor(position: number, peerPosition: number) {
@@ -151,7 +151,7 @@ export class FrameError extends RslError {
   }
 }
 
-/** A handshake or join with a peer failed. */
+/** One side refused a connection between two replicas, for example because of a wrong ID. */
 export class PeerRefusedError extends RslError {
   override readonly name = 'PeerRefusedError';
   constructor(message: string) {
@@ -250,7 +250,7 @@ export class LoadFailedError extends RslError {
   }
 }
 
-/** The engine's worker thread exited unexpectedly, and the replica stopped. */
+/** The worker thread of `isolation: 'thread'` exited unexpectedly, and the replica stopped. */
 export class EngineFailedError extends RslError {
   override readonly name = 'EngineFailedError';
   constructor(cause: unknown) {
@@ -330,7 +330,7 @@ export class StreamBehindError extends RslError {
   }
 }
 
-/** A snapshot differs from what was committed, or the file is not a snapshot. */
+/** A snapshot's content has changed since it was saved, or the file is not a snapshot. */
 export class SnapshotCorruptError extends RslError {
   override readonly name = 'SnapshotCorruptError';
   readonly file: string;

@@ -1,4 +1,7 @@
-/** One group's endpoint on two transports: routes each lane and merges their peer events. */
+/**
+ * One group's endpoint on two transports, one per lane (class of traffic: votes or bulk data). It
+ * routes each frame to a transport, and merges the up and down events of the two.
+ */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -23,8 +26,8 @@ export class LanesEndpoint implements Endpoint {
   readonly #clock: Clock;
   readonly #onClosed: (endpoint: LanesEndpoint) => void;
   readonly #routes = new Map<ReplicaId, PeerRoutes>();
-  /** Peers owed a `drain`. The transports do not know about sends that were refused here. */
-  readonly #blocked = new Set<ReplicaId>();
+  /** Peers with a refused `send`. They get a `drain` from here when they come up. */
+  readonly #needDrain = new Set<ReplicaId>();
   readonly #endpoints: Readonly<Record<Lane, Endpoint>>;
   #stopTicks: (() => void) | undefined;
   #isDetached = false;
@@ -60,7 +63,7 @@ export class LanesEndpoint implements Endpoint {
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     const transport = this.#routes.get(to)?.transportByLane[lane];
     if (transport !== undefined && this.#endpoints[transport].send(to, lane, parts)) return true;
-    if (!this.#isDetached) this.#blocked.add(to);
+    if (!this.#isDetached) this.#needDrain.add(to);
     return false;
   }
 
@@ -80,7 +83,7 @@ export class LanesEndpoint implements Endpoint {
     this.#isDetached = true;
     this.#stopTicks?.();
     this.#routes.clear();
-    this.#blocked.clear();
+    this.#needDrain.clear();
   }
 
   #createEvents(transport: Lane): TransportEvents {
@@ -96,11 +99,11 @@ export class LanesEndpoint implements Endpoint {
   #onFrame(transport: Lane, from: PeerIdentity, frame: Uint8Array): void {
     const routes = this.#routes.get(from.id);
     if (routes === undefined) return;
-    // The peer already considers this replica up, so there is no point in waiting longer.
+    // A peer that sends frames considers this replica up, so stop waiting for the other transport.
     if (routes.activePeer === undefined) this.#markUp(routes, routes.peerByTransport[transport]);
     if (this.#isDetached) return;
     if (!routes.isActiveOn(transport)) {
-      // A duplicate replica or a stale incarnation. Throwing closes the connection.
+      // The sender is a duplicate of the replica, or another run. Throwing closes the connection.
       throw new FrameError(`replica ${from.id} is already connected as another store or instance`);
     }
     this.#on.frame(from, frame);
@@ -119,7 +122,7 @@ export class LanesEndpoint implements Endpoint {
     if (routes.activePeer === undefined) this.#awaitBoth(peer, routes);
   }
 
-  /** Reports the peer as up if both transports reach it, or else starts the wait. */
+  /** Reports the peer as up if both transports reach it, or else waits for the second one. */
   #awaitBoth(peer: ConnectedPeer, routes: PeerRoutes): void {
     const { votes, bulk } = routes.peerByTransport;
     if (routes.isSamePeerOnBoth) this.#markUp(routes, peer);
@@ -133,7 +136,7 @@ export class LanesEndpoint implements Endpoint {
     routes.ticksWaited = 0;
     routes.updateRoutes();
     this.#on.peer(peer, true);
-    if (this.#blocked.delete(peer.id)) this.#on.drain(peer.id);
+    if (this.#needDrain.delete(peer.id)) this.#on.drain(peer.id);
   }
 
   /** Counts ticks rather than time, so that a local stall does not use up the wait. */

@@ -4,7 +4,7 @@ import type { Port, ProcessContext } from '../ports/port.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
 
-/** The transport for each lane. The two must be independent of each other. */
+/** The transport for each lane (class of traffic). The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {
   /** Carries votes, heartbeats and other small, latency-sensitive messages. */
   readonly votes: Port<Votes, ProcessContext>;
@@ -24,7 +24,7 @@ export interface LanesTransport<
   readonly bulk: Bulk;
 }
 
-const remoteFile = new URL(
+const workerModuleUrl = new URL(
   import.meta.url.endsWith('.ts') ? './remote-lanes.ts' : './remote-lanes.js',
   import.meta.url,
 );
@@ -33,15 +33,16 @@ const remoteFile = new URL(
  * Sends votes over one transport and bulk data over another.
  *
  * A peer is up as soon as both transports reach it, or after one second if only one does. That
- * transport then carries both lanes, which allows a rolling migration between transports. A lane
- * may be reordered once when it moves back. If a transport in use fails, the peer goes down and
- * comes up again by the same rule. If either transport fails to open, neither is left open.
+ * transport then carries all traffic, which allows a rolling migration between transports. When the
+ * other one connects, it takes over its share, and frames may be reordered at that moment. If a
+ * transport in use fails, the peer is reported down, and then up again under the rule above. If
+ * either transport fails to open, neither is left open.
  */
 export function lanes<Votes extends Transport, Bulk extends Transport>({
   votes,
   bulk,
 }: LanesOptions<Votes, Bulk>): Port<LanesTransport<Votes, Bulk>, ProcessContext> {
-  const port: Port<LanesTransport<Votes, Bulk>, ProcessContext> = {
+  const factory: Port<LanesTransport<Votes, Bulk>, ProcessContext> = {
     open: async (context) => {
       const votesTransport = await votes.open(context);
       try {
@@ -52,9 +53,9 @@ export function lanes<Votes extends Transport, Bulk extends Transport>({
       }
     },
   };
-  if (votes.remote === undefined || bulk.remote === undefined) return port;
+  if (votes.remote === undefined || bulk.remote === undefined) return factory;
   const options = { votes: votes.remote, bulk: bulk.remote };
-  return { ...port, remote: { module: remoteFile.href, name: 'remoteLanes', options } };
+  return { ...factory, remote: { module: workerModuleUrl.href, name: 'remoteLanes', options } };
 }
 
 class CombinedTransport<Votes extends Transport, Bulk extends Transport>
@@ -84,7 +85,7 @@ class CombinedTransport<Votes extends Transport, Bulk extends Transport>
   }
 
   async close(): Promise<void> {
-    // Detach first, to suppress events during shutdown. Queued frames are still sent.
+    // Silence the endpoints first, so that closing emits no events. Queued frames are still sent.
     for (const endpoint of this.#endpoints) endpoint.detach();
     this.#endpoints.clear();
     await Promise.all([this.votes.close(), this.bulk.close()]);

@@ -1,6 +1,7 @@
-/** Tracks how two transports reach one peer. Each transport is named after its default lane. */
+/** Tracks how the `votes` and `bulk` transports reach one peer, and which carries what traffic. */
 import type { ConnectedPeer, Lane } from '../ports/transport.ts';
 
+/** A `Lane` names a class of traffic, and also the transport that normally carries that class. */
 export class PeerRoutes {
   readonly peerByTransport: Record<Lane, ConnectedPeer | undefined> = {
     votes: undefined,
@@ -8,12 +9,12 @@ export class PeerRoutes {
   };
   /** Which transport currently carries each lane. Undefined while the peer is down. */
   readonly transportByLane: Record<Lane, Lane | undefined> = { votes: undefined, bulk: undefined };
-  /** The peer that was reported as up, if any. */
+  /** The store and process instance that this peer was reported up with. Undefined while down. */
   activePeer: ConnectedPeer | undefined;
   /** Ticks spent waiting for the second transport. */
   ticksWaited = 0;
 
-  /** Whether this transport is connected to the active peer. */
+  /** Whether `transport` is connected to the same instance as `activePeer`. */
   isActiveOn(transport: Lane): boolean {
     return isSameInstance(this.activePeer, this.peerByTransport[transport]);
   }
@@ -22,7 +23,7 @@ export class PeerRoutes {
     return isSameInstance(this.peerByTransport.votes, this.peerByTransport.bulk);
   }
 
-  /** Call after every change. Each lane prefers its own transport. */
+  /** Call after any field changes. A lane uses the other transport only if its own is down. */
   updateRoutes(): void {
     const [votes, bulk] = [this.isActiveOn('votes'), this.isActiveOn('bulk')];
     this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;

@@ -1,4 +1,4 @@
-/** Recreates a `lanes` port on a worker thread; see `Port.remote`. */
+/** Recreates the transport factory that `lanes` returns on a worker thread; see `Port.remote`. */
 import type { Port, ProcessContext } from '../ports/port.ts';
 import { remotePort, type RemotePortSpec } from '../ports/remote-port.ts';
 import type { Lane, Transport } from '../ports/transport.ts';

@@ -21,7 +21,7 @@ export class Histogram {
   /** Values below 1 count as 1. */
   record(value: number): void {
     const clamped = Math.min(valueMax, Math.max(1, Math.round(value)));
-    // Up to 2^11, each value has a bucket. Above that, the width doubles with each power of two.
+    // Below 2^11, each value has its own bucket. Above, bucket width doubles per power of two.
     const shift = Math.max(0, 31 - bucketBits - Math.clz32(clamped));
     const bucket = (shift << bucketBits) + (clamped >>> shift);
     const page = this.#pages[bucket >>> pageBits] ?? this.#allocatePage(bucket >>> pageBits);
@@ -65,10 +65,10 @@ export class Histogram {
     return page;
   }
 
-  /** The upper bound of the bucket at the nearest rank, capped at the recorded maximum. */
+  /** Uses the nearest-rank method. Returns the bucket's upper bound, capped at the maximum. */
   #percentile(percent: number): number {
     let remaining = Math.max(1, Math.floor((percent / 100) * this.#count + 0.5));
-    // Pages are indexed, because an iterator would allocate per bucket and the worker polls this.
+    // The inner loop avoids an iterator, which would allocate for every bucket on every poll.
     for (const [index, page] of this.#pages.entries()) {
       if (page === undefined) continue;
       for (let offset = 0; offset < page.length; offset += 1) {

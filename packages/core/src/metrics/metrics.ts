@@ -1,6 +1,7 @@
 /**
  * Latency and size distributions since startup or the last reset. To stay cheap, this reads the
- * clock only once per append and twice per executed slot, and otherwise reuses the engine's time.
+ * clock only once per append and twice per executed slot, and otherwise reuses `nowMs`. A *turn* is
+ * one pass of the replica's event loop, and a *tick* is its periodic timer.
  */
 import type { ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -29,7 +30,7 @@ export class Metrics {
   readonly #batchBytes = new Histogram();
   readonly #proposed: ProposedSlots;
   readonly #tickMs: number;
-  /** The time of the engine's latest protocol step. */
+  /** The time of the latest protocol step. Set by `LocalEngine`. */
   nowMs: number;
   /** Starts at infinity, so that the first tick is never late. */
   #tickedAtMs = Infinity;
@@ -38,7 +39,7 @@ export class Metrics {
   /** The number of commands to pass over before the next sample. */
   #untilSample = 0;
   #pendingAppends = 0;
-  /** When the log last made progress on its pending appends. */
+  /** When an append last completed, or was started while none was pending. */
   #logProgressMs = 0;
   #sinceMs: number;
 
@@ -93,7 +94,7 @@ export class Metrics {
     const nowMs = this.#clock.nowMs();
     this.#pendingAppends -= 1;
     this.#logProgressMs = nowMs;
-    // An empty append is only a barrier for earlier ones.
+    // An empty append writes nothing; it only waits for earlier appends.
     if (records === 0) return;
     this.#appendUs.record(1_000 * (nowMs - startedMs));
     this.#slow.checkAppend(nowMs - startedMs, bytes);
@@ -119,7 +120,7 @@ export class Metrics {
     this.#tickedAtMs = nowMs;
   }
 
-  /** Called when ticks resume after quiescence, so that the pause does not count as delay. */
+  /** Called when ticks resume after an idle period, so that the pause does not count as delay. */
   onTicksResumed(): void {
     this.#tickedAtMs = Infinity;
     this.onTick();
@@ -213,7 +214,7 @@ class ProposedSlots {
   }
 }
 
-/** Wraps the user's state machine and measures each live slot. */
+/** Wraps the user's state machine and times each slot, except during log replay. */
 export class InstrumentedStateMachine
   implements Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded'>
 {

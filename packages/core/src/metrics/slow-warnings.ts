@@ -4,6 +4,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Counters } from './counters.ts';
 
+/** A `turn` is one pass of the event loop that runs the protocol. */
 export type SlowKind = 'append' | 'execute' | 'turn';
 
 /** The minimum interval between warnings of the same kind. */
@@ -40,7 +41,7 @@ export class SlowWarnings {
     if (ms >= this.#thresholds.appendMs) this.#onSlow('append', { ms: Math.round(ms), bytes });
   }
 
-  /** Warns about an append that is still pending. It is counted only when it completes. */
+  /** Warns about an append that is still pending. `slowAppends` is raised only on completion. */
   checkPendingAppend(ms: number): void {
     if (ms < this.#thresholds.appendMs || this.#isRateLimited('append')) return;
     this.#warn('append', { ms: Math.round(ms), outstanding: true });

@@ -1,4 +1,8 @@
-/** The acceptor role: makes promises and casts votes (Paxos Made Simple, 2.2 and 2.3). */
+/**
+ * The acceptor role: makes promises and casts votes (Paxos Made Simple, 2.2 and 2.3). A slot is
+ * "dispatched" once it is decided and passed to the state machine. The `base` of a ballot is the
+ * first slot in which its leader proposes.
+ */
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
 import { type AcceptorState, captureAcceptorState } from './contracts/acceptor-state.ts';
@@ -20,7 +24,7 @@ export interface AcceptorOptions {
   readonly promised: Ballot;
   /** Restored votes from any other configuration are discarded. */
   readonly configuration: number;
-  /** Defaults to 1. */
+  /** The first slot of that configuration. Defaults to 1. */
   readonly configurationFirstSlot?: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
   readonly lost: ReadonlyMap<Slot, Ballot>;
@@ -34,7 +38,7 @@ export class Acceptor {
   readonly #learner: Learner;
   /** The newest vote in each slot above `learner.dispatchedThrough`. */
   readonly #votes: Map<Slot, Vote>;
-  /** The ballots of votes whose values cannot be read from the log. */
+  /** The ballots of lost votes: votes whose values cannot be read from the log. */
   readonly #lost: Map<Slot, Ballot>;
   #promised: Ballot;
   #firstSlot: Slot;
@@ -72,8 +76,8 @@ export class Acceptor {
   }
 
   /**
-   * Promises a higher ballot and reports the known slots. A repeated 1a for the promised ballot
-   * gets another 1b, after all earlier writes. Returns false if the 1a was rejected.
+   * Promises a higher ballot and reports the votes and decisions held here. A repeated 1a for the
+   * promised ballot gets another 1b once earlier writes are durable. Returns false on a nack.
    */
   on1a(from: ReplicaId, message: Phase1a, out: Outbox): boolean {
     const before = old(() => this.#capture());
@@ -98,8 +102,8 @@ export class Acceptor {
   }
 
   /**
-   * Promises this replica's own ballot, and sends its 1a messages once that is durable. The 1b to
-   * itself also waits for the write, but is never split, because it does not cross the network.
+   * Promises this replica's own ballot, and sends the 1a messages once the promise is durable. The
+   * 1b to itself also waits for that write, but has no size limit: it does not cross the network.
    */
   promiseOwnBallot(message: Phase1a, others: readonly ReplicaId[], out: Outbox): void {
     const { configuration, self } = this.#options;
@@ -142,16 +146,16 @@ export class Acceptor {
   }
 
   /**
-   * The highest slot to vote in. The window starts no earlier than the configuration, so that a new
-   * member can vote before it has caught up. Slots that this 2a reports as decided and that have a
-   * vote here are about to be dispatched, so they do not count against the window.
+   * The highest slot to vote in: `voteAheadSlotsMax` past the last dispatched slot, or past the
+   * start of the configuration, so that a new member can vote before it has caught up. Slots that
+   * this 2a reports as decided and that have a vote here count as dispatched, as they soon will be.
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
-    const known = Math.max(this.#learner.dispatchedThrough, configurationFirstSlot - 1);
-    if (slot <= known + voteAheadSlotsMax || base > known + 1) return known + voteAheadSlotsMax;
-    const next = Math.min(decidedThrough, this.watermark(ballot, base));
-    return Math.max(known, next) + voteAheadSlotsMax;
+    const start = Math.max(this.#learner.dispatchedThrough, configurationFirstSlot - 1);
+    if (slot <= start + voteAheadSlotsMax || base > start + 1) return start + voteAheadSlotsMax;
+    const dispatchableThrough = Math.min(decidedThrough, this.watermark(ballot, base));
+    return Math.max(start, dispatchableThrough) + voteAheadSlotsMax;
   }
 
   /** Votes in `ballot`, which is at or above the promise. Sends the 2b once the vote is durable. */
@@ -183,16 +187,16 @@ export class Acceptor {
     out.persist([], [this.#create2b(ballot, base)]);
   }
 
-  /** The highest slot such that all slots from `base` to it are decided or voted in `ballot`. */
+  /** The slot to report in a 2b: all slots from `base` to it are decided or voted in `ballot`. */
   watermark(ballot: Ballot, base: Slot): Slot {
-    const known =
+    const isCached =
       sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;
     const { dispatchedThrough } = this.#learner;
-    let through = Math.max(base - 1, dispatchedThrough, known ? this.#lastWatermark.through : 0);
-    while (this.#holds(ballot, through + 1)) through += 1;
+    let through = Math.max(base - 1, dispatchedThrough, isCached ? this.#lastWatermark.through : 0);
+    while (this.#isDecidedOrVoted(ballot, through + 1)) through += 1;
     this.#lastWatermark = { ballot, base, through };
     ensures(
-      () => this.#holdsRange(ballot, Math.max(base, dispatchedThrough + 1), through),
+      () => this.#isRangeDecidedOrVoted(ballot, Math.max(base, dispatchedThrough + 1), through),
       'watermark-1 every slot from the base on is decided or has a vote in the ballot (P6)',
     );
     return through;
@@ -235,6 +239,7 @@ export class Acceptor {
     );
   }
 
+  /** Called after a snapshot of `slot` has been loaded into the state machine. */
   onInstalled(slot: Slot): void {
     const { dispatchedThrough } = this.#learner;
     requires(() => slot <= dispatchedThrough, 'install-1 the executor installs first (R8)');
@@ -275,12 +280,13 @@ export class Acceptor {
     this.acknowledge(ballot, base, out);
   }
 
-  #holdsRange(ballot: Ballot, from: Slot, through: Slot): boolean {
-    for (let slot = from; slot <= through; slot += 1) if (!this.#holds(ballot, slot)) return false;
+  #isRangeDecidedOrVoted(ballot: Ballot, from: Slot, through: Slot): boolean {
+    for (let slot = from; slot <= through; slot += 1)
+      if (!this.#isDecidedOrVoted(ballot, slot)) return false;
     return true;
   }
 
-  #holds(ballot: Ballot, slot: Slot): boolean {
+  #isDecidedOrVoted(ballot: Ballot, slot: Slot): boolean {
     if (this.#learner.isDecided(slot)) return true;
     const vote = this.#votes.get(slot);
     return vote !== undefined && sameBallot(vote.ballot, ballot);
@@ -293,13 +299,13 @@ export class Acceptor {
 
   /** Builds a 1b that reports the slots from `fromSlot` on, up to `bytesMax` bytes of values. */
   #create1b(ballot: Ballot, fromSlot: Slot, bytesMax: number): Send<DurableMessage> {
-    const known = this.#collectReports(fromSlot);
-    const reports = known.slice(0, countWithin(known, bytesMax));
+    const allReports = this.#collectReports(fromSlot);
+    const reports = allReports.slice(0, countWithin(allReports, bytesMax));
     const message: Phase1b = {
       kind: '1b',
       ballot,
       fromSlot,
-      nextSlot: known[reports.length]?.slot,
+      nextSlot: allReports[reports.length]?.slot,
       firstSlot: this.#firstSlot,
       decidedThrough: this.#learner.dispatchedThrough,
       reports,

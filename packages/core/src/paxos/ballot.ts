@@ -2,9 +2,9 @@
 import type { ReplicaId } from './membership.ts';
 
 /**
- * Identifies one attempt to lead. Ordered by configuration (so a later one deposes earlier
- * leaders), then round, then proposer, so no two proposers share a ballot. All three are integers:
- * configuration and round are 0 … 2^32 − 1, proposer is 0 … 65,535.
+ * Identifies one attempt to lead. Ballots compare by configuration (so a later configuration
+ * deposes earlier leaders), then round, then proposer. No two proposers share a ballot. All fields
+ * are integers: configuration and round are 0 … 2^32 − 1, proposer is 0 … 65,535.
  */
 export interface Ballot {
   readonly configuration: number;

@@ -1,4 +1,4 @@
-/** The outputs of the protocol, which the engine performs. */
+/** The outputs of the protocol, which does no I/O itself. Its caller, the engine, performs them. */
 import type { Ballot } from './ballot.ts';
 import type { ReadId } from './input.ts';
 import type { LogRecord } from './log-record.ts';
@@ -18,14 +18,14 @@ export interface Send<M> {
  * it, so the types allow a 1a, 1b, 2b or lease-grant only in `persist.then`.
  */
 export type Effect =
-  /** Append `records` (possibly none). Send `then` once they and all earlier ones are durable. */
+  /** Append `records` (possibly none). Once the log is durable up to here, send those in `then`. */
   | {
       readonly kind: 'persist';
       readonly records: readonly LogRecord[];
       readonly then: readonly Send<DurableMessage>[];
     }
   | { readonly kind: 'send'; readonly to: ReplicaId; readonly message: VolatileMessage }
-  /** Dispatch a slot to the state machine. Slots are dispatched in order, exactly once. */
+  /** Pass a decided slot to the state machine. Each slot is passed exactly once, in order. */
   | {
       readonly kind: 'execute';
       readonly slot: Slot;
@@ -47,18 +47,18 @@ export type Effect =
     }
   /** `peer` has truncated `neededSlot`, which this replica still has to learn. */
   | { readonly kind: 'behind'; readonly neededSlot: Slot; readonly peer: ReplicaId }
-  /** The stop in this slot, which was just dispatched, ended the configuration. */
+  /** This slot, just passed to the state machine, holds the value that ends the configuration. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
   /** The replica entered this configuration: put it in frame headers and connect to its members. */
   | { readonly kind: 'configured'; readonly membership: Membership }
-  /** Every member has all slots before this configuration, so former members are not needed. */
+  /** Every member has the slots of earlier configurations, so former members are not needed. */
   | { readonly kind: 'settled' }
   /** Also stay connected to these peers. Replaces the list from the previous `add-peers`. */
   | { readonly kind: 'add-peers'; readonly peers: readonly PeerAddress[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
-  /** The state machine was restored to exactly `slot`; execution continues with the next slot. */
+  /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
-  /** Send a message of the layer that owns `channel`. */
+  /** Send a message for a layer (middleware around the protocol), which `channel` identifies. */
   | {
       readonly kind: 'layer-send';
       readonly channel: number;
@@ -66,8 +66,8 @@ export type Effect =
       readonly message: object;
     }
   /**
-   * Like `layer-send`, but waits until all earlier records are durable, so the message may reveal
-   * them. A message to this replica itself is delivered at the same point.
+   * Like `layer-send`, but waits until all earlier records are durable, so the message may depend
+   * on them. A message that this replica addresses to itself waits in the same way.
    */
   | {
       readonly kind: 'layer-send-durable';
@@ -75,7 +75,7 @@ export type Effect =
       readonly to: ReplicaId;
       readonly message: object;
     }
-  /** Pass a request to the layer's application side, in order with the other effects. */
+  /** Pass a request to the part of the layer that runs on the state machine's thread, in order. */
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: object }
   /** This replica became leader and may propose. `recovered` or `following` comes later. */
   | { readonly kind: 'leading'; readonly ballot: Ballot }

@@ -1,4 +1,4 @@
-/** Dispatches each slot to the state machine exactly once, in order, and none after a stop. */
+/** Dispatches (passes) each decided slot to the state machine, exactly once and in order. */
 import { ensures, old, requires } from '@rsl/contracts';
 import type { Membership } from './membership.ts';
 import type { Outbox } from './outbox.ts';
@@ -31,7 +31,10 @@ export class Executor {
     return this.#executedThrough;
   }
 
-  /** The slot of this configuration's stop once dispatched, or of a snapshot taken after it. */
+  /**
+   * Where this configuration ended, if it has: the slot of its final value (the stop), or of an
+   * installed snapshot from a later configuration. Nothing is dispatched afterwards.
+   */
   get stoppedAt(): Slot | undefined {
     return this.#stoppedAt;
   }
@@ -56,8 +59,8 @@ export class Executor {
   }
 
   /**
-   * Handles the membership of an installed snapshot. If it is a later configuration, the snapshot
-   * covers this one's stop, which will never be dispatched, so the configuration ends here.
+   * Handles the membership of an installed snapshot. If that is a later configuration, the snapshot
+   * has skipped over the current configuration's stop, so the current configuration ends here.
    */
   onSnapshotMembership(next: Membership, out: Outbox): void {
     if (next.number <= this.#membership.number) return;

@@ -7,7 +7,7 @@ const resendMsMax = 2_000;
 
 export class FollowerProgress {
   readonly id: ReplicaId;
-  /** The follower's watermark: every slot from the base to this one is durable there. */
+  /** The follower's watermark: it has durably accepted this ballot's slots up to this one. */
   through: Slot;
   /** The next slot to send. */
   next: Slot;
@@ -15,6 +15,7 @@ export class FollowerProgress {
   isDiskFull = false;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
   hasReplied = false;
+  /** The 64 bits of application data in the follower's latest 2b. */
   payload = 0n;
   readonly #resendMsMin: number;
   #resendMs: number;
@@ -57,8 +58,8 @@ export class FollowerProgress {
   }
 
   /**
-   * If the follower has made no progress within the timeout, rewinds `next` to its first missing
-   * slot, doubles the timeout up to a limit, and returns true.
+   * If the follower has made no progress within the timeout, rewinds `nextSlot` to its first
+   * missing slot, doubles the timeout up to a limit, and returns true.
    */
   shouldResend(nowMs: number): boolean {
     if (this.next === this.through + 1 || !this.hasReplied) return false;

@@ -11,8 +11,10 @@ import type { Value } from './value.ts';
 /** The part of the leader's state that is needed to build a 2a. */
 export interface LeaderState {
   readonly ballot: Ballot;
+  /** The first slot that the leader proposes in this ballot. */
   readonly base: Slot;
   readonly proposedThrough: Slot;
+  /** Opaque data to include in every 2a. */
   readonly cookie: Uint8Array;
   /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined;
@@ -71,7 +73,7 @@ export class FollowerTracker {
     }
   }
 
-  /** Sends unsent slots, within a window. The follower must learn values no longer in memory. */
+  /** Sends unsent slots, within a window. Stops at an evicted value, which the follower fetches. */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
     const { ballot, base, cookie, proposedThrough } = this.#leader;
     const { slotsInFlightMax } = this.#settings.limits;

@@ -1,4 +1,4 @@
-/** Determines when a replica needs no ticks, and restarts its timers when ticks resume. */
+/** Determines when a replica is idle enough to suspend its timer ticks, and handles resuming. */
 import { ensures } from '@rsl/contracts';
 import { compareBallots, type LeaderView } from './ballot.ts';
 import type { DecidedThroughWriter } from './learning/decided-through-writer.ts';
@@ -27,11 +27,13 @@ export class IdleCheck {
     if (learner.knownThrough > dispatchedThrough || !decidedThroughWriter.isUpToDate) return false;
     if (!this.#context.readIndex.isIdle) return false;
     if (!proposer.isLeading) return true;
-    const hasWritten = proposer.ownOutstandingMs(Infinity) === 0;
-    return dispatchedThrough >= proposer.proposedThrough && hasWritten && proposer.freeSlots > 0;
+    const areOwnVotesDurable = proposer.ownOutstandingMs(Infinity) === 0;
+    return (
+      dispatchedThrough >= proposer.proposedThrough && areOwnVotesDurable && proposer.freeSlots > 0
+    );
   }
 
-  /** Restarts the timers. During quiescence, the transport was checking that peers are alive. */
+  /** Restarts the timers. While they were suspended, the transport checked that peers are alive. */
   onWoken(nowMs: number): void {
     const { election, proposer } = this.#context;
     election.onLeaderContact(nowMs);

@@ -1,4 +1,4 @@
-/** The learner role: tracks which slots are decided and dispatches them in order. */
+/** The learner role: tracks decided slots and dispatches them to the state machine in order. */
 import { ensures, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
 import type { Executor } from './executor.ts';
@@ -29,7 +29,7 @@ export class Learner {
     this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
     this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
     this.#knownThrough = executor.dispatchedThrough;
-    // Not a spread call: the slots after an unreadable one can exceed the argument limit.
+    // No `Math.max(...keys)`: the slots after an unreadable one can exceed the argument limit.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
   }
 
@@ -99,8 +99,8 @@ export class Learner {
   }
 
   /**
-   * Dispatches decided slots up to the first gap. A vote proves a decision only if it is in the
-   * ballot of the announcing leader, and at or above that ballot's base.
+   * Dispatches decided slots up to the first gap. A local vote is known to be the decided value
+   * only if its ballot matches the leader's announcement and its slot is in the announced range.
    */
   dispatchDecided(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
     while (this.#executor.stoppedAt === undefined) {
@@ -118,6 +118,7 @@ export class Learner {
     }
   }
 
+  /** Called after a snapshot of `slot` has been loaded into the state machine. */
   onInstalled(slot: Slot): void {
     requires(() => this.dispatchedThrough === slot, 'install-4 the executor installs first (R8)');
     const later = old(() => [...this.#decided.keys()].filter((s) => s > slot));

@@ -14,16 +14,16 @@ export type LogRecord =
   /** The newest stored value of every slot up to `slot` is the decided value. */
   | { readonly kind: 'decided-through'; readonly slot: Slot }
   | { readonly kind: 'configuration'; readonly membership: Membership }
-  /** The only membership with which this store agreed to bootstrap a group. */
+  /** The initial membership that this store agreed to. It will never agree to a different one. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
-  /** Written on each start that joins the group: a start count and a random 48-bit nonce. */
+  /** Written each time the replica starts in a group: a start count and a random 48-bit nonce. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
-  /** The versions that peers reported for their stores. Supersedes earlier such records. */
+  /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
-  /** The longest lease ever granted. After a restart, the replica waits this long to promise. */
+  /** The longest lease ever granted. A restarted replica makes no promise for this long. */
   | { readonly kind: 'lease'; readonly leaseMs: number };
 
-/** A store's latest `start` record and log position, which peers use to detect a rollback. */
+/** A store's latest `start` record and log position. Peers use it to detect an outdated copy. */
 export interface StoreVersion {
   readonly store: StoreId;
   readonly count: number;

@@ -4,7 +4,7 @@ import type { Slot } from './slot.ts';
 /** Identifies a replica within its group: 1 … 65,535. Zero means no replica. */
 export type ReplicaId = number;
 
-/** Identifies a store: 16 lower-case hex digits, chosen at random when it is created. */
+/** Identifies a store (a replica's durable state): 16 random lower-case hex digits. */
 export type StoreId = string;
 
 /** Identifies a group: 16 lower-case hex digits, a hash of its name and initial members. */
@@ -41,15 +41,15 @@ export interface Membership {
   readonly previous: readonly Member[];
   /** Application data that every replica receives: at most 8 KiB of UTF-8. */
   readonly cookie?: string;
-  /** The state that the group started from, in every configuration. Absent if it was empty. */
+  /** The snapshot that the group started from, if any. The same in every configuration. */
   readonly initialState?: InitialState;
 }
 
-/** The state that a group is bootstrapped from. All initial members must have the same one. */
+/** The snapshot that a group is bootstrapped from. All initial members must have the same one. */
 export interface InitialState {
   /** The last slot that the state reflects. The group's log starts at the next slot. */
   readonly slot: Slot;
-  /** SHA-256 of the image, as 64 lower-case hex digits. */
+  /** SHA-256 of the snapshot's content, as 64 lower-case hex digits. */
   readonly digest: string;
   /** The group that the state was taken from, if known. */
   readonly from?: GroupId;

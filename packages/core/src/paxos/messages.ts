@@ -28,7 +28,7 @@ export interface Phase1a {
   readonly ballot: Ballot;
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
-  /** The one ballot whose leader has relinquished its lease, or `zeroBallot` if there is none. */
+  /** A ballot whose leader gave up its lease, which no longer blocks a promise; or `zeroBallot`. */
   readonly releasedLease: Ballot;
   /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
   readonly cookie: Uint8Array;
@@ -50,7 +50,7 @@ export interface Phase1b {
   readonly reports: readonly SlotReport[];
 }
 
-/** Accepted: each slot from the ballot's base to `through` has a durable vote or decision. */
+/** Accepted: the sender has a durable vote or decision in each slot from `base` to `through`. */
 export interface Phase2b {
   readonly kind: '2b';
   readonly ballot: Ballot;
@@ -60,8 +60,8 @@ export interface Phase2b {
 }
 
 /**
- * The sender will not promise to another proposer, or campaign itself, for `leaseMs` on its own
- * clock after receiving heartbeat `round`. The duration is persisted to hold across a restart.
+ * The sender will not promise to another proposer, or campaign itself, for the `leaseMs` that
+ * heartbeat `round` requested, counted from its arrival. This also holds across a restart.
  */
 export interface LeaseGrant {
   readonly kind: 'lease-grant';
@@ -81,6 +81,7 @@ export interface Phase2a {
   readonly slot: Slot;
   readonly value: Value;
   readonly decidedThrough: Slot;
+  /** Always empty, as in a 1a. */
   readonly cookie: Uint8Array;
 }
 
@@ -146,7 +147,7 @@ export interface LearnRequest {
   /** Limits the value bytes in the reply, which still includes at least one value if it can. */
   readonly bytesMax: number;
 }
-/** Carries dispatched slots only, so it is valid across ballots and configurations. */
+/** Carries only decided values, so it is valid across ballots and configurations. */
 export interface LearnReply {
   readonly kind: 'learn-reply';
   readonly fromSlot: Slot;
@@ -165,11 +166,11 @@ export interface ReadRequest {
 export interface ReadReply {
   readonly kind: 'read-reply';
   readonly number: number;
-  /** The slot to execute through before reading. Undefined if rejected; the sender retries. */
+  /** The slot to execute through before reading. Undefined if rejected; the requester retries. */
   readonly slot: Slot | undefined;
 }
 
-/** Messages that promise nothing a restart could break, and so are sent immediately. */
+/** Messages that do not depend on a pending log write, and so are sent immediately. */
 export type VolatileMessage =
   | Phase2a
   | Nack

@@ -138,7 +138,7 @@ export class MultiPaxos implements Protocol {
       case 'campaign':
         return this.#mayVote() ? this.#campaign(nowMs) : undefined;
       case 'snapshot-installed':
-        this.#onInstalled(input.slot, nowMs);
+        this.#onSnapshotInstalled(input.slot, nowMs);
         return this.executor.onSnapshotMembership(input.membership, this.#out);
       case 'truncate':
         return truncateLog(this, input.before, this.#out);
@@ -154,7 +154,7 @@ export class MultiPaxos implements Protocol {
     }
   }
 
-  /** Runs after every input: dispatches decided slots and advances whatever waits for them. */
+  /** Runs after every input: passes decided slots to the state machine and advances reads. */
   #finishStep(nowMs: number): void {
     const before = this.executor.dispatchedThrough;
     if (this.executor.stoppedAt === undefined) {
@@ -164,7 +164,7 @@ export class MultiPaxos implements Protocol {
       this.acceptor.forgetDispatched();
       this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     }
-    // Nothing is decided after the stop. A leader announces the stop and then steps down.
+    // The stop value ends the configuration. A leader announces that decision and then steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
       this.proposer.onTurnEnd(this.#out);
       this.#follow(undefined);
@@ -173,7 +173,7 @@ export class MultiPaxos implements Protocol {
     this.#readIndex.advance(this.#leader, nowMs, this.#out);
   }
 
-  /** Emits `recovered` once per ballot, when all that earlier leaders decided is executed. */
+  /** Emits `recovered` once per ballot, when the slots adopted in phase 1 have been executed. */
   #emitIfRecovered(): void {
     const { ballot, barrier, isLeading } = this.proposer;
     if (!isLeading || sameBallot(ballot, this.#recoveredBallot)) return;
@@ -203,7 +203,7 @@ export class MultiPaxos implements Protocol {
     this.#logRepair.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
-    // A new campaign during the write of our promise would make the unsent 1a messages stale.
+    // The 1a messages wait for this replica's own promise. A new campaign would make them stale.
     if (!this.election.isDue(nowMs) || this.proposer.isPersistingPromise) return;
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
@@ -213,7 +213,7 @@ export class MultiPaxos implements Protocol {
   #onLeaderTick(nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (!this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs)) {
-      // Another replica may already lead, so step down and notify the callers that wait here.
+      // Another replica may already lead, so step down, which also notifies local callers.
       this.election.onSteppedDown(nowMs);
       return this.#follow(undefined);
     }
@@ -280,9 +280,10 @@ export class MultiPaxos implements Protocol {
         return this.#on1b(from, message, nowMs);
       case '2a':
         if (!this.#mayVote()) return;
-        if (this.#isCurrent(message.ballot)) this.#onLeaderContact(from, message.ballot, nowMs);
+        if (this.#isAtOrAbovePromise(message.ballot))
+          this.#onLeaderContact(from, message.ballot, nowMs);
         this.acceptor.on2a(from, message, this.#out);
-        if (!this.#isCurrent(message.ballot)) return;
+        if (!this.#isAtOrAbovePromise(message.ballot)) return;
         return this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
       case '2b':
         if (this.proposer.on2b(from, message, nowMs, this.#out)) this.proposer.countVotes();
@@ -292,7 +293,7 @@ export class MultiPaxos implements Protocol {
       case 'heartbeat':
         return this.#onHeartbeat(from, message, nowMs);
       case 'decided':
-        if (!this.#isCurrent(message.ballot)) return;
+        if (!this.#isAtOrAbovePromise(message.ballot)) return;
         this.#onLeaderContact(from, message.ballot, nowMs);
         return this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
       case 'heartbeat-reply':
@@ -312,7 +313,7 @@ export class MultiPaxos implements Protocol {
     }
   }
 
-  #isCurrent(ballot: Ballot): boolean {
+  #isAtOrAbovePromise(ballot: Ballot): boolean {
     return compareBallots(ballot, this.acceptor.promised) >= 0;
   }
 
@@ -368,7 +369,7 @@ export class MultiPaxos implements Protocol {
 
   #onHeartbeat(from: ReplicaId, message: Heartbeat, nowMs: number): void {
     const { ballot, base, decidedThrough, round } = message;
-    if (!this.#isCurrent(ballot)) {
+    if (!this.#isAtOrAbovePromise(ballot)) {
       if (!this.#mayVote()) return;
       return this.#out.send(from, { kind: 'nack', ballot, promised: this.acceptor.promised });
     }
@@ -383,7 +384,7 @@ export class MultiPaxos implements Protocol {
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }
 
-  /** Voters ignore the leader in a hint, because they receive heartbeats directly. */
+  /** A hint reports a peer's progress and leader. Voters rely on heartbeats for the leader. */
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logRepair.onDecidedHint(from, through);
     if (leader !== undefined && !this.#isVoter) this.#updateLeader(leader);
@@ -410,7 +411,7 @@ export class MultiPaxos implements Protocol {
     else this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
   }
 
-  #onInstalled(slot: Slot, nowMs: number): void {
+  #onSnapshotInstalled(slot: Slot, nowMs: number): void {
     if (slot <= this.executor.dispatchedThrough) return;
     this.election.onSteppedDown(nowMs);
     this.#follow(this.#leader);

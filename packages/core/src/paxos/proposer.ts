@@ -1,4 +1,8 @@
-/** The proposer role: runs both phases and counts votes (Paxos Made Simple, 2.2 and 3). */
+/**
+ * The proposer role: runs both phases and counts votes (Paxos Made Simple, 2.2 and 3). A slot is
+ * "dispatched" once it is passed to the state machine, and a "stop" ends a configuration. A voter's
+ * "watermark" is the slot through which it has durably accepted this ballot's proposals.
+ */
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
@@ -39,13 +43,13 @@ export class Proposer implements LeaderState {
   #nextSlot: Slot = 0;
   #stopProposed = false;
   /** The leader's own watermark. Its votes count only once they are durable. */
-  #ownThrough: Slot = 0;
-  /** When the leader's own log last made progress, or was given work while idle. */
+  #ownWatermark: Slot = 0;
+  /** When the leader's own log last completed a vote, or started one while it had none pending. */
   #ownProgressAtMs = 0;
   #heartbeatAtMs = 0;
   #announcedThrough: Slot = 0;
   #learningSinceMs = 0;
-  /** Application data, sent with every 1a and 2a. */
+  /** Opaque data to include in every 1a and 2a. */
   cookie: Uint8Array = new Uint8Array(0);
 
   constructor(options: ProposerOptions) {
@@ -59,6 +63,7 @@ export class Proposer implements LeaderState {
     return this.#ballot;
   }
 
+  /** The first slot that the leader proposes in this ballot. All earlier slots are decided. */
   get base(): Slot {
     return this.#base;
   }
@@ -104,7 +109,7 @@ export class Proposer implements LeaderState {
     return this.#proposed.get(slot) ?? this.#options.learner.valueOf(slot);
   }
 
-  /** `round` must exceed every round seen. The leader of `releasedLease` gave up its lease. */
+  /** `round` must exceed every round seen. For `releasedLease`, see `Phase1a`. */
   startPhase1(round: number, nowMs: number, out: Outbox, releasedLease = zeroBallot): void {
     const { acceptor, learner, membership, quorum, settings } = this.#options;
     const before = old(() => this.#ballot);
@@ -164,7 +169,7 @@ export class Proposer implements LeaderState {
     requires(() => this.isLeading, 'propose-3 only after phase 1 (P4)');
     requires(() => !this.#stopProposed, 'propose-4 not past a stop (R9)');
     const slot = this.#nextSlot;
-    if (this.#ownThrough === slot - 1) this.#ownProgressAtMs = nowMs;
+    if (this.#ownWatermark === slot - 1) this.#ownProgressAtMs = nowMs;
     this.#nextSlot = slot + 1;
     if (valueKindOf(value) === 'stop') {
       this.#stopProposed = true;
@@ -188,8 +193,8 @@ export class Proposer implements LeaderState {
     const { ballot, through, payload } = message;
     if (!this.isLeading || !sameBallot(ballot, this.#ballot)) return false;
     if (from === this.#options.settings.self) {
-      if (through > this.#ownThrough) this.#ownProgressAtMs = nowMs;
-      this.#ownThrough = Math.max(this.#ownThrough, through);
+      if (through > this.#ownWatermark) this.#ownProgressAtMs = nowMs;
+      this.#ownWatermark = Math.max(this.#ownWatermark, through);
       ensures(
         () => through < this.#nextSlot || through <= this.#options.learner.dispatchedThrough,
         'count-2 the leader’s own watermark covers only proposed or dispatched slots (P5)',
@@ -227,7 +232,7 @@ export class Proposer implements LeaderState {
 
   #watermarkOf(id: ReplicaId): Slot {
     const { self } = this.#options.settings;
-    return id === self ? this.#ownThrough : (this.#followers.get(id)?.through ?? 0);
+    return id === self ? this.#ownWatermark : (this.#followers.get(id)?.through ?? 0);
   }
 
   #countVotersAt(through: Slot): number {
@@ -237,7 +242,7 @@ export class Proposer implements LeaderState {
 
   /**
    * True if a value decided elsewhere proves that this leader was deposed: the slot is at or above
-   * its base, and it has proposed a different value there or none yet.
+   * `base`, and this leader has proposed a different value there, or no value yet.
    */
   contradicts(slot: Slot, value: Value): boolean {
     if (!this.isLeading || slot < this.#base) return false;
@@ -273,7 +278,7 @@ export class Proposer implements LeaderState {
 
   /** How long the leader's own log has had pending votes without progress; 0 if it has none. */
   ownOutstandingMs(nowMs: number): number {
-    if (!this.isLeading || this.#ownThrough >= this.#nextSlot - 1) return 0;
+    if (!this.isLeading || this.#ownWatermark >= this.#nextSlot - 1) return 0;
     return nowMs - this.#ownProgressAtMs;
   }
 
@@ -306,7 +311,7 @@ export class Proposer implements LeaderState {
     return nowMs - this.#learningSinceMs;
   }
 
-  /** Restarts the timer behind `learnStalledMs`. */
+  /** Called when a missing slot has been learned. Resets `learnStalledMs`. */
   onLearned(nowMs: number): void {
     this.#learningSinceMs = nowMs;
   }
@@ -326,7 +331,7 @@ export class Proposer implements LeaderState {
     for (const to of this.#others) out.send(to, message);
   }
 
-  /** Announces the decisions that no 2a or heartbeat has carried, so followers can execute them. */
+  /** At the end of an event loop pass, announces the decisions that no 2a or heartbeat carried. */
   onTurnEnd(out: Outbox): void {
     const decidedThrough = this.#options.learner.dispatchedThrough;
     if (!this.isLeading || decidedThrough <= this.#announcedThrough) return;
@@ -341,7 +346,7 @@ export class Proposer implements LeaderState {
     this.#stopProposed = false;
     this.#proposed.clear();
     this.#followers.clear();
-    this.#ownThrough = 0;
+    this.#ownWatermark = 0;
   }
 
   /** Exposes a follower's progress for status reports. */
@@ -357,7 +362,7 @@ export class Proposer implements LeaderState {
     this.#base = base;
     this.#nextSlot = base;
     this.#barrier = base + values.length - 1;
-    this.#ownThrough = base - 1;
+    this.#ownWatermark = base - 1;
     this.#announcedThrough = 0;
     this.#followers.begin(base, nowMs);
     this.sendHeartbeat(nowMs, out);
@@ -367,7 +372,7 @@ export class Proposer implements LeaderState {
       learner.decide(slot, value);
     }
     for (const value of values) if (!this.#stopProposed) this.propose(value, nowMs, out);
-    // Values after an adopted stop are void and were not proposed.
+    // Values after an adopted stop are outside this configuration and were not proposed.
     this.#barrier = this.#nextSlot - 1;
     ensuresAll(leadClauses, () => this.#captureLeadStep({ base, values, decided }));
   }

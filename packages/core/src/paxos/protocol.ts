@@ -1,4 +1,4 @@
-/** The interface between the engine and the protocol, and the state that a protocol starts from. */
+/** The interface between the protocol and the engine, which drives it and does all of its I/O. */
 import { type Ballot, type LeaderView, zeroBallot } from './ballot.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
@@ -8,8 +8,8 @@ import type { Value } from './value.ts';
 import type { Vote } from './vote.ts';
 
 /**
- * Implemented by `MultiPaxos` and by the layers that wrap it. It performs no I/O and is
- * deterministic: the same inputs at the same times produce the same effects.
+ * Implemented by `MultiPaxos` and by the layers (middleware) that wrap it. A protocol does no I/O
+ * and is deterministic: the same inputs at the same times produce the same effects.
  */
 export interface Protocol {
   /**
@@ -18,7 +18,7 @@ export interface Protocol {
    */
   step(input: Input, nowMs: number): readonly Effect[];
   readonly view: ReplicaView;
-  /** True if the replica leads or follows and has no pending work, so its ticks can stop. */
+  /** True if the replica has a leader (or is one) and no pending work, so it needs no ticks. */
   readonly isIdle: boolean;
 }
 
@@ -56,20 +56,20 @@ export interface RestoredState {
   /** The ballots of votes whose values cannot be read. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly firstSlot: Slot;
-  /** Every slot up to this one is decided and has been dispatched to the state machine. */
+  /** Every slot up to this one is decided and has been passed to the state machine. */
   readonly decidedThrough: Slot;
   /** The last slot that the state machine has finished. Defaults to `decidedThrough`. */
   readonly executedThrough?: Slot;
   /** The longest lease ever granted, in milliseconds; 0 if none. */
   readonly leaseMs: number;
   /**
-   * The store became a voter after startup and may have been rolled back, so it must not promise or
-   * vote before the `admitted` input.
+   * The store became a voter after startup and may be an outdated copy. It must not promise or vote
+   * until peers have ruled that out, which the `admitted` input reports.
    */
   readonly isAwaitingAdmission?: boolean;
   /**
-   * The state that precedes the log is lost, so nothing has been executed, regardless of
-   * `decidedThrough`. A layer must obtain a snapshot before it creates the inner protocol.
+   * The snapshot that precedes the log is missing, so nothing has been executed, regardless of
+   * `decidedThrough`. A layer must fetch a snapshot before it creates the protocol that it wraps.
    */
   readonly isAwaitingSnapshot?: true;
 }
@@ -85,7 +85,7 @@ export const emptyRestoredState: RestoredState = {
   leaseMs: 0,
 };
 
-/** Identifies a replica. `store` changes when the store is renewed. */
+/** Identifies a replica. `store` changes when the store is given a new ID (`LogStore.renew`). */
 export interface Identity {
   readonly id: ReplicaId;
   readonly store: StoreId;

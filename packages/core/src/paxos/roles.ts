@@ -27,7 +27,7 @@ export function installSnapshot(roles: Roles, slot: Slot, out: Outbox): void {
   roles.executor.onInstalled(slot);
   roles.learner.onInstalled(slot);
   roles.acceptor.onInstalled(slot);
-  // The snapshot covers all earlier slots, and the log may have gaps among them.
+  // Truncate the slots that the snapshot covers, because the log may have gaps among them.
   out.add({ kind: 'installed', slot });
   out.add({ kind: 'truncate-log', before: slot + 1 });
 }

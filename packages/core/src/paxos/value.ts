@@ -1,9 +1,9 @@
 /** The values that Paxos decides, one per slot. */
 
 /**
- * The content of a slot, sealed once by the leader's engine. The first byte gives the kind; the
- * rest is opaque to the protocol. A value owns its bytes (they are copied out of a frame once, or
- * the buffer is transferred), and they must never be modified.
+ * The content of a slot, encoded and checksummed once by the leader. The first byte gives the kind;
+ * the rest is opaque to the protocol. A value never shares its bytes with a reusable buffer, and
+ * they must never be modified.
  */
 export interface Value {
   readonly bytes: Uint8Array;

@@ -1,6 +1,6 @@
 /**
- * The port for connections between clients and replicas. Unlike `Transport`, it is reliable: frames
- * arrive in order, or the connection is closed.
+ * The interface for connections between clients and replicas. Unlike `Transport`, it is reliable:
+ * frames arrive in order, or the connection is closed.
  */
 
 /** The events of one client connection. No event follows `closed`. */
@@ -23,8 +23,8 @@ export interface ClientConnection {
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Returns false and queues nothing if the connection is not open or the queue would exceed
-   * `sendQueueBytesMax`. Throws RangeError unless the frame is 1 … `frameBytesMax` bytes long,
-   * using the lower limit of the two ends.
+   * `sendQueueBytesMax`. Throws RangeError if the frame is empty or exceeds the `frameBytesMax` of
+   * either end.
    */
   send(parts: readonly Uint8Array[]): boolean;
   /** The number of bytes waiting to be sent. */

@@ -1,4 +1,4 @@
-/** The port for time and scheduling. */
+/** The pluggable interface for time and scheduling. */
 
 /** A replica's clocks and timers. Tests use a simulated implementation. */
 export interface Clock {

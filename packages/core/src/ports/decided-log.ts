@@ -1,4 +1,4 @@
-/** The port through which offline tools read a log, without a running replica. */
+/** The interface through which offline tools read a log, without a running replica. */
 import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -23,7 +23,7 @@ export interface DecidedLog {
    * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
    * call. `visit` owns the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below
    * `firstSlot` or is truncated during the read, with RSL_LOG_CORRUPT, or with RSL_OVERLOADED if
-   * ordering the values would buffer more than 256 MiB.
+   * putting out-of-order log records into slot order would buffer more than 256 MiB.
    */
   read(
     from: Slot,

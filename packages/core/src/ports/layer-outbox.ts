@@ -1,4 +1,4 @@
-/** A helper that layers use to build their list of effects. */
+/** A helper with which a layer (middleware around the protocol) builds its list of effects. */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { noEffects } from '../paxos/outbox.ts';
@@ -7,7 +7,7 @@ import { noEffects } from '../paxos/outbox.ts';
 export class LayerOutbox<Message extends object, Request extends object> {
   readonly #channel: number;
   #effects: Effect[] = [];
-  /** The inner protocol's effects, passed through uncopied unless more effects are added. */
+  /** The wrapped protocol's effects, passed through without a copy unless more are added. */
   #borrowed: readonly Effect[] | undefined;
 
   constructor(channel: number) {
@@ -24,7 +24,7 @@ export class LayerOutbox<Message extends object, Request extends object> {
     this.add({ kind: 'layer-send-durable', channel: this.#channel, to, message });
   }
 
-  /** Sends a request to this layer's application side. */
+  /** Sends a request to the part of this layer that runs on the state machine's thread. */
   request(request: Request): void {
     this.add({ kind: 'layer-request', channel: this.#channel, request });
   }
@@ -35,7 +35,7 @@ export class LayerOutbox<Message extends object, Request extends object> {
     this.#effects.push(effect);
   }
 
-  /** Adds the effects of one step of the inner protocol. */
+  /** Adds the effects of one step of the wrapped protocol. */
   addAll(effects: readonly Effect[]): void {
     if (this.#effects.length === 0 && this.#borrowed === undefined) {
       this.#borrowed = effects;

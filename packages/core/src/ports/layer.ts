@@ -1,4 +1,4 @@
-/** The port for layers, which add features such as snapshots and configuration changes. */
+/** The interface for layers: middleware that adds features such as snapshots to the protocol. */
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
@@ -9,19 +9,19 @@ import type { Port } from './port.ts';
 import type { Lane } from './transport.ts';
 
 /**
- * Middleware for the protocol, in two parts. The engine side wraps a `Protocol` and is one itself:
- * it sees inputs before the inner protocol and effects after it, and must be deterministic and free
- * of I/O. It delegates other work to the application side with `layer-request` effects, and
- * receives the results as `layer-response` inputs.
+ * A layer has two parts. The engine side runs with the protocol: it wraps a `Protocol` and is one
+ * itself, sees inputs before the inner protocol and effects after it, and must be deterministic and
+ * free of I/O. The application side runs with the state machine and may do I/O. It receives the
+ * engine side's `layer-request` effects and answers them with `layer-response` inputs.
  */
 export interface Layer {
   /** A lower-case word that identifies the layer in logs and errors. */
   readonly name: string;
-  /** The channel of the layer's frames: 16 … 255, unique among the layers of a replica. */
+  /** The number that marks a frame as this layer's: 16 … 255, unique among a replica's layers. */
   readonly channel: number;
   /** True if the layer must be last in `layers` (innermost), to see inputs from all others. */
   readonly isLast?: boolean;
-  /** Opens the engine side, which runs on the engine's thread. */
+  /** Opens the engine side, which runs on the protocol's thread. */
   readonly engine: Port<EngineLayer>;
   /** Opens the application side, which runs on the state machine's thread. */
   readonly application: Port<ApplicationLayer>;
@@ -61,7 +61,7 @@ export type LayerResponse = object;
 export interface LayerCodec {
   /** Returns the message's frame kind: 1 … 255. */
   kindOf(message: LayerMessage): number;
-  /** Returns the message's lane. Large messages should use `bulk`, so as not to delay votes. */
+  /** Returns the stream to send the message on. Large ones use `bulk`, so as not to delay votes. */
   laneOf(message: LayerMessage): Lane;
   /** Writes the message's fields and values. The caller begins and ends the frame. */
   write(message: LayerMessage, out: FrameWriter): void;
@@ -75,11 +75,11 @@ export interface ApplicationLayerContext {
   readonly state: ReplicatedState;
   /** The group that the log belonged to at startup; undefined if not yet bootstrapped. */
   readonly group: GroupId | undefined;
-  /** The state that the group started from; undefined if empty or not yet bootstrapped. */
+  /** The snapshot that the group started from; undefined if none or not yet bootstrapped. */
   readonly initialState: InitialState | undefined;
-  /** Reports that the loaded state is the group's initial state. Call before `start` resolves. */
+  /** Reports that the group starts from the loaded snapshot. Call before `start` resolves. */
   setInitialState(initialState: InitialState): void;
-  /** Reports the configuration that follows the loaded state. Call before `start` resolves. */
+  /** Reports the configuration of the loaded snapshot. Call before `start` resolves. */
   setMembership(membership: Membership): void;
   /** Sends a response to the layer's engine side. */
   respond(response: LayerResponse): void;
@@ -92,8 +92,8 @@ export interface ApplicationLayer {
   /**
    * Called at startup, before any slot is executed. Restores the state machine to at least the slot
    * before `firstSlot`, the first slot in the log. Resolves to `awaiting-snapshot` if no local
-   * state reaches that far; the engine side must then fetch a state from other replicas, and create
-   * the inner protocol only after it is loaded.
+   * snapshot reaches that far. The engine side must then fetch one from other replicas, and create
+   * the inner protocol only after that snapshot is loaded.
    */
   start(context: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   /** Handles a request from the engine side. Requests arrive in the order they were sent. */
@@ -104,10 +104,10 @@ export interface ApplicationLayer {
   close(): Promise<void>;
 }
 
-/** The complete state of a replica: its state machine, sessions and group time. */
+/** The complete state of a replica: its state machine, sessions and replicated time. */
 export interface ReplicatedState {
   readonly executedThrough: Slot;
-  /** The group time after `executedThrough`, in Unix milliseconds. */
+  /** The replicated time after `executedThrough`, in Unix milliseconds. */
   readonly timeMs: number;
   /**
    * False while the state does not correspond to `executedThrough`: during a load, or while a state
@@ -115,21 +115,21 @@ export interface ReplicatedState {
    */
   readonly canSave: boolean;
   /**
-   * False while some session results are missing, such as those of slots that a persistent state
-   * machine had already applied at startup. Other replicas may then save different bytes.
+   * True if `save` can be compared across replicas. False while some session results are missing,
+   * for example those of slots that a persistent state machine had already applied at startup.
    */
   readonly isComparable: boolean;
   /**
    * Returns the state as of this call, unaffected by later execution, in bounded chunks that the
-   * caller owns. Requires `canSave`. A caller that stops early must call `return`. While
-   * `isComparable`, the bytes for a slot match on all replicas if the state machine's do.
+   * caller owns. Requires `canSave`. A caller that stops early must call `return`. If
+   * `isComparable`, all replicas save the same bytes for a slot, provided their state machines do.
    */
   save(): AsyncIterableIterator<Uint8Array, undefined, undefined>;
   /**
    * Replaces the state with one that `save` produced after `slot`, which must be above
-   * `executedThrough`. Reads `chunks` on demand and executes nothing meanwhile. An invalid image
-   * (FrameError) or a failure to read its header leaves the state unchanged. Later failures reject
-   * with RSL_LOAD_FAILED: the state is then undefined, and nothing more may be executed.
+   * `executedThrough`. Reads `chunks` on demand and executes nothing meanwhile. If the header of
+   * the saved state is invalid (FrameError) or unreadable, the state is unchanged. Later failures
+   * reject with RSL_LOAD_FAILED: the state is then undefined, and nothing more may be executed.
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

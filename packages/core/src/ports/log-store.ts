@@ -1,4 +1,4 @@
-/** The port for a replica's durable log. */
+/** The pluggable interface for a replica's durable log. */
 import type { RslError } from '../errors/errors.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { StoreId } from '../paxos/membership.ts';
@@ -18,14 +18,14 @@ export interface LogInfo {
   readonly lastSlot: Slot;
   readonly bytesUsed: number;
   /**
-   * Grows with everything stored and never decreases, even across restarts: whatever was durable at
-   * one position is durable at every later one. A store found below a position that it once
-   * reported has been rolled back. `recover` reports the position found on opening.
+   * A write counter that never decreases, even across restarts: whatever was durable at one
+   * position is durable at every later one. A store that opens at a lower position than it once
+   * reported has been replaced by an older copy. `recover` reports the position at opening.
    */
   readonly position: number;
   /**
-   * Whether the files are the ones that the store created. `files` means that they were copied or
-   * restored; `device` means that only the disk's device number differs.
+   * Whether the store seems to have been copied. `no`: the files are the originals. `files`: they
+   * were copied or restored from a backup. `device`: only the disk's device number has changed.
    */
   readonly copied: 'no' | 'device' | 'files';
   /** An estimate of the number of bytes that can be written before the disk is full. */
@@ -50,7 +50,7 @@ export interface StoredValue {
  *
  * The `open` of a `Port<LogStore>` must take an exclusive lock, refuse a store of another group or
  * replica, and recover from a crash by erasing a torn tail without mistaking corruption for one.
- * `@rsl/core/conformance` tests this contract, except for crashes between two writes.
+ * `@rsl/core/conformance` tests these requirements, except for crashes between two writes.
  */
 export interface LogStore {
   /**
@@ -64,9 +64,9 @@ export interface LogStore {
    * called once they are durable, in call order and never synchronously. An empty append waits for
    * all earlier ones.
    *
-   * RSL_STORAGE_FAILED is permanent: every later append fails with the same error. RSL_STORAGE_FULL
-   * is not: nothing from this append is stored, and the appends made between it and its `done` fail
-   * too, but later ones are attempted again.
+   * RSL_STORAGE_FAILED is permanent: every later append fails with the same error. With
+   * RSL_STORAGE_FULL, nothing from this append is stored, and all appends made before its `done` is
+   * called fail too. Appends made after that are attempted normally.
    */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void;
   /**
@@ -78,7 +78,7 @@ export interface LogStore {
   read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]>;
   /**
    * Completes earlier appends, then assigns a new store ID and resolves once that is durable. Only
-   * decided values survive: the old store's promises and other votes are no longer visited or read.
+   * decided values survive: `recover` and `read` no longer return promises or undecided votes.
    * Called between `recover` and the first append, or as the last operation.
    */
   renew(): Promise<StoreId>;
@@ -86,7 +86,7 @@ export interface LogStore {
    * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
    * promises (including the ballots of discarded votes), the longest lease, and the newest
    * `configuration`, `bootstrap`, `start` and `store-versions` records. Must be durable no later
-   * than subsequent appends, which may mark slots as decided that never had a value here.
+   * than subsequent appends, because they may mark as decided slots that this log never stored.
    */
   truncate(before: Slot): void;
   /** Returns the current state, counting only the appends that are durable. */

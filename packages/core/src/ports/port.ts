@@ -1,4 +1,4 @@
-/** The factory type through which stores, transports and layers are plugged in. */
+/** A "port" is a factory that plugs in a store, transport or middleware; not a network port. */
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from './clock.ts';
@@ -28,8 +28,8 @@ export interface Port<T, Context extends ProcessContext = PortContext> {
   /** Opens an instance. On failure, releases everything and rejects with an RslError. */
   open(context: Context): Promise<T>;
   /**
-   * Recreates the port on another thread, by calling the export `name` of `module` with `options`.
-   * Absent if the port works on one thread only.
+   * How to recreate the port on a worker thread: call the export `name` of `module` with `options`.
+   * Absent if the port cannot be used on another thread.
    */
   readonly remote?: {
     readonly module: string;

@@ -1,4 +1,4 @@
-/** Recreates a port on another thread from its `remote` description. */
+/** Recreates a `Port` (a factory for a store, transport or middleware) on a worker thread. */
 import type { Port, PortContext, ProcessContext } from './port.ts';
 
 export type RemotePortSpec = NonNullable<Port<unknown>['remote']>;

@@ -1,4 +1,4 @@
-/** The port for storing snapshots. */
+/** The pluggable interface for storing snapshots. */
 import type { Membership } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 
@@ -28,7 +28,7 @@ export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
  * leave the committed snapshots intact and no others visible.
  *
  * The `open` of a `Port<SnapshotStore>` must refuse a store of another group or replica, and delete
- * the remains of an interrupted `create`. `@rsl/core/conformance` tests this contract.
+ * the remains of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
  */
 export interface SnapshotStore {
   /**
@@ -44,9 +44,9 @@ export interface SnapshotStore {
    */
   create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter>;
   /**
-   * Starts copying another replica's snapshot. Resumes after the verified bytes of an earlier copy
-   * of the same snapshot, even after a crash, and deletes a partial copy of any other. Only one
-   * copy may run at a time, but it may overlap with a `create`.
+   * Starts copying another replica's snapshot. If a partial copy of the same snapshot exists, even
+   * from before a crash, resumes after its verified bytes. A partial copy of a different snapshot
+   * is deleted. Only one copy may run at a time, but it may overlap with a `create`.
    */
   copy(meta: SnapshotMeta): Promise<SnapshotWriter>;
   /** Returns the snapshot whose partial copy can be resumed, if any, even after a crash. */
@@ -83,11 +83,11 @@ export interface SnapshotWriter {
   commit(): Promise<SnapshotMeta>;
   /** Deletes everything written. Does nothing after `commit` or an earlier `abort`. */
   abort(): Promise<void>;
-  /** Ends a copy but retains its bytes for a later `copy`. For a new snapshot, same as `abort`. */
+  /** Pauses a copy, so that a later `copy` can resume it. After `create`, same as `abort`. */
   suspend(): Promise<void>;
 }
 
-/** Reads a snapshot, even one that is discarded while open. A replica never overlaps calls. */
+/** Reads a snapshot, even one that is discarded while open. Calls must not overlap. */
 export interface SnapshotReader {
   readonly meta: SnapshotMeta;
   /**

@@ -1,11 +1,11 @@
-/** The port for the user's state machine and the encoding of its commands. */
+/** The interfaces that users implement: the state machine and the encoding of its commands. */
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 
 /** The slot and time at which an event occurs, which are the same on every replica. */
 export interface SlotContext {
   readonly slot: Slot;
-  /** Group time in Unix milliseconds. It never decreases. */
+  /** Replicated time: the highest leader timestamp executed so far, in Unix milliseconds. */
   readonly timeMs: number;
   /** False while the log is being replayed at startup. */
   readonly live: boolean;
@@ -14,9 +14,9 @@ export interface SlotContext {
 /** The commands of one slot. */
 export interface Batch {
   readonly slot: Slot;
-  /** Group time in Unix milliseconds. It is the same on every replica and never decreases. */
+  /** The replicated time (see `SlotContext`). The same on every replica, and never decreases. */
   readonly timeMs: number;
-  /** False while the log is being replayed at startup, when side effects have already happened. */
+  /** False while the log is replayed at startup, so that side effects need not be repeated. */
   readonly live: boolean;
   /** The number of commands; 0 if the batch only advances time. */
   readonly count: number;
@@ -48,7 +48,7 @@ export interface StateMachine {
   execute(batch: Batch, results: BatchResults): void;
   /**
    * Returns the state as of this call, in chunks that the replica then owns. Commands keep
-   * executing while the chunks are read, and must not change them.
+   * executing while the chunks are read, and must not affect the content of the chunks.
    *
    * The replica requests the first chunk synchronously, so `save` may be a generator, provided that
    * it freezes or copies all of its state before its first `yield` or `await`. If the replica stops
@@ -63,8 +63,8 @@ export interface StateMachine {
    */
   open?(): Promise<Slot>;
   /**
-   * Returns the group time of the next scheduled event (such as an expiry), or undefined if there
-   * is none. At that time the leader proposes an empty batch, so that time advances without writes.
+   * Returns the replicated time of the next scheduled event (such as an expiry), if any. At that
+   * time the leader proposes an empty batch, so that time advances without writes.
    */
   wakeAtMs?(): number | undefined;
   /**
@@ -87,8 +87,8 @@ export interface CommandCodec<C, R> {
   decodeResult(bytes: Uint8Array): R;
   /**
    * Required by `Replica.executed`. Also validates clients' commands, which are rejected with
-   * RSL_COMMAND_UNREADABLE if it throws. This catches mistakes but not attacks, such as a value
-   * nested so deeply that it overflows the stack on only some replicas.
+   * RSL_COMMAND_UNREADABLE if it throws. This is no defense against attacks: a deeply nested
+   * command could pass validation on one replica and overflow the stack on another.
    */
   decodeCommand?(bytes: Uint8Array): C;
   /** Encodes a query. By default, queries are passed through as bytes. */

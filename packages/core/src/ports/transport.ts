@@ -1,9 +1,9 @@
-/** The port for exchanging frames between replicas. */
+/** The pluggable interface for exchanging frames (encoded messages) between replicas. */
 import type { PeerAddress, ReplicaId, StoreId } from '../paxos/membership.ts';
 
 export type { PeerAddress };
 
-/** Each peer has two independently ordered lanes, so that bulk transfers cannot delay votes. */
+/** One of two independently ordered streams to a peer, so that bulk data cannot delay votes. */
 export type Lane = 'votes' | 'bulk';
 
 /** The identity of this process in one group. */
@@ -12,7 +12,7 @@ export interface LocalIdentity {
   readonly group: string;
   readonly id: ReplicaId;
   readonly store: StoreId;
-  /** Random for each start. Distinguishes a restart from a duplicate with the same ID or store. */
+  /** Random for each start. Tells a restarted process from a second one with the same identity. */
   readonly instance: number;
 }
 
@@ -31,9 +31,9 @@ export interface ConnectedPeer extends PeerIdentity {
 /** The events that a transport reports to one group. */
 export interface TransportEvents {
   /**
-   * A frame arrived. It is valid only during the call, so copy whatever must be retained. It is
-   * never a Buffer, whose `slice` would not copy. If the handler throws, the transport counts a bad
-   * frame and closes this group's connection to the peer.
+   * A frame arrived. It is valid only during the call, so copy whatever must be retained. It is a
+   * plain Uint8Array, never a Buffer, so `slice` makes a copy. If the handler throws, the transport
+   * counts a bad frame and closes this group's connection to the peer.
    */
   frame(from: PeerIdentity, frame: Uint8Array): void;
   /** A peer went up (both lanes work) or down. Its frames are delivered only while it is up. */
@@ -45,8 +45,8 @@ export interface TransportEvents {
 /**
  * Carries frames between processes for any number of groups. It may lose, delay, duplicate or
  * reorder frames, but never corrupts, truncates, merges or invents one. It refuses a peer that is
- * in another group, has an unexpected ID, or has the ID of a live peer with another store or
- * instance.
+ * in another group or has an unexpected ID. It also refuses a peer whose ID is already connected
+ * with a different `store` or `instance`.
  */
 export interface Transport {
   /** Starts serving a group. Throws RSL_INVALID_OPTION if one with that name is already open. */
@@ -67,7 +67,7 @@ export interface Endpoint {
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Drops it and returns false if the queue is full, the frame exceeds `frameBytesMax` or the peer
-   * is down; `drain` signals when to resume. Frames that arrive on a lane arrive in order.
+   * is down; `drain` signals when to resume. Within a lane, frames may be lost but stay in order.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */

@@ -18,8 +18,9 @@ export interface ProposalOrigin {
   readonly firstSessionSequence?: number;
 }
 
-/** Accepts encoded commands and reports results to a listener. A replica or a client. */
+/** Accepts encoded commands and reports their results. Implemented by replicas and clients. */
 export interface ProposalSink {
+  /** Returns the first command's sequence number, which `cancel` accepts. */
   propose(
     commands: CommandList,
     listener: ResultListener,
@@ -54,17 +55,17 @@ export class ProposalApi<C, R> {
     this.#sample = sample ?? (() => undefined);
   }
 
-  propose(command: C, options: CallOptions, origin?: () => ProposalOrigin): Promise<R> {
+  propose(command: C, options: CallOptions, tag?: () => ProposalOrigin): Promise<R> {
     const encode = (): Uint8Array => this.#codec.encodeCommand(command);
-    return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, origin);
+    return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, tag);
   }
 
-  /** Calls `origin` last, so that a call with invalid options uses up no session sequence. */
+  /** Calls `tag` last, so that a call with invalid options uses up no session sequence number. */
   proposeEncoded<T>(
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,
     { signal, timeoutMs }: CallOptions,
-    origin?: () => ProposalOrigin,
+    tag?: () => ProposalOrigin,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw new AbortedError(signal.reason);
@@ -78,7 +79,7 @@ export class ProposalApi<C, R> {
         },
         error: (_, error) => settle(() => reject(error)),
       };
-      const sequence = this.#propose([bytes], listener, deadlineMs, origin?.());
+      const sequence = this.#propose([bytes], listener, deadlineMs, tag?.());
       const onAbort = (): void => this.#target.cancel(sequence, signal?.reason);
       signal?.addEventListener('abort', onAbort, { once: true });
       const settle = (run: () => void): void => {
@@ -96,7 +97,7 @@ export class ProposalApi<C, R> {
     commands: CommandList,
     results: ResultListener,
     { timeoutMs }: { readonly timeoutMs?: number },
-    origin?: ProposalOrigin,
+    tag?: ProposalOrigin,
   ): void {
     const deadlineMs = this.computeDeadline(timeoutMs);
     const listener = new GuardedResults(
@@ -104,7 +105,7 @@ export class ProposalApi<C, R> {
       this.#sample(commandCountOf(commands)),
       this.#logger,
     );
-    this.#propose(commands, listener, deadlineMs, origin);
+    this.#propose(commands, listener, deadlineMs, tag);
   }
 
   computeDeadline(timeoutMs = defaultTimeoutMs): number {
@@ -116,9 +117,9 @@ export class ProposalApi<C, R> {
     commands: CommandList,
     listener: ResultListener,
     deadlineMs: number,
-    origin?: ProposalOrigin,
+    tag?: ProposalOrigin,
   ): number {
-    const sequence = origin?.firstSessionSequence;
-    return this.#target.propose(commands, listener, deadlineMs, origin?.session, sequence);
+    const sequence = tag?.firstSessionSequence;
+    return this.#target.propose(commands, listener, deadlineMs, tag?.session, sequence);
   }
 }

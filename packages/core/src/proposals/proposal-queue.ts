@@ -1,8 +1,9 @@
 /**
  * Holds local commands from the call until the result, with no object, promise or closure per
- * command. A command is queued, then sent to the leader of some ballot. It is queued again only
- * after a batch of a higher ballot has executed, which proves that the first copy never will (see
- * `StateMachineRunner.execute`). So no command executes twice.
+ * command. Each command gets a sequence number, is queued, and is then sent to the leader of some
+ * ballot in a *command segment* (an encoded run of commands). It is queued again only after a batch
+ * of a higher ballot has executed. From then on, replicas ignore batches of lower ballots (see
+ * `StateMachineRunner.execute`), so no command executes twice.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -34,7 +35,7 @@ const stateDone = 0;
 const stateQueued = 1;
 /** Sent to a leader, so it may execute. */
 const stateSent = 2;
-/** Waiting to be resent under its session. An earlier copy may have executed. */
+/** Waiting to be resent. An earlier copy may have executed; its session prevents a repeat. */
 const stateRetry = 3;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateRetry;
@@ -48,7 +49,7 @@ interface Run {
 
 export interface ProposalQueueOptions {
   readonly self: ReplicaId;
-  /** A random number that distinguishes this start's sequences from those of earlier starts. */
+  /** A random number that distinguishes these sequence numbers from those before a restart. */
   readonly epoch: number;
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
 }
@@ -60,13 +61,13 @@ export class ProposalQueue {
   #head = 1;
   /** The next sequence to assign. */
   #tail = 1;
-  /** No lower sequence is queued. */
+  /** Where the search for the next command to send starts. No lower sequence is queued. */
   #cursor = 1;
   #queuedCount = 0;
   #pendingCount = 0;
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
-  #runs: Run[] = [];
+  #sentRuns: Run[] = [];
 
   constructor(options: ProposalQueueOptions) {
     this.#options = options;
@@ -99,12 +100,12 @@ export class ProposalQueue {
   }
 
   /**
-   * Adds all commands and returns the first sequence, or adds none and throws RSL_OVERLOADED or
-   * RSL_COMMAND_TOO_LARGE. Within a session, they are numbered from `firstSessionSequence`.
+   * Adds all commands and returns the first sequence number, or adds none and throws RSL_OVERLOADED
+   * or RSL_COMMAND_TOO_LARGE. A session has its own numbering, from `firstSessionSequence` here.
    */
   add(
     commands: CommandList,
-    sink: ResultListener,
+    listener: ResultListener,
     deadlineMs: number,
     session?: SessionRef | typeof controlMarker,
     firstSessionSequence = 0,
@@ -125,7 +126,7 @@ export class ProposalQueue {
     for (let i = 0; i < count; i += 1) {
       const index = this.#ring.indexOf(first + i);
       this.#ring.put(index, commands, i);
-      this.#ring.sinks[index] = sink;
+      this.#ring.sinks[index] = listener;
       this.#ring.callIndexes[index] = i;
       this.#ring.deadlines[index] = deadlineMs;
       this.#ring.states[index] = stateQueued;
@@ -177,7 +178,8 @@ export class ProposalQueue {
     const before = this.#queuedCount;
     for (let bytes = 0; bytes < bytesMax || segments.length === 0; ) {
       const commandsLeft = commandsMax - (before - this.#queuedCount);
-      if (commandsLeft <= 0 || (segments.length > 0 && this.#nextBytes > bytesMax - bytes)) break;
+      if (commandsLeft <= 0 || (segments.length > 0 && this.#nextSegmentBytes > bytesMax - bytes))
+        break;
       const segment = this.takeSegment(ballot, commandsLeft, bytesMax - bytes, scratch);
       if (segment === undefined) break;
       segments.push(segment);
@@ -190,8 +192,8 @@ export class ProposalQueue {
     while (!isQueued(this.#ring.states[this.#ring.indexOf(this.#cursor)])) this.#cursor += 1;
   }
 
-  /** The maximum size of the next queued command as a separate segment, or 0 if there is none. */
-  get #nextBytes(): number {
+  /** An upper bound on the size of a segment with only the next queued command; 0 if none. */
+  get #nextSegmentBytes(): number {
     if (this.#queuedCount === 0) return 0;
     this.#seekQueued();
     const bytes = this.#ring.bytesAt(this.#ring.indexOf(this.#cursor));
@@ -199,11 +201,11 @@ export class ProposalQueue {
   }
 
   #addRun(ballot: Ballot, from: number, to: number): void {
-    const last = this.#runs.at(-1);
+    const last = this.#sentRuns.at(-1);
     if (last === undefined || last.to !== from || !sameBallot(last.ballot, ballot)) {
-      this.#runs.push({ ballot, from, to });
+      this.#sentRuns.push({ ballot, from, to });
     } else {
-      this.#runs[this.#runs.length - 1] = { ballot, from: last.from, to };
+      this.#sentRuns[this.#sentRuns.length - 1] = { ballot, from: last.from, to };
     }
   }
 
@@ -253,11 +255,11 @@ export class ProposalQueue {
       'proposals-2 only a sent command has a result',
     );
     if (isQueued(this.#ring.states[index])) this.#queuedCount -= 1;
-    const sink = this.#ring.sinks[index];
+    const listener = this.#ring.sinks[index];
     const callIndex = this.#ring.callIndexes[index] as number;
     this.#finish(sequence);
-    if (sink?.resultRange !== undefined) sink.resultRange(callIndex, bytes, start, end);
-    else sink?.result(callIndex, copyBytes(bytes, start, end));
+    if (listener?.resultRange !== undefined) listener.resultRange(callIndex, bytes, start, end);
+    else listener?.result(callIndex, copyBytes(bytes, start, end));
   }
 
   /** Fails a command that was decided but not executed. */
@@ -265,12 +267,12 @@ export class ProposalQueue {
     if (this.isPending(sequence)) this.#fail(sequence, () => error);
   }
 
-  /** A batch of `ballot` has executed, so pending commands sent in lower ballots never will. */
+  /** Requeues commands sent in lower ballots. Call only after a batch of `ballot` has executed. */
   requeueBelow(ballot: Ballot): void {
     this.#requeue(ballot, stateQueued);
   }
 
-  /** Resends commands from lower ballots even if they may have executed. All need a session. */
+  /** Requeues commands of lower ballots even if they may have executed. Each needs a session. */
   resendBelow(ballot: Ballot): void {
     this.#requeue(ballot, stateRetry);
   }
@@ -282,11 +284,11 @@ export class ProposalQueue {
 
   /**
    * A sent command may have executed in the slots that the snapshot skipped. It is resent if it has
-   * a session; otherwise its outcome is unknown. Repeating a control command is harmless, because
-   * a session that is opened by mistake simply expires.
+   * a session; otherwise its outcome is unknown. Session control commands (open, keep-alive, close)
+   * are resent too: at worst, an extra session is opened and later expires.
    */
   onSnapshotInstalled(): void {
-    this.#runs = [];
+    this.#sentRuns = [];
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const index = this.#ring.indexOf(s);
       if (this.#ring.states[index] !== stateSent) continue;
@@ -296,9 +298,9 @@ export class ProposalQueue {
   }
 
   #requeue(ballot: Ballot, state: number): void {
-    if (!this.#runs.some((run) => compareBallots(run.ballot, ballot) < 0)) return;
-    const stale = this.#runs.filter((run) => compareBallots(run.ballot, ballot) < 0);
-    this.#runs = this.#runs.filter((run) => compareBallots(run.ballot, ballot) >= 0);
+    if (!this.#sentRuns.some((run) => compareBallots(run.ballot, ballot) < 0)) return;
+    const stale = this.#sentRuns.filter((run) => compareBallots(run.ballot, ballot) < 0);
+    this.#sentRuns = this.#sentRuns.filter((run) => compareBallots(run.ballot, ballot) >= 0);
     for (const run of stale) {
       for (let s = Math.max(run.from, this.#head); s < run.to; s += 1) this.#requeueOne(s, state);
     }
@@ -373,10 +375,10 @@ export class ProposalQueue {
     const index = this.#ring.indexOf(sequence);
     const state = this.#ring.states[index] as number;
     if (isQueued(state)) this.#queuedCount -= 1;
-    const sink = this.#ring.sinks[index];
+    const listener = this.#ring.sinks[index];
     const callIndex = this.#ring.callIndexes[index] as number;
     this.#finish(sequence);
-    sink?.error(callIndex, error(state));
+    listener?.error(callIndex, error(state));
   }
 
   #finish(sequence: number): void {
@@ -393,7 +395,8 @@ export class ProposalQueue {
     )
       this.#head += 1;
     this.#cursor = Math.max(this.#cursor, this.#head);
-    while (this.#runs.length > 0 && (this.#runs[0] as Run).to <= this.#head) this.#runs.shift();
+    while (this.#sentRuns.length > 0 && (this.#sentRuns[0] as Run).to <= this.#head)
+      this.#sentRuns.shift();
     ensures(
       () => this.#pendingCount >= 0 && this.#pendingBytes >= 0,
       'proposals-3 each command finishes once',
@@ -406,20 +409,20 @@ export class ProposalQueue {
   }
 }
 
-const checkFirst = 'check whether it took effect before sending it again';
+const retryAdvice = 'check whether it took effect before sending it again';
 
 function deadlineError(wasSent: boolean, cause: Error | undefined): RslError {
   const options = cause === undefined ? undefined : { cause };
   if (!wasSent) {
     return new NotLeaderError('no leader accepted the command in time; try again', options);
   }
-  const message = `the proposed command timed out but may still execute; ${checkFirst}`;
+  const message = `the proposed command timed out but may still execute; ${retryAdvice}`;
   return new OutcomeUnknownError(message, options);
 }
 
 const snapshotInstalledError = (): RslError =>
   new OutcomeUnknownError(
-    `the replica caught up from a snapshot, which may include the command; ${checkFirst}`,
+    `the replica caught up from a snapshot, which may include the command; ${retryAdvice}`,
   );
 
 const pendingLimitError = (limit: string, max: number): OverloadedError =>

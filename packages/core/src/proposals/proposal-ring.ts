@@ -1,10 +1,10 @@
-/** Stores pending commands in parallel arrays indexed by sequence, with no object per command. */
+/** A ring buffer of pending commands. Uses parallel arrays to avoid one object per command. */
 import type { CommandList, ResultListener } from '../api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type SegmentOrigin, SegmentWriter } from '../codec/segment.ts';
 import { isPacked } from './command-list.ts';
 
-/** The key of the session that a command belongs to. A session numbers its commands from 1. */
+/** A client session, identified by the slot and offset of the command that opened it. */
 export interface SessionRef {
   slot: number;
   offset: number;
@@ -12,16 +12,16 @@ export interface SessionRef {
   acknowledged: number;
 }
 
-/** Takes the place of a session for control commands, which the state machine never sees. */
+/** Used in place of a `SessionRef` for the commands that open, keep alive or close a session. */
 export const controlMarker = 'control';
 
 export class ProposalRing {
-  /** The buffer that holds each command, from `starts` up to `ends`. */
+  /** The command at index `i` is the bytes of `commands[i]` from `starts[i]` up to `ends[i]`. */
   commands: (Uint8Array | undefined)[] = [];
   starts = new Uint32Array(0);
   ends = new Uint32Array(0);
   sinks: (ResultListener | undefined)[] = [];
-  /** Each command's index within its call. */
+  /** Each command's index in the list that its caller passed. */
   callIndexes = new Uint32Array(0);
   deadlines = new Float64Array(0);
   states = new Uint8Array(0);
@@ -40,15 +40,15 @@ export class ProposalRing {
   /** Makes space for `more` commands after [head, tail). The capacity is a power of two. */
   grow(head: number, tail: number, more: number): void {
     const count = tail - head + more;
-    const before = this.#capacity;
-    if (count <= before) return;
+    const oldCapacity = this.#capacity;
+    if (count <= oldCapacity) return;
     const { commands, starts, ends, sinks, callIndexes } = this;
     const { deadlines, states, sessions, sessionSequences } = this;
-    let capacity = before;
+    let capacity = oldCapacity;
     while (capacity < count) capacity *= 2;
     this.#allocate(capacity);
     for (let sequence = head; sequence < tail; sequence += 1) {
-      const from = sequence & (before - 1);
+      const from = sequence & (oldCapacity - 1);
       const to = sequence & (capacity - 1);
       this.commands[to] = commands[from];
       this.starts[to] = starts[from] as number;
@@ -80,7 +80,7 @@ export class ProposalRing {
     return (this.ends[index] as number) - (this.starts[index] as number);
   }
 
-  /** Encodes the sequences in [from, to) as a segment. */
+  /** Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader. */
   encodeSegment(
     header: SegmentOrigin,
     from: number,

@@ -1,5 +1,5 @@
 /**
- * Encodes session control commands, which are carried in segments of kind 2. Little-endian.
+ * Encodes the commands that open, close and keep alive a client session. Little-endian.
  *
  *   open        u8 1; u32 TTL in ms              result: key
  *   close       u8 2; key                        result: empty
@@ -13,7 +13,7 @@ import type { SessionKey } from './session-key.ts';
 export type SessionControl =
   | { readonly kind: 'open'; readonly ttlMs: number }
   | { readonly kind: 'close'; readonly key: SessionKey }
-  /** Renews the session and acknowledges results, without executing anything. */
+  /** Restarts the session's TTL and acknowledges results through sequence number `acknowledged`. */
   | { readonly kind: 'keep-alive'; readonly key: SessionKey; readonly acknowledged: number };
 
 export function encodeControl(control: SessionControl): Uint8Array {

@@ -1,6 +1,6 @@
 /**
- * A min-heap of sessions by expiry time. Renewing a session does not touch the heap: a stale entry
- * is reinserted when it reaches the top.
+ * A min-heap of sessions by expiry time. Extending a session's life does not touch the heap: an
+ * entry with an outdated time is reinserted when it reaches the top.
  */
 import { compareSessionKeys, type SessionKey } from './session-key.ts';
 
@@ -9,11 +9,11 @@ interface Entry<S> {
   readonly expiresAtMs: number;
 }
 
-const sweepAtMin = 64;
+const sweepThresholdMin = 64;
 
 export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }> {
   #heap: Entry<S>[] = [];
-  #sweepAt = sweepAtMin;
+  #sweepThreshold = sweepThresholdMin;
   readonly #isOpen: (session: S) => boolean;
 
   constructor(isOpen: (session: S) => boolean) {
@@ -21,7 +21,7 @@ export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }
   }
 
   add(session: S): void {
-    if (this.#heap.length >= this.#sweepAt) this.#sweep();
+    if (this.#heap.length >= this.#sweepThreshold) this.#sweep();
     this.#insert(session);
   }
 
@@ -30,7 +30,7 @@ export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }
     const open = this.#heap.map(({ session }) => session).filter(this.#isOpen);
     this.#heap = [];
     for (const session of open) this.#insert(session);
-    this.#sweepAt = Math.max(sweepAtMin, 2 * open.length);
+    this.#sweepThreshold = Math.max(sweepThresholdMin, 2 * open.length);
   }
 
   #insert(session: S): void {

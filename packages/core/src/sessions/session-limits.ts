@@ -8,7 +8,7 @@ export const sessionLimits = {
   sessionWindowMax: 4_096,
   /** The result bytes retained per session. Above this, all of its results are evicted. */
   sessionResultBytesMax: 4 * 1024 * 1024,
-  /** The result bytes retained in total. Above this, least recently used sessions lose theirs. */
+  /** The result bytes retained in total. Above this, the least recently used are evicted. */
   resultBytesMax: 256 * 1024 * 1024,
   /** The bytes charged for each retained result in addition to its length. */
   resultOverheadBytes: 64,

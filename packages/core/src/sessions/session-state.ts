@@ -7,8 +7,8 @@ import { sessionLimits } from './session-limits.ts';
 const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
 
 /**
- * A `new` sequence number may execute. An `executed` one has a retained result, and a `gone` one
- * does not. A `refused` one is beyond the window until the client acknowledges more.
+ * `new`: the command may execute. `executed`: it has run and its result is retained. `gone`: the
+ * result is not retained. `refused`: it is more than `sessionWindowMax` past the last acknowledged.
  */
 export type SequenceStatus = 'new' | 'executed' | 'gone' | 'refused';
 
@@ -24,9 +24,9 @@ export interface PackedResults {
 export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
   bytes.length + ends.length * resultOverheadBytes;
 
-/** A ring larger than this is shrunk once all results are acknowledged, … */
-const shrinkAbove = 256;
-/** … unless it is at most this many times the number of incoming commands. */
+/** The ring of results is shrunk once all are acknowledged, if it has more entries than this. */
+const shrinkAboveEntries = 256;
+/** It is not shrunk if it has at most this many entries per incoming command: it will be reused. */
 const reuseFactor = 64;
 const stateNew = 0;
 const stateExecuting = 1;
@@ -38,14 +38,14 @@ export class SessionState implements SessionKey {
   readonly offset: number;
   readonly id: SessionId;
   readonly ttlMs: number;
-  /** When the session was last used, in leader time. */
+  /** When the session was last used, in leader time (time during which a leader could propose). */
   lastUsedMs: number;
   /** The client has received the results of all sequence numbers up to this one. */
   acknowledged = 0;
   /** The size of the retained results, including overhead. */
   bytes = 0;
-  #through = 0;
-  /** A ring indexed by sequence number, as are the three arrays below. */
+  #highestSequence = 0;
+  /** The state of each sequence number. This array and the next three form the ring of results. */
   #states = new Uint8Array(16);
   /** The buffer that holds each result. Results of the same slot may share one. */
   #results: (Uint8Array | undefined)[] = new Array<undefined>(16).fill(undefined);
@@ -67,12 +67,12 @@ export class SessionState implements SessionKey {
 
   /** The highest sequence number that has been executed or acknowledged. */
   get highestSequence(): number {
-    return this.#through;
+    return this.#highestSequence;
   }
 
   statusOf(sequence: number): SequenceStatus {
     if (sequence <= this.acknowledged) return 'gone';
-    if (sequence <= this.#through) {
+    if (sequence <= this.#highestSequence) {
       const state = this.#states[this.#indexOf(sequence)];
       if (state === stateGone) return 'gone';
       if (state !== stateNew) return 'executed';
@@ -81,13 +81,13 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. Also marks
-   * the following numbers that are certainly new, up to `countMax` in total. Returns the count.
+   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If no
+   * later number was seen, also marks the next ones, up to `countMax` in total. Returns the count.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
     const inWindow = this.acknowledged + sessionWindowMax - sequence + 1;
-    const count = sequence > this.#through ? Math.min(countMax, inWindow) : 1;
+    const count = sequence > this.#highestSequence ? Math.min(countMax, inWindow) : 1;
     this.#markExecuting(sequence, count);
     return count;
   }
@@ -95,7 +95,7 @@ export class SessionState implements SessionKey {
   #markExecuting(first: number, count: number): void {
     const last = first + count - 1;
     this.#grow(last - this.acknowledged);
-    this.#through = Math.max(this.#through, last);
+    this.#highestSequence = Math.max(this.#highestSequence, last);
     const states = this.#states;
     const [from, mask] = [this.#indexOf(first), states.length - 1];
     for (let i = 0; i < count; i += 1) states[(from + i) & mask] = stateExecuting;
@@ -111,7 +111,7 @@ export class SessionState implements SessionKey {
     start = 0,
     end = result?.length ?? 0,
   ): number {
-    // Already acknowledged, in the same slot in which it executed.
+    // The client acknowledged this number later in the same slot, so the result is not needed.
     if (sequence <= this.acknowledged) return 0;
     const index = this.#indexOf(sequence);
     requires(() => this.#states[index] === stateExecuting, 'session-2 finish follows begin (P9)');
@@ -143,14 +143,14 @@ export class SessionState implements SessionKey {
 
   /** The retained result of an executed sequence number, if any. */
   resultOf(sequence: number): Uint8Array | undefined {
-    if (sequence <= this.acknowledged || sequence > this.#through) return undefined;
+    if (sequence <= this.acknowledged || sequence > this.#highestSequence) return undefined;
     const index = this.#indexOf(sequence);
     return this.#results[index]?.subarray(this.#starts[index], this.#ends[index]);
   }
 
   /** True if no unacknowledged result is missing. */
   get hasAllResults(): boolean {
-    for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
+    for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
       if (this.#states[this.#indexOf(s)] === stateGone) return false;
     }
     return true;
@@ -158,7 +158,7 @@ export class SessionState implements SessionKey {
 
   /** Restores an executed sequence number from a snapshot. Calls must be in ascending order. */
   restore(sequence: number, result: Uint8Array | undefined): void {
-    if (sequence <= this.#through || sequence - this.acknowledged > sessionWindowMax) {
+    if (sequence <= this.#highestSequence || sequence - this.acknowledged > sessionWindowMax) {
       throw new FrameError(`session sequence ${sequence} is out of order or outside the window`);
     }
     this.#markExecuting(sequence, 1);
@@ -171,17 +171,17 @@ export class SessionState implements SessionKey {
    */
   acknowledge(through: number, incoming = 0): number {
     const before = this.bytes;
-    const last = Math.min(through, this.#through);
+    const last = Math.min(through, this.#highestSequence);
     for (let s = this.acknowledged + 1; s <= last; s += 1) this.#dropResult(s, stateNew);
     this.acknowledged = Math.max(this.acknowledged, through);
-    this.#through = Math.max(this.#through, through);
-    const isOversized = this.#states.length > Math.max(shrinkAbove, reuseFactor * incoming);
-    if (this.acknowledged === this.#through && isOversized) this.#reset();
+    this.#highestSequence = Math.max(this.#highestSequence, through);
+    const isOversized = this.#states.length > Math.max(shrinkAboveEntries, reuseFactor * incoming);
+    if (this.acknowledged === this.#highestSequence && isOversized) this.#reset();
     ensures(() => this.acknowledged >= through, 'session-3 an acknowledgement is final (P9)');
     invariant(
       () => this.bytes === 0,
       'session-4 a fully acknowledged session retains no bytes',
-      () => this.acknowledged === this.#through,
+      () => this.acknowledged === this.#highestSequence,
     );
     return before - this.bytes;
   }
@@ -189,7 +189,7 @@ export class SessionState implements SessionKey {
   /** Drops all results but remembers which commands executed. Returns the bytes freed. */
   evictResults(): number {
     const before = this.bytes;
-    for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
+    for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
       if (this.#states[this.#indexOf(s)] === stateExecuted) this.#dropResult(s, stateGone);
     }
     ensures(() => this.bytes === 0, 'session-5 eviction frees all bytes');
@@ -198,7 +198,7 @@ export class SessionState implements SessionKey {
 
   /** The executed, unacknowledged sequence numbers in order, with any retained results. */
   *executedEntries(): Iterable<readonly [sequence: number, result: Uint8Array | undefined]> {
-    for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
+    for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
       if (this.#states[this.#indexOf(s)] !== stateNew) yield [s, this.resultOf(s)];
     }
   }
@@ -234,7 +234,7 @@ export class SessionState implements SessionKey {
     const results = new Array<Uint8Array | undefined>(capacity).fill(undefined);
     const starts = new Uint32Array(capacity);
     const ends = new Uint32Array(capacity);
-    for (let s = this.acknowledged + 1; s <= this.#through; s += 1) {
+    for (let s = this.acknowledged + 1; s <= this.#highestSequence; s += 1) {
       const [from, to] = [this.#indexOf(s), s & (capacity - 1)];
       states[to] = this.#states[from] as number;
       results[to] = this.#results[from];

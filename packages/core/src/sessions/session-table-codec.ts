@@ -1,5 +1,6 @@
 /**
  * Serializes the session table, identically on all replicas after the same slot. Little-endian.
+ * Times are in leader time: the total milliseconds during which a leader was able to propose.
  *
  *   table     u8 format (1); u64 leader time; u32 count; sessions, in the order they were opened;
  *             u32 count; u32 indexes of the sessions with results, least recently used first

@@ -1,7 +1,7 @@
 /**
  * The client sessions of a group. They are part of the replicated state, so the table is identical
  * on all replicas after the same slot. TTLs are measured in leader time: the time in which a leader
- * could propose, as recorded in each batch. Clients cannot use a session at other times.
+ * could propose, as recorded in each batch. An outage therefore does not expire any session.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { ExpiryQueue } from './expiry-queue.ts';
@@ -41,7 +41,7 @@ export class SessionTable {
     return session;
   }
 
-  /** Renews and returns an open session. Never creates one, which could execute a command twice. */
+  /** Restarts an open session's TTL. Never recreates a session: a command could then run twice. */
   touch(key: SessionKey): SessionState | undefined {
     const session = this.#open.get(sessionIdOf(key));
     if (session === undefined) return undefined;
@@ -62,7 +62,7 @@ export class SessionTable {
 
   /**
    * Stores the range `start` … `end` of `bytes` as a result, and evicts results if over a limit.
-   * `bytes` is undefined if the result is unknown here; it may be shared but never modified.
+   * `bytes` is retained and must not be modified. It is undefined if this replica lacks the result.
    */
   finish(
     session: SessionState,
@@ -158,7 +158,7 @@ export class SessionTable {
     return this.#withResults.values();
   }
 
-  /** Registers the results of a restored session. Call in least recently used order. */
+  /** Registers the results of a session read from a snapshot. Call in least recently used order. */
   trackResults(session: SessionState): void {
     requires(() => session.bytes > 0, 'sessions-5 a tracked session has results');
     this.#withResults.set(session.id, session);

@@ -18,8 +18,8 @@ export class ReplicaDownError extends Error {
 }
 
 /**
- * One turn of a client: a few calls, whose errors it may let propagate. To stay deterministic, it
- * must take all randomness from `turn.random` and await nothing but the turn's calls.
+ * One turn of a client: a few calls to one replica. The calls' errors need not be caught. To stay
+ * deterministic, take all randomness from `turn.random` and await nothing but the turn's calls.
  */
 export type Workload = (turn: ClientTurn) => Promise<void>;
 
@@ -35,22 +35,22 @@ export interface ClientTurnOptions {
 }
 
 const defaultTimeoutMs = 4_000;
-/** How long a call may really take, allowing for slow clocks and coarse ticks. */
+/** How much simulated time a call may take, allowing for slow clocks and coarse timer ticks. */
 export const callDeadlineMs = (timeoutMs: number): number => 1.5 * timeoutMs + 500;
 
-/** One turn of one client against one replica. Timeouts default to 4 s of simulated time. */
+/** A client's turn: a few calls to one replica. Timeouts default to 4 s of simulated time. */
 export class ClientTurn {
   /** The client's index, starting at 0. */
   readonly client: number;
   readonly random: SeededRandom;
   readonly #options: ClientTurnOptions;
-  readonly #incarnation: number;
+  readonly #initialStartCount: number;
 
   constructor(options: ClientTurnOptions) {
     this.#options = options;
     this.client = options.client;
     this.random = options.random;
-    this.#incarnation = options.process.incarnation;
+    this.#initialStartCount = options.process.incarnation;
   }
 
   /** The ID of the replica that this turn calls. */
@@ -110,15 +110,15 @@ export class ClientTurn {
       const bytes = commands.map((command, i) => withCommandId(ids[i] as number, command));
       let remaining = ids.length;
       await new Promise<void>((resolve) => {
-        const settle = (run: () => void): void => {
+        const finishCommand = (run: () => void): void => {
           if (this.#isReplicaAlive) this.#options.checkers.runGuarded(run);
           remaining -= 1;
           if (remaining === 0) resolve();
         };
         const result = (i: number): void =>
-          settle(() => reads.onAcknowledged(outcomes.onResult(ids[i] as number).slot));
+          finishCommand(() => reads.onAcknowledged(outcomes.onResult(ids[i] as number).slot));
         const error = (i: number, { outcome }: RslError): void =>
-          settle(() => outcomes.onError(ids[i] as number, outcome));
+          finishCommand(() => outcomes.onError(ids[i] as number, outcome));
         process.replica?.proposeMany(bytes, { result, error }, { timeoutMs });
       });
     });
@@ -135,7 +135,7 @@ export class ClientTurn {
     if (id === undefined) return;
     const commandId = nextCommandId();
     session.enqueue(commandId, withCommandId(commandId, command));
-    await Promise.all(session.unanswered.map((pending) => this.#send(id, pending)));
+    await Promise.all(session.unanswered.map((pending) => this.#sendInSession(id, pending)));
   }
 
   async #openSession(ttlMs: number): Promise<void> {
@@ -146,14 +146,14 @@ export class ClientTurn {
     });
   }
 
-  async #send(id: SessionId, pending: UnansweredCommand): Promise<void> {
+  async #sendInSession(id: SessionId, pending: UnansweredCommand): Promise<void> {
     const { session } = this.#options;
     const timeoutMs = defaultTimeoutMs;
     const { acknowledged } = session;
     pending.attempts += 1;
     await this.#call(`command ${pending.commandId} of session ${id}`, timeoutMs, async () => {
       const replica = this.#runningReplica;
-      const segmentSession = { session: id, firstSequence: pending.sequence, acknowledged };
+      const sessionHeader = { session: id, firstSequence: pending.sequence, acknowledged };
       await new Promise<void>((resolve) => {
         const result = (_: number, bytes: Uint8Array): void => {
           this.#options.checkers.runGuarded(() => this.#onSessionResult(id, pending, bytes));
@@ -164,7 +164,7 @@ export class ClientTurn {
             this.#options.checkers.runGuarded(() => this.#onSessionError(id, pending, code));
           resolve();
         };
-        replica.relay.propose(segmentSession, [pending.bytes], { result, error }, { timeoutMs });
+        replica.relay.propose(sessionHeader, [pending.bytes], { result, error }, { timeoutMs });
       });
     });
   }
@@ -211,9 +211,10 @@ export class ClientTurn {
     return replica;
   }
 
+  /** False if the process has exited or restarted since this turn began. */
   get #isReplicaAlive(): boolean {
     const { process } = this.#options;
-    return process.isUp && process.incarnation === this.#incarnation;
+    return process.isUp && process.incarnation === this.#initialStartCount;
   }
 
   /** Tracks a call for the liveness check, and rejects it if the process exits first. */

@@ -1,4 +1,4 @@
-/** The default workload: a mix of reads, proposals, bursts, short timeouts and aborted calls. */
+/** The default workload. Each client turn makes one random call: a read, a proposal or a burst. */
 import type { Workload, ClientTurn } from './client-turn.ts';
 
 export const digestWorkload: Workload = async (turn) => {

@@ -14,13 +14,13 @@ import { withCommandId } from './recording-state-machine.ts';
 export interface ExternalClientsOptions {
   readonly world: SimWorld;
   readonly processes: readonly SimProcess[];
-  /** Includes spares, whose addresses the clients know in advance. */
+  /** Includes spare replicas that may join later. Clients know their addresses in advance. */
   readonly allProcesses: readonly SimProcess[];
   readonly checkers: CheckerSet;
   readonly random: SeededRandom;
-  /** 0 if quiescence is disabled. */
+  /** How long the group must be idle before it suspends its heartbeats. 0 if it never does. */
   readonly quiesceAfterMs: number;
-  /** True for soak runs, which use longer sessions and a coarser tick. */
+  /** True for soak runs, which use longer session TTLs and a coarser timer tick. */
   readonly isLong: boolean;
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
@@ -34,11 +34,11 @@ export const clientAddress = (id: number): string => `client:${id}`;
 export class ExternalClients {
   readonly #options: ExternalClientsOptions;
   readonly #network: MemoryClientNetwork;
-  readonly #acknowledged = new Map<number, number>();
+  readonly #acknowledgedCounts = new Map<number, number>();
   readonly #servers = new Map<number, ClientServer>();
-  /** Stops new turns. Sessions are still kept alive. */
+  /** Stops new calls. Sessions are still kept alive. */
   isPaused = false;
-  /** Clients take only one in this many turns. */
+  /** Reduces the load: a client makes only one in this many of its scheduled calls (turns). */
   turnDivisor = 1;
 
   constructor(options: ExternalClientsOptions) {
@@ -56,7 +56,7 @@ export class ExternalClients {
 
   /** Serves clients on a replica that has just started, until its process exits. */
   serve(process: SimProcess): void {
-    const { clock, replica, incarnation, stateMachine } = process;
+    const { clock, replica, incarnation: startCount, stateMachine } = process;
     if (replica === undefined || clock === undefined) return;
     const address = clientAddress(process.id);
     const onExit = (): void => {
@@ -69,7 +69,7 @@ export class ExternalClients {
     const options = { listen, clock, ...(stateMachine === undefined ? {} : { stateMachine }) };
     serveClients(replica, options).then(
       (server) => {
-        if (process.isUp && process.incarnation === incarnation)
+        if (process.isUp && process.incarnation === startCount)
           this.#servers.set(process.id, server);
         else void server.close();
       },
@@ -78,22 +78,28 @@ export class ExternalClients {
   }
 
   start(index: number): void {
-    const { allProcesses, isLong, random: parentRandom, quiesceAfterMs, world } = this.#options;
+    const {
+      allProcesses,
+      isLong: isSoak,
+      random: parentRandom,
+      quiesceAfterMs,
+      world,
+    } = this.#options;
     const random = parentRandom.fork(`client ${index}`);
     const clock = new ProcessClock(world);
     const client = connectClient({
       group: 'simulated',
       addresses: allProcesses.map(({ id }) => clientAddress(id)),
       connector: this.#network.connector(clock),
-      // Keep-alives run three times per TTL; leave the group time to quiesce between them.
-      sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isLong ? longTtlsMs : ttlsMs)),
-      ...(isLong ? { timings: { tickMs: 100 } } : {}),
+      // Keep-alives run three times per TTL. Leave the group enough time to quiesce between them.
+      sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
+      ...(isSoak ? { timings: { tickMs: 100 } } : {}),
       limits: { frameCommandsMax: random.pick([1, 3, 1_024]) },
       clock,
       random,
     });
     const pauseMs = random.pick([100, 600, 1_200]);
-    this.#acknowledged.set(index, 0);
+    this.#acknowledgedCounts.set(index, 0);
     const loop = (): void => {
       const onFailure = (error: unknown): void => this.#options.onFailure(error);
       if (shouldTakeTurn(this, random)) void this.#takeTurn(index, client, random).catch(onFailure);
@@ -111,7 +117,7 @@ export class ExternalClients {
 
   /** The number of acknowledged commands, per client. */
   get acknowledged(): readonly number[] {
-    return [...this.#acknowledged.values()];
+    return [...this.#acknowledgedCounts.values()];
   }
 
   async #takeTurn(id: number, client: Client, random: SeededRandom): Promise<void> {
@@ -129,7 +135,7 @@ export class ExternalClients {
     }
   }
 
-  /** The digest machine responds with the last slot in which it executed a batch. */
+  /** `DigestMachine` answers a query with the last slot in which it executed a batch. */
   async #query(client: Client, timeoutMs: number): Promise<void> {
     const { reads } = this.#options.checkers;
     const { highestAcknowledgedSlot } = reads;
@@ -155,7 +161,7 @@ export class ExternalClients {
       if (!(error instanceof RslError)) throw error;
       return checkers.runGuarded(() => outcomes.onError(commandId, error.outcome));
     }
-    this.#acknowledged.set(id, (this.#acknowledged.get(id) ?? 0) + 1);
+    this.#acknowledgedCounts.set(id, (this.#acknowledgedCounts.get(id) ?? 0) + 1);
     checkers.runGuarded(() => reads.onAcknowledged(outcomes.onResult(commandId).slot));
   }
 }

@@ -1,6 +1,6 @@
 /**
- * A phase without client load, in which the group may quiesce before a fault hits it. The group
- * must work normally when the clients return.
+ * A phase without client load, in which the group may quiesce (suspend its heartbeats and timers)
+ * before a fault hits it. The group must work normally when the clients return.
  */
 import type { FaultContext } from './faults/fault-context.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
@@ -8,7 +8,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 export interface IdlePhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** 0 disables this phase. */
+  /** How long the group must be idle before it quiesces. 0 disables this phase. */
   readonly quiesceAfterMs: number;
   readonly clients: readonly { isPaused: boolean }[];
   readonly advance: (forMs: number) => Promise<void>;
@@ -24,7 +24,7 @@ export class IdlePhase {
     this.#options = options;
   }
 
-  /** Returns false if the phase is disabled. It may leave faults enabled. */
+  /** Returns false if the phase is disabled. Faults may still be enabled when it returns. */
   async run(): Promise<boolean> {
     const { advance, clients, random, quiesceAfterMs } = this.#options;
     if (quiesceAfterMs === 0) return false;

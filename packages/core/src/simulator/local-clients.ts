@@ -1,4 +1,4 @@
-/** Simulated clients that call replicas in process, choosing a random replica for each turn. */
+/** Simulated in-process clients. In each turn, a client makes a few calls to a random replica. */
 import { ReplicaDownError, ClientTurn, type Workload } from './client-turn.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
 import type { SimProcess } from './process.ts';
@@ -21,7 +21,7 @@ export class LocalClients {
   #lastCommandId = 0;
   /** Stops new turns. */
   isPaused = false;
-  /** Clients take only one in this many turns. */
+  /** Reduces the load: a client takes only one in this many of its scheduled turns. */
   turnDivisor = 1;
 
   constructor(options: LocalClientsOptions) {
@@ -30,14 +30,14 @@ export class LocalClients {
 
   readonly nextCommandId = (): number => (this.#lastCommandId += 1);
 
-  /** See `SimulationReport.retried`. */
+  /** The number of session commands that succeeded after more than one attempt. */
   get retried(): number {
     return this.#sessions.reduce((sum, { retried }) => sum + retried, 0);
   }
 
   start(client: number, random: SeededRandom): void {
     const { world, processes } = this.#options;
-    // Even clients are closed-loop. Odd ones are open-loop, so that many calls are in flight.
+    // Even-numbered clients wait for each turn to end. The rest do not, so that calls overlap.
     const isClosedLoop = client % 2 === 0;
     const pauseMs = random.pick(isClosedLoop ? [50, 200, 400] : [200, 400, 800]);
     const session = new SimSession();
@@ -65,7 +65,7 @@ export class LocalClients {
     return this.#options.workload(turn).catch((error: unknown) => this.#onTurnError(error));
   }
 
-  /** Errors with an outcome are expected under faults. Any other error fails the simulation. */
+  /** Errors with an `outcome` field are expected under faults, and so is `ReplicaDownError`. */
   #onTurnError(error: unknown): void {
     const hasOutcome = error instanceof Error && 'outcome' in error;
     if (!hasOutcome && !(error instanceof ReplicaDownError)) this.#options.onFailure(error);

@@ -1,4 +1,7 @@
-/** A simulated process that runs one production replica. */
+/**
+ * A simulated process that runs one production replica. The replica's engine runs the protocol, log
+ * and transport. Its layers are protocol extensions, such as snapshots or membership changes.
+ */
 import { inspect } from 'node:util';
 import type { LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
 import type { RslErrorCode } from '../errors/errors.ts';
@@ -20,7 +23,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 import { MachineClock, ProcessClock, type SimWorld } from './world.ts';
 import { type OnExecuted, type OnState, RecordingStateMachine } from './recording-state-machine.ts';
 
-/** The effects before which a process may be killed. */
+/** The actions (effects) before which a process may be killed. */
 export type CrashPoint = 'append' | 'send' | 'execute';
 
 /** Callbacks through which a `SimProcess` reports to the simulation. */
@@ -50,7 +53,7 @@ export interface SimProcessOptions {
   readonly limits: Partial<Limits>;
   readonly timings: Partial<Timings>;
   readonly lease?: LeaseOptions | undefined;
-  /** See `startReplicaWithInProcessWorker`. */
+  /** Runs the engine through the worker-thread code path, but on this thread. Defaults to false. */
   readonly useWorker?: boolean;
   readonly layers?: SimLayerFactory | undefined;
   /** Called each time the process starts. */
@@ -67,7 +70,7 @@ export interface SimLayersContext {
   readonly snapshotDisk: MemorySnapshotDisk;
   /** The latency of `snapshotDisk`. Pass both to `memorySnapshots`. */
   readonly ioDelay: IoDelay;
-  /** Registers the layer through which the simulator changes the membership. */
+  /** Registers the object through which the simulator changes the membership. */
   readonly setMembershipChanger: (changer: MembershipChanger) => void;
 }
 
@@ -77,6 +80,7 @@ export interface SimMembershipEdit {
   readonly remove?: readonly ReplicaId[];
   readonly promote?: readonly ReplicaId[];
   readonly demote?: readonly ReplicaId[];
+  /** Members that rejoin under a new store ID. */
   readonly renew?: readonly ReplicaId[];
 }
 
@@ -92,7 +96,7 @@ export interface MembershipChanger {
 /** Creates a simulated replica's layers. Called each time the replica starts. */
 export type SimLayerFactory = (context: SimLayersContext) => readonly Layer[];
 
-/** With `useWorker`, the application thread stalls after this share of batches. */
+/** With `useWorker`, the state machine's thread stalls after this percentage of batches. */
 const stallPercent = 3;
 const stallMsMax = 600;
 
@@ -109,7 +113,7 @@ export class SimProcess {
   snapshotDisk = new MemorySnapshotDisk();
   /** Undefined unless the replica has finished starting and is still running. */
   replica: Replica | undefined;
-  /** The state machine of the current incarnation. */
+  /** The state machine created by the latest start. */
   stateMachine: StateMachine | undefined;
   recorder: RecordingStateMachine | undefined;
   monotonicity = new MonotonicityChecker();
@@ -134,7 +138,7 @@ export class SimProcess {
     this.machineClock = new MachineClock(options.world, options.clockRate);
   }
 
-  /** The engine's clock in the current incarnation. */
+  /** The engine's clock. Each start creates a new one. */
   get clock(): ProcessClock | undefined {
     return this.#clock;
   }
@@ -144,12 +148,12 @@ export class SimProcess {
     return this.#options.peers;
   }
 
-  /** See `ProcessClock.blockedMs`. */
+  /** How much longer the process is paused, suspended or blocked. */
   get blockedMs(): number {
     return this.#clock?.blockedMs ?? 0;
   }
 
-  /** Starts a new incarnation on the current disks. */
+  /** Starts or restarts the process on its current disks. */
   start(): void {
     const { world, network, random, peers, limits, timings, lease, on } = this.#options;
     const clock = new ProcessClock(world, this.machineClock);
@@ -161,7 +165,7 @@ export class SimProcess {
     this.isUp = true;
     this.incarnation += 1;
     this.monotonicity = new MonotonicityChecker();
-    const incarnation = this.incarnation;
+    const startCount = this.incarnation;
     this.stateMachine = this.#options.stateMachine();
     const executed: OnExecuted = (batch, commands) => {
       on.beforeEffect(this, 'execute');
@@ -170,7 +174,7 @@ export class SimProcess {
         applicationClock.pause(stallRandom.nextInt(stallMsMax));
     };
     const onState: OnState = (event, state) =>
-      this.incarnation === incarnation && this.onState(event, state);
+      this.incarnation === startCount && this.onState(event, state);
     this.recorder = new RecordingStateMachine(this.stateMachine, executed, onState);
     const log = memoryLog({
       disk: this.disk,
@@ -186,7 +190,7 @@ export class SimProcess {
       random,
       peers,
       log,
-      logger: this.#createLogger(incarnation),
+      logger: this.#createLogger(startCount),
       layers: this.#createLayers(),
       ...(lease === undefined ? {} : { lease }),
       group: 'simulated',
@@ -194,9 +198,9 @@ export class SimProcess {
       stateMachine: this.recorder,
       transport: memoryTransport(network, memoryAddress(this.id)),
     }).then(
-      (replica) => this.#onStarted(incarnation, replica),
+      (replica) => this.#onStarted(startCount, replica),
       (error: unknown) => {
-        if (this.incarnation !== incarnation || !this.isUp) return;
+        if (this.incarnation !== startCount || !this.isUp) return;
         this.#markDown();
         on.stopped(this, error);
         on.exited(this);
@@ -205,8 +209,8 @@ export class SimProcess {
   }
 
   /**
-   * Crashes the process. Only the first `appendsKept` pending log appends survive; `nextInt`
-   * decides which unfinished snapshot writes do.
+   * Crashes the process. Only the first `appendsKept` pending log appends survive. The random
+   * source `nextInt` decides which unfinished snapshot writes survive.
    */
   kill(appendsKept = 0, nextInt: (limit: number) => number = () => 0): void {
     if (!this.isUp) return;
@@ -224,8 +228,8 @@ export class SimProcess {
   #createLayers(): readonly Layer[] {
     const { layers, scheduleWrite } = this.#options;
     const { id, snapshotDisk } = this;
-    const incarnation = this.incarnation;
-    const isAlive = (): boolean => this.incarnation === incarnation && this.isUp;
+    const startCount = this.incarnation;
+    const isAlive = (): boolean => this.incarnation === startCount && this.isUp;
     const ioDelay: IoDelay = () =>
       new Promise((resolve) => {
         const complete = (): void => void (isAlive() && resolve());
@@ -250,7 +254,7 @@ export class SimProcess {
     if (this.#applicationClock !== this.#clock) this.#applicationClock?.pause(forMs);
   }
 
-  /** Suspends the machine. Its monotonic clock does not count the time. */
+  /** Suspends the machine. Its monotonic clock stops meanwhile. */
   suspend(forMs: number): void {
     this.machineClock.suspend(forMs);
   }
@@ -263,23 +267,23 @@ export class SimProcess {
 
   /** Shuts down cleanly: all calls end and all writes become durable. */
   async close(): Promise<void> {
-    const { replica, incarnation } = this;
+    const { replica, incarnation: startCount } = this;
     if (replica === undefined) return;
     await replica.close();
-    if (this.incarnation !== incarnation || !this.isUp) return;
+    if (this.incarnation !== startCount || !this.isUp) return;
     this.#markDown();
     this.#options.on.exited(this);
   }
 
-  #onStarted(incarnation: number, replica: Replica): void {
-    if (this.incarnation !== incarnation || !this.isUp) return;
+  #onStarted(startCount: number, replica: Replica): void {
+    if (this.incarnation !== startCount || !this.isUp) return;
     this.replica = replica;
     this.#options.on.started?.(this);
     replica.on('leading', () => {
-      if (this.incarnation === incarnation) this.isLeader = this.isUp;
+      if (this.incarnation === startCount) this.isLeader = this.isUp;
     });
     replica.on('following', () => {
-      if (this.incarnation === incarnation) this.isLeader = false;
+      if (this.incarnation === startCount) this.isLeader = false;
     });
   }
 
@@ -298,13 +302,13 @@ export class SimProcess {
     return code !== undefined && this.expectedErrorCodes.has(code);
   }
 
-  #createLogger(incarnation: number): Logger {
+  #createLogger(startCount: number): Logger {
     const { on } = this.#options;
     return {
       ...silentLogger,
       error: (fields, message) => {
         const { err, what } = fields as { readonly err?: unknown; readonly what?: string };
-        if (this.incarnation !== incarnation || !this.isUp) return;
+        if (this.incarnation !== startCount || !this.isUp) return;
         if (message === 'replica failed') {
           on.stopped(this, err);
           void this.close();

@@ -27,25 +27,26 @@ export function randomLimits(random: SeededRandom): Partial<Limits> {
   };
 }
 
-/** Soak runs (`isLong`) use the slower timings of a geographically distributed group. */
-export function randomTimings(random: SeededRandom, isLong: boolean): Partial<Timings> {
-  const heartbeatMs = random.pick(isLong ? [250, 500] : [50, 100, 150]);
+/** Soak runs, which are long, use the slower timings of a geographically distributed group. */
+export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Timings> {
+  const heartbeatMs = random.pick(isSoak ? [250, 500] : [50, 100, 150]);
   return {
-    tickMs: random.pick(isLong ? [50, 100] : [10, 20, 25]),
+    tickMs: random.pick(isSoak ? [50, 100] : [10, 20, 25]),
     heartbeatMs,
     electionTimeoutMsMin: heartbeatMs * random.pick([4, 6]),
-    candidateTimeoutMsMin: random.pick(isLong ? [500, 1_000] : [100, 200, 400]),
-    // The same ratio as in the default timings.
-    ...(isLong ? { storeVersionIntervalMs: 10 * heartbeatMs } : {}),
+    candidateTimeoutMsMin: random.pick(isSoak ? [500, 1_000] : [100, 200, 400]),
+    // Ten heartbeat intervals, as in the default timings.
+    ...(isSoak ? { storeVersionIntervalMs: 10 * heartbeatMs } : {}),
   };
 }
 
-/** Enables quiescence in a third of the seeds, with a delay short enough to exercise it often. */
+/** Returns the idle time after which heartbeats stop. In two thirds of seeds it is 0 (never). */
 export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<Timings>): number {
   const { electionTimeoutMsMin } = { ...defaultTimings, ...timings };
   return random.pick([0, 0, electionTimeoutMsMin + random.nextInt(1_500)]);
 }
 
+/** Returns true if a client should act now: once in `turnDivisor` times, unless it is paused. */
 export function shouldTakeTurn(
   { isPaused, turnDivisor }: { readonly isPaused: boolean; readonly turnDivisor: number },
   random: SeededRandom,
@@ -63,18 +64,21 @@ export interface ClockConfig {
   readonly changedRates: readonly number[];
 }
 
-/** Enables leases in up to half of the seeds, and then keeps all clocks within the drift bound. */
+/** Enables leases in up to half of the seeds. With leases, no clock exceeds the allowed drift. */
 export function randomClockConfig(random: SeededRandom, timings: Partial<Timings>): ClockConfig {
-  const narrow = [0.95, 1, 1.05];
-  const wide = [0.8, 0.95, 1, 1.05, 1.25];
+  const narrowRates = [0.95, 1, 1.05];
+  const wideRates = [0.8, 0.95, 1, 1.05, 1.25];
   const isLeaseOff = random.chance(50);
   const drift = random.pick([0.05, 0.25]);
   const resolved = { ...defaultTimings, ...timings };
-  const msMin = leaseMsMin(drift, resolved);
-  const msMax = Math.min(leaseMsMax, resolved.electionTimeoutMsMin - 1);
-  if (isLeaseOff || msMin > msMax)
-    return { lease: undefined, initialRates: narrow, changedRates: wide };
-  const durationMs = random.pick([msMax, msMin + random.nextInt(msMax - msMin + 1)]);
-  const initialRates = drift === 0.25 ? wide : narrow;
+  const durationMsMin = leaseMsMin(drift, resolved);
+  const durationMsMax = Math.min(leaseMsMax, resolved.electionTimeoutMsMin - 1);
+  if (isLeaseOff || durationMsMin > durationMsMax)
+    return { lease: undefined, initialRates: narrowRates, changedRates: wideRates };
+  const durationMs = random.pick([
+    durationMsMax,
+    durationMsMin + random.nextInt(durationMsMax - durationMsMin + 1),
+  ]);
+  const initialRates = drift === 0.25 ? wideRates : narrowRates;
   return { lease: { durationMs, drift }, initialRates, changedRates: initialRates };
 }

@@ -20,7 +20,7 @@ export type OnExecuted = (executed: ExecutedBatch, commands: readonly number[]) 
 
 /** Identifies a saved or loaded state. */
 export interface StateSummary {
-  /** The last slot with a batch. `digest` covers everything up to it. */
+  /** The last executed slot that had a batch. `digest` covers everything up to that slot. */
   readonly slot: number;
   readonly digest: number;
   /** CRC-32 of the bytes that the wrapped state machine saved or loaded. */
@@ -34,9 +34,9 @@ export class RecordingStateMachine implements StateMachine {
   readonly #onExecuted: OnExecuted;
   readonly #onState: OnState;
   readonly #batch = new UnprefixedBatch();
-  /** The last slot with a batch. */
+  /** The last executed slot that had a batch. */
   slot = 0;
-  /** The digest of all batches and session ends so far. */
+  /** The digest of every batch executed and every session ended so far. */
   digest = 0;
 
   constructor(machine: StateMachine, onExecuted: OnExecuted, onState: OnState = () => {}) {
@@ -120,7 +120,7 @@ async function* withChecksum(
 
 /**
  * Yields `header`, then the chunks, and reports their checksum. The first chunk is requested before
- * `header` is yielded, because a replica's first request must reach the wrapped state machine.
+ * `header` is yielded, because a `save` generator captures its state only on that first request.
  */
 function* withHeader(
   header: Uint8Array,

@@ -1,4 +1,4 @@
-/** The session state that a simulated client carries across turns and replicas. */
+/** The session state that a simulated client keeps between calls, even to different replicas. */
 import type { SessionId } from '../sessions/session-key.ts';
 import { check } from './checkers/check.ts';
 
@@ -14,7 +14,7 @@ export class SimSession {
   readonly #unanswered = new Map<number, UnansweredCommand>();
   readonly #results = new Map<number, Uint8Array>();
   #nextSequence = 1;
-  #acknowledged = 0;
+  #acknowledgedThrough = 0;
   /** Commands that succeeded after more than one attempt. */
   retried = 0;
 
@@ -22,9 +22,9 @@ export class SimSession {
     return [...this.#unanswered.values()];
   }
 
-  /** Every sequence up to this one has a result. */
+  /** Every command up to this sequence number has a result. */
   get acknowledged(): number {
-    return this.#acknowledged;
+    return this.#acknowledgedThrough;
   }
 
   /** Switches to a new session and abandons the unanswered commands of the old one. */
@@ -33,7 +33,7 @@ export class SimSession {
     this.#unanswered.clear();
     this.#results.clear();
     this.#nextSequence = 1;
-    this.#acknowledged = 0;
+    this.#acknowledgedThrough = 0;
   }
 
   enqueue(commandId: number, bytes: Uint8Array): void {
@@ -54,7 +54,7 @@ export class SimSession {
     this.#unanswered.delete(sequence);
     if (attempts > 1) this.retried += 1;
     const [first] = this.#unanswered.keys();
-    this.#acknowledged = (first ?? this.#nextSequence) - 1;
+    this.#acknowledgedThrough = (first ?? this.#nextSequence) - 1;
     return true;
   }
 }

@@ -49,13 +49,13 @@ export interface SimulationOptions {
   readonly seed: number;
   /** Creates the state machine each time a replica starts. Defaults to a `DigestMachine`. */
   readonly stateMachine?: () => StateMachine;
-  /** One turn of a client. Defaults to a mix of proposals and reads of random bytes. */
+  /** Makes a client's calls for one turn. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
-  /** Runs each engine behind the worker protocol, as on a separate thread. Defaults to false. */
+  /** Runs each replica's protocol through the worker-thread code path. Defaults to false. */
   readonly useWorker?: boolean;
-  /** Creates each replica's layers, such as snapshots. Defaults to none. */
+  /** Creates each replica's protocol extensions (layers), such as snapshots. Defaults to none. */
   readonly layers?: SimLayerFactory;
-  /** Defaults to 4. Every other client waits for its calls to end before its next turn. */
+  /** Defaults to 4. Half of the clients wait for their calls to end before they make more. */
   readonly clients?: number;
   /** The initial number of members: 3 or 5 by default. */
   readonly replicas?: number;
@@ -66,8 +66,8 @@ export interface SimulationOptions {
   /** Lets a majority of members lose data, and does not check liveness. */
   readonly safetyOnly?: boolean;
   /**
-   * Ends after the round that reaches this simulated time. By default, a run lasts until it has
-   * covered 60 s, 500 commands and 5 fault events.
+   * Ends the run after the round (one cycle of faults and recovery) that reaches this simulated
+   * time. By default, a run lasts until it has covered 60 s, 500 commands and 5 fault events.
    */
   readonly durationMs?: number;
   /**
@@ -77,7 +77,7 @@ export interface SimulationOptions {
   readonly canStop?: (report: SimulationReport) => boolean;
   /** The length of each round's fault phase: 6 to 18 s by default. */
   readonly faultPhaseMs?: number;
-  /** Ends each round with up to this much light load and rare faults. Defaults to 0. */
+  /** Ends each round with a period of light load and rare faults, up to this long. Default: 0. */
   readonly soakMsMax?: number;
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
@@ -85,7 +85,7 @@ export interface SimulationOptions {
   readonly clocks?: ClockConfig;
   /** Called with each line of the trace. */
   readonly onTrace?: (line: string) => void;
-  /** See `SimWorldOptions`. */
+  /** How promises settle between simulation events. See `SimWorldOptions`. */
   readonly settle?: 'always' | 'as-needed';
 }
 
@@ -108,7 +108,7 @@ export interface SimulationReport {
   readonly reads: number;
   /** Session commands that succeeded after more than one attempt. */
   readonly retried: number;
-  /** How many times a replica was sampled as quiescent. */
+  /** How many times a replica was found quiescent (idle, with its heartbeats suspended). */
   readonly quiescentSamples: number;
   /** Membership changes that completed. */
   readonly membershipChanges: number;
@@ -116,7 +116,7 @@ export interface SimulationReport {
   readonly voterCounts: readonly number[];
   readonly frames: number;
   readonly faults: Readonly<Record<string, number>>;
-  /** All zero unless a layer saves snapshots. */
+  /** All zero unless the replicas save snapshots. */
   readonly snapshots: SnapshotCounts;
   /** A hash of every frame, execution and fault. Identical on every machine and build. */
   readonly traceHash: string;
@@ -159,8 +159,8 @@ export class Simulation {
   readonly #externalClients: ExternalClients;
   readonly #idlePhase: IdlePhase;
   readonly #soakPhase: SoakPhase;
-  /** Long enough for all replicas to exchange their store versions. */
-  readonly #versionExchangeMs: number;
+  /** Long enough for all replicas to exchange the log positions that reveal a store rollback. */
+  readonly #positionExchangeMs: number;
   #rounds = 0;
   #failure: unknown;
 
@@ -180,11 +180,11 @@ export class Simulation {
     this.checkers = new CheckerSet((error) => this.#fail(error));
     this.network = this.#createNetwork(groupRandom);
     const { soakMsMax = 0, workload = digestWorkload } = options;
-    const isLong = soakMsMax > 0;
-    const timings = { ...randomTimings(groupRandom, isLong), ...options.timings };
+    const isSoak = soakMsMax > 0;
+    const timings = { ...randomTimings(groupRandom, isSoak), ...options.timings };
     timings.quiesceAfterMs ??= randomQuiescenceDelayMs(this.#random.fork('sleep'), timings);
     const { quiesceAfterMs, storeVersionIntervalMs } = { ...defaultTimings, ...timings };
-    this.#versionExchangeMs = 4 * storeVersionIntervalMs;
+    this.#positionExchangeMs = 4 * storeVersionIntervalMs;
     this.clocks = options.clocks ?? randomClockConfig(this.#random.fork('clocks'), timings);
     const allProcesses = this.#createProcesses(members, timings, groupRandom);
     this.#allProcesses = allProcesses;
@@ -210,7 +210,7 @@ export class Simulation {
       ...shared,
       allProcesses,
       quiesceAfterMs,
-      isLong,
+      isLong: isSoak,
       nextCommandId: this.#localClients.nextCommandId,
       random: this.#random.fork('outsiders'),
     });
@@ -255,7 +255,7 @@ export class Simulation {
     const { clients = 4 } = this.#options;
     for (let client = 0; client < clients; client += 1)
       this.#localClients.start(client, this.#random.fork(`client ${client}`));
-    // External clients send commands that only the digest machine understands.
+    // External clients send commands that only `DigestMachine` understands.
     const externalCount = this.#options.workload === undefined ? 2 : 0;
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     for (this.#rounds = 0; this.#needsRound(durationMs); this.#rounds += 1) {
@@ -321,12 +321,12 @@ export class Simulation {
     );
   }
 
-  /** Rolls back a store, which must then detect the rollback and rejoin as a non-voter. */
+  /** Restores a replica's disks from a backup. It must detect that and rejoin as a non-voter. */
   async #testRollback(): Promise<void> {
     if (this.#faultContext.faultProfile.storeRollback === 0) return;
-    // A replica with a stalled disk cannot advertise its final store version yet.
+    // A replica with a stalled disk cannot report its final log position to its peers yet.
     await this.#until('pending writes to complete', this.#diskFaults.trackPendingWrites());
-    await this.#advance(this.#versionExchangeMs);
+    await this.#advance(this.#positionExchangeMs);
     const victim = this.#diskFaults.rollBackStore();
     if (victim === undefined) return;
     await this.#until('the rollback to be detected', () => this.#lossBudget.isWiped(victim.id));
@@ -415,11 +415,11 @@ export class Simulation {
     });
   }
 
-  /** Fails the simulation unless an injected fault or a removal explains the stop. */
+  /** Fails the simulation unless an injected fault or a removal explains why a replica stopped. */
   #onStopped(process: SimProcess, error: unknown): void {
     const { code } = error as { readonly code?: string };
     this.#trace.record(`stopped ${process.id} ${code} ${this.world.nowMs}`);
-    // A rolled-back store is renewed under a new ID, and so loses its vote.
+    // A rolled-back store gets a new ID, so it is no longer a voter, just as if it had been wiped.
     if (code === 'RSL_STORE_ROLLBACK') this.#lossBudget.recordWipe(process.id);
     const retirement = code === 'RSL_RETIRED' ? (error as RetiredError) : undefined;
     if (retirement && this.#membershipFaults.handleRetirement(process, retirement)) return;
@@ -462,8 +462,8 @@ export class Simulation {
       const status = replica.status();
       monotonicity.onStatus(status);
       const unwrittenBytes = disk.pendingBytes;
-      const queuedBytesMax = this.network.queuedBytesMax(id);
-      checkBounds({ status, limits, unwrittenBytes, queuedBytesMax });
+      const longestQueueBytes = this.network.queuedBytesMax(id);
+      checkBounds({ status, limits, unwrittenBytes, queuedBytesMax: longestQueueBytes });
     }
   }
 

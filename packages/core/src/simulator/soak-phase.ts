@@ -1,6 +1,6 @@
 /**
- * A long phase of light load with short bursts of faults minutes apart, so that sessions, logs,
- * snapshots and clock drift age as they do in production.
+ * A long phase of light load, with short bursts of faults minutes apart. It gives sessions time to
+ * expire, logs and snapshots time to grow, and clocks time to drift, as in production.
  */
 import type { FaultContext } from './faults/fault-context.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
@@ -10,6 +10,7 @@ export interface SoakPhaseOptions {
   readonly random: SeededRandom;
   /** 0 disables this phase. */
   readonly soakMsMax: number;
+  /** Setting `turnDivisor` to n reduces a client's load to 1/n. */
   readonly clients: readonly { turnDivisor: number }[];
   readonly advance: (forMs: number) => Promise<void>;
   /** Ends all faults. */

@@ -4,8 +4,8 @@ import { crc32 } from '../codec/crc32.ts';
 
 export class Trace {
   readonly #onLine: ((line: string) => void) | undefined;
-  readonly #head = new Float64Array(3);
-  readonly #headBytes = new Uint8Array(this.#head.buffer);
+  readonly #frameInfo = new Float64Array(3);
+  readonly #frameInfoBytes = new Uint8Array(this.#frameInfo.buffer);
   #hash = 0;
   frames = 0;
 
@@ -23,10 +23,10 @@ export class Trace {
   }
 
   recordFrame(from: number, to: number, nowMs: number, frame: Uint8Array): void {
-    this.#head[0] = from;
-    this.#head[1] = to;
-    this.#head[2] = nowMs;
-    this.#hash = crc32(frame, crc32(this.#headBytes, this.#hash));
+    this.#frameInfo[0] = from;
+    this.#frameInfo[1] = to;
+    this.#frameInfo[2] = nowMs;
+    this.#hash = crc32(frame, crc32(this.#frameInfoBytes, this.#hash));
     this.frames += 1;
     this.#onLine?.(`frame ${from}>${to} ${frame[2]}.${frame[3]} ${frame.length} bytes ${nowMs}`);
   }

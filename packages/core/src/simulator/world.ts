@@ -13,8 +13,8 @@ export interface SimWorldOptions {
   readonly settle?: 'always' | 'as-needed';
 }
 
-/** Yields this often regardless, so that real signals and timers are not starved. */
-const eventsWithoutTurnMax = 20_000;
+/** Yields to the real event loop at least this often, so that signals and timers still run. */
+const eventsPerYieldMax = 20_000;
 
 /** Detects promise activity, which may have queued microtasks. False positives are possible. */
 class PromiseTracker {
@@ -103,7 +103,7 @@ export class SimWorld {
       this.nowMs = queue.firstAtMs;
       this.steps += 1;
       queue.pop()();
-      if (!tracker.isTracking || this.steps % eventsWithoutTurnMax === 0) return setImmediate;
+      if (!tracker.isTracking || this.steps % eventsPerYieldMax === 0) return setImmediate;
       if (tracker.mayHaveMicrotasks) return afterMicrotasks;
     }
     return undefined;
@@ -113,13 +113,13 @@ export class SimWorld {
 const resolved = Promise.resolve();
 
 /**
- * Calls `run` after all pending microtasks and ticks, without an event loop turn. A tick queued by
- * a microtask runs only when no microtask is left, and vice versa.
+ * Calls `run` after all pending microtasks and `nextTick` callbacks, without waiting for the event
+ * loop. This works because Node drains each of the two queues before it switches to the other.
  */
 const afterMicrotasks = (run: () => void): void =>
   void resolved.then(() => process.nextTick(() => void resolved.then(run)));
 
-const epochMs = 1_700_000_000_000;
+const wallStartMs = 1_700_000_000_000;
 
 /**
  * The clock of one machine, which outlives its processes. It can drift, jump ahead and be
@@ -128,7 +128,7 @@ const epochMs = 1_700_000_000_000;
 export class MachineClock {
   readonly #world: SimWorld;
   #rate: number;
-  /** The clock read `#baseMs` at simulated time `#sinceMs`, which is in the future if suspended. */
+  /** The clock runs from the reading `#baseMs` at simulated time `#sinceMs`, and not before. */
   #sinceMs = 0;
   #baseMs = 0;
   /** An offset that is added to the wall clock only. */
@@ -179,7 +179,7 @@ export class MachineClock {
 
   /** Returns the wall clock's reading at simulated time `worldMs`. */
   wallMs(worldMs: number = this.#world.nowMs): number {
-    return epochMs + Math.floor(this.nowMs(worldMs)) + this.wallOffsetMs;
+    return wallStartMs + Math.floor(this.nowMs(worldMs)) + this.wallOffsetMs;
   }
 }
 
@@ -197,8 +197,8 @@ export class ProcessClock implements Clock {
   }
 
   /**
-   * While the process is blocked, returns the time at which it will continue. Never decreases, even
-   * if the machine's clock slows down in the meantime.
+   * While the process is blocked, returns the time at which it will continue. The result never
+   * decreases, even if the machine's clock slows down in the meantime.
    */
   nowMs(): number {
     this.#lastReadMs = Math.max(this.#lastReadMs, this.#machine.nowMs(this.#currentMs()));
@@ -209,7 +209,7 @@ export class ProcessClock implements Clock {
     return this.#machine.wallMs(this.#currentMs());
   }
 
-  /** How much longer the process is paused, suspended, or blocked in its current turn. */
+  /** How much longer the process is paused, suspended, or blocked by synchronous work. */
   get blockedMs(): number {
     return Math.max(0, this.#pausedUntilMs - this.#world.nowMs, this.#machine.suspendedMs);
   }

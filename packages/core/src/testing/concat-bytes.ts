@@ -1,4 +1,4 @@
-/** Byte concatenation for the in-memory ports. */
+/** Byte concatenation for the in-memory stores and transports. */
 import { allocateFromSlab } from '../codec/slab.ts';
 
 /** Copies `parts`, whose lengths must add up to `length`, into a new byte array. */

@@ -39,7 +39,7 @@ export class DigestMachine implements StateMachine {
     return Buffer.from(`${this.slot}`);
   }
 
-  /** A generator on purpose: simulations then fail if a replica requests the first chunk late. */
+  /** A generator reads the state lazily, so tests fail if a replica requests the chunk too late. */
   *save(): Iterable<Uint8Array> {
     yield Buffer.from(JSON.stringify([this.slot, this.digest]));
   }

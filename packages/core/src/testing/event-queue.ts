@@ -5,13 +5,13 @@
 export class EventQueue {
   /** Three numbers per event: its time, its insertion order, and its index in `#callbacks`. */
   #heap = new Float64Array(3 * 64);
-  #end = 0;
-  #order = 0;
+  #heapEnd = 0;
+  #nextOrder = 0;
   readonly #callbacks: ((() => void) | undefined)[] = [];
   readonly #freeIndexes: number[] = [];
 
   get size(): number {
-    return this.#end / 3;
+    return this.#heapEnd / 3;
   }
 
   /** The time of the earliest event. Meaningless if the queue is empty. */
@@ -20,12 +20,12 @@ export class EventQueue {
   }
 
   push(atMs: number, run: () => void): void {
-    if (this.#end === this.#heap.length) this.#grow();
+    if (this.#heapEnd === this.#heap.length) this.#grow();
     const heap = this.#heap;
     const callbackIndex = this.#freeIndexes.pop() ?? this.#callbacks.length;
     this.#callbacks[callbackIndex] = run;
-    let node = this.#end;
-    this.#end += 3;
+    let node = this.#heapEnd;
+    this.#heapEnd += 3;
     while (node > 0) {
       const parent = 3 * (((node - 3) / 6) | 0);
       if ((heap[parent] as number) <= atMs) break;
@@ -33,9 +33,9 @@ export class EventQueue {
       node = parent;
     }
     heap[node] = atMs;
-    heap[node + 1] = this.#order;
+    heap[node + 1] = this.#nextOrder;
     heap[node + 2] = callbackIndex;
-    this.#order += 1;
+    this.#nextOrder += 1;
   }
 
   /** Removes the earliest event and returns its callback. The queue must not be empty. */
@@ -45,8 +45,8 @@ export class EventQueue {
     const run = this.#callbacks[callbackIndex] as () => void;
     this.#callbacks[callbackIndex] = undefined;
     this.#freeIndexes.push(callbackIndex);
-    this.#end -= 3;
-    const last = this.#end;
+    this.#heapEnd -= 3;
+    const last = this.#heapEnd;
     let node = 0;
     for (let child = 3; child < last; child = 2 * node + 3) {
       if (child + 3 < last && isBefore(heap, child + 3, child)) child += 3;

@@ -13,17 +13,17 @@ import { EngineWorker } from '../worker/engine-worker.ts';
 import { transferListOf } from '../worker/transfer-list.ts';
 
 /**
- * Starts a replica as `isolation: 'thread'` does, but runs the engine on the calling thread.
- * Messages between the engine and the application take one event loop turn, and are cloned or
+ * Starts a replica as `isolation: 'thread'` does, but runs its engine (the protocol, log and
+ * transport) on the calling thread. Messages to and from the engine are deferred, and are cloned or
  * transferred as they would be between threads. `engineClock` defaults to the replica's clock.
  */
 export const startReplicaWithInProcessWorker = <C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R>,
   engineClock: Clock = options.clock ?? systemClock,
 ): Promise<Replica<C, R>> =>
-  startReplicaWith((...args) => startSides(engineClock, ...args), options);
+  startReplicaWith((...args) => startEngineAndApplication(engineClock, ...args), options);
 
-function startSides<C, R>(
+function startEngineAndApplication<C, R>(
   engineClock: Clock,
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,

@@ -1,5 +1,5 @@
 /**
- * In-memory implementations of every port, for tests. Nothing here is durable.
+ * In-memory stores and transports, and other helpers for tests. Nothing here is durable.
  *
  * @module @rsl/core/testing
  */

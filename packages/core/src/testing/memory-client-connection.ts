@@ -22,7 +22,7 @@ interface Scheduler {
     clock: Clock | undefined,
     run: Task,
   ): void;
-  /** Calls `run` after the current turn. */
+  /** Calls `run` asynchronously, with no simulated delay. */
   soon(clock: Clock | undefined, run: Task): void;
 }
 
@@ -34,7 +34,7 @@ export interface ConnectionOwner {
   readonly limits: ClientTransportLimits;
 }
 
-/** A frame or control event in flight. */
+/** A frame or a control event (connect, open or close) in flight. */
 interface InFlight {
   readonly bytes: number;
   arrived: boolean;
@@ -48,26 +48,26 @@ export class MemoryClientConnection implements ClientConnection {
   onClosed: () => void = () => {};
   readonly #scheduler: Scheduler;
   readonly #direction: ClientDirection;
-  readonly #owner: ConnectionOwner;
+  readonly #process: ConnectionOwner;
   #frameBytesMax: number;
   #other: MemoryClientConnection | undefined;
   #on: ClientConnectionEvents | undefined;
   /** Sent by this side and not yet delivered to the other. */
   #inFlight: InFlight[] = [];
   #queuedBytes = 0;
-  /** The size of the largest refused frame, which must fit before `drain`. 0 if none is owed. */
+  /** The largest refused frame. `drain` waits until a frame of this size fits. 0 if none. */
   #refusedBytes = 0;
   #isOpen = false;
   #isPaused = false;
   #isClosed = false;
   #isDelivering = false;
 
-  constructor(scheduler: Scheduler, direction: ClientDirection, owner: ConnectionOwner) {
+  constructor(scheduler: Scheduler, direction: ClientDirection, process: ConnectionOwner) {
     this.#scheduler = scheduler;
     this.#direction = direction;
-    this.#owner = owner;
+    this.#process = process;
     this.remote = direction.address;
-    this.#frameBytesMax = owner.limits.frameBytesMax;
+    this.#frameBytesMax = process.limits.frameBytesMax;
   }
 
   get isClosed(): boolean {
@@ -82,7 +82,7 @@ export class MemoryClientConnection implements ClientConnection {
     this.#on = on;
   }
 
-  /** Opens this side immediately, and `other` once a control event has reached it. */
+  /** Connects the two sides. This side opens immediately, and `other` after a network delay. */
   pairWith(other: MemoryClientConnection, onOpen: () => void): void {
     this.#other = other;
     other.#other = this;
@@ -104,10 +104,10 @@ export class MemoryClientConnection implements ClientConnection {
     }
     const other = this.#other;
     if (this.#isClosed || !this.#isOpen || other === undefined) return false;
-    if (this.#queuedBytes + bytes > this.#owner.limits.sendQueueBytesMax) {
-      // Check for drain even if no delivery follows to trigger the check.
+    if (this.#queuedBytes + bytes > this.#process.limits.sendQueueBytesMax) {
+      // Deliveries trigger the check for `drain`, but none may follow, so schedule a check too.
       if (this.#refusedBytes === 0)
-        this.#scheduler.soon(this.#owner.clock, () => this.#drainIfDue());
+        this.#scheduler.soon(this.#process.clock, () => this.#drainIfDue());
       this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
       return false;
     }
@@ -117,7 +117,7 @@ export class MemoryClientConnection implements ClientConnection {
     return true;
   }
 
-  /** Sends a control event, which is delivered in order with frames. */
+  /** Sends a connect, open or close event, in order with frames. `run` is called on delivery. */
   transmitControl(run: () => void): void {
     this.#transmit(noBytes, run);
   }
@@ -130,7 +130,7 @@ export class MemoryClientConnection implements ClientConnection {
     const other = this.#other;
     if (!this.#isPaused || other === undefined) return;
     this.#isPaused = false;
-    this.#scheduler.soon(this.#owner.clock, () => other.#deliver());
+    this.#scheduler.soon(this.#process.clock, () => other.#deliver());
   }
 
   close(): void {
@@ -160,7 +160,7 @@ export class MemoryClientConnection implements ClientConnection {
     // If this side was paused, unblock the sender's queue so that it does not wait forever.
     const other = this.#other;
     if (this.#isPaused && other !== undefined) {
-      this.#scheduler.soon(this.#owner.clock, () => other.#deliver());
+      this.#scheduler.soon(this.#process.clock, () => other.#deliver());
     }
     return true;
   }
@@ -168,13 +168,13 @@ export class MemoryClientConnection implements ClientConnection {
   #transmit(frame: Uint8Array, run: () => void): void {
     const item: InFlight = { bytes: frame.length, arrived: false, run };
     this.#inFlight.push(item);
-    this.#scheduler.transmit(this.#direction, frame, this.#owner.clock, () => {
+    this.#scheduler.transmit(this.#direction, frame, this.#process.clock, () => {
       item.arrived = true;
       this.#deliver();
     });
   }
 
-  /** Delivers the longest prefix of sent items that has arrived. */
+  /** Delivers items in the order sent, stopping at the first that has not arrived. */
   #deliver(): void {
     if (this.#isDelivering) return;
     this.#isDelivering = true;
@@ -210,7 +210,7 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #drainIfDue(): void {
-    const { sendQueueBytesMax } = this.#owner.limits;
+    const { sendQueueBytesMax } = this.#process.limits;
     if (this.#refusedBytes === 0 || this.#isClosed) return;
     if (this.#queuedBytes * 2 > sendQueueBytesMax) return;
     if (this.#queuedBytes + this.#refusedBytes > sendQueueBytesMax) return;

@@ -18,7 +18,7 @@ import {
 
 /** Controls the latency of a `MemoryClientNetwork`. */
 export interface MemoryClientNetworkOptions {
-  /** Calls `run` after a delay. By default, frames arrive on the sender's next turn. */
+  /** Calls `run` after a delay. By default, frames arrive on the next pass of the event loop. */
   readonly schedule?: (delayMs: number, run: () => void) => void;
   /**
    * Returns a frame's latency in milliseconds; defaults to 0 and requires `schedule`. Frames are
@@ -41,7 +41,7 @@ export class MemoryClientNetwork {
     this.#options = options;
   }
 
-  /** Returns a port for `address`. Opening it rejects with RSL_LISTEN_FAILED if that is in use. */
+  /** Returns a listener factory. Its `open` rejects with RSL_LISTEN_FAILED if `address` is used. */
   listener(address: string): Port<ClientListener> {
     return {
       open: async ({ clock, limits }) => {
@@ -60,7 +60,7 @@ export class MemoryClientNetwork {
     return { connect: (address, on) => this.#connect(address, on, { clock, limits }) };
   }
 
-  /** Resets a listener's connections and drops frames in flight. It still accepts new ones. */
+  /** Resets a listener's connections and drops frames in flight. The listener keeps accepting. */
   resetConnections(address: string): void {
     this.#listeners.get(address)?.resetAll(new Error(`${address}: connection reset`));
   }
@@ -82,7 +82,7 @@ export class MemoryClientNetwork {
     else this.soon(clock, run);
   }
 
-  /** Calls `run` after the current turn. */
+  /** Calls `run` asynchronously, with no simulated delay. */
   soon(clock: Clock | undefined, run: () => void): void {
     const { schedule } = this.#options;
     if (schedule !== undefined) schedule(0, run);
@@ -100,9 +100,9 @@ export class MemoryClientNetwork {
   #connect(
     address: string,
     on: ClientConnectionEvents & { open(): void },
-    owner: ConnectionOwner,
+    process: ConnectionOwner,
   ): ClientConnection {
-    const client = new MemoryClientConnection(this, { address, toward: 'replica' }, owner);
+    const client = new MemoryClientConnection(this, { address, toward: 'replica' }, process);
     client.setEventHandlers(on);
     client.transmitControl(() => {
       const listener = this.#listeners.get(address);
@@ -117,14 +117,14 @@ class MemoryClientListener implements ClientListener {
   readonly address: string;
   readonly connections = new Set<MemoryClientConnection>();
   readonly #network: MemoryClientNetwork;
-  readonly #owner: ConnectionOwner;
+  readonly #process: ConnectionOwner;
   #accept: Accept | undefined;
   #acceptedCount = 0;
 
-  constructor(network: MemoryClientNetwork, address: string, owner: ConnectionOwner) {
+  constructor(network: MemoryClientNetwork, address: string, process: ConnectionOwner) {
     this.#network = network;
     this.address = address;
-    this.#owner = owner;
+    this.#process = process;
   }
 
   get isServing(): boolean {
@@ -142,7 +142,7 @@ class MemoryClientListener implements ClientListener {
     this.#acceptedCount += 1;
     const { address } = this;
     const direction = { address, toward: 'client' } as const;
-    const connection = new MemoryClientConnection(this.#network, direction, this.#owner);
+    const connection = new MemoryClientConnection(this.#network, direction, this.#process);
     connection.remote = `client ${this.#acceptedCount} of ${address}`;
     connection.onClosed = () => this.connections.delete(connection);
     this.connections.add(connection);

@@ -22,21 +22,22 @@ export interface PendingAppend {
  * The persistent state of an in-memory log, which outlives the stores opened on it. To restart a
  * replica, reuse its disk; to lose unsynced writes, call `crash()` first.
  *
- * Appends are atomic and ordered, so a crash retains a prefix of them. Corruption is never mistaken
- * for a torn tail; real log stores test that distinction themselves.
+ * Appends are atomic and ordered, so a crash retains a prefix of them. This disk does not model
+ * partial writes; the real log stores have their own tests for those.
  */
 export class MemoryDisk {
+  /** The store ID. Undefined until a store is first opened on this disk. */
   store: string | undefined;
   firstSlot: Slot = 1;
   lastSlot: Slot = 0;
   /** Durable records, in append order. */
   records: LogRecord[] = [];
   readonly values = new Map<Slot, StoredValue>();
-  /** Slots whose value is lost, with the ballot of the vote. */
+  /** Slots whose value is corrupt, each with the ballot of its vote. */
   readonly damaged = new Map<Slot, Ballot>();
-  readonly #lostDecided = new Set<Slot>();
+  readonly #damagedDecisions = new Set<Slot>();
   bytes = 0;
-  /** See `LogInfo.position`. Advances with each non-empty append and each renewal. */
+  /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */
   position = 0;
   /** The longest lease on record. */
   leaseMs = 0;
@@ -44,7 +45,7 @@ export class MemoryDisk {
   bytesFree: number = Number.MAX_SAFE_INTEGER;
   /** Test hook: while true, non-empty appends fail with RSL_STORAGE_FULL. */
   isFull = false;
-  /** Test hook: the value reported as `LogInfo.copied`. */
+  /** Test hook: whether the store reports that its files were copied or restored from a backup. */
   copied: LogInfo['copied'] = 'no';
   isOpen = false;
   pending: PendingAppend[] = [];
@@ -106,25 +107,25 @@ export class MemoryDisk {
       this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
       this.values.delete(slot);
       this.damaged.delete(slot);
-      this.#lostDecided.delete(slot);
+      this.#damagedDecisions.delete(slot);
     }
     this.firstSlot = Math.max(this.firstSlot, before);
     if (this.lastSlot < this.firstSlot) this.lastSlot = 0;
-    const through = this.#decidedThrough();
+    const decidedThrough = this.#decidedThrough();
     const latestVersions = this.records.findLast(({ kind }) => kind === 'store-versions');
     this.records = this.records.filter((record) => {
-      if (record.kind === 'decided-through') return record.slot === through;
+      if (record.kind === 'decided-through') return record.slot === decidedThrough;
       if (record.kind === 'store-versions') return record === latestVersions;
       return (record.kind !== 'vote' && record.kind !== 'decided') || record.slot >= this.firstSlot;
     });
   }
 
   #decidedThrough(): Slot {
-    let through = 0;
+    let decidedThrough = 0;
     for (const record of this.records) {
-      if (record.kind === 'decided-through') through = Math.max(through, record.slot);
+      if (record.kind === 'decided-through') decidedThrough = Math.max(decidedThrough, record.slot);
     }
-    return through;
+    return decidedThrough;
   }
 
   /** A vote implies a promise, so the ballots of truncated votes must survive as a promise. */
@@ -138,39 +139,39 @@ export class MemoryDisk {
         else promised = higherBallot(promised, record.vote.ballot);
       }
     }
-    for (const [slot, lost] of this.damaged) {
-      if (slot < before) ballot = higherBallot(ballot, lost);
+    for (const [slot, damagedBallot] of this.damaged) {
+      if (slot < before) ballot = higherBallot(ballot, damagedBallot);
     }
     if (compareBallots(ballot, promised) > 0) this.records.push({ kind: 'promise', ballot });
   }
 
   /** Switches to a new store ID and retains only decided values. See `LogStore.renew`. */
   renew(store: string): void {
-    const through = this.#decidedThrough();
+    const decidedThrough = this.#decidedThrough();
     const isRetained = (record: LogRecord): boolean =>
-      record.kind !== 'promise' && (record.kind !== 'vote' || record.slot <= through);
+      record.kind !== 'promise' && (record.kind !== 'vote' || record.slot <= decidedThrough);
     this.records = this.records.filter(isRetained);
     for (const [slot, { ballot }] of this.values) {
-      if (ballot !== undefined && slot > through) this.values.delete(slot);
+      if (ballot !== undefined && slot > decidedThrough) this.values.delete(slot);
     }
-    for (const slot of this.damaged.keys()) if (slot > through) this.damaged.delete(slot);
+    for (const slot of this.damaged.keys()) if (slot > decidedThrough) this.damaged.delete(slot);
     this.store = store;
     this.position += 1;
     this.copied = 'no';
   }
 
-  /** Corrupts a slot's value; call it only while the disk is closed. False if there is none. */
+  /** Corrupts a slot's value, or returns false if it has none. The disk must not be open. */
   damage(slot: Slot): boolean {
     const stored = this.values.get(slot);
     if (stored === undefined) return false;
     const { ballot } = stored;
-    if (ballot === undefined) this.#loseDecided(slot);
-    else this.#loseVote(slot, ballot);
+    if (ballot === undefined) this.#damageDecision(slot);
+    else this.#damageVote(slot, ballot);
     this.values.delete(slot);
     return true;
   }
 
-  /** Returns a point-in-time copy. A store opened on it does not report it as copied. */
+  /** Returns a point-in-time copy, which a store cannot distinguish from the original. */
   copy(): MemoryDisk {
     const copy = new MemoryDisk();
     copy.store = this.store;
@@ -179,7 +180,7 @@ export class MemoryDisk {
     copy.records = [...this.records];
     for (const [slot, value] of this.values) copy.values.set(slot, value);
     for (const [slot, ballot] of this.damaged) copy.damaged.set(slot, ballot);
-    for (const slot of this.#lostDecided) copy.#lostDecided.add(slot);
+    for (const slot of this.#damagedDecisions) copy.#damagedDecisions.add(slot);
     copy.bytes = this.bytes;
     copy.position = this.position;
     copy.leaseMs = this.leaseMs;
@@ -194,30 +195,30 @@ export class MemoryDisk {
     const existing = this.values.get(slot);
     // A decided value takes precedence over any vote.
     if (ballot !== undefined && existing !== undefined && existing.ballot === undefined) return;
-    if (!this.#canReplaceLost(slot, ballot)) return;
+    if (!this.#canReplaceDamaged(slot, ballot)) return;
     this.damaged.delete(slot);
-    this.#lostDecided.delete(slot);
+    this.#damagedDecisions.delete(slot);
     this.values.set(slot, { slot, ballot, value });
     this.lastSlot = Math.max(this.lastSlot, slot);
     this.bytes += value.bytes.length;
   }
 
-  /** A lost vote cannot be replaced by an older vote, nor a lost decided value by any vote. */
-  #canReplaceLost(slot: Slot, ballot: Ballot | undefined): boolean {
-    const lost = this.damaged.get(slot);
-    if (lost === undefined || ballot === undefined) return true;
-    return !this.#lostDecided.has(slot) && higherBallot(ballot, lost) === ballot;
+  /** A corrupt vote cannot be replaced by an older vote, nor a corrupt decision by any vote. */
+  #canReplaceDamaged(slot: Slot, ballot: Ballot | undefined): boolean {
+    const damagedBallot = this.damaged.get(slot);
+    if (damagedBallot === undefined || ballot === undefined) return true;
+    return !this.#damagedDecisions.has(slot) && higherBallot(ballot, damagedBallot) === ballot;
   }
 
-  #loseVote(slot: Slot, ballot: Ballot): void {
+  #damageVote(slot: Slot, ballot: Ballot): void {
     this.records = this.records.filter(
       (r) => r.kind !== 'vote' || r.slot !== slot || !sameBallot(r.vote.ballot, ballot),
     );
     this.damaged.set(slot, ballot);
   }
 
-  /** The slot's vote records remain, so the highest of their ballots is reported as damaged. */
-  #loseDecided(slot: Slot): void {
+  /** Drops a decided value, and marks the slot as damaged with the highest ballot of its votes. */
+  #damageDecision(slot: Slot): void {
     this.records = this.records.filter((r) => r.kind !== 'decided' || r.slot !== slot);
     let voted = this.damaged.get(slot) ?? zeroBallot;
     for (const record of this.records) {
@@ -226,6 +227,6 @@ export class MemoryDisk {
       }
     }
     this.damaged.set(slot, voted);
-    this.#lostDecided.add(slot);
+    this.#damagedDecisions.add(slot);
   }
 }

@@ -17,14 +17,14 @@ import { type PendingAppend, MemoryDisk } from './memory-disk.ts';
 export interface MemoryLogOptions {
   /** The disk to open. Defaults to a new, empty one. */
   readonly disk?: MemoryDisk;
-  /** Calls `run` when a write started now is durable. Defaults to the next turn. */
+  /** Calls `run` when a write started now is durable. Defaults to the next event loop pass. */
   readonly scheduleWrite?: (run: () => void) => void;
   /** Called before each append. If it crashes the disk, the append is dropped. */
   readonly onAppend?: () => void;
 }
 
 /**
- * Returns a port for a log on a `MemoryDisk`, for tests and examples. Opening it rejects with
+ * Returns a factory for a log on a `MemoryDisk`, for tests and examples. Its `open` rejects with
  * RSL_STORAGE_LOCKED if the disk is already open.
  */
 export function memoryLog(options: MemoryLogOptions = {}): Port<LogStore> {
@@ -150,7 +150,7 @@ class MemoryLogStore implements LogStore {
     return this.#disk.generation === this.#generation;
   }
 
-  /** Group commit: one write at a time, containing every append pending when it starts. */
+  /** Runs one write at a time. Each write contains every append that is pending when it starts. */
   #writeNext(): void {
     const disk = this.#disk;
     const appends = disk.pending;

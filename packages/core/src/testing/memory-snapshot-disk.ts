@@ -31,7 +31,7 @@ export interface SnapshotDiskEvents {
  */
 export class MemorySnapshotDisk {
   readonly snapshots = new Map<Slot, MemorySnapshot>();
-  /** The metadata and the first bytes of an unfinished copy. */
+  /** The metadata and the first bytes of a snapshot that is being copied from a peer. */
   partialCopy: MemorySnapshot | undefined;
   /** Test hook: how many more bytes can be written. */
   bytesFree = Infinity;
@@ -53,7 +53,7 @@ export class MemorySnapshotDisk {
   isUsed = false;
   /** Test hook: the number of snapshots that the replica is configured to retain. */
   snapshotsMax = Infinity;
-  /** Restarts and failed discards since the last discard. Each may leave an extra snapshot. */
+  /** Opens and failed discards since the last successful discard. Each may leave a snapshot. */
   missedDiscards = 0;
   /** The slot of each open reader. */
   openSlots: readonly Slot[] = [];
@@ -66,7 +66,7 @@ export class MemorySnapshotDisk {
   readonly #repaired = new WeakSet<MemorySnapshot>();
   /** True if any snapshot on this disk was ever corrupted. */
   wasDamaged = false;
-  /** Test hook: the disk is allowed to have no intact snapshot. */
+  /** Test hook: all snapshots were corrupted on purpose, so checkers accept that none is intact. */
   isLost = false;
 
   /** Makes every durable snapshot visible. Returns the current generation. */
@@ -78,8 +78,8 @@ export class MemorySnapshotDisk {
   }
 
   /**
-   * Simulates a process crash. Each commit in progress either completes or is lost, and a partial
-   * copy may be cut short. With the default `nextInt`, commits are lost and the copy is intact.
+   * Simulates a process crash. The random source `nextInt` decides whether each commit in progress
+   * survives, and whether `partialCopy` is cut short. By default, neither happens.
    */
   crash(nextInt: (limit: number) => number = () => 0): void {
     this.generation += 1;
@@ -151,7 +151,7 @@ export class MemorySnapshotDisk {
       .map(({ meta }) => meta.slot);
   }
 
-  /** Returns a point-in-time copy, for simulating a rollback. */
+  /** Returns a point-in-time copy of the disk, for simulating a restore from backup. */
   copy(): MemorySnapshotDisk {
     const copy = new MemorySnapshotDisk();
     for (const [slot, snapshot] of this.snapshots) copy.snapshots.set(slot, snapshot);

@@ -28,7 +28,7 @@ export type IoDelay = () => Promise<void>;
 
 const noDelay: IoDelay = async () => {};
 
-/** Returns a port for snapshots on a `MemorySnapshotDisk`, for tests and examples. */
+/** Returns a factory for a snapshot store on a `MemorySnapshotDisk`, for tests and examples. */
 export function memorySnapshots(
   disk = new MemorySnapshotDisk(),
   ioDelay = noDelay,
@@ -106,6 +106,7 @@ class MemorySnapshotStore implements SnapshotStore {
     await this.#writers.copy?.suspend();
   }
 
+  /** False after a crash, when this store must not modify the disk. */
   get #isCurrent(): boolean {
     return this.#generation === this.#disk.generation;
   }
@@ -143,7 +144,7 @@ class MemoryWriter implements SnapshotWriter {
   readonly #isCurrent: () => boolean;
   readonly #ioDelay: IoDelay;
   readonly #descriptor: SnapshotDescriptor;
-  /** The metadata of the snapshot being copied. Undefined for a new snapshot. */
+  /** The metadata of the peer's snapshot that is being copied. Undefined for a local save. */
   readonly #source: SnapshotMeta | undefined;
   readonly #onEnd: () => void;
   #chunks: Uint8Array[] = [];
@@ -176,7 +177,7 @@ class MemoryWriter implements SnapshotWriter {
 
   async write(bytes: Uint8Array): Promise<void> {
     await this.#ioDelay();
-    this.#reserve(bytes.length);
+    this.#consumeSpace(bytes.length);
     this.#append(bytes.slice());
     if (this.#source === undefined || !this.#isCurrent()) return;
     this.#disk.partialCopy = { meta: this.#source, bytes: Buffer.concat(this.#chunks) };
@@ -222,7 +223,7 @@ class MemoryWriter implements SnapshotWriter {
     return this.#source === undefined ? 'save' : 'copy';
   }
 
-  #reserve(bytes: number): void {
+  #consumeSpace(bytes: number): void {
     const disk = this.#disk;
     checkWritable(disk, this.#operation);
     if (bytes > disk.bytesFree) {
@@ -232,14 +233,14 @@ class MemoryWriter implements SnapshotWriter {
     disk.bytesFree -= bytes;
   }
 
-  /** Applies injected faults to a commit, which must also fit the snapshot's trailer. */
+  /** Applies injected faults to a commit. A commit needs space for a trailer, as a file would. */
   #checkCommit(snapshot: MemorySnapshot): void {
     const disk = this.#disk;
     if (disk.failure !== undefined && this.#isCurrent()) {
       if (disk.keepsFailedCommit && this.#source !== undefined) disk.partialCopy = undefined;
       disk.failCommit(snapshot);
     }
-    this.#reserve(trailerBytes);
+    this.#consumeSpace(trailerBytes);
   }
 
   #append(bytes: Uint8Array): void {
@@ -256,7 +257,7 @@ class MemoryWriter implements SnapshotWriter {
 const trailerBytes = 56;
 
 /** The granularity of simulated checksums. */
-const chunkBytes = 512;
+const checksumBlockBytes = 512;
 
 function checkWritable(
   { failure, on }: MemorySnapshotDisk,
@@ -305,7 +306,7 @@ function openReader(
     meta,
     async read(offset, bytesMax) {
       const { bytes, corruptOffsets = [] } = await readSnapshot();
-      const from = offset - (offset % chunkBytes);
+      const from = offset - (offset % checksumBlockBytes);
       const corruptOffset = corruptOffsets.find((i) => i >= from && i < offset + bytesMax);
       if (corruptOffset !== undefined) throw reportCorruption(corruptOffset);
       return bytes.slice(offset, offset + bytesMax);

@@ -1,4 +1,7 @@
-/** The in-memory Transport between replicas. */
+/**
+ * The in-memory Transport between replicas. A link is a connection between two endpoints. Each link
+ * has two send queues, called lanes: `votes` for small messages and `bulk` for large ones.
+ */
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -16,7 +19,7 @@ import { concatBytes } from './concat-bytes.ts';
 
 /**
  * Returns the delay, in milliseconds, of each delivery of a frame. An empty array drops the frame,
- * and several entries duplicate it. The first entry decides when it leaves the sender's queue.
+ * and several entries duplicate it. The frame leaves the sender's queue after the first delay.
  */
 export type DeliveryPolicy = (
   from: ReplicaId,
@@ -27,7 +30,7 @@ export type DeliveryPolicy = (
 
 /** Controls delivery on a `MemoryNetwork`. By default, every frame arrives once and in order. */
 export interface MemoryNetworkOptions {
-  /** Calls `run` after a delay. By default, delays are ignored and it runs on the next turn. */
+  /** Calls `run` after a delay. By default, delays are ignored and `clock.defer` is used. */
   readonly schedule?: (delayMs: number, run: () => void) => void;
   /** Defaults to one delivery with no delay. */
   readonly deliveryDelays?: DeliveryPolicy;
@@ -52,7 +55,7 @@ export class MemoryNetwork {
     this.deliverAfterReconnect = options.deliverAfterReconnect ?? false;
   }
 
-  /** Calls `run` through the `schedule` option, or on the next turn of `clock`. */
+  /** Calls `run` through the `schedule` option, or else through `clock.defer`. */
   schedule(delayMs: number, clock: Clock, run: () => void): void {
     const { schedule } = this.#options;
     if (schedule !== undefined) schedule(delayMs, run);
@@ -75,7 +78,7 @@ export class MemoryNetwork {
       for (const { id, addresses } of a.knownPeers) this.#connect(a, id, addresses.memory);
   }
 
-  /** Delivers a frame immediately if the replicas are connected, such as one a test held back. */
+  /** Delivers a frame immediately if the replicas are connected. Lets tests inject frames. */
   deliver(from: ReplicaId, to: ReplicaId, frame: Uint8Array): void {
     this.findReceiver(from, to)?.receive(from, frame);
   }
@@ -125,7 +128,7 @@ export class MemoryNetwork {
   }
 }
 
-/** Returns a port for a transport that listens on `network` at `address`. */
+/** Returns a factory for a transport that listens on `network` at `address`. */
 export function memoryTransport(
   network: MemoryNetwork,
   address: string,
@@ -175,7 +178,7 @@ export class MemoryTransport implements Transport {
 export class MemoryEndpoint implements Endpoint {
   readonly local: LocalIdentity;
   readonly links = new Map<ReplicaId, MemoryEndpoint>();
-  /** Counts connections per peer, to recognize frames that were sent on an earlier one. */
+  /** Counts connections per peer, to recognize frames that were sent on an earlier connection. */
   readonly #connectionCounts = new Map<ReplicaId, number>();
   knownPeers: readonly PeerAddress[] = [];
   readonly #transport: MemoryTransport;
@@ -212,7 +215,7 @@ export class MemoryEndpoint implements Endpoint {
     queue[lane] += bytes;
     const connection = this.#connectionCounts.get(to);
     const delays = network.deliveryDelays(this.local.id, to, lane, frame);
-    // The frame occupies the queue until its first copy arrives or is lost.
+    // The frame occupies the queue until the delivery for `delays[0]`, or until it is dropped.
     for (let i = 0; i < delays.length; i += 1) {
       network.schedule(delays[i] as number, clock, () => {
         if (i === 0) this.#dequeue(to, lane, bytes);

@@ -21,7 +21,7 @@ export class SeededRandom implements Random {
     return this.#next() < (percent / 100) * 2 ** 32;
   }
 
-  /** Derives an independent generator from the current state and a label, without advancing. */
+  /** Derives an independent generator from `label`. This generator's state does not change. */
   fork(label: string): SeededRandom {
     return new SeededRandom(crc32(label, this.#state));
   }

@@ -2,17 +2,17 @@
 import type { Clock } from '../ports/clock.ts';
 import { EventQueue } from './event-queue.ts';
 
-const epochMs = 1_700_000_000_000;
+const wallStartMs = 1_700_000_000_000;
 /** Each callback takes a little time, so that timers still fire while replicas are busy. */
 const callbackMs = 0.01;
 
 /**
  * Simulated time for ordinary async tests. Give one instance to every replica and client of a test.
  * Callbacks from `defer` run on the real event loop. When none is pending, the clock jumps to its
- * next timer, so an election timeout costs no real time and a slow machine cannot cause one.
+ * next timer, so an election timeout costs no real time and a slow machine cannot trigger one.
  *
- * The clock does not know about real I/O and would run ahead of it. Use it with the in-memory ports
- * only.
+ * The clock cannot see real I/O and would run ahead of it. Use it only with the in-memory stores
+ * and transports.
  */
 export class SimulatedClock implements Clock {
   #timers = new EventQueue();
@@ -27,7 +27,7 @@ export class SimulatedClock implements Clock {
   }
 
   wallMs(): number {
-    return epochMs + Math.floor(this.#nowMs);
+    return wallStartMs + Math.floor(this.#nowMs);
   }
 
   everyMs(periodMs: number, tick: () => void): () => void {
@@ -65,8 +65,8 @@ export class SimulatedClock implements Clock {
   }
 
   /**
-   * Resolves once `condition` returns true; it is called after every turn of the event loop.
-   * Rejects if it throws, or after `timeoutMs` of simulated time with an error that quotes `what`.
+   * Resolves once `condition` returns true, checking after every pass of the event loop. Rejects if
+   * `condition` throws, or after `timeoutMs` of simulated time with an error that quotes `what`.
    */
   until(what: string, condition: () => boolean, timeoutMs = 20_000): Promise<void> {
     const deadlineMs = this.#nowMs + timeoutMs;
@@ -88,12 +88,12 @@ export class SimulatedClock implements Clock {
     });
   }
 
-  /** Drops every timer. A replica that was never closed would otherwise keep a core busy. */
+  /** Drops every timer. A replica that was never closed would otherwise keep the CPU busy. */
   cancelTimers(): void {
     this.#timers = new EventQueue();
   }
 
-  /** Runs at most one timer per turn, so that promises settle between timers as they do in Node. */
+  /** Runs at most one timer per event loop pass, so that promises settle in between, as in Node. */
   readonly #step = (): void => {
     for (const check of this.#conditions) check();
     const isIdle = this.#pendingCallbacks === 0 && !this.#wasBusy;

@@ -1,4 +1,4 @@
-/** Runs a state machine as a replica would, but without consensus, for testing layers. */
+/** Runs a state machine without consensus, for testing extensions such as snapshots. */
 import { sealBatch } from '../codec/batch.ts';
 import { encodeSegment, type SegmentSession } from '../codec/segment.ts';
 import { StateMachineRunner } from '../application/state-machine-runner.ts';
@@ -59,8 +59,8 @@ export class StandaloneLog {
 }
 
 /**
- * Executes slots on a state machine exactly as a replica does, including sessions and group time,
- * but without the protocol. Each new slot advances group time by one millisecond.
+ * Executes slots on a state machine exactly as a replica does, including sessions, but without the
+ * protocol. Each new batch has a timestamp one millisecond after the previous one.
  */
 export class StandaloneMachine {
   readonly log: StandaloneLog;
@@ -87,19 +87,20 @@ export class StandaloneMachine {
 
   /** Executes commands in the next slot, as if another replica had proposed them. */
   execute(...commands: readonly (Uint8Array | string)[]): Slot {
-    return this.executeValue(this.#sealCommands(commands, undefined));
+    return this.executeValue(this.#encodeCommands(commands, undefined));
   }
 
   /** Like `execute`, but within a session. */
   executeInSession(session: SegmentSession, ...commands: readonly (Uint8Array | string)[]): Slot {
-    return this.executeValue(this.#sealCommands(commands, session));
+    return this.executeValue(this.#encodeCommands(commands, session));
   }
 
-  /** Opens a session in the next slot. `ttlMs` is measured in leader time. */
+  /** Opens a session in the next slot. `ttlMs` counts only time during which there is a leader. */
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
+    // The proposer (`origin`) is an arbitrary other replica, and `epoch` identifies its start.
     const header = { origin: 9, epoch: 1, firstSequence: 1, isControl: true };
-    const slot = this.executeValue(this.#sealSegments([encodeSegment(header, [control])]));
+    const slot = this.executeValue(this.#encodeBatch([encodeSegment(header, [control])]));
     return { slot, offset: 0 };
   }
 
@@ -115,24 +116,25 @@ export class StandaloneMachine {
     this.#snapshots?.onExecuted(slot, value);
   }
 
-  /** Appends a sealed batch to the log and executes it. */
+  /** Appends an encoded batch to the log and executes it. */
   executeValue(value: Value): Slot {
     const slot = this.log.append(value);
     this.replay(slot, value);
     return slot;
   }
 
-  #sealCommands(
+  #encodeCommands(
     commands: readonly (Uint8Array | string)[],
     session: SegmentSession | undefined,
   ): Value {
     const header = { origin: 9, epoch: 1, firstSequence: 1, session };
     const bytes = commands.map((c) => (typeof c === 'string' ? Buffer.from(c) : c));
-    return this.#sealSegments(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
+    return this.#encodeBatch(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
   }
 
-  #sealSegments(segments: readonly Uint8Array[]): Value {
-    const stampMs = this.#runner.timeMs + 1;
-    return sealBatch(stampMs, { configuration: 1, round: 1, proposer: 1 }, segments);
+  /** Encodes a batch from command segments, each a run of commands from one proposer. */
+  #encodeBatch(segments: readonly Uint8Array[]): Value {
+    const timestampMs = this.#runner.timeMs + 1;
+    return sealBatch(timestampMs, { configuration: 1, round: 1, proposer: 1 }, segments);
   }
 }

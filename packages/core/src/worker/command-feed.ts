@@ -1,6 +1,7 @@
 /**
- * Sends execution progress, reads and commands from the application to the engine thread. Commands
- * beyond the engine's staging limit stay with the application, where they can still be rejected.
+ * Sends execution progress, reads and commands from the state machine's thread (the application) to
+ * the protocol's worker thread (the engine). The engine buffers at most `stagedBytesMax` of
+ * commands. The rest stay in the application's queue, where they can still be rejected.
  */
 import type { Limits } from '../limits.ts';
 import type { LocalApplication } from '../application/local-application.ts';
@@ -21,6 +22,7 @@ export interface CommandFeedOptions {
   readonly application: LocalApplication;
   readonly ring: RingWriter;
   readonly sharedStatus: SharedStatusReader;
+  /** Tracks how many more bytes of commands the engine can buffer. */
   readonly credit: StagingCredit;
   readonly limits: Limits;
 }
@@ -32,14 +34,14 @@ export class CommandFeed {
   #reportedThrough: Slot;
   #unsentRead: ReadId | undefined;
   #canceledReads: ReadId[] = [];
-  /** Segments that count as sent but have not yet fit into the ring. */
+  /** Command segments (encoded runs of commands) that are marked as sent but await ring space. */
   #segments: (readonly Uint8Array[])[] = [];
 
   /** `executedThrough` is the progress that the engine already knows about. */
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
     this.#reportedThrough = executedThrough;
-    // Half a batch, which is the leader's own share when it also has forwarded commands.
+    // Half a batch, because the leader may need the rest for commands from followers.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));
     this.#bytesMax = Math.max(1, Math.floor(options.limits.batchBytesMax / 2));
   }

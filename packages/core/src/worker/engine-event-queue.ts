@@ -1,6 +1,6 @@
 /**
- * Queues engine events for an application that may be stalled. Only one message is in flight at a
- * time, and a full queue is coalesced so that memory stays bounded.
+ * Queues events from the protocol's worker thread for the application thread, which may be stalled.
+ * Only one message is in flight at a time, and a full queue is coalesced to bound its memory.
  */
 import type { EngineEvent } from './messages.ts';
 
@@ -53,8 +53,8 @@ export class EngineEventQueue {
 }
 
 /**
- * Drops log lines, all but the latest event per peer, and role changes before the last end of a
- * leadership. The remaining events lead to the same leader, peers and configuration.
+ * Drops log lines, all but the latest event per peer, and role changes that precede the last
+ * `leadership-ended`. The remaining events lead to the same leader, peers and configuration.
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');

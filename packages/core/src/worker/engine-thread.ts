@@ -1,4 +1,4 @@
-/** The entry point of the engine's worker thread, which runs the protocol, log and transport. */
+/** The entry point of the worker thread that runs the engine: the protocol, log and transport. */
 import { workerData } from 'node:worker_threads';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
@@ -10,8 +10,9 @@ import { EngineWorker } from './engine-worker.ts';
 import { transferListOf } from './transfer-list.ts';
 import type { EngineThreadData, WorkerRequest } from './messages.ts';
 
-const { port, log, transport, layers, ...data } = workerData as EngineThreadData;
+const { port: messagePort, log, transport, layers, ...data } = workerData as EngineThreadData;
 
+// `remotePort` rebuilds the factory of a log, transport or plug-in layer from its description.
 const worker = new EngineWorker({
   data,
   ports: {
@@ -25,11 +26,11 @@ const worker = new EngineWorker({
   clock: systemClock,
   random: systemRandom,
   send: (response) => {
-    port.postMessage(response, transferListOf(response));
-    if (response.kind === 'closed') port.close();
+    messagePort.postMessage(response, transferListOf(response));
+    if (response.kind === 'closed') messagePort.close();
   },
 });
-port.on('message', (request: WorkerRequest) => worker.onMessage(request));
-// Without its application the replica cannot execute anything, so it must not remain leader.
-port.on('close', () => void worker.close());
+messagePort.on('message', (request: WorkerRequest) => worker.onMessage(request));
+// Without the state machine's thread the replica can execute nothing, so it must not stay leader.
+messagePort.on('close', () => void worker.close());
 void worker.open();

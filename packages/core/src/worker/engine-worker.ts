@@ -1,4 +1,4 @@
-/** Runs on the engine thread: connects a LocalEngine to the application on the other thread. */
+/** Hosts the engine (protocol, log and transport) on a worker thread. */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { LocalEngine } from '../engine/local-engine.ts';
 import { type Instrumentation, createInstrumentation } from '../metrics/instrumentation.ts';
@@ -43,6 +43,7 @@ export class EngineWorker {
   readonly #context: PortContext;
   readonly #instrumentation: Instrumentation;
   readonly #events: EngineEventQueue;
+  /** Stands in for the state machine and its callers, which are on the main thread. */
   readonly #application: RemoteApplication;
   readonly #sharedStatus: SharedStatusWriter;
   readonly #stopTicks: () => void;
@@ -50,20 +51,20 @@ export class EngineWorker {
   #resources: EngineResources | undefined;
   #feed: SlotFeed | undefined;
   #engine: LocalEngine | undefined;
-  /** The application has opened its state machine and accepts slots. */
+  /** True once `begin` has arrived: the state machine is open and accepts slots. */
   #hasBegun = false;
   /** The engine starts once the application has executed through this slot. */
   #replayThrough: Slot = 0;
   #isRunning = false;
   #resetCount = 0;
-  #statusAtMs = 0;
-  #metricsAtMs = -Infinity;
+  #lastStatusMs = 0;
+  #lastMetricsMs = -Infinity;
   #metrics = emptyMetrics;
   #closing: Promise<void> | undefined;
 
   constructor(options: EngineWorkerOptions) {
     this.#options = options;
-    const { data, ports, clock, random, send } = options;
+    const { data, ports: factories, clock, random, send } = options;
     const { group, self, limits, timings, shared } = data;
     this.#events = new EngineEventQueue((events) => send({ kind: 'events', events }));
     const logger = createRemoteLogger((event) => this.#events.add(event));
@@ -80,7 +81,7 @@ export class EngineWorker {
         this.#engine?.wake();
       },
       onReadsReady: (reads) => send({ kind: 'reads-ready', reads }),
-      hasLayers: ports.layers.length > 0,
+      hasLayers: factories.layers.length > 0,
       onLayerRequest: (channel, request) => send({ kind: 'layer-request', channel, request }),
       onSnapshotInstalled: (slot) => send({ kind: 'installed', slot }),
       onTurnEnd: () => this.#onTurnEnd(),
@@ -91,9 +92,9 @@ export class EngineWorker {
 
   /** Opens the log and transport and sends `opened`. On failure, reports the error and closes. */
   async open(): Promise<void> {
-    const { data, ports, send } = this.#options;
+    const { data, ports: factories, send } = this.#options;
     try {
-      this.#opening = openPorts(ports, this.#context);
+      this.#opening = openPorts(factories, this.#context);
       const resources = await this.#opening;
       this.#resources = resources;
       const { restored, info, membership } = resources.recovered;
@@ -147,7 +148,7 @@ export class EngineWorker {
         return this.#bootstrap(request);
       case 'reset-metrics':
         this.#resetCount += 1;
-        this.#metricsAtMs = -Infinity;
+        this.#lastMetricsMs = -Infinity;
         this.#instrumentation.metrics.snapshot({}, true);
         return;
       case 'close':
@@ -211,7 +212,7 @@ export class EngineWorker {
     try {
       this.#pollApplication();
       this.#feed?.pump();
-      if (this.#isRunning && this.#options.clock.nowMs() - this.#statusAtMs >= statusIntervalMs)
+      if (this.#isRunning && this.#options.clock.nowMs() - this.#lastStatusMs >= statusIntervalMs)
         this.#publishStatus();
     } catch (error) {
       this.#fail(error);
@@ -232,8 +233,8 @@ export class EngineWorker {
     const { metrics } = this.#instrumentation;
     this.#publishLeaderInfo();
     const nowMs = this.#options.clock.nowMs();
-    if (nowMs - this.#metricsAtMs >= metricsIntervalMs) {
-      this.#metricsAtMs = nowMs;
+    if (nowMs - this.#lastMetricsMs >= metricsIntervalMs) {
+      this.#lastMetricsMs = nowMs;
       const { appendUs, decideUs, turnDelayUs, turnUs } = metrics.snapshot({}, false);
       this.#metrics = { appendUs, decideUs, turnDelayUs, turnUs };
     }
@@ -246,7 +247,7 @@ export class EngineWorker {
     };
     const resetCount = this.#resetCount;
     const update = { status: { ...status, counters }, metrics: this.#metrics, resetCount };
-    if (this.#sharedStatus.tryWriteStatus(update)) this.#statusAtMs = nowMs;
+    if (this.#sharedStatus.tryWriteStatus(update)) this.#lastStatusMs = nowMs;
     return update;
   }
 

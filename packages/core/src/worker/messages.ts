@@ -1,4 +1,7 @@
-/** The messages and ring records exchanged between the application and engine threads. */
+/**
+ * The messages and ring buffer records between the application thread (the state machine) and the
+ * engine thread (the protocol). A layer is a plug-in with a part on each; `channel` is its ID.
+ */
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
@@ -23,7 +26,7 @@ export interface SharedBuffers {
   readonly slots: SharedArrayBuffer;
   readonly commands: SharedArrayBuffer;
   readonly status: SharedArrayBuffer;
-  /** One word: the bytes of segments that the engine has taken or dropped, modulo 2^32. */
+  /** One word, for flow control: the command bytes that the engine has consumed, modulo 2^32. */
   readonly staged: SharedArrayBuffer;
 }
 
@@ -41,6 +44,7 @@ export interface EngineThreadData {
   readonly slow: SlowThresholds;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
+  /** A random number that identifies this run of the replica. */
   readonly epoch: number;
 }
 
@@ -64,13 +68,13 @@ export type EngineEvent =
 export type WorkerResponse =
   /** The ring has new slots, and the application had requested a wakeup. */
   | { readonly kind: 'wake' }
-  /** The ports are open, and the engine is waiting for `begin`. */
+  /** The log and transport are open, and the engine is waiting for `begin`. */
   | {
       readonly kind: 'opened';
       readonly store: StoreId;
       /** The group that the log belongs to, if any. */
       readonly group: GroupId | undefined;
-      /** The state that the group was bootstrapped from, if any. */
+      /** The backup that the group was bootstrapped from, if any. */
       readonly initialState: InitialState | undefined;
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;

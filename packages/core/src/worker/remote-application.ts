@@ -1,4 +1,4 @@
-/** Runs on the engine thread: a proxy for the application on the other thread. */
+/** The worker thread's proxy for the application: the state machine and its callers. */
 import { requires } from '@rsl/contracts';
 import type { ReplicaEvents } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
@@ -22,13 +22,14 @@ import {
 } from './messages.ts';
 
 export interface RemoteApplicationOptions {
+  /** A random number that identifies this run of the replica. */
   readonly epoch: number;
   readonly commands: RingReader;
   readonly staged: SharedArrayBuffer;
   readonly feed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /** If true, a layer may load a snapshot and so jump ahead of the slots that were sent. */
+  /** True if there are layers (plug-ins), which may load a snapshot beyond the slots sent. */
   readonly hasLayers: boolean;
   readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
@@ -46,7 +47,7 @@ export class RemoteApplication implements Application {
     wakeAtMs: undefined,
     sessions: { nextExpiryInMs: undefined },
   };
-  /** The application's pending work is not visible from here, so the group never quiesces. */
+  /** The application's pending work is not visible from here, so heartbeats are never paused. */
   readonly isIdle = false;
   /** Application reads that the engine has not yet taken. */
   #queuedReads: ReadId[] = [];
@@ -161,7 +162,7 @@ export class RemoteApplication implements Application {
       'remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)',
       () => !hasLayers,
     );
-    // Progress from a loaded snapshot may arrive early; it counts only once it is installed.
+    // Progress beyond the sent slots comes from a snapshot. Ignore it until `onSnapshotInstalled`.
     const executedThrough = Math.min(progress.executedThrough, sentThrough);
     Object.assign(this.progress, progress, { executedThrough });
   }

@@ -1,4 +1,4 @@
-/** Runs on the application thread: a proxy for the engine on the worker thread. */
+/** The main thread's proxy for the engine: the protocol, log and transport on a worker thread. */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
@@ -35,14 +35,13 @@ export interface RemoteEngineOptions {
   readonly timings: Timings;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** The counters of the application thread. */
   readonly counters: Counters;
   readonly send: (request: WorkerRequest) => void;
   /** Called after a failure in the application has stopped the replica. */
   readonly onFailure: (error: RslError) => void;
 }
 
-/** After executing slots for this long, yield to the event loop. */
+/** The longest that one call of `#turn` executes slots before it yields to the event loop. */
 const turnMsMax = 5;
 
 interface PendingBootstrap {
@@ -58,6 +57,7 @@ export class RemoteEngine implements Engine {
   readonly #bootstraps = new Map<number, PendingBootstrap>();
   readonly #stopTicks: () => void;
   #lastCallId = 0;
+  /** Metrics resets requested. Published metrics are stale until the engine has applied as many. */
   #resetCount = 0;
   #isTurnScheduled = false;
   #stopped: { readonly failure: RslError | undefined } | undefined;
@@ -225,11 +225,11 @@ export class RemoteEngine implements Engine {
     const { application, clock } = this.#options;
     const executeRecord = (_: number, bytes: Uint8Array): void => {
       const { slot, live, value } = readSlot(bytes);
-      // The slot was in flight when a layer loaded a later snapshot.
+      // The slot was still in the ring when a later snapshot was loaded.
       if (slot <= application.progress.executedThrough) return;
       application.execute(slot, value, live);
     };
-    // A layer is loading a snapshot. Slots stay in the ring until it has finished.
+    // While a snapshot is being loaded, slots stay in the ring.
     if (application.isLoading) return;
     const untilMs = clock.nowMs() + turnMsMax;
     do {

@@ -1,4 +1,4 @@
-/** Forwards log lines from the engine thread to the application's logger. */
+/** Forwards log lines from the worker thread to the user's logger on the main thread. */
 import { inspect } from 'node:util';
 import type { Logger } from '../ports/logger.ts';
 import { serializeError, type SerializedError, deserializeError } from './serialized-error.ts';
@@ -28,7 +28,7 @@ const isPlain = (value: unknown): boolean =>
   plainTypes.includes(typeof value) ||
   (Array.isArray(value) && value.every(isPlain));
 
-/** Writes a forwarded line on the application thread. */
+/** Writes a forwarded line on the main thread. */
 export function writeLogEvent(logger: Logger, line: Extract<EngineEvent, { kind: 'log' }>): void {
   const entries = Object.entries(line.fields).map(([name, value]) => {
     const { serializedError } = (value ?? {}) as { readonly serializedError?: SerializedError };

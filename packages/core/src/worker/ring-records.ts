@@ -1,4 +1,4 @@
-/** Encodes ring records. Both threads are in one process, so numbers use native byte order. */
+/** Encodes the records that two threads exchange through ring buffers, in native byte order. */
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -7,6 +7,7 @@ import type { ExecutionProgress } from '../boundary.ts';
 
 export interface SlotRecord {
   readonly slot: Slot;
+  /** False if the slot is being replayed from the log at startup. */
   readonly live: boolean;
   readonly value: Value;
 }
@@ -27,7 +28,7 @@ const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => 
   proposer,
 ];
 
-/** Encodes a segment with the ballot of the leader that it is meant for. */
+/** Encodes a command segment (a run of commands) with the ballot of the leader it is meant for. */
 export const writeSegment = (ballot: Ballot, segment: Uint8Array): readonly Uint8Array[] => [
   bytesOf(ballotNumbers(ballot)),
   segment,
@@ -38,12 +39,12 @@ export function readSegment(bytes: Uint8Array): { ballot: Ballot; segment: Uint8
   return { ballot: { configuration, round, proposer }, segment: copyBytes(bytes, 24) };
 }
 
-/** Encodes an undefined deadline. */
-const never = Infinity;
+/** Stands for an undefined deadline. */
+const noDeadline = Infinity;
 
 export function writeProgress(progress: ExecutionProgress): readonly Uint8Array[] {
-  const { executedThrough, timeMs, highestBatchBallot, wakeAtMs = never } = progress;
-  const { nextExpiryInMs = never } = progress.sessions;
+  const { executedThrough, timeMs, highestBatchBallot, wakeAtMs = noDeadline } = progress;
+  const { nextExpiryInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
   return [bytesOf([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs])];
 }
@@ -55,8 +56,8 @@ export function readProgress(bytes: Uint8Array): ExecutionProgress {
     executedThrough,
     timeMs,
     highestBatchBallot: { configuration, round, proposer },
-    wakeAtMs: numbers[5] === never ? undefined : numbers[5],
-    sessions: { nextExpiryInMs: numbers[6] === never ? undefined : numbers[6] },
+    wakeAtMs: numbers[5] === noDeadline ? undefined : numbers[5],
+    sessions: { nextExpiryInMs: numbers[6] === noDeadline ? undefined : numbers[6] },
   };
 }
 

@@ -4,12 +4,12 @@
  * The memory holds four control words and then a power-of-two buffer. `head` and `tail` count bytes
  * modulo 2^32. A record is a length word, a kind word and a payload padded to eight bytes. Records
  * never wrap, so they can be read in place; large ones are split into fragments. Only the reader
- * advances `head` and only the writer `tail`, atomically and after touching the bytes, so a record
- * is never seen incomplete or overwritten unread.
+ * advances `head`, and only the writer advances `tail`. Each does so atomically, after it has
+ * finished with the bytes, so a record is never read while incomplete or overwritten while unread.
  */
 import { ensures, requires } from '@rsl/contracts';
 
-const word = { head: 0, tail: 1, wantsWakeup: 2 } as const;
+const wordIndex = { head: 0, tail: 1, wantsWakeup: 2 } as const;
 const controlBytes = 16;
 const headerBytes = 8;
 /** The kind of the record that fills the end of the buffer when the next one does not fit. */
@@ -44,13 +44,13 @@ class Ring {
 
   /** Bytes written and not yet read, headers and padding included. */
   get usedBytes(): number {
-    const used = (Atomics.load(this.control, word.tail) - this.loadHead()) >>> 0;
+    const used = (Atomics.load(this.control, wordIndex.tail) - this.loadHead()) >>> 0;
     ensures(() => used <= this.capacity, 'ring-1 unread records are never overwritten');
     return used;
   }
 
   protected loadHead(): number {
-    return Atomics.load(this.control, word.head);
+    return Atomics.load(this.control, wordIndex.head);
   }
 
   protected offsetOf(position: number): number {
@@ -102,7 +102,7 @@ export class RingWriter extends Ring {
 
   #write(kind: number, length: number, parts: readonly Uint8Array[]): boolean {
     const needed = headerBytes + alignTo8(length);
-    const tail = Atomics.load(this.control, word.tail);
+    const tail = Atomics.load(this.control, wordIndex.tail);
     let offset = this.offsetOf(tail);
     const toEnd = this.capacity - offset;
     const skipped = needed > toEnd ? toEnd : 0;
@@ -117,9 +117,9 @@ export class RingWriter extends Ring {
       this.bytes.set(part, cursor);
       cursor += part.length;
     }
-    Atomics.store(this.control, word.tail, tail + skipped + needed);
+    Atomics.store(this.control, wordIndex.tail, tail + skipped + needed);
     // The flag is checked after storing the tail; see `requestWakeup`.
-    if (Atomics.exchange(this.control, word.wantsWakeup, 0) === 1) this.#wake();
+    if (Atomics.exchange(this.control, wordIndex.wantsWakeup, 0) === 1) this.#wake();
     return true;
   }
 
@@ -132,18 +132,18 @@ export class RingWriter extends Ring {
 export class RingReader extends Ring {
   #fragments: Uint8Array[] = [];
 
-  /** Passes the next record to `visit`, or returns false. The bytes are valid only in the call. */
+  /** Passes the next record to `visit`, or returns false. `visit` must not retain the bytes. */
   read(visit: (kind: number, bytes: Uint8Array) => void): boolean {
     for (;;) {
       const head = this.loadHead();
-      if (head === Atomics.load(this.control, word.tail)) return false;
+      if (head === Atomics.load(this.control, wordIndex.tail)) return false;
       const offset = this.offsetOf(head);
       const length = this.view.getUint32(offset, true);
       const kind = this.view.getUint32(offset + 4, true);
       const start = offset + headerBytes;
       const next = head + headerBytes + alignTo8(length);
       if (kind === paddingKind) {
-        Atomics.store(this.control, word.head, next);
+        Atomics.store(this.control, wordIndex.head, next);
         continue;
       }
       const bytes = this.bytes.subarray(start, start + length);
@@ -153,17 +153,17 @@ export class RingReader extends Ring {
         this.#fragments = [];
         visit(kind, new Uint8Array(whole.buffer, whole.byteOffset, whole.length));
       } else visit(kind, bytes);
-      Atomics.store(this.control, word.head, next);
+      Atomics.store(this.control, wordIndex.head, next);
       if (kind < moreFlag) return true;
     }
   }
 
   /** Requests a wakeup on the next write. Returns false if a record is already available. */
   requestWakeup(): boolean {
-    Atomics.store(this.control, word.wantsWakeup, 1);
-    // Set the flag before reading the tail: a concurrent writer either sees it or is seen here.
-    if (this.loadHead() === Atomics.load(this.control, word.tail)) return true;
-    Atomics.store(this.control, word.wantsWakeup, 0);
+    Atomics.store(this.control, wordIndex.wantsWakeup, 1);
+    // Set the flag first, so a concurrent writer either sees the flag or has its tail seen here.
+    if (this.loadHead() === Atomics.load(this.control, wordIndex.tail)) return true;
+    Atomics.store(this.control, wordIndex.wantsWakeup, 0);
     return false;
   }
 }

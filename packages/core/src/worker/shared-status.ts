@@ -1,6 +1,6 @@
 /**
- * The engine's latest status and leader, in shared memory. Unlike messages, these do not pile up
- * while the application thread is blocked.
+ * The replica's latest status and leader, which the protocol's worker thread publishes in shared
+ * memory. Unlike messages, updates do not pile up while the reading thread is blocked.
  */
 import { deserialize, serialize } from 'node:v8';
 import { requires } from '@rsl/contracts';
@@ -18,18 +18,19 @@ export interface LeaderInfo {
 export interface StatusUpdate {
   readonly status: EngineStatus;
   readonly metrics: EngineMetrics;
-  /** How many metrics resets the engine has applied. */
+  /** How many metrics resets the worker thread has applied. */
   readonly resetCount: number;
 }
 
-const none = new Histogram().distribution();
-export const emptyMetrics = { appendUs: none, decideUs: none, turnDelayUs: none, turnUs: none };
+const zero = new Histogram().distribution();
+export const emptyMetrics = { appendUs: zero, decideUs: zero, turnDelayUs: zero, turnUs: zero };
 
+/** The index of each 32-bit control word. The serialized status follows these words. */
 const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lock: 5, length: 6 };
 const controlBytes = 32;
 const flag = { hasLeader: 1, refusesCommands: 2 } as const;
 const KiB = 1_024;
-/** Allows 16 addresses per member, with names and values of 1,024 two-byte characters each. */
+/** Fits 16 addresses per member, each with a name and a value of 1,024 two-byte characters. */
 const memberBytesMax = 64 * KiB;
 const membersCap = 256;
 const attemptsMax = 1_000;

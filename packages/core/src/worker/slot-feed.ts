@@ -1,7 +1,8 @@
 /**
- * Sends decided slots, in order, to an application that may be slow or stalled. When the ring is
- * full, the feed buffers nothing: it tracks only the last slot sent and the last dispatched, and
- * reads the gap from the log once the ring has space.
+ * Sends decided slots, in order, through a ring buffer to the state machine's thread, which may be
+ * slow or stalled. The protocol *dispatches* each decided slot to this feed. When the ring is full,
+ * the feed buffers nothing: it tracks only the last slot dispatched and the last slot sent, and
+ * reads the slots between them from the log once the ring has space.
  */
 import { ensures, requires } from '@rsl/contracts';
 import { missingSlotError } from '../errors/missing-slot.ts';
@@ -26,9 +27,10 @@ export class SlotFeed {
   readonly #options: SlotFeedOptions;
   #sentThrough: Slot = 0;
   #dispatchedThrough: Slot = 0;
-  /** Slots up to this one were decided before startup, and are sent as not live. */
+  /** Slots up to this one were decided before startup, and are marked as replayed (not `live`). */
   #replayThrough: Slot = 0;
   #isReading = false;
+  /** Counts calls of `skipThrough`, so that a log read can detect that it is obsolete. */
   #skipCount = 0;
   #isStopped = false;
   /** The number of log reads made to replay slots or to catch up after a full ring. */
@@ -46,10 +48,10 @@ export class SlotFeed {
     return this.#dispatchedThrough;
   }
 
-  /** The application has executed through `sent`, and the log is decided through `decided`. */
-  start(sent: Slot, decided: Slot): void {
-    this.#sentThrough = sent;
-    this.#dispatchedThrough = Math.max(sent, decided);
+  /** Starts after `executed`, the last executed slot. The log is decided through `decided`. */
+  start(executed: Slot, decided: Slot): void {
+    this.#sentThrough = executed;
+    this.#dispatchedThrough = Math.max(executed, decided);
     this.#replayThrough = decided;
     this.pump();
   }
@@ -80,7 +82,7 @@ export class SlotFeed {
     this.logReadCount += 1;
     const through = this.#dispatchedThrough;
     const from = this.#sentThrough + 1;
-    // A slot can be dispatched before it is durable here, when the log still has an older vote.
+    // Until a dispatched slot is durable, the log may still hold an older vote for it, so wait.
     const skipCount = this.#skipCount;
     this.#options.whenDurable(() => this.#read(from, through, skipCount));
   }

@@ -1,8 +1,8 @@
 /**
- * Holds the application's commands on the engine thread. Each segment is bound to one ballot and
- * goes to that ballot's leader or is dropped. The application treats it as sent in that ballot and
- * requeues it after executing a batch from a higher one, so passing it to the next leader could
- * execute it twice.
+ * Buffers (stages) command segments, which are encoded runs of commands, on the protocol's worker
+ * thread until they can be proposed. Each segment is bound to one ballot, and either goes to that
+ * ballot's leader or is dropped. The application thread resends the commands itself once a batch of
+ * a higher ballot has executed, so passing the segment to the next leader could execute them twice.
  */
 import { ensures } from '@rsl/contracts';
 import type { CommandSource } from '../boundary.ts';
@@ -20,8 +20,8 @@ export class StagedSegments implements CommandSource {
   readonly #releasedBytes: Int32Array;
   #segments: StagedSegment[] = [];
   #bytes = 0;
-  /** If false, all segments have one ballot, so filtering need only check the first. */
-  #isMixed = false;
+  /** True if the segments may have different ballots. If false, checking the first is enough. */
+  #hasMixedBallots = false;
   /** The number of segments dropped because their ballot was superseded. */
   dropped = 0;
 
@@ -36,7 +36,8 @@ export class StagedSegments implements CommandSource {
 
   add(ballot: Ballot, bytes: Uint8Array): void {
     const [first] = this.#segments;
-    this.#isMixed = first !== undefined && (this.#isMixed || !sameBallot(first.ballot, ballot));
+    this.#hasMixedBallots =
+      first !== undefined && (this.#hasMixedBallots || !sameBallot(first.ballot, ballot));
     this.#segments.push({ ballot, bytes });
     this.#bytes += bytes.length;
   }
@@ -68,10 +69,10 @@ export class StagedSegments implements CommandSource {
 
   #retain(shouldRetain: (segment: StagedSegment) => boolean): void {
     const [first] = this.#segments;
-    if (first === undefined || (!this.#isMixed && shouldRetain(first))) return;
+    if (first === undefined || (!this.#hasMixedBallots && shouldRetain(first))) return;
     const dropped = this.#segments.filter((segment) => !shouldRetain(segment));
     this.#segments = this.#segments.filter(shouldRetain);
-    this.#isMixed = hasMixedBallots(this.#segments);
+    this.#hasMixedBallots = hasMixedBallots(this.#segments);
     this.dropped += dropped.length;
     this.#release(dropped);
   }
@@ -86,7 +87,7 @@ export class StagedSegments implements CommandSource {
 const hasMixedBallots = ([first, ...others]: readonly StagedSegment[]): boolean =>
   first !== undefined && others.some(({ ballot }) => !sameBallot(ballot, first.ballot));
 
-/** The application's side of the flow control: tracks how much more the engine may be sent. */
+/** Flow control on the application thread: tracks how many more bytes may be staged. */
 export class StagingCredit {
   readonly #releasedBytes: Int32Array;
   readonly #bytesMax: number;

@@ -1,4 +1,4 @@
-/** Starts a replica whose application and engine communicate by shared memory and messages. */
+/** Starts a replica whose engine (protocol, log and transport) runs on a worker thread. */
 import type { ReplicaOptions } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { ReplicaEventEmitter } from '../events.ts';
@@ -16,7 +16,7 @@ import { RemoteEngine } from './remote-engine.ts';
 import { allocateRing } from './ring.ts';
 import type { EngineThreadData, WorkerRequest } from './messages.ts';
 
-/** The startup data of an engine thread, apart from its ports. */
+/** An engine thread's startup data, without its MessagePort and its component factories. */
 export type RemoteEngineData = Omit<EngineThreadData, 'layers' | 'log' | 'port' | 'transport'>;
 
 export async function startRemoteEngine<C, R>(
@@ -87,7 +87,7 @@ function createEngineData<C, R>(
 ): RemoteEngineData {
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
-    // Twice the staging limit, so that staged commands never block progress and read records.
+    // Twice the limit on buffered commands, so that progress and read records always fit too.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
     staged: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),

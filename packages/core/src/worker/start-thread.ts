@@ -1,4 +1,4 @@
-/** Starts the engine on a worker thread. The state machine and callers stay on this thread. */
+/** Creates the worker thread that runs a replica's engine: its protocol, log and transport. */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { ReplicaOptions } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
@@ -35,6 +35,7 @@ export async function startThread<C, R>(
   );
 }
 
+/** Returns the description from which a worker thread can rebuild this factory (`Port`). */
 function requireRemote(option: string, { remote }: Port<unknown>): RemotePortSpec {
   if (remote !== undefined) return remote;
   const reason = 'cannot be opened on a worker thread because it has no `remote`';
@@ -58,7 +59,7 @@ function launchWorker(
     logger,
   );
   port.on('message', (response: WorkerResponse) => handle.onMessage(response));
-  // If this thread was busy, the exit can overtake the last messages, including the error.
+  // If this thread was busy, the exit event can arrive before the worker's last messages.
   const drainPort = (): void => {
     for (let next = receiveMessageOnPort(port); next; next = receiveMessageOnPort(port))
       handle.onMessage(next.message as WorkerResponse);

@@ -1,7 +1,7 @@
-/** Transfers layer payloads, such as snapshot chunks, between threads instead of copying them. */
+/** Moves the payloads of plug-in layers, such as snapshot chunks, between threads with no copy. */
 import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
-/** A layer's `bytes` are transferred only if they occupy their entire buffer. */
+/** A payload's `bytes` are transferred only if they occupy their entire buffer. */
 export function transferListOf(message: WorkerRequest | WorkerResponse): ArrayBuffer[] {
   const { bytes } = layerPayloadOf(message) as { readonly bytes?: unknown };
   if (!(bytes instanceof Uint8Array) || !(bytes.buffer instanceof ArrayBuffer)) return [];

@@ -1,4 +1,4 @@
-/** Tracks the lifecycle of an engine thread, from launch to exit. */
+/** Tracks the worker thread that runs the engine (protocol, log and transport) until it exits. */
 import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -9,7 +9,7 @@ import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
 export type OpenedResponse = Extract<WorkerResponse, { kind: 'opened' }>;
 
-/** The channel to an engine thread. */
+/** The means to message and terminate the worker thread. */
 export interface WorkerConnection {
   post(request: WorkerRequest): void;
   /** Called after the engine has closed its log and transport. */
@@ -19,9 +19,9 @@ export interface WorkerConnection {
 export class WorkerHandle {
   readonly #connection: WorkerConnection;
   readonly #logger: Logger;
-  /** Resolves when the engine has opened its ports. */
+  /** Resolves when the engine has opened its log and transport. */
   readonly opened: Promise<OpenedResponse>;
-  /** Resolves when replay has finished and the engine has started. */
+  /** Resolves when the log has been replayed and the engine has started. */
   readonly running: Promise<void>;
   readonly #exited: Promise<void>;
   #onOpened!: (response: OpenedResponse) => void;

@@ -40,7 +40,7 @@ test('executes every slot except the skipped one', () => {
   expect([executedThrough, skippedBatches, commandsExecuted]).toEqual([3, 1, 2]);
 });
 
-test('a skipped slot still advances group time and the highest batch ballot', () => {
+test('a skipped slot still advances replicated time and the highest batch ballot', () => {
   // Otherwise, skipping a slot would change which of the later batches are void.
   const { executed, runner } = createFixture([1]);
   runner.execute(1, sealBatch(50, ballot(3, 2), [remoteSegment('poison')]), true);

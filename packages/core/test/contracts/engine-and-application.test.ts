@@ -91,7 +91,7 @@ testViolation('executed-4 snapshots only move forward (P7)', () => {
   runner.install(5, snapshotState(10, 1));
 });
 
-testViolation('executed-5 a snapshot never lowers group time or the ballot (P10)', () => {
+testViolation('executed-5 a snapshot never lowers replicated time or the ballot (P10)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.install(5, snapshotState(10, 1));
   runner.install(6, snapshotState(9, 1));

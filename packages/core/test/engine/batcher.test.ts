@@ -176,7 +176,7 @@ test('dueInMs counts down to the next session expiry', () => {
   expect(createFixture().batcher.dueInMs).toBeUndefined();
 });
 
-test('dueInMs follows wakeAtMs on the wall clock until group time reaches it', () => {
+test('dueInMs follows wakeAtMs on the wall clock until replicated time reaches it', () => {
   const timer = { atMs: undefined as number | undefined };
   const machine = Object.assign(new DigestMachine(), { wakeAtMs: () => timer.atMs });
   const { batcher, execution, setWallMs } = createFixture(machine);

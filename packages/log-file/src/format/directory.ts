@@ -1,10 +1,10 @@
 /**
  * The layout of a log directory, and the identity file that ties it to one replica.
  *
- *   identity            format version, group, replica and store ID, as JSON with a checksum
+ *   identity            format version, group name, replica ID and store ID, as checksummed JSON
  *   0000000001.log …    segments, numbered without gaps
  *   spare-<n>           preallocated files, ready to become segments
- *   draft-<n>           incomplete files, deleted at the next start
+ *   draft-<n>           temporary files, deleted at the next start
  *   lock.<n>            see @rsl/storage/directory-lock
  */
 import { randomInt } from 'node:crypto';
@@ -19,7 +19,7 @@ import { abandonedStoreError, type Successor, parseSuccessor } from './successor
 
 const segmentName = /^([0-9]{10})\.log$/;
 const spareName = /^spare-[0-9]{1,10}$/;
-const draftName = /^draft-[0-9]{1,10}$/;
+const tempName = /^draft-[0-9]{1,10}$/;
 
 export const segmentFile = (directory: string, sequence: number): string =>
   path.join(directory, `${String(sequence).padStart(10, '0')}.log`);
@@ -50,7 +50,7 @@ export function listDirectory(directory: string): DirectoryListing {
   return {
     segments,
     spares: names.filter((name) => spareName.test(name)).map(toPath),
-    drafts: names.filter((name) => draftName.test(name)).map(toPath),
+    drafts: names.filter((name) => tempName.test(name)).map(toPath),
     hasIdentity: names.includes('identity'),
   };
 }
@@ -60,8 +60,8 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   try {
     makeDirectory(path.resolve(directory), files);
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
-    // The lock is not held yet, so the name is random, and far above the pool's draft numbers. A
-    // probe left by a crash is deleted like any other draft.
+    // The lock is not held yet, so the probe file gets a random number, far above those of other
+    // temporary files. If a crash leaves it behind, it is deleted at the next start.
     const probe = draftFile(directory, randomInt(probeNumberMin, probeNumberEnd));
     files.close(files.open(probe, 'create'));
     files.remove(probe);
@@ -90,11 +90,11 @@ function makeDirectory(directory: string, files: FileSystem): void {
 const isDirectory = (file: string): boolean =>
   fs.statSync(file, { throwIfNoEntry: false })?.isDirectory() ?? false;
 
-/** Creates or replaces a small file atomically and durably, by renaming a draft. */
+/** Creates or replaces a small file atomically and durably, by renaming a temporary file. */
 export function replaceFile(files: FileSystem, file: string, bytes: Uint8Array): void {
-  const draft = draftFile(path.dirname(file), 0);
-  runTask(files, { kind: 'write', file: draft, bytes });
-  runTask(files, { kind: 'rename', from: draft, to: file });
+  const temp = draftFile(path.dirname(file), 0);
+  runTask(files, { kind: 'write', file: temp, bytes });
+  runTask(files, { kind: 'rename', from: temp, to: file });
 }
 
 /** Wraps a system error from opening the log in a StorageError. Other errors pass through. */
@@ -128,9 +128,9 @@ export interface StoreIdentity {
   readonly group: string;
   readonly replica: ReplicaId;
   readonly store: StoreId;
-  /** The IDs that the store had before renewals, as far as its segments still carry them. */
+  /** The earlier store IDs that were still in segment headers when the ID last changed. */
   readonly formerly: readonly StoreId[];
-  /** Set if the store was abandoned for a new group. Such a store can never be opened again. */
+  /** Set if disaster recovery replaced the group with a new one. The log then cannot be opened. */
   readonly successor?: Successor;
 }
 

@@ -25,7 +25,7 @@ export interface FileSystem {
 
 export type Durability = 'durable' | 'none';
 
-/** Uses O_DSYNC, so that one call both writes and syncs, and any error belongs to that write. */
+/** Uses O_DSYNC: one system call both writes and syncs, so a sync error is tied to its write. */
 export function createFileSystem(durability: Durability): FileSystem {
   const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = fs.constants;
   const syncFlag = durability === 'durable' ? O_DSYNC : 0;
@@ -76,8 +76,8 @@ export function* zeroFillSteps(
   }
 }
 
-/** Allocates `draft` by writing `bytes` zeros, then renames it to `file`. */
-interface PrepareTask {
+/** Fills the file `temp` with `bytes` zeros, then renames it to `file`. */
+interface PreallocateTask {
   readonly kind: 'prepare';
   readonly draft: string;
   readonly file: string;
@@ -85,28 +85,28 @@ interface PrepareTask {
   readonly isDirect?: boolean;
 }
 
-/** The writer's file operations other than appending. */
+/** File operations other than appending. A spare is a preallocated file for a future segment. */
 export type FileTask =
-  | PrepareTask
-  /** Writes the segment header into a spare, and only then gives it the segment's name. */
+  | PreallocateTask
+  /** Writes the segment header into `spare`, and only then renames it to `file`. */
   | {
       readonly kind: 'activate';
       readonly spare: string;
       readonly file: string;
       readonly header: Uint8Array;
     }
-  /** Writes a small draft file, to be followed by a `rename`. */
+  /** Writes a small temporary file, to be followed by a `rename`. */
   | { readonly kind: 'write'; readonly file: string; readonly bytes: Uint8Array }
   /** Durably replaces `to`. */
   | { readonly kind: 'rename'; readonly from: string; readonly to: string }
   /** Recycles an obsolete segment as `spare`, or deletes it if `spare` is undefined. */
   | { readonly kind: 'retire'; readonly file: string; readonly spare: string | undefined };
 
-/** Runs a task, yielding wherever an append may be written in between. */
+/** Runs a task in steps. The caller may write appends between two steps. */
 export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
   switch (task.kind) {
     case 'prepare':
-      yield* prepare(files, task);
+      yield* preallocate(files, task);
       return;
     case 'activate': {
       const fd = files.open(task.spare, 'existing');
@@ -133,9 +133,9 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
   }
 }
 
-function* prepare(
+function* preallocate(
   files: FileSystem,
-  { bytes, draft, file, isDirect }: PrepareTask,
+  { bytes, draft, file, isDirect }: PreallocateTask,
 ): Generator<void> {
   checkFreeSpace(path.dirname(file), bytes);
   files.remove(draft);

@@ -1,6 +1,6 @@
-/** The segment header fields that identify the physical file, used to detect copies. */
+/** The file ID (device, inode, birth time) in a segment header, used to detect a copied file. */
 import { crc32 } from 'node:zlib';
-// The writer thread loads this file, and the index of @rsl/storage would pull in all of @rsl/core.
+// Import subpaths: the writer thread loads this file, and @rsl/storage itself loads @rsl/core.
 import { type ByteView, byteViewOf } from '@rsl/storage/byte-view';
 import type { FileOrigin } from '@rsl/storage/file-origin';
 
@@ -15,10 +15,10 @@ export function writeOrigin({ view }: ByteView, { device, inode, birthNs }: File
   view.setBigUint64(birthAt, birthNs, true);
 }
 
-/** Returns a copy of a segment header with `origin` set and the checksum updated. */
-export function headerWithOrigin(block: Uint8Array, origin: FileOrigin): Uint8Array {
+/** Returns a copy of a segment header with the file ID set and the checksum updated. */
+export function headerWithOrigin(block: Uint8Array, fileId: FileOrigin): Uint8Array {
   const memory = byteViewOf(Uint8Array.from(block));
-  writeOrigin(memory, origin);
+  writeOrigin(memory, fileId);
   memory.view.setUint32(4, crc32(memory.bytes.subarray(8)), true);
   return memory.bytes;
 }

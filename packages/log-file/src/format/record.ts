@@ -1,25 +1,28 @@
 /**
- * The encoding of an append group, the records that one append stores atomically. Integers are
- * little-endian, and a u64 holds a safe integer. A group starts at a multiple of 64 bytes:
+ * The encoding of a write group: the records that one append stores atomically. Integers are
+ * little-endian, and a u64 holds a safe integer. A write group starts at a multiple of 64 bytes:
  *
- *   group header, 64 bytes             record header, 32 bytes, one per record
+ *   write group header, 64 bytes       record header, 32 bytes, one per record
  *    0 u32 magic "RSLg"                  0 u8  kind (1 … 13, in the order of `kinds`)
- *    4 u32 checksum of bytes 8 … 63      1 u8  flags (1: copied forward)
+ *    4 u32 checksum of bytes 8 … 63      1 u8  flags (1: relocated by compaction)
  *    8 u64 number: 1, 2, 3 …             2 u16 ballot: proposer
- *   16 u32 syncedSegment                 4 u32 ballot: configuration  (start: nonce, low 32 bits)
- *   20 u32 syncedOffset                  8 u32 ballot: round          (start: nonce, high 16 bits)
+ *   16 u32 syncedSegment                 4 u32 ballot: configuration
+ *   20 u32 syncedOffset                  8 u32 ballot: round
  *   24 u64 firstSlot                    12 u32 length of the value
  *   32 u32 record count                 16 u32 CRC-32 of the value
- *   36 u32 CRC-32 of record headers     20 u32 owner; 0 unless the log is shared
- *   40 u32 length of the whole group    24 u64 slot                   (start: count; lease: ms)
- *   44 u32 flags (1: carry-over)
+ *   36 u32 CRC-32 of record headers     20 u32 ownerId; 0 unless replicas share the log
+ *   40 u32 total length                 24 u64 slot
+ *   44 u32 flags (1: isCarryOver)
  *   48 u32 oldestNeededSegment         The values follow the record headers, and zeros pad
- *   52 u32 offset of this group        the group to its length.
+ *   52 u32 offset in the segment       the write group to its total length.
  *   56 u64 0
+ *
+ * A `start` record stores its nonce at offset 4 and its count in the slot field. A `lease` record
+ * stores its duration in the slot field.
  *
  * The header's checksum is seeded per segment and covers the offset, so a misdirected write or
  * stale data in a recycled file fails it. Record headers and values have separate checksums, so a
- * record can still be identified when its value is lost.
+ * record can still be identified when its value is corrupt.
  */
 import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
@@ -35,9 +38,9 @@ export const groupAlignment = 64;
 export const groupHeaderBytes = 64;
 export const recordHeaderBytes = 32;
 
-const groupMagic = 0x67_4c_53_52;
+const writeGroupMagic = 0x67_4c_53_52;
 const carryOverFlag = 1;
-const copiedFlag = 1;
+const relocatedFlag = 1;
 const two32 = 2 ** 32;
 
 export type FileRecord = LogRecord | SharedRecord;
@@ -67,13 +70,14 @@ export const leaseKind = 9;
 
 export interface GroupHeader {
   readonly number: number;
-  /** Everything before this segment and offset was synced before this group was written. */
+  /** Everything before this segment and offset was synced before this write group was written. */
   readonly syncedSegment: number;
   readonly syncedOffset: number;
+  /** The log's truncation point: lower slots are discarded. */
   readonly firstSlot: Slot;
-  /** Older segments can be reclaimed once this group is durable. */
+  /** Older segments can be reclaimed once this write group is durable. */
   readonly oldestNeededSegment: number;
-  /** True for a segment's first group, which repeats the state that outlives older segments. */
+  /** True for a segment's first write group, which repeats the promise and other metadata. */
   readonly isCarryOver: boolean;
   readonly offset: number;
 }
@@ -84,12 +88,12 @@ export interface StoredGroupHeader extends GroupHeader {
   readonly length: number;
 }
 
-/** A group with serialized values and a known size, ready for `encodeGroup`. */
+/** A write group with serialized values and a known size, ready for `encodeWriteGroup`. */
 export interface EncodedGroup {
   readonly records: readonly FileRecord[];
-  /** One owner number for all records, or one per record. */
+  /** In a shared log, the replica that each record belongs to. A single number applies to all. */
   readonly owners: number | readonly number[];
-  /** True if the records are copied forward from an older segment. */
+  /** True if compaction is moving these records out of an older segment. */
   readonly copied: boolean;
   /** One per record; empty for kinds without a value. */
   readonly values: readonly Uint8Array[];
@@ -107,40 +111,41 @@ export function buildAppendGroup(
   return { records, owners, copied, values, bytes: roundUp(bytes, groupAlignment) };
 }
 
-/** Of the shared-log kinds only `owner` has a value; `valueBytesOf` returns none for the rest. */
+/** `valueBytesOf` returns an empty array for the other shared-log kinds, which have no value. */
 const serializeValue = (record: FileRecord): Uint8Array =>
   record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
 
-/** Writes a group at `at`, except for the length and header checksum, which `sealGroup` adds. */
+/** Encodes at offset `at`, except for the length and checksum, which `sealWriteGroup` adds. */
 export function encodeGroup(
   target: ByteView,
   at: number,
-  group: EncodedGroup,
+  writeGroup: EncodedGroup,
   header: GroupHeader,
 ): void {
   const { view, bytes } = target;
-  const headersEnd = at + groupHeaderBytes + group.records.length * recordHeaderBytes;
+  const headersEnd = at + groupHeaderBytes + writeGroup.records.length * recordHeaderBytes;
   let recordAt = at + groupHeaderBytes;
   let valueAt = headersEnd;
-  group.records.forEach((record, i) => {
-    const value = group.values[i] as Uint8Array;
+  writeGroup.records.forEach((record, i) => {
+    const value = writeGroup.values[i] as Uint8Array;
     encodeRecord(view, recordAt, record, value);
-    if (group.copied) bytes[recordAt + 1] = copiedFlag;
-    const owner = typeof group.owners === 'number' ? group.owners : (group.owners[i] as number);
+    if (writeGroup.copied) bytes[recordAt + 1] = relocatedFlag;
+    const owner =
+      typeof writeGroup.owners === 'number' ? writeGroup.owners : (writeGroup.owners[i] as number);
     view.setUint32(recordAt + 20, owner, true);
     bytes.set(value, valueAt);
     recordAt += recordHeaderBytes;
     valueAt += value.length;
   });
-  bytes.fill(0, valueAt, at + group.bytes);
+  bytes.fill(0, valueAt, at + writeGroup.bytes);
 
   bytes.fill(0, at, at + groupHeaderBytes);
-  view.setUint32(at, groupMagic, true);
+  view.setUint32(at, writeGroupMagic, true);
   setUint53(view, at + 8, header.number);
   view.setUint32(at + 16, header.syncedSegment, true);
   view.setUint32(at + 20, header.syncedOffset, true);
   setUint53(view, at + 24, header.firstSlot);
-  view.setUint32(at + 32, group.records.length, true);
+  view.setUint32(at + 32, writeGroup.records.length, true);
   view.setUint32(at + 36, crc32(bytes.subarray(at + groupHeaderBytes, headersEnd)), true);
   view.setUint32(at + 44, header.isCarryOver ? carryOverFlag : 0, true);
   view.setUint32(at + 48, header.oldestNeededSegment, true);
@@ -212,14 +217,14 @@ function setBallot(view: DataView, at: number, ballot: Ballot): void {
   view.setUint32(at + 8, ballot.round, true);
 }
 
-/** Returns the header at `at` if it is valid and was written at `offset` of this segment. */
+/** Parses the header at `at` in the buffer, if it is valid and belongs at file offset `offset`. */
 export function readGroupHeader(
   { bytes, view }: ByteView,
   at: number,
   offset: number,
   seed: number,
 ): StoredGroupHeader | undefined {
-  if (view.getUint32(at, true) !== groupMagic) return undefined;
+  if (view.getUint32(at, true) !== writeGroupMagic) return undefined;
   const checksum = crc32(bytes.subarray(at + 8, at + groupHeaderBytes), seed);
   if (view.getUint32(at + 4, true) !== checksum) return undefined;
   const header: StoredGroupHeader = {
@@ -241,7 +246,7 @@ export function readGroupHeader(
 
 /** A cheap filter for use before `readGroupHeader`. */
 export const hasGroupMagic = (view: DataView, at: number): boolean =>
-  view.getUint32(at, true) === groupMagic;
+  view.getUint32(at, true) === writeGroupMagic;
 
 /** A parsed record header. */
 export interface StoredRecord {
@@ -257,8 +262,8 @@ export interface StoredRecord {
 }
 
 /**
- * Visits the records of a group with a valid header, reusing one object for all of them. Returns
- * false as soon as a record header is corrupt or `visit` returns false. Does not check values.
+ * Visits the records of a write group whose header is valid. One object is reused for all records.
+ * Returns false once a record header is corrupt or `visit` returns false. Does not check values.
  */
 export function forEachRecord(
   { bytes, view }: ByteView,
@@ -287,7 +292,7 @@ export function forEachRecord(
     record.length = view.getUint32(recordAt + 12, true);
     record.checksum = view.getUint32(recordAt + 16, true);
     record.owner = view.getUint32(recordAt + 20, true);
-    record.copied = bytes[recordAt + 1] === copiedFlag;
+    record.copied = bytes[recordAt + 1] === relocatedFlag;
     if (record.kind < 1 || record.kind > kinds.length || record.slot < 0) return false;
     if (record.valueAt + record.length > at + header.length) return false;
     if (!visit(record)) return false;
@@ -309,7 +314,7 @@ export const ballotAt = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + 2, true),
 });
 
-/** Returns undefined for an unparsable value or a shared-log kind. Slot values are not copied. */
+/** Returns undefined for an unparsable value or a shared-log kind. Slot values alias `bytes`. */
 export function decodeRecord(
   { bytes, view }: ByteView,
   stored: StoredRecord,

@@ -1,15 +1,16 @@
 /**
- * The header in the first block of a segment file. Append groups follow it. Little-endian:
+ * The header in the first block of a log segment file, little-endian. The rest of the file holds
+ * write groups, each of which contains the records of one atomic append.
  *
- *    0 u32 magic "RSLs"               28 u32 writeBytesMax: the limit for a multi-group write
+ *    0 u32 magic "RSLs"               28 u32 writeBytesMax
  *    4 u32 checksum of bytes 8 … 4095 32 u64 size of the file
- *    8 u32 format version, 1          40 u64 number of the first group
- *   12 u32 sequence: 1, 2, 3 …        48 u64 end of the previous segment; 0 in the first
+ *    8 u32 format version, 1          40 u64 number of the first write group
+ *   12 u32 sequence: 1, 2, 3 …        48 u64 previousEnd; 0 in the first segment
  *   16 8 bytes store ID               56 u64 device, 64 u64 inode, 72 u64 birth time; 0 if unknown
  *   24 u32 random salt                80 zeros
  *
- * The header is written only after the previous segment is fully durable. Invalid data before
- * `previousEnd` is therefore corruption, never a torn tail.
+ * The header is written only after the previous segment is fully durable. So in that segment,
+ * invalid data before offset `previousEnd` is corruption, never a torn write.
  */
 import { crc32 } from 'node:zlib';
 import type { StoreId } from '@rsl/core/protocol';
@@ -23,13 +24,14 @@ const segmentMagic = 0x73_4c_53_52;
 export interface SegmentHeader {
   readonly sequence: number;
   readonly store: StoreId;
-  /** Never sent anywhere, so a client cannot craft a value that passes as an append group. */
+  /** Seeds the checksums. It is secret, so a client cannot forge a write group inside a value. */
   readonly salt: number;
+  /** The size limit for a disk write that contains several write groups. */
   readonly writeBytesMax: number;
   readonly size: number;
   readonly firstGroupNumber: number;
   readonly previousEnd: number;
-  /** Filled in when the header is written to a file. */
+  /** Identifies the physical file, to detect a copy. Filled in when the header is written. */
   readonly origin: FileOrigin;
 }
 
@@ -73,7 +75,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
   };
 }
 
-/** Returns the initial value for the header checksum of every group in the segment. */
+/** Returns the initial value for the header checksum of every write group in the segment. */
 export function checksumSeedOf({ store, salt, sequence }: SegmentHeader): number {
   const { bytes, view } = byteViewOf(new Uint8Array(16));
   bytes.set(Buffer.from(store, 'hex'), 0);

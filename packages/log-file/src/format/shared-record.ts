@@ -1,26 +1,26 @@
-/** The bookkeeping records that only a shared log contains: owners, truncations and lost values. */
+/** The bookkeeping records that occur only in a log shared by the replicas of several groups. */
 import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 
-/** Marks a directory's identity as that of a shared log. No real replica has ID 0. */
+/** Placeholders for the group name and replica ID in a shared log's identity file. */
 export const sharedIdentity = { group: 'many groups', self: 0 };
 
-/** Describes an owner: one replica of one replica group that stores records in a shared log. */
+/** Describes an owner: a replica that has records in the log. The keys are stored as JSON. */
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;
-  /** A change of store ID starts a new incarnation at this point of the log. */
+  /** If this differs from the owner's previous entry, the store ID changed at this record. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
-  /** The number of the last append group that this owner appended. */
+  /** The number of the owner's last write group (atomic append), used to detect a rollback. */
   readonly position: number;
-  /** True if the files were copied after the store was created or last renewed. */
+  /** True if the log's files were copied or restored since the owner got this store ID. */
   readonly copied: boolean;
 }
 
 export type SharedRecord =
   | { readonly kind: 'owner'; readonly owner: OwnerEntry }
   | { readonly kind: 'first-slot'; readonly slot: Slot }
-  /** Preserves the ballot of an unreadable vote after its segment is reclaimed. */
+  /** Stands in for a vote with a corrupt value, to keep its ballot once its segment is deleted. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 

@@ -1,18 +1,21 @@
-/** Points an abandoned store to the new group that took over after a permanent loss of quorum. */
+/**
+ * When a group permanently loses its majority, disaster recovery starts a new group from one
+ * member's state. That member's log is marked as abandoned and names the new group as successor.
+ */
 import { StorageError } from '@rsl/core';
 import type { Slot } from '@rsl/core/protocol';
 
-/** Describes the new group that continues from an abandoned store's state. */
+/** Describes the new group that disaster recovery created from an abandoned log. */
 export interface Successor {
-  /** The last slot of the old group that the new group's initial state includes. */
+  /** The last slot of the old group that is included in the new group's starting snapshot. */
   readonly slot: Slot;
-  /** SHA-256 of the initial state's image, as also recorded in the new group's membership. */
+  /** The SHA-256 of that snapshot's contents. The new group's membership also records it. */
   readonly digest: string;
   /** A human-readable location of the new group. */
   readonly where: string;
 }
 
-/** Copies the fields of a parsed identity without validation; the caller checks the checksum. */
+/** Extracts the successor from a parsed identity file. The caller verifies the file's checksum. */
 export function parseSuccessor({ successor }: { successor?: unknown }): Successor | undefined {
   if (typeof successor !== 'object' || successor === null) return undefined;
   const { slot, digest, where } = successor as Successor;

@@ -14,12 +14,12 @@ import type {
   LogReport,
 } from './report.ts';
 
-/** The limit for values that are buffered because a lower slot is stored after them. */
+/** Limits the values that are buffered while waiting for a lower slot stored later in the log. */
 const waitingBytesMax = 256 * 1024 * 1024;
 
 /** Options for `decidedLog`. */
 export interface DecidedLogOptions {
-  /** The replica group to read. Required if the log holds several: `RSL_INVALID_OPTION`. */
+  /** The group to read. If omitted and the log holds several, fails with `RSL_INVALID_OPTION`. */
   readonly group?: string;
 }
 
@@ -53,11 +53,11 @@ export async function scanValues(
 ): Promise<ValueScanResult> {
   const locations = new DecidedLocations();
   const { damage, identity, stores } = await inspectLog(directory, {
-    visit: (appendGroup) => {
-      forEachSlotValue(appendGroup, group, ({ kind, slot }, offset) =>
-        locations.add(slot, appendGroup.file, offset, kind === 'decided'),
+    visit: (writeGroup) => {
+      forEachSlotValue(writeGroup, group, ({ kind, slot }, offset) =>
+        locations.add(slot, writeGroup.file, offset, kind === 'decided'),
       );
-      for (const entry of appendGroup.records) {
+      for (const entry of writeGroup.records) {
         if (group === undefined || entry.group === group) visit(entry.record);
       }
     },
@@ -83,7 +83,7 @@ function selectStore(
   throw new InvalidOptionError('group', `specify one of the groups in ${directory}: ${names}`);
 }
 
-/** Visits the slot values of one replica group, or of all if it is undefined, in log order. */
+/** Visits the votes and decided values of `replicaGroup`, or of all groups if it is undefined. */
 function forEachSlotValue(
   { records }: InspectedGroup,
   replicaGroup: string | undefined,
@@ -107,14 +107,15 @@ export class FileDecidedLog implements DecidedLog {
     directory: string,
     store: InspectedStore,
     locations: DecidedLocations,
-    through: Slot,
+    decidedThrough: Slot,
   ) {
     this.location = directory;
     this.#store = store;
     this.#locations = locations;
-    this.decidedThrough = through;
+    this.decidedThrough = decidedThrough;
   }
 
+  /** The group's configured name. */
   get name(): string {
     return this.#store.group;
   }
@@ -127,6 +128,7 @@ export class FileDecidedLog implements DecidedLog {
     return this.#store.configuration;
   }
 
+  /** The group's ID, as recorded in its membership. */
   get group(): string | undefined {
     return (this.#store.configuration ?? this.#store.bootstrap)?.group;
   }
@@ -143,12 +145,12 @@ export class FileDecidedLog implements DecidedLog {
     }
     const buffer = new ReorderBuffer(from, to, consume);
     await inspectLog(this.location, {
-      visit: async (appendGroup) => {
-        forEachSlotValue(appendGroup, this.name, (value, offset) => {
+      visit: async (writeGroup) => {
+        forEachSlotValue(writeGroup, this.name, (value, offset) => {
           const { slot } = value;
           if (slot < from || slot > to) return;
-          if (this.#locations.isNewest(slot, appendGroup.file, offset))
-            buffer.add(value, appendGroup.file, offset);
+          if (this.#locations.isNewest(slot, writeGroup.file, offset))
+            buffer.add(value, writeGroup.file, offset);
         });
         await buffer.flush();
       },

@@ -22,12 +22,12 @@ import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
 import { isSharedIdentity } from './record-collector.ts';
 import { recordReadError } from './walk-segment.ts';
 
-/** A listing that races with a rename can show a false gap, so it is retried. */
-const listingsMax = 5;
+/** A directory listing that races with a rename can miss a segment, so it is retried. */
+const listAttemptsMax = 5;
 
 /**
  * Reports a log's identity, its segments, each replica's stored state, and any damage. Memory use
- * does not grow with the log: only one append group and the lost slots are held at a time.
+ * does not grow with the log: it holds one append at a time, plus the slots with corrupt values.
  *
  * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if permission is
  * denied, or `RSL_WRONG_STORE` if the format version is unsupported.
@@ -82,7 +82,7 @@ async function withReadErrors<T>(directory: string, run: () => Promise<T>): Prom
 
 function listLog(directory: string): DirectoryListing {
   let listing = listDirectory(directory);
-  for (let listings = 1; listings < listingsMax && hasGap(listing); listings++) {
+  for (let attempts = 1; attempts < listAttemptsMax && hasGap(listing); attempts++) {
     listing = listDirectory(directory);
   }
   const { hasIdentity, segments } = listing;
@@ -94,7 +94,7 @@ function listLog(directory: string): DirectoryListing {
 const hasGap = ({ segments }: DirectoryListing): boolean =>
   segments.some((sequence, i) => sequence !== (segments[0] as number) + i);
 
-/** True if store creation, which writes the identity last, was interrupted or is in progress. */
+/** True if the log is only partly created. Creation writes the identity file last. */
 const isUnfinishedStore = (directory: string, { segments }: DirectoryListing): boolean =>
   segments.length === 1 && segments[0] === 1 && isEmptySegment(segmentFile(directory, 1));
 

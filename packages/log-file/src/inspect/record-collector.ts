@@ -1,4 +1,7 @@
-/** Decodes append groups for inspection, and feeds each record into its owner's summary. */
+/**
+ * Decodes write groups (the records of one atomic append) for `inspectLog`, and builds a summary
+ * for each owner. An owner is a replica with records in the log; only a shared log has several.
+ */
 import type { LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, DamageList } from '@rsl/storage';
 import type { StoreIdentity } from '../format/directory.ts';
@@ -26,20 +29,20 @@ import {
 import { StoreSummary, type LostSlots } from './store-summary.ts';
 import type { InspectedGroup, InspectedRecord, InspectedStore } from './report.ts';
 
-/** Empty on the first pass. */
+/** By owner ID, the slots in which an earlier scan found corrupt values. Empty if none has run. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
 const noLostSlots: LostSlots = new Set();
 
-/** The owner number of every record in a single replica's log. */
-const soleOwner = 0;
+/** The owner ID of every record in a log that is not shared. */
+const soleOwnerId = 0;
 
 export class RecordCollector {
   readonly #damage: DamageList;
   readonly #lostSlots: LostSlotsByOwner;
-  readonly #owners = new Map<number, StoreSummary>();
+  readonly #summaries = new Map<number, StoreSummary>();
   readonly #identity: StoreIdentity | undefined;
-  /** As recorded by the last group. */
+  /** Taken from the header of the last write group read. */
   oldestNeededSegment = 1;
 
   constructor(
@@ -52,25 +55,27 @@ export class RecordCollector {
     this.#lostSlots = lostSlots;
   }
 
-  /** Inferred from the records if there is no identity. */
+  /** Inferred from the records if the identity file is missing or damaged. */
   get isShared(): boolean {
-    if (this.#identity === undefined) return [...this.#owners.keys()].some((n) => n !== soleOwner);
+    if (this.#identity === undefined)
+      return [...this.#summaries.keys()].some((n) => n !== soleOwnerId);
     return isSharedIdentity(this.#identity);
   }
 
-  /** In a single replica's log, a segment with a new store ID starts a new incarnation. */
+  /** In a log that is not shared, the segment header is what records a change of store ID. */
   beginSegment({ header: { store } }: Segment): void {
-    const existing = this.#owners.get(soleOwner);
+    const existing = this.#summaries.get(soleOwnerId);
     if (existing !== undefined) existing.renew(store);
     else if (this.#identity !== undefined && !this.isShared)
       this.#addSoleOwner(this.#identity, store);
   }
 
-  /** Applies a renewal that no segment reflects yet. Call after the last segment. */
+  /** Applies the identity file's store ID, which may be newer than any segment's. Call last. */
   finish(): void {
-    if (this.#identity !== undefined) this.#owners.get(soleOwner)?.renew(this.#identity.store);
+    if (this.#identity !== undefined) this.#summaries.get(soleOwnerId)?.renew(this.#identity.store);
   }
 
+  /** `lost` holds the offsets in `memory` of the records whose values fail their checksum. */
   applyGroup(
     segment: Segment,
     memory: ByteView,
@@ -89,7 +94,7 @@ export class RecordCollector {
         this.#damage.add(file, header.offset + stored.valueAt - at, problem);
       }
       const record = this.#applyRecord(segment, stored, memory, header, isLost);
-      const summary = this.#owners.get(stored.owner);
+      const summary = this.#summaries.get(stored.owner);
       if (record === undefined || summary === undefined) {
         this.#damage.add(file, offset, 'malformed record');
       } else records.push({ record, group: summary.group, offset, copied: stored.copied });
@@ -100,11 +105,11 @@ export class RecordCollector {
   }
 
   toReports(): InspectedStore[] {
-    return [...this.#owners.values()].map((summary) => summary.toReport());
+    return [...this.#summaries.values()].map((summary) => summary.toReport());
   }
 
   lostSlotsByOwner(): Map<number, ReadonlySet<Slot>> {
-    const all = [...this.#owners].map(
+    const all = [...this.#summaries].map(
       ([owner, { lostSlots }]) => [owner, new Set(lostSlots)] as const,
     );
     return new Map(all.filter(([, slots]) => slots.size > 0));
@@ -114,9 +119,12 @@ export class RecordCollector {
     return new StoreSummary(entry, this.#lostSlots.get(owner) ?? noLostSlots);
   }
 
-  /** Sync markers and carry-over groups add no new records, as in `LogState`. */
+  /**
+   * Only new records advance the position. An empty write group has none, and a carry-over (the
+   * first write group of a segment) only repeats earlier metadata.
+   */
   #applyHeader({ isCarryOver, count, firstSlot, number }: StoredGroupHeader): void {
-    const summary = this.#owners.get(soleOwner);
+    const summary = this.#summaries.get(soleOwnerId);
     if (summary === undefined) return;
     summary.applyTruncation(firstSlot);
     if (isCarryOver) summary.position = Math.max(summary.position, number - 1);
@@ -132,32 +140,36 @@ export class RecordCollector {
     isLost: boolean,
   ): InspectedRecord['record'] | undefined {
     if (stored.kind === ownerKind) return this.#applyOwnerRecord(stored, memory);
-    if (this.#identity === undefined && this.#owners.size === 0 && stored.owner === soleOwner) {
-      // Only the identity file names the group and the replica.
+    if (
+      this.#identity === undefined &&
+      this.#summaries.size === 0 &&
+      stored.owner === soleOwnerId
+    ) {
+      // Without the identity file the group name and replica ID are unknown, so use placeholders.
       this.#addSoleOwner({ group: '', replica: 0 }, segment.header.store);
     }
-    const summary = this.#owners.get(stored.owner);
+    const summary = this.#summaries.get(stored.owner);
     if (summary === undefined) return undefined;
     if (stored.kind <= leaseKind && !header.isCarryOver && !stored.copied) {
       summary.position = header.number;
     }
     if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isLost);
     if (stored.kind > leaseKind) {
-      return stored.owner === soleOwner ? undefined : applySharedRecord(summary, stored, memory);
+      return stored.owner === soleOwnerId ? undefined : applySharedRecord(summary, stored, memory);
     }
-    const record = decodeRecord(memory, stored) as ControlRecord | undefined;
+    const record = decodeRecord(memory, stored) as MetadataRecord | undefined;
     if (record !== undefined) summary.applyControlRecord(record);
     return record;
   }
 
   #applyOwnerRecord(
-    { owner: number, valueAt, length }: StoredRecord,
+    { owner: ownerId, valueAt, length }: StoredRecord,
     memory: ByteView,
   ): SharedRecord | undefined {
     const entry = decodeOwner(memory.bytes.subarray(valueAt, valueAt + length));
-    if (entry === undefined || number === soleOwner) return undefined;
-    const existing = this.#owners.get(number);
-    if (existing === undefined) this.#owners.set(number, this.#createSummary(number, entry));
+    if (entry === undefined || ownerId === soleOwnerId) return undefined;
+    const existing = this.#summaries.get(ownerId);
+    if (existing === undefined) this.#summaries.set(ownerId, this.#createSummary(ownerId, entry));
     else if (existing.group !== entry.group || existing.replica !== entry.replica) return undefined;
     else existing.applyEntry(entry);
     return { kind: 'owner', owner: entry };
@@ -168,11 +180,11 @@ export class RecordCollector {
     store: StoreId,
   ): void {
     const entry = { group, replica, store, firstSlot: 1, position: 0, copied: false };
-    this.#owners.set(soleOwner, this.#createSummary(soleOwner, entry));
+    this.#summaries.set(soleOwnerId, this.#createSummary(soleOwnerId, entry));
   }
 }
 
-type ControlRecord = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
+type MetadataRecord = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
 
 export const isSharedIdentity = ({ group, replica }: StoreIdentity): boolean =>
   group === sharedIdentity.group && replica === sharedIdentity.self;

@@ -27,13 +27,13 @@ export interface InspectedSegment {
   readonly store: StoreId | undefined;
   /** The file size. */
   readonly bytes: number;
-  /** The end offset of the last append group; 0 if the header is unreadable. */
+  /** The end offset of the last write group (atomic append); 0 if the header is unreadable. */
   readonly usedBytes: number;
-  /** The number of append groups. */
+  /** The number of write groups. */
   readonly groups: number;
-  /** Whether the segment was copied to another file, or only its device number has changed. */
+  /** `files` if this file is a copy of the original; `device` if only its device number differs. */
   readonly copied: 'no' | 'device' | 'files';
-  /** True if a running replica reclaimed it during the scan, which may then be incomplete. */
+  /** True if a running replica deleted the segment during the scan, so data may be missing. */
   readonly wasRemoved: boolean;
 }
 
@@ -51,20 +51,22 @@ export interface InspectedStore {
   /** The highest ballot promised or voted in. */
   readonly promise: Ballot | undefined;
   readonly configuration: Membership | undefined;
+  /** The membership with which this replica agreed to create the group. */
   readonly bootstrap: Membership | undefined;
-  /** The most recent start record. */
+  /** How often the replica has started, and the random nonce of its latest start. */
   readonly start: { readonly count: number; readonly nonce: number } | undefined;
+  /** The start counts and log positions that peers reported, used to detect their rollback. */
   readonly storeVersions: readonly StoreVersion[];
   /** The longest lease that the replica may have granted, in milliseconds. */
   readonly leaseMs: number;
-  /** The number of the last append group that this replica appended. */
+  /** The number of this replica's last write group. Write groups are numbered from 1. */
   readonly position: number;
-  /** True if the files were copied since the store was created or renewed. Shared logs only. */
+  /** True if the files were copied since the replica got this store ID. Shared logs only. */
   readonly copied: boolean;
   /** The numbers of vote and decided records in the files, including truncated slots. */
   readonly votes: number;
   readonly decided: number;
-  /** The slots with a lost value that no other record replaces, each with its vote's ballot. */
+  /** The slots with a corrupt value and no intact replacement, each with its vote's ballot. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
 }
 
@@ -100,9 +102,9 @@ export interface LogReport {
   readonly tail: LogTail | undefined;
   /** One entry, or one per replica group in a shared log. */
   readonly stores: readonly InspectedStore[];
-  /** The first 1,000 findings, in the order they were found. */
+  /** The first 1,000 problems found. */
   readonly damage: readonly Damage[];
-  /** The total number of findings. */
+  /** The total number of problems found. */
   readonly damageCount: number;
 }
 
@@ -114,15 +116,15 @@ export interface InspectedValue {
   readonly ballot: Ballot | undefined;
   readonly bytes: number;
   readonly checksum: number;
-  /** Undefined if the checksum fails. A view that is valid only until the visit ends. */
+  /** Undefined if the checksum fails. Valid only until the `visit` callback finishes. */
   readonly value: Uint8Array | undefined;
 }
 
-type ControlRecord = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
+type MetadataRecord = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
 
 /** A record and its location. */
 export interface InspectedRecord {
-  readonly record: InspectedValue | ControlRecord | SharedRecord;
+  readonly record: InspectedValue | MetadataRecord | SharedRecord;
   /** The name of the replica group that owns the record. */
   readonly group: string;
   /** The byte offset of the record's header in the file. */
@@ -131,7 +133,7 @@ export interface InspectedRecord {
   readonly copied: boolean;
 }
 
-/** An append group: records that were stored atomically. */
+/** A write group: the records of one atomic append. */
 export interface InspectedGroup {
   readonly file: string;
   readonly offset: number;
@@ -142,8 +144,8 @@ export interface InspectedGroup {
 /** Options for `inspectLog`. */
 export interface InspectLogOptions {
   /**
-   * Called for each valid append group in log order, except for carry-over groups that repeat
-   * earlier segments. If it returns a promise, the scan waits for it.
+   * Called for each valid write group in log order. Each segment starts with one that repeats
+   * earlier metadata; only the oldest segment's is visited. A returned promise is awaited.
    */
   readonly visit?: (group: InspectedGroup) => void | Promise<void>;
 }

@@ -12,7 +12,7 @@ import type { InspectedSegment, InspectedStore, InspectLogOptions, LogTail } fro
 import { RecordCollector, type LostSlotsByOwner } from './record-collector.ts';
 import { recordReadError, walkSegment } from './walk-segment.ts';
 
-const listingsMax = 20;
+const listAttemptsMax = 20;
 
 export interface SegmentScanOptions {
   readonly directory: string;
@@ -29,8 +29,8 @@ export interface SegmentScanResult {
 }
 
 /**
- * A lost value's replacement may be stored before it. So if the first pass finds lost values, a
- * second pass watches those slots, and only its results are reported.
+ * A corrupt value may have an intact replacement earlier in the log. So if the first pass finds
+ * corrupt values, a second pass tracks all records of those slots, and its results are returned.
  */
 export async function scanSegments(
   options: SegmentScanOptions,
@@ -76,19 +76,19 @@ class ScanPass {
     return { lost, result: { segments, stores, tail: this.#tail, isShared } };
   }
 
-  /** Lists again if a running replica reclaimed even the newest listed segment in the meantime. */
+  /** Lists the directory again if a running replica deleted even the newest listed segment. */
   #readHeaders(): readonly SegmentFile[] {
     const damageCount = this.#damage.count;
-    for (let listings = 1; ; listings++) {
+    for (let attempts = 1; ; attempts++) {
       const sequences = this.#options.listSegments();
       this.#checkGaps(sequences);
       const files = sequences.flatMap((sequence) => this.#readHeader(sequence));
-      if (listings === listingsMax || files.at(-1)?.sequence === sequences.at(-1)) return files;
+      if (attempts === listAttemptsMax || files.at(-1)?.sequence === sequences.at(-1)) return files;
       this.#damage.rollBackTo(damageCount);
     }
   }
 
-  /** Every segment that the last group still needed must exist. */
+  /** Each write group (atomic append) records the oldest segment that must still exist. */
   #checkOldestSegment(files: readonly SegmentFile[]): void {
     const [oldest] = files;
     const newest = files.at(-1);
@@ -109,14 +109,15 @@ class ScanPass {
     }
   }
 
-  /** Returns an empty array if the file was reclaimed after the directory was listed. */
+  /** Returns an empty array if the file was deleted after the directory was listed. */
   #readHeader(sequence: number): SegmentFile[] {
     const { directory, identity } = this.#options;
     const file = segmentFile(directory, sequence);
-    const first = this.#tryReadFirstBlock(file);
-    if (first === 'gone') return [];
-    if (first === undefined) return [{ sequence, file, bytes: 0, copied: 'no', segment: first }];
-    const { block, size: bytes, origin } = first;
+    const firstBlock = this.#tryReadFirstBlock(file);
+    if (firstBlock === 'gone') return [];
+    if (firstBlock === undefined)
+      return [{ sequence, file, bytes: 0, copied: 'no', segment: firstBlock }];
+    const { block, size: bytes, origin } = firstBlock;
     const header = readSegmentHeader(block);
     if (typeof header === 'string') {
       this.#damage.add(file, 0, header);
@@ -124,10 +125,10 @@ class ScanPass {
     }
     const mismatch = findSegmentMismatch(header, sequence, bytes, identity);
     if (mismatch !== undefined) this.#damage.add(file, mismatch.offset, mismatch.problem);
-    const copied = isCurrentIncarnation(header, identity?.store)
+    const copied = hasCurrentStoreId(header, identity?.store)
       ? compareOrigins(header.origin, origin)
       : 'no';
-    // Read as much of a truncated file as exists.
+    // If the file is shorter than its header says, read the part that exists.
     const size = Math.min(header.size, bytes);
     const segment =
       mismatch?.isReadable === false ? undefined : new Segment(file, { ...header, size });
@@ -174,17 +175,18 @@ class ScanPass {
   #createVisitor(segment: Segment, isOldest: boolean): GroupVisitor {
     const { visit } = this.#options;
     return (memory, at, header, lost) => {
+      // Only the first write group of a segment is a carry-over, which repeats earlier metadata.
       if (header.isCarryOver !== (header.offset === blockBytes)) {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }
-      const group = this.#collector.applyGroup(segment, memory, at, header, lost);
+      const writeGroup = this.#collector.applyGroup(segment, memory, at, header, lost);
       if (header.isCarryOver && !isOldest) return undefined;
-      return visit?.(group);
+      return visit?.(writeGroup);
     };
   }
 }
 
-const isCurrentIncarnation = ({ store }: SegmentHeader, current: StoreId | undefined): boolean =>
+const hasCurrentStoreId = ({ store }: SegmentHeader, current: StoreId | undefined): boolean =>
   current === undefined || store === current;
 
 /** Segment names are never reused, so a listed file that no longer exists was reclaimed. */

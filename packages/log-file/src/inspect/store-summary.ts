@@ -4,7 +4,7 @@ import { RetainedRecords, LostValues } from '@rsl/storage';
 import type { OwnerEntry } from '../format/shared-record.ts';
 import type { InspectedStore } from './report.ts';
 
-/** The slots in which the first pass found a lost value. */
+/** The slots in which an earlier scan of the log found a lost (corrupt) value. */
 export type LostSlots = ReadonlySet<Slot>;
 
 export class StoreSummary {
@@ -12,17 +12,18 @@ export class StoreSummary {
   readonly replica: ReplicaId;
   store: StoreId;
   firstSlot: Slot;
+  /** The number of the replica's last atomic append in the log. */
   position: number;
-  #copied: boolean;
-  readonly #retained = new RetainedRecords();
+  #wereFilesCopied: boolean;
+  readonly #metadata = new RetainedRecords();
   readonly #lost = new LostValues();
   readonly #watchedSlots: LostSlots;
-  /** The intact records of the watched slots: a ballot per vote, undefined per decided value. */
+  /** For each watched slot, the ballots of its intact records; undefined for a decided value. */
   readonly #intact = new Map<Slot, (Ballot | undefined)[]>();
-  #votes = 0;
-  #decided = 0;
-  #voteMax: Slot = 0;
-  #decidedMax: Slot = 0;
+  #voteCount = 0;
+  #decidedCount = 0;
+  #lastVoteSlot: Slot = 0;
+  #lastDecidedSlot: Slot = 0;
 
   constructor(entry: OwnerEntry, watchedSlots: LostSlots) {
     this.group = entry.group;
@@ -30,19 +31,22 @@ export class StoreSummary {
     this.store = entry.store;
     this.firstSlot = entry.firstSlot;
     this.position = entry.position;
-    this.#copied = entry.copied;
+    this.#wereFilesCopied = entry.copied;
     this.#watchedSlots = watchedSlots;
   }
 
-  /** A copy does not raise the promise: the original did, or belongs to a former incarnation. */
-  applyValue(slot: Slot, ballot: Ballot | undefined, isCopy: boolean, isLost: boolean): void {
+  /**
+   * A vote relocated by compaction does not raise the promised ballot: either the original vote
+   * already did, or the original was cast under an earlier store ID and is no longer binding.
+   */
+  applyValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean, isLost: boolean): void {
     if (ballot === undefined) {
-      this.#decided += 1;
-      this.#decidedMax = Math.max(this.#decidedMax, slot);
+      this.#decidedCount += 1;
+      this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     } else {
-      this.#votes += 1;
-      this.#voteMax = Math.max(this.#voteMax, slot);
-      if (!isCopy) this.#retained.raisePromise(ballot);
+      this.#voteCount += 1;
+      this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
+      if (!relocated) this.#metadata.raisePromise(ballot);
     }
     if (isLost) this.#lost.markLost(slot, ballot);
     else this.#recordIntact(slot, ballot);
@@ -54,21 +58,21 @@ export class StoreSummary {
     this.#intact.set(slot, [...(this.#intact.get(slot) ?? []), ballot]);
   }
 
-  /** Applies a lost-vote or lost-decided record. */
+  /** Applies a record that compaction wrote in place of a corrupt vote or decided value. */
   applyLostValue(slot: Slot, ballot: Ballot | undefined): void {
-    if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
-    else this.#voteMax = Math.max(this.#voteMax, slot);
+    if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
+    else this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
     this.#lost.markLost(slot, ballot);
   }
 
   applyControlRecord(record: LogRecord): void {
-    this.#retained.apply(record);
+    this.#metadata.apply(record);
   }
 
-  /** Applies an owner record. */
+  /** Applies an `owner` record, which describes this replica in a shared log. */
   applyEntry({ store, copied, position, firstSlot }: OwnerEntry): void {
     this.renew(store);
-    this.#copied = copied;
+    this.#wereFilesCopied = copied;
     this.position = Math.max(this.position, position);
     this.applyTruncation(firstSlot);
   }
@@ -77,20 +81,20 @@ export class StoreSummary {
     this.firstSlot = Math.max(this.firstSlot, before);
   }
 
-  /** A new store ID discards the promise and the undecided votes. */
+  /** A change of store ID discards the promised ballot and the votes not known to be decided. */
   renew(store: StoreId): void {
     if (store === this.store) return;
     this.store = store;
-    const { decidedThrough } = this.#retained;
-    this.#voteMax = Math.min(this.#voteMax, decidedThrough);
-    this.#retained.clearPromise();
+    const { decidedThrough } = this.#metadata;
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, decidedThrough);
+    this.#metadata.clearPromise();
     this.#lost.dropVotesAbove(decidedThrough);
     for (const [slot, ballots] of this.#intact) {
       if (slot > decidedThrough) this.#intact.set(slot, ballots.filter(isDecided));
     }
   }
 
-  /** The slots whose lost value no later record replaces. An earlier record still might. */
+  /** The slots with a corrupt value and no intact replacement later in the log. */
   get lostSlots(): Iterable<Slot> {
     return this.#lost.damagedSlots(0).keys();
   }
@@ -100,10 +104,10 @@ export class StoreSummary {
       for (const ballot of ballots) this.#lost.markPresent(slot, ballot);
     }
     const { group, replica, store, firstSlot, position } = this;
-    const max = Math.max(this.#voteMax, this.#decidedMax);
-    const retained = this.#retained.records();
+    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
+    const metadata = this.#metadata.records();
     const findRecord = <K extends LogRecord['kind']>(kind: K) =>
-      retained.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
+      metadata.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
     const start = findRecord('start');
     return {
       group,
@@ -111,17 +115,17 @@ export class StoreSummary {
       store,
       firstSlot,
       lastSlot: max >= firstSlot ? max : 0,
-      decidedThrough: this.#retained.decidedThrough,
-      promise: this.#retained.promise,
+      decidedThrough: this.#metadata.decidedThrough,
+      promise: this.#metadata.promise,
       configuration: findRecord('configuration')?.membership,
       bootstrap: findRecord('bootstrap')?.membership,
       start: start && { count: start.count, nonce: start.nonce },
       storeVersions: findRecord('store-versions')?.storeVersions ?? [],
       leaseMs: findRecord('lease')?.leaseMs ?? 0,
       position,
-      copied: this.#copied,
-      votes: this.#votes,
-      decided: this.#decided,
+      copied: this.#wereFilesCopied,
+      votes: this.#voteCount,
+      decided: this.#decidedCount,
       lost: [...this.#lost.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
     };
   }

@@ -4,14 +4,14 @@ import { abandonedStoreError } from '../format/successor.ts';
 import { type DecidedLogOptions, FileDecidedLog, scanValues } from './decided-log.ts';
 import { TailVotes } from './tail-votes.ts';
 
-/** The log of a member whose group has permanently lost its majority. */
+/** The log of a surviving member of a group that has permanently lost its majority. */
 export interface SurvivingLog extends DecidedLog {
   /**
-   * The last slot known to be decided. Later slots, up to `decidedThrough`, hold this store's
-   * votes, which are the only remaining evidence of what a majority may have decided.
+   * The last slot known to be decided. The slots after it, up to `decidedThrough`, are only assumed
+   * to be decided: this member's votes are the only evidence left of what a majority accepted.
    */
   readonly knownThrough: Slot;
-  /** The number of slots after `decidedThrough` that have a value but are left out. */
+  /** The number of slots after `decidedThrough` that have a value but cannot be recovered. */
   readonly omittedSlots: number;
 }
 
@@ -22,9 +22,9 @@ export interface SurvivingLogOptions extends DecidedLogOptions {
 }
 
 /**
- * Like `decidedLog`, but treats the votes at the end of the log as decided. This is safe only if
- * the group will never have a majority again, and anything else that the other members decided is
- * lost. Rejects with `RSL_WRONG_STORE` if the store has already been abandoned.
+ * Like `decidedLog`, but treats the last votes in the log as decided. This is safe only if
+ * the group will never have a majority again. Decisions that this member has no record of are lost.
+ * Rejects with `RSL_WRONG_STORE` if an earlier recovery has marked this log as abandoned.
  */
 export async function survivingLog(
   directory: string,
@@ -36,10 +36,10 @@ export async function survivingLog(
   if (identity?.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
   if (snapshot !== undefined) votes.addConfiguration(snapshot.membership);
   const knownThrough = Math.max(logThrough, snapshot?.slot ?? 0);
-  const through = votes.findLastContiguousSlot(knownThrough);
-  const omittedSlots = votes.countAfter(through);
-  // If the snapshot is ahead of the log, votes below it may differ from what was decided.
+  const assumedThrough = votes.findLastContiguousSlot(knownThrough);
+  const omittedSlots = votes.countAfter(assumedThrough);
+  // If the snapshot is ahead of the log, the votes in the slots that it covers may be stale.
   const firstSlot = knownThrough > logThrough ? knownThrough + 1 : store.firstSlot;
-  const log = new FileDecidedLog(directory, { ...store, firstSlot }, locations, through);
+  const log = new FileDecidedLog(directory, { ...store, firstSlot }, locations, assumedThrough);
   return Object.assign(log, { knownThrough, omittedSlots });
 }

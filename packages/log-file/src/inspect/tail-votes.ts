@@ -1,10 +1,11 @@
-/** Tracks the values at the end of a log that no decided-through record covers. */
+/** For disaster recovery, tracks the values at the end of a log that may not be decided yet. */
 import { type Ballot, valueKindOf, type Membership, type Slot } from '@rsl/core/protocol';
 import type { InspectedRecord, InspectedValue } from './report.ts';
 
 interface TailValue {
   /** Undefined for a decided value. */
   readonly ballot: Ballot | undefined;
+  /** True if the value is a stop command, which ends a configuration. */
   readonly isStop: boolean;
 }
 
@@ -35,12 +36,13 @@ export class TailVotes {
   }
 
   /**
-   * Returns the end of the run of usable values after `known`. A vote is unusable if a later
-   * configuration covers its slot. The run ends at a stop unless the next configuration is known.
+   * Returns the last of the consecutive slots after `known` that have a usable value. A vote is
+   * unusable if its slot belongs to a later configuration than its ballot. The search also ends at
+   * a stop command, unless the configuration that follows it is known.
    */
   findLastContiguousSlot(known: Slot): Slot {
     let slot = known;
-    while (!this.#isEnd(slot) && this.#isUsable(slot + 1)) slot += 1;
+    while (!this.#isFinalStop(slot) && this.#isUsable(slot + 1)) slot += 1;
     return slot;
   }
 
@@ -50,13 +52,13 @@ export class TailVotes {
   }
 
   #addValue({ ballot, slot, value }: InspectedValue): void {
-    const isLearned = this.#values.has(slot) && this.#values.get(slot)?.ballot === undefined;
-    if (isLearned && ballot !== undefined) return;
+    const hasDecidedValue = this.#values.has(slot) && this.#values.get(slot)?.ballot === undefined;
+    if (hasDecidedValue && ballot !== undefined) return;
     const isStop = value !== undefined && valueKindOf({ bytes: value, checksum: 0 }) === 'stop';
     this.#values.set(slot, { ballot, isStop });
   }
 
-  #isEnd(slot: Slot): boolean {
+  #isFinalStop(slot: Slot): boolean {
     if (this.#values.get(slot)?.isStop !== true) return false;
     return !this.#configurations.some(({ firstSlot }) => firstSlot === slot + 1);
   }

@@ -11,9 +11,9 @@ import { type GroupScanResult, SegmentReader, type GroupVisitor } from '../read/
 import { AppendReader, type LoadedGroup } from '../read/append-reader.ts';
 
 export interface WalkResult {
-  /** The end offset of the last valid group. */
+  /** The end offset of the last valid write group (the records of one atomic append). */
   readonly end: number;
-  /** True if part of a later write is present. */
+  /** True if an incomplete write follows `end`. */
   readonly torn: boolean;
 }
 
@@ -50,7 +50,7 @@ export function recordReadError(
 
 class SegmentWalker {
   readonly #segment: Segment;
-  readonly #next: SegmentHeader | undefined;
+  readonly #nextHeader: SegmentHeader | undefined;
   readonly #visit: GroupVisitor;
   readonly #damage: DamageList;
   #groupNumber: number;
@@ -64,7 +64,7 @@ class SegmentWalker {
     damage: DamageList,
   ) {
     this.#segment = segment;
-    this.#next = next;
+    this.#nextHeader = next;
     this.#visit = visit;
     this.#damage = damage;
     this.#groupNumber = segment.header.firstGroupNumber;
@@ -101,7 +101,7 @@ class SegmentWalker {
       this.offset,
       this.#groupNumber,
       visit,
-      this.#next?.previousEnd,
+      this.#nextHeader?.previousEnd,
     );
     this.#groupNumber = scan.nextGroupNumber;
     return scan;
@@ -116,9 +116,9 @@ class SegmentWalker {
     }
   }
 
-  /** Describes the damage at the point where the scan stopped; undefined for a regular end. */
+  /** Describes the damage where the scan stopped. Returns undefined if the data ends there. */
   async #findProblem(reader: SegmentReader, scan: GroupScanResult): Promise<string | undefined> {
-    const next = this.#next;
+    const next = this.#nextHeader;
     if (next === undefined) {
       const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
       if (synced.through <= scan.end) return undefined;
@@ -131,7 +131,7 @@ class SegmentWalker {
     return `the next segment expects the end at byte ${previousEnd}, group ${firstGroupNumber - 1}`;
   }
 
-  /** Moves to the next valid group after the damaged one. Returns false if there is none. */
+  /** Moves to the next valid write group after the damage. Returns false if there is none. */
   async #skipDamage(reader: SegmentReader, scan: GroupScanResult): Promise<boolean> {
     const header = await reader.findNextGroup(scan.end, scan.nextGroupNumber + 1);
     if (header === undefined) return false;
@@ -141,7 +141,7 @@ class SegmentWalker {
   }
 
   async #isTorn(reader: SegmentReader, scan: GroupScanResult): Promise<boolean> {
-    if (this.#next !== undefined) return false;
+    if (this.#nextHeader !== undefined) return false;
     return (await reader.findNextGroup(scan.end, scan.nextGroupNumber)) !== undefined;
   }
 }

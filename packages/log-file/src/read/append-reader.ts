@@ -1,6 +1,6 @@
 /**
- * Reads individual append groups at known offsets. The reads are small, numerous and usually served
- * from the page cache, so they are synchronous, which is ten times faster.
+ * Reads single write groups (the records of one atomic append) at known offsets. The reads are
+ * small and usually served from the page cache, where synchronous reads are ten times faster.
  */
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';
@@ -9,15 +9,15 @@ import { groupHeaderBytes, readGroupHeader, type StoredGroupHeader } from '../fo
 import type { Segment } from './segment.ts';
 import { findGroupDamage, noLostValues, shiftOffsets } from './segment-reader.ts';
 
-/** Read-ahead, so that nearby groups share one read. */
+/** Read-ahead, so that nearby write groups share one read. */
 const readBytesMin = 16 * 1024;
 
-/** Valid until the next call of `readGroupAt`. */
+/** A write group at offset `at` of `memory`. Valid until the next call of `loadWriteGroup`. */
 export interface LoadedGroup {
   readonly memory: ByteView;
   readonly at: number;
   readonly header: StoredGroupHeader;
-  /** Offsets in `memory` of the record headers whose values are lost. */
+  /** Offsets in `memory` of the records whose values fail their checksum. */
   readonly lost: ReadonlySet<number>;
 }
 
@@ -36,7 +36,7 @@ export class AppendReader {
     this.#fd = fs.openSync(segment.file, 'r');
   }
 
-  /** Reads a group that was valid earlier. Tolerates lost slot values, but no other damage. */
+  /** `offset` must come from an earlier scan. Throws on any damage except corrupt slot values. */
   readGroupAt(offset: number): LoadedGroup {
     this.#load(offset, groupHeaderBytes);
     const { seed, file } = this.segment;

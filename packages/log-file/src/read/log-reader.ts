@@ -52,7 +52,7 @@ export class LogReader {
     const located: LocatedValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
-      // An older vote must never be returned in place of a lost one.
+      // If the slot's value is corrupt, fail rather than fall back to an older vote.
       if (this.#state.lost.isDamaged(slot)) {
         const file = segments.find((segment) => segment.coversSlot(slot))?.file ?? '';
         throw new CorruptionError(file, 0, `the value of slot ${slot} is lost`);
@@ -66,7 +66,7 @@ export class LogReader {
     return located;
   }
 
-  /** A decided value beats any vote. Returns undefined if a required table is not cached. */
+  /** Prefers a decided value to a vote. Returns undefined if a slot table must be loaded first. */
   #findCached(segments: readonly Segment[], slot: Slot): LocatedValue | 'nothing' | undefined {
     let vote: LocatedValue | undefined;
     for (let i = segments.length - 1; i >= 0; i--) {
@@ -87,7 +87,7 @@ export class LogReader {
     for (let i = segments.length - 1; i >= 0; i--) {
       const segment = segments[i] as Segment;
       if (!segment.coversSlot(slot)) continue;
-      const table = await this.#getTable(segment);
+      const table = await this.#getSlotTable(segment);
       const location = table.find(slot);
       if (location === undefined || !this.#state.isValueValid(segment, slot, location.ballot))
         continue;
@@ -97,11 +97,11 @@ export class LogReader {
     return vote ?? 'nothing';
   }
 
-  async #getTable(segment: Segment): Promise<SlotTable> {
+  async #getSlotTable(segment: Segment): Promise<SlotTable> {
     while (segment.table === undefined) {
       let loading = this.#loading.get(segment);
       if (loading === undefined) {
-        loading = loadTable(segment).finally(() => this.#loading.delete(segment));
+        loading = loadSlotTable(segment).finally(() => this.#loading.delete(segment));
         this.#loading.set(segment, loading);
       }
       await loading;
@@ -112,8 +112,8 @@ export class LogReader {
   }
 }
 
-/** Only closed segments lack a table, so the file does not change during the scan. */
-async function loadTable(segment: Segment): Promise<void> {
+/** The active segment always has its table in memory, so this file is no longer being written. */
+async function loadSlotTable(segment: Segment): Promise<void> {
   const table = new SlotTable();
   const reader = await SegmentReader.open(segment);
   try {

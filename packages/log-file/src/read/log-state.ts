@@ -1,4 +1,7 @@
-/** The in-memory state of a single replica's log, built by recovery and updated on each write. */
+/**
+ * The in-memory state of a single replica's log. It is built by recovery, and updated as each write
+ * group (the records of one atomic append) becomes durable.
+ */
 import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
 import { RetainedRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
 import { SegmentCatalog } from './segment-catalog.ts';
@@ -20,49 +23,49 @@ export const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
-  /** The number of the last durable group that holds new records. */
+  /** The number of the last durable write group with new records. Used to detect a rollback. */
   position = 0;
-  /** Votes of former incarnations are decided up to this slot, and discarded above it. */
+  /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
   formerThrough: Slot = 0;
   readonly lost = new LostValues();
 
-  #voteMax: Slot = 0;
-  #decidedMax: Slot = 0;
-  readonly #retained = new RetainedRecords();
+  #lastVoteSlot: Slot = 0;
+  #lastDecidedSlot: Slot = 0;
+  readonly #metadata = new RetainedRecords();
 
   /** The segments with a cached table, least recently used first. */
-  readonly #cached: Segment[] = [];
+  readonly #cachedSegments: Segment[] = [];
 
-  /** A segment with a different store ID than its predecessor starts a new incarnation. */
+  /** If the segment's store ID differs from its predecessor's, the ID changed between the two. */
   override add(segment: Segment): void {
     const previous = this.segments.at(-1);
     if (previous !== undefined && previous.header.store !== segment.header.store)
-      this.#endIncarnation();
+      this.#discardAcceptorState();
     super.add(segment);
     this.touch(segment);
   }
 
   /** Marks the segment's table as recently used, and evicts the least recently used table. */
   touch(segment: Segment): void {
-    const at = this.#cached.indexOf(segment);
-    if (at >= 0) this.#cached.splice(at, 1);
-    this.#cached.push(segment);
-    if (this.#cached.length <= cachedTablesMax) return;
-    const victim = this.#cached.findIndex((other) => other !== this.current);
-    for (const other of this.#cached.splice(victim, 1)) other.table = undefined;
+    const at = this.#cachedSegments.indexOf(segment);
+    if (at >= 0) this.#cachedSegments.splice(at, 1);
+    this.#cachedSegments.push(segment);
+    if (this.#cachedSegments.length <= cachedTablesMax) return;
+    const victim = this.#cachedSegments.findIndex((other) => other !== this.current);
+    for (const other of this.#cachedSegments.splice(victim, 1)) other.table = undefined;
   }
 
   get lastSlot(): Slot {
-    const max = Math.max(this.#voteMax, this.#decidedMax);
+    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
     return max >= this.firstSlot ? max : 0;
   }
 
-  /** The highest ballot that this incarnation has promised or voted in. */
+  /** The highest ballot promised or voted in under the current store ID. */
   get promise(): Ballot | undefined {
-    return this.#retained.promise;
+    return this.#metadata.promise;
   }
 
-  /** False for a former incarnation's vote that was not known to be decided. */
+  /** False for a vote that was not known to be decided when the store ID changed. */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return ballot === undefined || slot <= this.formerThrough || !this.isFormerIncarnation(segment);
   }
@@ -70,14 +73,14 @@ export class LogState extends SegmentCatalog {
   override beginIncarnation(store: StoreId): void {
     if (this.current.header.store === store) return;
     this.store = store;
-    this.#endIncarnation();
+    this.#discardAcceptorState();
   }
 
-  /** Discards the promise and the undecided votes. */
-  #endIncarnation(): void {
-    this.formerThrough = this.#retained.decidedThrough;
-    this.#voteMax = Math.min(this.#voteMax, this.formerThrough);
-    this.#retained.clearPromise();
+  /** Discards the promised ballot and the votes that are not known to be decided. */
+  #discardAcceptorState(): void {
+    this.formerThrough = this.#metadata.decidedThrough;
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.formerThrough);
+    this.#metadata.clearPromise();
     this.lost.dropVotesAbove(this.formerThrough);
   }
 
@@ -87,10 +90,10 @@ export class LogState extends SegmentCatalog {
   }
 
   buildCarryOver(): EncodedGroup {
-    return buildAppendGroup(this.#retained.records());
+    return buildAppendGroup(this.#metadata.records());
   }
 
-  /** Not needed, because every group header carries `firstSlot`. */
+  /** A truncation needs no record here, because every write group's header includes `firstSlot`. */
   buildTruncationGroup(): undefined {
     return undefined;
   }
@@ -115,7 +118,7 @@ export class LogState extends SegmentCatalog {
       }
       const decoded = decodeRecord(memory, record);
       if (decoded === undefined) return false;
-      this.#retained.apply(decoded);
+      this.#metadata.apply(decoded);
       return true;
     });
     this.nextGroupNumber = header.number + 1;
@@ -126,15 +129,15 @@ export class LogState extends SegmentCatalog {
   }
 
   /**
-   * Sync markers and carry-over groups add no new records and do not advance the position.
-   * Otherwise a rolled-back copy could appear up to date just by being opened.
+   * Empty write groups, and the metadata repeated at the start of a segment, do not advance the
+   * position. Otherwise a log restored from a backup could appear up to date just by being opened.
    */
   #advancePosition({ number, count, isCarryOver }: StoredGroupHeader): void {
     if (isCarryOver) this.position = Math.max(this.position, number - 1);
     else if (count > 0) this.position = number;
   }
 
-  /** A lost value still counts towards the last slot and the promise, as its header is intact. */
+  /** A corrupt value's record header is intact, so its slot and ballot still count. */
   #applyValue(segment: Segment, value: ValueLocation, isLost: boolean): void {
     const { slot, ballot } = value;
     if (isLost) this.lost.markLost(slot, ballot);
@@ -144,10 +147,10 @@ export class LogState extends SegmentCatalog {
     }
     if (slot < segment.minSlot) segment.minSlot = slot;
     if (slot > segment.maxSlot) segment.maxSlot = slot;
-    if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
+    if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
-      this.#voteMax = Math.max(this.#voteMax, slot);
-      this.#retained.raisePromise(ballot);
+      this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
+      this.#metadata.raisePromise(ballot);
     }
   }
 }
@@ -167,7 +170,7 @@ export function valueLocationOf(
   return { slot, ballot, offset: valueAt - at + header.offset, length, checksum };
 }
 
-/** Visits the locations of a group's intact slot values. */
+/** Visits the locations of a write group's slot values, except for the corrupt ones in `lost`. */
 export function forEachValue(
   memory: ByteView,
   at: number,

@@ -1,11 +1,12 @@
 /**
  * Rebuilds a log's state from its segments, and distinguishes corruption from a torn tail.
  *
- * A closed segment must be valid up to the end that the next segment's header records. In the last
- * segment, the log ends at the first invalid group. If a later group shows that this point was
- * synced, it is corruption and recovery fails. Otherwise it is a torn, unacknowledged write, which
- * is erased so that it cannot be mistaken for the continuation of later writes. Data not confirmed
- * as synced by a later group is rewritten, because it may exist only in the page cache.
+ * A segment is a sequence of write groups, each holding the records of one atomic append. Every
+ * segment but the last must be valid up to the end offset stored in the next segment's header. In
+ * the last segment, the log ends at the first invalid write group. If a later header shows that
+ * this offset had been synced, the data is corrupt and recovery fails. Otherwise it is a torn,
+ * unacknowledged write, and is erased so that its remains cannot be mistaken for later appends.
+ * Valid data that is not known to be synced is rewritten, as it may exist only in the page cache.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -23,14 +24,14 @@ import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.
 import { type GroupScanResult, SegmentReader, type GroupVisitor } from './segment-reader.ts';
 
 export interface SegmentRecoveryResult {
-  /** True if the last group is not a sync marker. */
+  /** True unless the log ends with a sync marker: an empty write group that confirms the rest. */
   readonly isSyncMarkerNeeded: boolean;
-  /** The current incarnation's segments whose file is not the one they were written to. */
+  /** The segments with the current store ID whose files appear to be copies of the originals. */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
 }
 
-/** The last valid group read so far. */
-interface LastGroup {
+/** The last valid write group read so far. */
+interface LastWriteGroup {
   offset: number;
   syncedOffset: number;
   oldestNeededSegment: number;
@@ -49,7 +50,7 @@ export async function recoverSegments(
   checkNoGaps(directory, sequences);
   const copiedSegments = new Map<Segment, CopyStatus>();
   const segments = sequences.map((n) => openSegment(directory, n, identity, copiedSegments));
-  const last: LastGroup = {
+  const last: LastWriteGroup = {
     offset: 0,
     syncedOffset: 0,
     oldestNeededSegment: 0,
@@ -64,7 +65,7 @@ export async function recoverSegments(
   return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments };
 }
 
-/** Scans the log again for replacements of lost values, which may precede the lost record. */
+/** Scans the log again, because an intact replacement may precede a corrupt value. */
 export async function findIntactCopies(state: LogState): Promise<void> {
   for (const segment of state.segments) {
     const reader = await SegmentReader.open(segment);
@@ -94,7 +95,7 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const status = compareOrigins(header.origin, origin);
-  // A former incarnation's segments are ignored: the renewal has already dealt with the copy.
+  // A copy is resolved by changing the store ID, so segments with an earlier ID are not reported.
   if (status !== 'no' && header.store === identity.store) copied.set(segment, status);
   return segment;
 }
@@ -130,7 +131,7 @@ export function findSegmentMismatch(
   return undefined;
 }
 
-/** Records each segment's current file as its origin, for the `moved` option. */
+/** For the `moved` option: updates the headers so that the files count as the originals. */
 export function recordOrigins(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
     const { block } = readFirstBlock(file);
@@ -164,7 +165,7 @@ async function readSegment(
   state: SegmentCatalog,
   segment: Segment,
   next: SegmentHeader | undefined,
-  last: LastGroup,
+  last: LastWriteGroup,
   files: FileSystem,
 ): Promise<void> {
   const { file, header } = segment;
@@ -176,27 +177,23 @@ async function readSegment(
   const reader = await SegmentReader.open(segment);
   try {
     Object.assign(last, { offset: 0, syncedOffset: blockBytes, needsSyncMarker: false });
-    const applyGroup: GroupVisitor = (memory, at, group, lost) => {
-      if (group.isCarryOver !== (group.offset === blockBytes)) {
-        throw new CorruptionError(file, group.offset, 'missing or misplaced carry-over group');
+    const apply: GroupVisitor = (memory, at, writeGroup, lost) => {
+      // Only the first write group of a segment is a carry-over, which repeats earlier metadata.
+      if (writeGroup.isCarryOver !== (writeGroup.offset === blockBytes)) {
+        throw new CorruptionError(file, writeGroup.offset, 'missing or misplaced carry-over group');
       }
-      if (!state.applyGroup(segment, memory, at, group, lost)) {
-        throw new CorruptionError(file, group.offset, 'malformed record');
+      if (!state.applyGroup(segment, memory, at, writeGroup, lost)) {
+        throw new CorruptionError(file, writeGroup.offset, 'malformed record');
       }
-      const { offset, syncedOffset, oldestNeededSegment, count } = group;
-      const needsSyncMarker = count > 0 || group.isCarryOver;
+      const { offset, syncedOffset, oldestNeededSegment, count } = writeGroup;
+      const needsSyncMarker = count > 0 || writeGroup.isCarryOver;
       Object.assign(last, { offset, syncedOffset, oldestNeededSegment, needsSyncMarker });
     };
-    const scan = await reader.scanGroups(
-      blockBytes,
-      firstGroupNumber,
-      applyGroup,
-      next?.previousEnd,
-    );
+    const scan = await reader.scanGroups(blockBytes, firstGroupNumber, apply, next?.previousEnd);
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
-      // Every segment that the last group still needed must exist.
+      // The last write group records the oldest segment that must still exist.
       const { sequence } = state.segments[0] as Segment;
       if (sequence > Math.max(last.oldestNeededSegment, 1))
         throw missingError(path.dirname(file), sequence - 1);
@@ -219,7 +216,7 @@ function checkSegmentEnd({ file }: Segment, scan: GroupScanResult, next: Segment
   }
 }
 
-/** Throws if a later group shows that the invalid data was synced, and so is not a torn tail. */
+/** Throws if a later header shows that the invalid data was synced, and so is not a torn tail. */
 async function checkTailIsTorn(
   segment: Segment,
   scan: GroupScanResult,
@@ -232,7 +229,7 @@ async function checkTailIsTorn(
   }
 }
 
-function repairTail(segment: Segment, end: number, last: LastGroup, files: FileSystem): void {
+function repairTail(segment: Segment, end: number, last: LastWriteGroup, files: FileSystem): void {
   const fd = files.open(segment.file, 'existing');
   try {
     segment.end = roundUp(end, blockBytes);
@@ -244,15 +241,15 @@ function repairTail(segment: Segment, end: number, last: LastGroup, files: FileS
   }
 }
 
-/** Rewrites the data not confirmed as synced, padding the last group to the end of its block. */
+/** Rewrites the data not known to be synced, padding the last write group to a block boundary. */
 function rewriteTail(
   segment: Segment,
   fd: number,
   end: number,
-  last: LastGroup,
+  last: LastWriteGroup,
   files: FileSystem,
 ): void {
-  // The segment header counts as unconfirmed until the second write to the segment.
+  // Until a second write to the segment confirms the first, the segment header is rewritten too.
   const from = last.syncedOffset > blockBytes ? last.syncedOffset : 0;
   const memory = byteViewOf(new Uint8Array(segment.end - from));
   readInto(segment.file, memory.bytes.subarray(0, end - from), from);

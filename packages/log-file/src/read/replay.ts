@@ -8,18 +8,18 @@ import { findIntactCopies } from './recover.ts';
 import { withPinnedSegments, type Segment } from './segment.ts';
 import { SegmentReader, type GroupVisitor } from './segment-reader.ts';
 
-/** Pins the segments, because a sync marker written during the replay could reclaim some. */
+/** Keeps the segments from being deleted, which a background write could otherwise trigger. */
 export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise<void> =>
   withPinnedSegments([...state.segments], () => replaySegments(state, visit));
 
 async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise<void> {
-  const lostBefore = state.lost.size;
+  const lostCountBefore = state.lost.size;
   const tracker = trackPromise(visit);
   for (const [i, segment] of [...state.segments].entries()) {
-    // A sync marker may be written concurrently, so data after this end may be incomplete.
+    // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
-    const visitGroup: GroupVisitor = (memory, at, header, lost) => {
-      // The carry-over of a later segment only repeats records that were already replayed.
+    const visitor: GroupVisitor = (memory, at, header, lost) => {
+      // A carry-over repeats earlier metadata at the start of a segment. Replay only the first.
       if (i > 0 && header.isCarryOver) return;
       forEachRecord(memory, at, header, (stored) => {
         replayRecord(state, segment, memory, stored, lost.has(stored.at), tracker.visit);
@@ -29,13 +29,13 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     const reader = await SegmentReader.open(segment);
     try {
       const { firstGroupNumber } = segment.header;
-      const scan = await reader.scanGroups(blockBytes, firstGroupNumber, visitGroup, end);
+      const scan = await reader.scanGroups(blockBytes, firstGroupNumber, visitor, end);
       if (scan.end < end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
     } finally {
       await reader.close();
     }
   }
-  if (state.lost.size > lostBefore) await findIntactCopies(state);
+  if (state.lost.size > lostCountBefore) await findIntactCopies(state);
   tracker.finish(state.promise);
 }
 
@@ -50,10 +50,10 @@ function replayRecord(
   if (isSlotRecord(stored)) {
     const ballot = ballotOf(stored, memory);
     if (stored.slot < state.firstSlot || !state.isValueValid(segment, stored.slot, ballot)) return;
-    // The value may have been lost since the log was opened.
+    // The value fails its checksum. It may have become corrupt since the log was opened.
     if (isLost) return state.lost.markLost(stored.slot, ballot);
   }
   const record = decodeRecord(memory, stored);
-  const isFormerPromise = record?.kind === 'promise' && state.isFormerIncarnation(segment);
-  if (record !== undefined && !isFormerPromise) visit(record);
+  const isObsoletePromise = record?.kind === 'promise' && state.isFormerIncarnation(segment);
+  if (record !== undefined && !isObsoletePromise) visit(record);
 }

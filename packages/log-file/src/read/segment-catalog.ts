@@ -1,4 +1,7 @@
-/** The part of a log's in-memory state that writing, recovery and segment reclamation depend on. */
+/**
+ * The list of segment files, and the base class for the state of single-replica and shared logs.
+ * Logs are written and read in write groups, each of which holds the records of one atomic append.
+ */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import type { EncodedGroup, StoredGroupHeader } from '../format/record.ts';
@@ -15,7 +18,7 @@ export abstract class SegmentCatalog {
     this.store = store;
   }
 
-  /** The value to write into group headers. */
+  /** The truncation point to store in the header of each write group. */
   abstract get firstSlot(): Slot;
 
   get current(): Segment {
@@ -26,7 +29,7 @@ export abstract class SegmentCatalog {
     return this.segments.reduce((bytes, segment) => bytes + segment.size, 0);
   }
 
-  /** A segment that was written under an earlier store ID takes no more appends. */
+  /** True if the store ID has changed since the segment was created. It accepts no more appends. */
   isFormerIncarnation(segment: Segment): boolean {
     return segment.header.store !== this.store;
   }
@@ -44,16 +47,19 @@ export abstract class SegmentCatalog {
   /** Returns the sequence number of the oldest segment with live slot values. */
   abstract oldestNeededSegment(): number;
 
-  /** Builds a new segment's first group, which repeats the state that outlives older segments. */
+  /** Builds a new segment's first write group, which repeats the metadata of older segments. */
   abstract buildCarryOver(): EncodedGroup;
 
-  /** Builds a group of at most one block with pending truncations, to add to the next write. */
+  /** Builds a write group of at most one disk block that records the pending truncations. */
   abstract buildTruncationGroup(): EncodedGroup | undefined;
 
-  /** True if a truncation remains unrecorded after a group with this `firstSlot` is durable. */
+  /** True if a truncation is still unrecorded, given the `firstSlot` in the last durable header. */
   abstract hasPendingTruncation(firstSlot: Slot): boolean;
 
-  /** Applies the durable group at offset `at` of `memory`. Returns false if it is malformed. */
+  /**
+   * Applies the durable write group at offset `at` of `memory`. `lost` holds the offsets of the
+   * records whose values are corrupt. Returns false if a record is malformed.
+   */
   abstract applyGroup(
     segment: Segment,
     memory: ByteView,

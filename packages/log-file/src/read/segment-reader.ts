@@ -1,4 +1,4 @@
-/** Reads a segment sequentially in large chunks, and verifies every append group. */
+/** Reads a log segment sequentially, and verifies each write group (one atomic append). */
 import { type FileHandle, open } from 'node:fs/promises';
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
@@ -16,24 +16,24 @@ import type { Segment } from './segment.ts';
 
 const chunkBytes = 1024 * 1024;
 
-/** Receives the group at offset `at`. `memory` is valid until the visitor returns or resolves. */
+/** Receives the write group at offset `at`. `memory` is valid until the visitor finishes. */
 export type GroupVisitor = (
   memory: ByteView,
   at: number,
   header: StoredGroupHeader,
-  /** Offsets in `memory` of the record headers whose values are lost. */
+  /** Offsets in `memory` of the records whose values are lost, that is, fail their checksum. */
   lost: ReadonlySet<number>,
 ) => void | Promise<void>;
 
 export const noLostValues: ReadonlySet<number> = new Set();
 
-/** How far a segment is known to be synced, and the offset of the group that proves it. */
+/** A segment is synced up to offset `end`, as the write group at `proofOffset` shows. */
 export interface SyncedExtent {
   readonly through: number;
   readonly markerOffset: number | undefined;
 }
 
-/** Where the valid groups end, and why the scan stopped there. */
+/** Where the valid write groups end, and why the scan stopped there. */
 export interface GroupScanResult {
   readonly end: number;
   readonly nextGroupNumber: number;
@@ -66,9 +66,9 @@ export class SegmentReader {
   }
 
   /**
-   * Visits the groups from offset `start` up to the first invalid one. A synced group in which only
-   * slot values are corrupt is still visited, with those values marked as lost. Groups before
-   * `durableEnd` count as synced; if it is omitted, it is derived from the headers of later groups.
+   * Visits the write groups from offset `start` to the first invalid one. If only slot values are
+   * corrupt and the write group was synced, it is still visited, with those values marked as lost.
+   * Data before `durableEnd` counts as synced; by default that offset is read from later headers.
    */
   async scanGroups(
     start: number,
@@ -107,22 +107,22 @@ export class SegmentReader {
   }
 
   /**
-   * Finds how far the segment was synced, according to the group headers after `end`. A valid group
-   * alone proves nothing about earlier data: a write's blocks may be persisted in any order.
+   * Finds how far the segment was synced, from the `syncedOffset` in the headers after `end`. The
+   * mere presence of later data proves nothing: a write's blocks may be persisted in any order.
    */
-  async findSyncedExtent(end: number, number: number): Promise<SyncedExtent> {
-    this.#synced ??= await this.#findSynced(end, number);
+  async findSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
+    this.#synced ??= await this.#findSynced(end, numberMin);
     return this.#synced;
   }
 
-  async #findSynced(end: number, number: number): Promise<SyncedExtent> {
+  async #findSynced(end: number, numberMin: number): Promise<SyncedExtent> {
     const { size, seed, sequence } = this.#segment;
     let synced: SyncedExtent = { through: 0, markerOffset: undefined };
     for (let at = end; at + groupHeaderBytes <= size; at += groupAlignment) {
       if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
       if (!hasGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
-      if (header === undefined || header.number < number) continue;
+      if (header === undefined || header.number < numberMin) continue;
       if (header.syncedSegment === sequence && header.syncedOffset > synced.through) {
         synced = { through: header.syncedOffset, markerOffset: at };
       }
@@ -130,14 +130,14 @@ export class SegmentReader {
     return synced;
   }
 
-  /** Finds the first valid header at or after offset `from` with at least this group number. */
-  async findNextGroup(from: number, number: number): Promise<StoredGroupHeader | undefined> {
+  /** Finds the first valid header at or after offset `from` numbered `numberMin` or higher. */
+  async findNextGroup(from: number, numberMin: number): Promise<StoredGroupHeader | undefined> {
     const { size, seed } = this.#segment;
     for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
       if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
       if (!hasGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
-      if (header !== undefined && header.number >= number) return header;
+      if (header !== undefined && header.number >= numberMin) return header;
     }
     return undefined;
   }
@@ -169,13 +169,13 @@ export class SegmentReader {
 
 export interface GroupDamage {
   readonly problem: string;
-  /** Relative to the start of the group, like the offsets in `lost`. */
+  /** Relative to the start of the write group, like the offsets in `lost`. */
   readonly offset: number;
-  /** The record headers of the corrupt values. Undefined if more than slot values is corrupt. */
+  /** The records with corrupt slot values. Undefined if anything else is corrupt too. */
   readonly lost: ReadonlySet<number> | undefined;
 }
 
-/** Returns undefined if the group is intact. */
+/** Returns undefined if the write group is intact. */
 export function findGroupDamage(
   memory: ByteView,
   at: number,

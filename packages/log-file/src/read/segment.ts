@@ -1,4 +1,4 @@
-/** The in-memory description of one segment file. */
+/** The in-memory description of one log segment file. */
 import type { Slot } from '@rsl/core/protocol';
 import { blockBytes } from '../format/record.ts';
 import { type SegmentHeader, checksumSeedOf } from '../format/segment-header.ts';
@@ -7,15 +7,15 @@ import { SlotTable } from './slot-table.ts';
 export class Segment {
   readonly file: string;
   readonly header: SegmentHeader;
-  /** The initial value for group header checksums. */
+  /** The initial value for the checksums of the append headers in this file. */
   readonly seed: number;
-  /** The end offset of the durable groups. */
+  /** The end offset of the durable data. */
   end: number = blockBytes;
   minSlot: Slot = Number.POSITIVE_INFINITY;
   maxSlot: Slot = 0;
-  /** Undefined after eviction from the cache; rebuilt from the file on demand. */
+  /** Locates each slot's value. Undefined after eviction from the cache; rebuilt on demand. */
   table: SlotTable | undefined = new SlotTable();
-  /** While this is positive, the file is neither deleted nor recycled. */
+  /** The number of reads in progress. While there are any, the file is not deleted or recycled. */
   readers = 0;
 
   constructor(file: string, header: SegmentHeader) {

@@ -1,6 +1,6 @@
 /**
- * Maps each slot in one segment to its decided value, or else its newest vote. Slots that arrive in
- * ascending order go into sorted typed arrays. The rest go into a map, which takes precedence.
+ * Locates each slot's decided value, or else its newest vote, in one log segment. Slots added in
+ * ascending order go into sorted typed arrays. The rest go into a map, which is searched first.
  */
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 import type { ValueLocation } from '@rsl/storage';

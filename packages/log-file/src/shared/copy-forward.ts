@@ -1,8 +1,9 @@
 /**
- * Compacts a shared log, so that an idle or slow replica group cannot pin old segments. When closed
- * segments hold more dead bytes than the log has live bytes, the oldest segment's live records are
- * appended again and the segment is reclaimed. This at most doubles the writes, and bounds the log
- * to about twice its live size. A crash leaves the original, the copy or both, and all are safe.
+ * Compacts a log shared by many Paxos groups, so that an idle or slow group cannot keep old
+ * segments alive. When closed segments hold more dead bytes than the log has live bytes, the
+ * oldest segment's live records are copied to the end of the log, and the segment is reclaimed.
+ * This at most doubles the bytes written, and bounds the log to about twice its live size. After a
+ * crash the original record, its copy or both exist, and each case is safe.
  */
 import { requires } from '@rsl/contracts';
 import { CorruptionError, type Logger, type RslError } from '@rsl/core';
@@ -26,7 +27,7 @@ import type { SharedLogState } from './shared-log-state.ts';
 
 /** Up to this many segments' worth of dead bytes is tolerated, unless space is low. */
 const deadSegmentsMax = 4;
-/** The target size of one append of copies, capped at an eighth of a segment. */
+/** The target size of one append of copied records. Never more than an eighth of a segment. */
 export const copyBytesMax = 1024 * 1024;
 
 export interface CopyForwardContext {
@@ -38,14 +39,15 @@ export interface CopyForwardContext {
   isLowOnSpace(this: void): boolean;
 }
 
-interface Copy {
+interface RecordCopy {
+  /** The replica that the record belongs to. */
   readonly owner: Owner;
   readonly record: Extract<FileRecord, { slot: number }>;
-  /** The original's location. Undefined for a record of a lost value. */
+  /** The original's location. Undefined if `record` only stands in for a corrupt value. */
   readonly from: SourceLocation | undefined;
 }
 
-/** Includes the ballot, because an empty value has the same offset as the value after it. */
+/** An empty value shares its offset with the next value, so the ballot tells the two apart. */
 interface SourceLocation {
   readonly segment: number;
   readonly offset: number;
@@ -54,12 +56,12 @@ interface SourceLocation {
 
 export class CopyForward {
   readonly #context: CopyForwardContext;
-  #copies: Copy[] = [];
+  #copies: RecordCopy[] = [];
   #bytes = 0;
-  /** True if a record of the segment had to be skipped for now. */
+  /** True if a record in the current segment could not be copied yet. */
   #hasSkipped = false;
   #running: Promise<void> | undefined;
-  /** Keeps a mostly live segment's copies from triggering the next round on their own. */
+  /** Required to start a round, so that compaction alone cannot keep recopying live data. */
   #hasActivity = false;
   #isStopped = false;
 
@@ -78,13 +80,13 @@ export class CopyForward {
     if (this.#isStopped || this.#running !== undefined || !this.#hasActivity) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
     this.#hasActivity = state.live.bytesIn(oldest.sequence) < oldest.size / 2;
-    this.#running = this.#copy(oldest).finally(() => {
+    this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
       this.startIfDue();
     });
   }
 
-  /** Resolves once no copy is in progress. Call before closing the log. */
+  /** Resolves once no compaction is in progress. Call before closing the log. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     await this.#running;
@@ -97,18 +99,18 @@ export class CopyForward {
       return state.segmentsWithLostValues.has(oldest.sequence);
     const overheadBytes = (segments.length - 1) * (blockBytes + carryOverBytes);
     const closedBytes = state.bytesUsed - current.size - overheadBytes;
-    const liveBytes = live.totalBytes - live.bytesIn(current.sequence);
-    const deadBytes = closedBytes - liveBytes;
+    const closedLiveBytes = live.totalBytes - live.bytesIn(current.sequence);
+    const deadBytes = closedBytes - closedLiveBytes;
     if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, live.totalBytes)) return true;
     return deadBytes >= segmentBytes && isLowOnSpace();
   }
 
-  async #copy(segment: Segment): Promise<void> {
+  async #compactSegment(segment: Segment): Promise<void> {
     const { state, groupSync, logger } = this.#context;
     this.#hasSkipped = false;
     segment.readers += 1;
     try {
-      await this.#read(segment);
+      await this.#copyLiveRecords(segment);
       await this.#appendCopies();
       if (!this.#hasSkipped) state.segmentsWithLostValues.delete(segment.sequence);
       // Make sure that a write follows, to record that the segment can be reclaimed.
@@ -127,7 +129,7 @@ export class CopyForward {
     }
   }
 
-  async #read(segment: Segment): Promise<void> {
+  async #copyLiveRecords(segment: Segment): Promise<void> {
     const reader = await SegmentReader.open(segment);
     const bytesMax = Math.min(copyBytesMax, this.#context.segmentBytes / 8);
     try {
@@ -167,7 +169,7 @@ export class CopyForward {
     if (isSlotRecord(stored) && !isLost) {
       if (!isLiveAt(owner, slot, from)) return;
       const value = { bytes: memory.bytes.slice(valueAt, valueAt + length), checksum };
-      const record: Copy['record'] =
+      const record: RecordCopy['record'] =
         ballot === undefined
           ? { kind: 'decided', slot, value }
           : { kind: 'vote', slot, vote: { ballot, value } };
@@ -178,21 +180,21 @@ export class CopyForward {
     } else if (isSlotRecord(stored) || kind === lostVoteKind || kind === lostDecidedKind) {
       if (!owner.isDamaged(slot)) return;
       const isVote = kind === lostVoteKind || ballot !== undefined;
-      const record: Copy['record'] = isVote
+      const record: RecordCopy['record'] = isVote
         ? { kind: 'lost-vote', slot, ballot: ballotAt(memory.view, stored.at) }
         : { kind: 'lost-decided', slot };
       this.#push({ owner, record, from: undefined }, recordBytesOf({ length: 0 }));
     }
   }
 
-  #push(copy: Copy, bytes: number): void {
+  #push(copy: RecordCopy, bytes: number): void {
     this.#copies.push(copy);
     this.#bytes += bytes;
   }
 
   /**
-   * Filters again just before appending. A copy must never land after a newer record of its slot,
-   * or move a vote from a former incarnation into the next one.
+   * Checks each copy again just before appending. A copy must never be stored after a newer record
+   * of its slot, or after a change of store ID that discards the original vote.
    */
   async #appendCopies(): Promise<void> {
     const collected = this.#copies;
@@ -201,13 +203,13 @@ export class CopyForward {
     const copies = collected.filter((copy) => this.#mayCopy(copy));
     if (copies.length === 0) return;
     copies.sort((a, b) => a.owner.number - b.owner.number || a.record.slot - b.record.slot);
-    const group = buildAppendGroup(
+    const writeGroup = buildAppendGroup(
       copies.map(({ record }) => record),
       copies.map(({ owner }) => owner.number),
       true,
     );
     await new Promise<void>((resolve, reject) => {
-      this.#context.groupSync.append(group, (error) => (error ? reject(error) : resolve()));
+      this.#context.groupSync.append(writeGroup, (error) => (error ? reject(error) : resolve()));
     });
     requires(
       () => copies.every(({ owner, record, from }) => !from || !isLiveAt(owner, record.slot, from)),
@@ -215,7 +217,7 @@ export class CopyForward {
     );
   }
 
-  #mayCopy({ owner, record: { slot }, from }: Copy): boolean {
+  #mayCopy({ owner, record: { slot }, from }: RecordCopy): boolean {
     if (owner.isPending(slot) || owner.isRenewing) {
       this.#hasSkipped = true;
       return false;

@@ -1,4 +1,4 @@
-/** The LogStore of one replica group in a shared log. */
+/** The LogStore of one Paxos group's replica, in a log that it shares with other groups. */
 import { requires } from '@rsl/contracts';
 import { CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
 import type {
@@ -20,16 +20,18 @@ import { replayOwnerRecords } from './replay-owner.ts';
 import { closedError } from '../write/errors.ts';
 import type { AppendCallback } from '../write/write-buffer.ts';
 
-const modes = {
+const modeDescriptions = {
   thread: 'shared file, O_DSYNC, writer thread',
   inline: 'shared file, O_DSYNC, calling thread',
   none: 'shared file, not synced',
 } as const;
 
-const barrier = buildAppendGroup([]);
+/** Stores nothing, and completes once all earlier appends have. */
+const emptyAppend = buildAppendGroup([]);
 
 export interface GroupLogContext {
   readonly storage: SharedStorage;
+  /** This replica's state within the shared log. */
   readonly owner: Owner;
   readonly created: boolean;
   readonly context: PortContext;
@@ -42,7 +44,7 @@ export class GroupLog implements LogStore {
   readonly #storage: SharedStorage;
   readonly #owner: Owner;
   readonly #positionAtOpen: number;
-  /** Set until the caller learns of a rejected append. Later appends may depend on it and fail. */
+  /** Set from a rejection until its callback runs. Appends made in between are rejected too. */
   #rejection: RslError | undefined;
   /** True if the log was truncated since the last append. */
   #isTruncationPending = false;
@@ -62,12 +64,12 @@ export class GroupLog implements LogStore {
 
   append(records: readonly LogRecord[], done: AppendCallback): void {
     if (this.#closing !== undefined) return queueMicrotask(() => done(closedError()));
-    const group = this.#buildGroup(records);
-    if (records.length > 0) this.#rejection ??= this.#storage.checkCapacity(group.bytes);
+    const writeGroup = this.#buildAppend(records);
+    if (records.length > 0) this.#rejection ??= this.#storage.checkCapacity(writeGroup.bytes);
     const rejection = this.#rejection;
     if (rejection !== undefined) {
-      // Report the rejection behind a barrier, so that callbacks run in call order.
-      this.#storage.append(barrier, (error) => {
+      // Wait for earlier appends before reporting the rejection, so that callbacks run in order.
+      this.#storage.append(emptyAppend, (error) => {
         if (this.#rejection === rejection) this.#rejection = undefined;
         done(error ?? rejection);
       });
@@ -76,15 +78,18 @@ export class GroupLog implements LogStore {
     if (records.length > 0) this.#isTruncationPending = false;
     const { pending } = this.#owner;
     pending.push(records);
-    this.#storage.append(group, (error) => {
+    this.#storage.append(writeGroup, (error) => {
       const completed = pending.shift();
       requires(() => completed === records, "file-13 a replica's appends complete in call order");
       done(error);
     });
   }
 
-  /** Stores a truncation atomically with the next append, whose decided-through may rely on it. */
-  #buildGroup(records: readonly LogRecord[]): EncodedGroup {
+  /**
+   * Stores a pending truncation atomically with `records`. They may include a `decided-through`
+   * record that is valid only if the truncated slots are gone.
+   */
+  #buildAppend(records: readonly LogRecord[]): EncodedGroup {
     const { requestedFirstSlot: slot, number } = this.#owner;
     if (!this.#isTruncationPending || records.length === 0)
       return buildAppendGroup(records, number);
@@ -109,7 +114,7 @@ export class GroupLog implements LogStore {
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
       const location = index.find(slot);
-      // An older vote must never be returned in place of a lost one.
+      // If the slot's value is corrupt, fail rather than fall back to an older vote.
       if (lost.isDamaged(slot)) {
         const file = location === undefined ? directory : state.segmentAt(location.segment).file;
         throw new CorruptionError(file, location?.offset ?? 0, `the value of slot ${slot} is lost`);
@@ -129,7 +134,7 @@ export class GroupLog implements LogStore {
     this.#storage.truncate(this.#owner, before);
   }
 
-  /** Appends an owner record with a new store ID. Later appends belong to the new store. */
+  /** Durably switches this replica to a new store ID, which later appends then use. */
   async renew(): Promise<StoreId> {
     if (this.#closing !== undefined) throw closedError();
     const owner = this.#owner;
@@ -160,7 +165,7 @@ export class GroupLog implements LogStore {
       damaged: lost.damagedSlots(requestedFirstSlot),
       position,
       copied: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
-      mode: modes[options.sync],
+      mode: modeDescriptions[options.sync],
     };
   }
 
@@ -169,11 +174,11 @@ export class GroupLog implements LogStore {
     return this.#closing;
   }
 
-  /** Waits for pending appends and records any pending truncation, so a reopened log has both. */
+  /** Waits for pending appends, and makes any pending truncation durable. */
   async #close(): Promise<void> {
     const owner = this.#owner;
     try {
-      await this.#storage.appendAsync(barrier);
+      await this.#storage.appendAsync(emptyAppend);
       const slot = owner.requestedFirstSlot;
       if (slot > owner.firstSlot) {
         await this.#storage.appendAsync(

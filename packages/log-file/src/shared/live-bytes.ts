@@ -1,4 +1,4 @@
-/** Counts each segment's live bytes, which must be copied forward before it can be reclaimed. */
+/** Counts each log segment's live bytes, which compaction must move before it frees the segment. */
 
 export class LiveBytes {
   readonly #bytes = new Map<number, number>();

@@ -1,4 +1,7 @@
-/** The in-memory state of one replica in a shared log; the counterpart of LogState. */
+/**
+ * The in-memory state of one replica in a log that several replicas share. The replica is called
+ * the owner of its records. For a log that is not shared, see LogState.
+ */
 import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import { sameBallot } from '@rsl/core/protocol';
@@ -13,39 +16,42 @@ export const recordBytesOf = ({ length }: { readonly length: number }): number =
   recordHeaderBytes + length;
 
 export class Owner {
-  /** Identifies the owner in record headers. */
+  /** Stored in the header of each of this replica's records. */
   readonly number: number;
   readonly group: string;
   readonly replica: ReplicaId;
   store: StoreId;
+  /** True if the log's files were copied or restored since the replica got its store ID. */
   copied: boolean;
+  /** The log-wide sequence number of the replica's last append. Used to detect a rollback. */
   position: number;
   /** The durable truncation point, which lags behind `requestedFirstSlot`. */
   firstSlot: Slot;
   requestedFirstSlot: Slot;
   readonly retained = new RetainedRecords();
+  /** The slots with a lost value, that is, one that fails its checksum. */
   readonly lost = new LostValues();
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
-  /** Votes of former incarnations are decided up to this slot, and discarded above it. */
+  /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
   formerThrough: Slot = 0;
-  /** The segment of the owner's first append; 0 if it was reclaimed before the log was opened. */
+  /** The segment of the first append: Infinity before that append, 0 if the segment is unknown. */
   #firstSegment: number;
-  /** The stored size of the values in the index. */
+  /** The space that the values in `index` take in the log. */
   bytes = 0;
   /** The appends that are not yet durable, oldest first. */
   readonly pending: (readonly LogRecord[])[] = [];
-  /** True until a renewal is durable. */
+  /** True while a change of store ID is being written. */
   isRenewing = false;
 
-  readonly #live: LiveBytes;
-  /** Records before this location belong to a former incarnation. */
-  #incarnationStart: LogLocation = { segment: 0, offset: 0 };
-  #voteMax: Slot = 0;
-  #decidedMax: Slot = 0;
+  readonly #bytesBySegment: LiveBytes;
+  /** Records before this location were written under an earlier store ID. */
+  #storeIdChangedAt: LogLocation = { segment: 0, offset: 0 };
+  #lastVoteSlot: Slot = 0;
+  #lastDecidedSlot: Slot = 0;
 
-  constructor(number: number, entry: OwnerEntry, live: LiveBytes) {
-    this.number = number;
+  constructor(id: number, entry: OwnerEntry, bytesBySegment: LiveBytes) {
+    this.number = id;
     this.group = entry.group;
     this.replica = entry.replica;
     this.store = entry.store;
@@ -54,34 +60,34 @@ export class Owner {
     this.firstSlot = entry.firstSlot;
     this.requestedFirstSlot = entry.firstSlot;
     this.#firstSegment = entry.position === 0 ? Number.POSITIVE_INFINITY : 0;
-    this.#live = live;
+    this.#bytesBySegment = bytesBySegment;
   }
 
-  /** The contents of an owner record for the current state. */
+  /** The contents of an `owner` record, which describes this replica in the log. */
   get entry(): OwnerEntry {
     const { group, replica, store, firstSlot, position, copied } = this;
     return { group, replica, store, firstSlot, position, copied };
   }
 
   get lastSlot(): Slot {
-    const max = Math.max(this.#voteMax, this.#decidedMax);
+    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
     return max >= this.requestedFirstSlot ? max : 0;
   }
 
-  /** True if some of the owner's appends were in segments before `oldest`. */
+  /** True if some of the replica's appends were in segments numbered below `oldest`. */
   hasRecordsBefore(oldest: number): boolean {
     return this.#firstSegment < oldest;
   }
 
-  /** Records an original append, as opposed to a copy or a carry-over. */
-  applyAppend({ segment, offset }: LogLocation, number: number): void {
-    this.position = number;
+  /** Notes a new append by the replica. Not called for records that the log itself rewrites. */
+  applyAppend({ segment, offset }: LogLocation, position: number): void {
+    this.position = position;
     this.#firstSegment = Math.min(this.#firstSegment, segment);
     this.appendLocations.push(segment, offset);
   }
 
   isFormerIncarnation(location: LogLocation): boolean {
-    return isBefore(location, this.#incarnationStart);
+    return isBefore(location, this.#storeIdChangedAt);
   }
 
   isDamaged(slot: Slot): boolean {
@@ -93,12 +99,12 @@ export class Owner {
     return this.pending.some((records) => records.some((r) => isValue(r) && r.slot === slot));
   }
 
-  /** Applies an owner record. A different store ID starts a new incarnation. */
+  /** Applies an `owner` record, which may change the store ID. */
   applyEntry({ store, copied, position, firstSlot }: OwnerEntry, location: LogLocation): void {
     if (store !== this.store) {
       this.store = store;
-      this.#incarnationStart = location;
-      this.#endIncarnation();
+      this.#storeIdChangedAt = location;
+      this.#discardAcceptorState();
     }
     this.copied = copied;
     this.position = Math.max(this.position, position);
@@ -108,30 +114,30 @@ export class Owner {
   applyValue(value: SlotIndexEntry): void {
     const { slot, ballot, copied } = value;
     this.lost.markPresent(slot, ballot);
-    this.#recordSlot(slot, ballot, copied);
-    // The slot has already been truncated.
+    this.#trackSlotAndBallot(slot, ballot, copied);
+    // Truncated slots are not indexed.
     if (slot < this.firstSlot) return;
     const previous = this.index.find(slot);
     requires(
-      () => !copied || isSuperseded(previous?.ballot, ballot) || previous === undefined,
+      () => !copied || mayReplace(previous?.ballot, ballot) || previous === undefined,
       'file-10 only the live value of a slot is copied forward',
     );
     if (previous !== undefined && previous.ballot === undefined && ballot !== undefined) return;
     if (previous !== undefined) this.#subtractBytes(previous);
     this.index.put(value);
     this.bytes += recordBytesOf(value);
-    this.#live.add(value.segment, recordBytesOf(value));
+    this.#bytesBySegment.add(value.segment, recordBytesOf(value));
   }
 
-  /** Applies a record whose value is lost. The slot's indexed value may replace it. */
-  applyLostValue(slot: Slot, ballot: Ballot | undefined, copied: boolean): void {
-    this.#recordSlot(slot, ballot, copied);
+  /** Notes a corrupt value. The slot is not damaged if `index` holds an intact replacement. */
+  applyLostValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean): void {
+    this.#trackSlotAndBallot(slot, ballot, relocated);
     this.lost.markLost(slot, ballot);
     const indexed = this.index.find(slot);
     if (indexed !== undefined) this.lost.markPresent(slot, indexed.ballot);
   }
 
-  /** Records the loss of a value that was intact when the log was opened. */
+  /** Like `applyLostValue`, for a value that became corrupt after the log was opened. */
   markLost(slot: Slot, ballot: Ballot | undefined, { segment, offset }: LogLocation): void {
     this.lost.markLost(slot, ballot);
     const indexed = this.index.find(slot);
@@ -149,22 +155,25 @@ export class Owner {
 
   #subtractBytes(value: SlotIndexEntry): void {
     this.bytes -= recordBytesOf(value);
-    this.#live.subtract(value.segment, recordBytesOf(value));
+    this.#bytesBySegment.subtract(value.segment, recordBytesOf(value));
   }
 
-  /** A copy does not raise the promise: the original did, or belongs to a former incarnation. */
-  #recordSlot(slot: Slot, ballot: Ballot | undefined, copied: boolean): void {
-    if (ballot === undefined) this.#decidedMax = Math.max(this.#decidedMax, slot);
+  /**
+   * A vote relocated by compaction does not raise the promised ballot: either the original vote
+   * already did, or the original was cast under an earlier store ID and is no longer binding.
+   */
+  #trackSlotAndBallot(slot: Slot, ballot: Ballot | undefined, relocated: boolean): void {
+    if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
-      this.#voteMax = Math.max(this.#voteMax, slot);
-      if (!copied) this.retained.raisePromise(ballot);
+      this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
+      if (!relocated) this.retained.raisePromise(ballot);
     }
   }
 
-  /** Discards the promise and the undecided votes. */
-  #endIncarnation(): void {
+  /** On a change of store ID, discards the promise and the votes not known to be decided. */
+  #discardAcceptorState(): void {
     this.formerThrough = this.retained.decidedThrough;
-    this.#voteMax = Math.min(this.#voteMax, this.formerThrough);
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.formerThrough);
     this.retained.clearPromise();
     this.lost.dropVotesAbove(this.formerThrough);
     this.index.dropVotesAbove(this.formerThrough, (value) => this.#subtractBytes(value));
@@ -174,6 +183,6 @@ export class Owner {
 const isValue = (record: LogRecord): record is Extract<LogRecord, { kind: 'vote' | 'decided' }> =>
   record.kind === 'vote' || record.kind === 'decided';
 
-/** A decided value supersedes any vote. A copied vote may only replace its own original. */
-const isSuperseded = (before: Ballot | undefined, by: Ballot | undefined): boolean =>
-  by === undefined || (before !== undefined && sameBallot(before, by));
+/** A relocated decided value may replace anything. A relocated vote replaces only its original. */
+const mayReplace = (previous: Ballot | undefined, next: Ballot | undefined): boolean =>
+  next === undefined || (previous !== undefined && sameBallot(previous, next));

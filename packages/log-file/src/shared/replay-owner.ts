@@ -1,5 +1,5 @@
-/** Replays one owner's records from a shared log, reading only that owner's append groups. */
-import { setImmediate as nextTurn } from 'node:timers/promises';
+/** Replays the records of one replica, their owner, from a shared log. Reads only its appends. */
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
 import { type LogRecordVisitor, type SlotIndexEntry, trackPromise } from '@rsl/storage';
 import { ballotOf } from '../read/log-state.ts';
@@ -12,7 +12,7 @@ import type { LogLocation } from './append-locations.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
 /** The number of synchronous reads between yields to the event loop. */
-const readsPerTurnMax = 16;
+const readsPerYieldMax = 16;
 
 export async function replayOwnerRecords(
   state: SharedLogState,
@@ -24,25 +24,26 @@ export async function replayOwnerRecords(
   const oldest = (segments[0] as Segment).sequence;
   owner.appendLocations.dropBefore(oldest);
   const locations = owner.appendLocations.toArray();
-  const copies = [...owner.index.values()].filter(
+  const relocatedValues = [...owner.index.values()].filter(
     ({ copied, slot }) => copied && slot >= owner.requestedFirstSlot,
   );
   await withPinnedSegments(segments, async () => {
-    // Replay the state from reclaimed segments first, so that the remaining records override it.
+    // Replay the metadata from deleted segments first, so that the remaining records override it.
     if (owner.hasRecordsBefore(oldest))
       for (const record of owner.retained.records()) visit(record);
-    await replayCopies(state, copies, visit);
+    await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
   });
   finish(owner.retained.promise);
 }
 
-async function replayCopies(
+/** Replays the values that compaction moved out of older segments. */
+async function replayRelocated(
   state: SharedLogState,
-  copies: readonly SlotIndexEntry[],
+  relocatedValues: readonly SlotIndexEntry[],
   visit: LogRecordVisitor,
 ): Promise<void> {
-  const located = copies.map(
+  const located = relocatedValues.map(
     (location): LocatedValue => ({ segment: state.segmentAt(location.segment), location }),
   );
   for (const chunk of coalesceReads(located)) {
@@ -68,10 +69,10 @@ async function replayAppends(
         reader?.close();
         reader = new AppendReader(segments[sequence - oldest] as Segment);
       }
-      replayGroup(reader.segment, owner, offset, reader.readGroupAt(offset), visit);
-      if (reader.readCount >= readsPerTurnMax) {
+      replayAppend(reader.segment, owner, offset, reader.readGroupAt(offset), visit);
+      if (reader.readCount >= readsPerYieldMax) {
         reader.readCount = 0;
-        await nextTurn();
+        await yieldToEventLoop();
       }
     }
   } finally {
@@ -79,23 +80,23 @@ async function replayAppends(
   }
 }
 
-function replayGroup(
+function replayAppend(
   { sequence, file }: Segment,
   owner: Owner,
   offset: number,
   { memory, at, header, lost }: LoadedGroup,
   visit: LogRecordVisitor,
 ): void {
-  const isFormer = owner.isFormerIncarnation({ segment: sequence, offset });
+  const hasOldStoreId = owner.isFormerIncarnation({ segment: sequence, offset });
   forEachRecord(memory, at, header, (stored) => {
     if (stored.owner !== owner.number || stored.kind > leaseKind) return true;
     if (isSlotRecord(stored)) {
       const { slot } = stored;
       const ballot = ballotOf(stored, memory);
       if (slot < owner.requestedFirstSlot) return true;
-      if (isFormer && ballot !== undefined && slot > owner.formerThrough) return true;
+      if (hasOldStoreId && ballot !== undefined && slot > owner.formerThrough) return true;
       if (lost.has(stored.at)) {
-        // The value may have been lost since the log was opened.
+        // The value fails its checksum. It may have become corrupt since the log was opened.
         const valueAt = header.offset + stored.valueAt - at;
         owner.markLost(slot, ballot, { segment: sequence, offset: valueAt });
         return true;
@@ -103,7 +104,7 @@ function replayGroup(
     }
     const record = decodeRecord(memory, stored);
     if (record === undefined) throw new CorruptionError(file, offset, 'malformed record');
-    if (!(isFormer && record.kind === 'promise')) visit(record);
+    if (!(hasOldStoreId && record.kind === 'promise')) visit(record);
     return true;
   });
 }

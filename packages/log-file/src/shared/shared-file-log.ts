@@ -1,4 +1,4 @@
-/** A log that many replica groups share. The first to open it opens it, and the last closes it. */
+/** A log shared by many Paxos groups. Its files stay open while any group's log is open. */
 import type { LogStore, Port, PortContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkSegmentsFit, resolveOptions } from '../options.ts';
@@ -12,7 +12,7 @@ const segmentsMin = 4;
 /** A log directory shared by the replica groups of one process. */
 export interface SharedFileLog {
   /**
-   * Returns a port to pass as a replica's `log`. The directory stays open while any such log is
+   * Returns a value for one replica's `log` option. The directory stays open while any such log is
    * open. Opening rejects with `RSL_STORAGE_LOCKED` if the same group's log is already open.
    */
   group(): Port<LogStore>;
@@ -26,8 +26,8 @@ interface StorageHandle {
 }
 
 /**
- * Returns a log in `directory` for up to 4,096 replica groups over its lifetime. The groups share
- * one lock and one writer, and their concurrent appends share one sync. Each group has the same
+ * Returns a log in `directory` that up to 4,096 groups can use over its lifetime. The groups share
+ * one lock and one writer, and their concurrent appends share one fsync. Each group has the same
  * guarantees as with `fileLog`, but a disk failure affects all of them. `storeBytesMax` must allow
  * at least four segments. Throws `RSL_INVALID_OPTION` for invalid options.
  */
@@ -48,7 +48,7 @@ export function createSharedFileLog(
   overrides: TestOverrides = {},
 ): SharedFileLog {
   let current: StorageHandle | undefined;
-  /** An open that arrives while the directory is closing waits for this. */
+  /** Resolves once the directory has finished closing. Reopening waits for it. */
   let closed: Promise<void> = Promise.resolve();
 
   function acquire(context: PortContext): StorageHandle {
@@ -85,8 +85,8 @@ export function createSharedFileLog(
     const handle = acquire(context);
     try {
       const storage = await handle.opening;
-      const ownership = await storage.acquireOwner(context);
-      return new GroupLog({ storage, context, release: () => release(handle), ...ownership });
+      const acquired = await storage.acquireOwner(context);
+      return new GroupLog({ storage, context, release: () => release(handle), ...acquired });
     } catch (error) {
       await release(handle);
       throw error;

@@ -1,4 +1,7 @@
-/** The in-memory state of a shared log, built by one recovery pass and updated on each write. */
+/**
+ * The in-memory state of a log shared by several replicas, each the owner of its records. Built by
+ * recovery, and updated as each write group (the records of one atomic append) becomes durable.
+ */
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { SegmentCatalog } from '../read/segment-catalog.ts';
@@ -28,17 +31,17 @@ import {
   ownerKind,
 } from '../format/shared-record.ts';
 
-/** This many first-slot records fit in one block. */
-const truncationsPerGroupMax = 120;
+/** This many truncation (`first-slot`) records fit in one disk block. */
+const truncationsPerWriteMax = 120;
 
 export class SharedLogState extends SegmentCatalog {
-  /** Always 1 in group headers, because each owner has its own first slot. */
+  /** Unused and always 1, because each owner has its own truncation point. */
   readonly firstSlot: Slot = 1;
   readonly owners = new Map<number, Owner>();
   readonly live = new LiveBytes();
-  /** Segments whose lost values have not been recorded in a newer segment yet. */
+  /** Segments with corrupt values, kept until compaction records the loss in a newer segment. */
   readonly segmentsWithLostValues = new Set<number>();
-  /** The size of the newest carry-over group. */
+  /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
   carryOverBytes = 0;
   /** The owners whose latest truncation is not yet durable. */
   readonly #pendingTruncations = new Set<Owner>();
@@ -78,19 +81,19 @@ export class SharedLogState extends SegmentCatalog {
       records.push({ kind: 'owner', owner: owner.entry }, ...owner.retained.records());
       while (owners.length < records.length) owners.push(owner.number);
     }
-    const group = buildAppendGroup(records, owners);
-    this.carryOverBytes = group.bytes;
-    return group;
+    const writeGroup = buildAppendGroup(records, owners);
+    this.carryOverBytes = writeGroup.bytes;
+    return writeGroup;
   }
 
   buildTruncationGroup(): EncodedGroup | undefined {
     if (this.#pendingTruncations.size === 0) return undefined;
-    const owners = [...this.#pendingTruncations].slice(0, truncationsPerGroupMax);
+    const owners = [...this.#pendingTruncations].slice(0, truncationsPerWriteMax);
     const records = owners.map(
       ({ requestedFirstSlot: slot }): FileRecord => ({ kind: 'first-slot', slot }),
     );
-    const numbers = owners.map(({ number }) => number);
-    return buildAppendGroup(records, numbers);
+    const ids = owners.map(({ number }) => number);
+    return buildAppendGroup(records, ids);
   }
 
   hasPendingTruncation(): boolean {
@@ -104,7 +107,7 @@ export class SharedLogState extends SegmentCatalog {
     header: StoredGroupHeader,
     lost?: ReadonlySet<number>,
   ): boolean {
-    // The carry-over of a later segment only repeats records that were already applied.
+    // Only the oldest segment's carry-over is needed. Later ones repeat records already applied.
     const isRepeated = header.isCarryOver && segment !== this.segments[0];
     const isValid =
       isRepeated ||
@@ -149,23 +152,23 @@ export class SharedLogState extends SegmentCatalog {
       this.#applyLostValue(segment, owner, slot, ballotAt(memory.view, record.at), true);
     } else if (kind === lostDecidedKind)
       this.#applyLostValue(segment, owner, slot, undefined, true);
-    else return applyControlRecord(owner, decodeRecord(memory, record));
+    else return applyMetadataRecord(owner, decodeRecord(memory, record));
     return true;
   }
 
   #applyOwnerRecord(
     { sequence }: Segment,
-    { owner: number, valueAt, length }: StoredRecord,
+    { owner: ownerId, valueAt, length }: StoredRecord,
     memory: ByteView,
     { offset }: StoredGroupHeader,
   ): boolean {
     const entry = decodeOwner(memory.bytes.subarray(valueAt, valueAt + length));
     if (entry === undefined) return false;
-    const existing = this.owners.get(number);
+    const existing = this.owners.get(ownerId);
     if (existing !== undefined) {
       if (existing.group !== entry.group || existing.replica !== entry.replica) return false;
       existing.applyEntry(entry, { segment: sequence, offset });
-    } else this.owners.set(number, new Owner(number, entry, this.live));
+    } else this.owners.set(ownerId, new Owner(ownerId, entry, this.live));
     return true;
   }
 
@@ -174,14 +177,14 @@ export class SharedLogState extends SegmentCatalog {
     owner: Owner,
     slot: Slot,
     ballot: Ballot | undefined,
-    copied: boolean,
+    relocated: boolean,
   ): void {
-    owner.applyLostValue(slot, ballot, copied);
+    owner.applyLostValue(slot, ballot, relocated);
     this.segmentsWithLostValues.add(sequence);
   }
 }
 
-function applyControlRecord(owner: Owner, record: LogRecord | undefined): boolean {
+function applyMetadataRecord(owner: Owner, record: LogRecord | undefined): boolean {
   if (record !== undefined) owner.retained.apply(record);
   return record !== undefined;
 }

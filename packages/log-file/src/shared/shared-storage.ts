@@ -1,4 +1,7 @@
-/** The open files of a shared log. Registers owners, and admits appends while there is space. */
+/**
+ * The open files of a log shared by many Paxos groups. Registers each group's replica as an owner
+ * of records, and rejects appends when space runs out.
+ */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type RslError, StorageError } from '@rsl/core';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
@@ -14,7 +17,7 @@ import type { Owner } from './owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
 
-/** Bounds the carry-over at the start of each segment, about 1 KiB per replica group. */
+/** Bounds the metadata repeated at the start of each segment, about 1 KiB per group. */
 export const groupsMax = 4096;
 
 export class SharedStorage {
@@ -22,10 +25,10 @@ export class SharedStorage {
   readonly options: ResolvedOptions;
   readonly state: SharedLogState;
   readonly #components: LogComponents<SharedLogState>;
-  readonly #copyForward: CopyForward;
+  readonly #compactor: CopyForward;
   readonly #openGroups = new Set<string>();
-  #nextOwner: number;
-  #pendingOwners = 0;
+  #nextOwnerId: number;
+  #pendingOwnerCount = 0;
 
   private constructor(components: LogComponents<SharedLogState>, options: ResolvedOptions) {
     const { state, groupSync, context } = components;
@@ -33,8 +36,8 @@ export class SharedStorage {
     this.options = options;
     this.state = state;
     this.#components = components;
-    this.#nextOwner = state.nextOwnerNumber;
-    this.#copyForward = new CopyForward({
+    this.#nextOwnerId = state.nextOwnerNumber;
+    this.#compactor = new CopyForward({
       state,
       groupSync,
       logger: context.logger,
@@ -53,12 +56,12 @@ export class SharedStorage {
       let storage: SharedStorage | undefined = undefined;
       const components = await openLogComponents({
         ...locked,
-        // `checkCapacity` enforces the limit instead, so that one busy group cannot stop the log.
+        // Exceeding this limit would stop the whole log. `checkCapacity` only rejects the append.
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
         createState: (store: StoreId) => new SharedLogState(store),
         onWritten: () => {
-          if (storage !== undefined) storage.#copyForward.startIfDue();
+          if (storage !== undefined) storage.#compactor.startIfDue();
         },
       });
       storage = new SharedStorage(components, options);
@@ -70,12 +73,12 @@ export class SharedStorage {
     });
   }
 
-  /** Applies to the whole directory. Copied files are tracked per owner instead. */
+  /** True if the files are the originals, but their device number has changed. */
   get isOnOtherDevice(): boolean {
     return this.#components.copied === 'device';
   }
 
-  /** Claims the group's owner for one open log, durably creating it on first use. */
+  /** Marks the group's log as open and returns its state, creating it durably on first use. */
   async acquireOwner(context: PortContext): Promise<{ owner: Owner; created: boolean }> {
     const { group, self } = context;
     if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
@@ -96,7 +99,7 @@ export class SharedStorage {
   }
 
   append(group: EncodedGroup, done: (error?: RslError) => void): void {
-    this.#copyForward.noteActivity();
+    this.#compactor.noteActivity();
     this.#components.groupSync.append(group, done);
   }
 
@@ -118,33 +121,33 @@ export class SharedStorage {
     if (waitingBytes + bytes > waitingBytesMax) {
       return this.#fullError(`${waitingBytes} pending bytes plus ${bytes} exceed waitingBytesMax`);
     }
-    // Fast path that avoids summing all segments: the spare serves as the reserve.
+    // Fast path: a spare (preallocated) segment provides the space that compaction needs.
     if (pool.hasSpare && groupSync.segmentFreeBytes >= bytes) return undefined;
     const freeBytes = this.#freeBytes();
     if (freeBytes - bytes >= segmentBytes) return undefined;
-    this.#copyForward.startIfDue();
+    this.#compactor.startIfDue();
     return this.#fullError(`only ${freeBytes} bytes are free, and compaction needs one segment`);
   }
 
   truncate(owner: Owner, before: number): void {
     this.state.truncate(owner, before);
-    this.#copyForward.noteActivity();
+    this.#compactor.noteActivity();
     this.#components.groupSync.onTruncate();
   }
 
   /** The space available for appends, shared by all groups. */
   get bytesFree(): number {
     this.#components.diskMonitor.pollIfDue();
-    this.#copyForward.noteActivity();
-    this.#copyForward.startIfDue();
-    // Each replica limits only its own pending bytes. Reporting no space makes them all back off
-    // before their total reaches the limit, where rejected appends would stop them.
+    this.#compactor.noteActivity();
+    this.#compactor.startIfDue();
+    // Each replica limits only its own pending bytes. Report no free space so that all replicas
+    // back off before their total reaches the limit, because a rejected append stops a replica.
     if (this.#components.groupSync.waitingBytes > this.options.waitingBytesMax / 2) return 0;
     return Math.max(0, this.#freeBytes() - this.options.segmentBytes);
   }
 
   async close(): Promise<void> {
-    await this.#copyForward.stop();
+    await this.#compactor.stop();
     await this.#components.groupSync.drain();
     try {
       await closeLogComponents(this.#components);
@@ -153,7 +156,7 @@ export class SharedStorage {
     }
   }
 
-  /** Unused preallocated space, plus the whole segments that fit the disk and `storeBytesMax`. */
+  /** Unused preallocated space, plus the new segments that the disk and `storeBytesMax` allow. */
   #freeBytes(): number {
     const { options, pool, diskMonitor, groupSync } = this.#components;
     const available = Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
@@ -162,9 +165,9 @@ export class SharedStorage {
   }
 
   async #createOwner({ group, self, random }: PortContext): Promise<Owner> {
-    if (this.state.owners.size + this.#pendingOwners >= groupsMax)
+    if (this.state.owners.size + this.#pendingOwnerCount >= groupsMax)
       throw tooManyGroupsError(this.directory);
-    const number = this.#nextOwner++;
+    const id = this.#nextOwnerId++;
     const entry: OwnerEntry = {
       group,
       replica: self,
@@ -173,20 +176,21 @@ export class SharedStorage {
       position: 0,
       copied: false,
     };
-    this.#pendingOwners += 1;
+    this.#pendingOwnerCount += 1;
     try {
-      await this.#appendOwners([{ number, entry }]);
+      await this.#appendOwners([{ id, entry }]);
     } finally {
-      this.#pendingOwners -= 1;
+      this.#pendingOwnerCount -= 1;
     }
-    const owner = this.state.owners.get(number);
+    const owner = this.state.owners.get(id);
     ensures(() => owner !== undefined, 'file-12 a created owner is registered');
     return owner as Owner;
   }
 
   /**
-   * A copy must be reported to each group until that group renews its store, across restarts. So
-   * this sets a durable flag on every owner, then renews the log so the copy is detected only once.
+   * If the files were copied, each replica must be told, across restarts, until it changes its
+   * store ID. So this sets a durable flag on every owner. It then changes the ID in the segment
+   * headers, so that the same copy is not detected again. The `moved` option clears the flags.
    */
   async #recordCopyStatus(): Promise<void> {
     const { copied, options, groupSync, directory, context, state } = this.#components;
@@ -194,7 +198,7 @@ export class SharedStorage {
     const isCopied = copied === 'files';
     const owners = [...state.owners.values()].filter((owner) => owner.copied !== isCopied);
     await this.#appendOwners(
-      owners.map(({ number, entry }) => ({ number, entry: { ...entry, copied: isCopied } })),
+      owners.map(({ number, entry }) => ({ id: number, entry: { ...entry, copied: isCopied } })),
     );
     if (!isCopied) return;
     await new Promise<void>((resolve, reject) => {
@@ -205,13 +209,13 @@ export class SharedStorage {
     });
   }
 
-  /** Appends owner records atomically. */
+  /** Atomically appends `owner` records, each of which describes one replica. */
   #appendOwners(
-    entries: readonly { readonly number: number; readonly entry: OwnerEntry }[],
+    entries: readonly { readonly id: number; readonly entry: OwnerEntry }[],
   ): Promise<void> {
     const records = entries.map(({ entry }): FileRecord => ({ kind: 'owner', owner: entry }));
-    const numbers = entries.map(({ number }) => number);
-    return this.appendAsync(buildAppendGroup(records, numbers));
+    const ids = entries.map(({ id }) => id);
+    return this.appendAsync(buildAppendGroup(records, ids));
   }
 
   #fullError(reason: string): RslError {

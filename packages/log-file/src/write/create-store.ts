@@ -1,6 +1,6 @@
-/** Creates a new store in an empty directory, and cleans up after an interrupted creation. */
+/** Creates a new log in an empty directory, and cleans up after an interrupted creation. */
 import fs from 'node:fs';
-import { setImmediate as nextTurn } from 'node:timers/promises';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
 import { generateStoreId, unknownOrigin } from '@rsl/storage';
@@ -24,8 +24,8 @@ export interface SegmentSizes {
 }
 
 /**
- * Writes the identity last. A missing identity therefore means that nothing was ever stored, and
- * once it exists, a missing segment means data loss.
+ * Writes the identity file last. If that file is missing, nothing was ever stored. If it exists,
+ * a missing segment means data loss.
  */
 export async function createStore(
   directory: string,
@@ -36,10 +36,10 @@ export async function createStore(
   const store = generateStoreId(context.random);
   const spare = spareFile(directory, 1);
   const { segmentBytes, writeBytesMax } = sizes;
-  const draft = draftFile(directory, 1);
-  const prepare: FileTask = { kind: 'prepare', draft, file: spare, bytes: segmentBytes };
+  const temp = draftFile(directory, 1);
+  const preallocate: FileTask = { kind: 'prepare', draft: temp, file: spare, bytes: segmentBytes };
   // Yield between steps, or other replica groups on this thread could hit their election timeouts.
-  for (const _ of taskSteps(files, prepare)) await nextTurn();
+  for (const _ of taskSteps(files, preallocate)) await yieldToEventLoop();
   const header = encodeSegmentHeader({
     sequence: 1,
     store,
@@ -55,7 +55,7 @@ export async function createStore(
   return store;
 }
 
-/** Deletes what a crash in `createStore` can leave. Throws if any segment may hold data. */
+/** Deletes the files left by a crash in `createStore`. Throws if any segment may hold data. */
 export function removeUnfinishedStore(
   directory: string,
   listing: DirectoryListing,

@@ -13,7 +13,7 @@ export interface DiskMonitorOptions {
   readonly directory: string;
   readonly clock: Clock;
   activeFile(this: void): ActiveFile;
-  /** The files being preallocated. Each is reported to `recordAllocation` only once complete. */
+  /** The files being preallocated. Their space is deducted only later, by `recordAllocation`. */
   drafts(this: void): readonly string[];
   onPolled(this: void): void;
   /** The active file was deleted or replaced, so further appends would be lost. */
@@ -61,15 +61,15 @@ export class DiskMonitor {
   async #refresh(): Promise<void> {
     const allocatedBefore = this.#allocatedBytes;
     try {
-      const drafts = this.#options.drafts();
-      // Drafts grow, so measure them first, to avoid adding back more than statfs deducted.
-      const draftBytes = drafts.length === 0 ? 0 : await allocatedBytesOf(drafts);
+      const tempFiles = this.#options.drafts();
+      // Their space is added back below. They grow, so measure them before calling statfs.
+      const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const freeBytes = freeBytesOf(await fs.promises.statfs(this.#options.directory));
-      // A draft that failed in the meantime was deleted, so its size must not be added back.
-      const draftsExist = drafts.every((draft) => this.#options.drafts().includes(draft));
-      // Discard the result if an allocation completed during the poll: it may or may not count.
+      // If a preallocation failed in the meantime, its file is gone and must not be added back.
+      const tempFilesExist = tempFiles.every((file) => this.#options.drafts().includes(file));
+      // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
       if (this.#allocatedBytes === allocatedBefore) {
-        this.#freeBytes = freeBytes + (draftsExist ? draftBytes : 0);
+        this.#freeBytes = freeBytes + (tempFilesExist ? tempBytes : 0);
         this.#allocatedBytes = 0;
       }
     } catch {

@@ -1,6 +1,9 @@
 /**
- * Group commit with double buffering: one durable write is in flight while new appends fill the
- * other buffer, which becomes the next write. Appends that do not fit wait in a queue.
+ * Appends to the log with double buffering: one durable write is in flight while new appends fill
+ * the other buffer, which becomes the next write. Appends that do not fit wait in a queue.
+ *
+ * Each append is stored as one write group. The log adds two kinds itself: a carry-over repeats the
+ * metadata at the start of a segment, and an empty sync marker confirms the previous write.
  */
 import { requires } from '@rsl/contracts';
 import type { Clock, RslError } from '@rsl/core';
@@ -40,7 +43,7 @@ export interface GroupSyncContext extends SegmentRotatorContext {
   onProgress(this: void, hasRotated: boolean): void;
 }
 
-/** A barrier has no `group`, a sync marker has no `done`, and a renewal has `renewal`. */
+/** A sync marker has no `done`. An entry with only `done` just waits for the earlier entries. */
 interface QueueEntry {
   readonly group?: EncodedGroup | undefined;
   readonly done?: AppendCallback | undefined;
@@ -54,7 +57,7 @@ export class GroupSync {
   #filling: WriteBuffer;
   #standby: WriteBuffer;
   #inFlight: WriteBuffer | undefined;
-  /** True during a segment rotation or a store renewal. */
+  /** True during a segment rotation or a change of store ID. */
   #isSwitching = false;
   /** True while a microtask that rejects the whole queue is pending. */
   #isRejecting = false;
@@ -91,7 +94,7 @@ export class GroupSync {
     }
     this.#reclaimer = new SegmentReclaimer(context.state, context.pool, (error) => {
       if (error !== undefined) this.fail(fileOperationError(options.directory, error));
-      this.#pump();
+      this.#advance();
     });
     this.#space = new SegmentSpace(context.state, context.pool, this.#reclaimer);
     context.pool.preallocate();
@@ -121,7 +124,7 @@ export class GroupSync {
   append(group: EncodedGroup, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) queueMicrotask(() => done(failure));
-    else if (group.records.length === 0) this.#barrier(done);
+    else if (group.records.length === 0) this.#afterEarlierAppends(done);
     else this.#enqueue(group, done);
   }
 
@@ -131,7 +134,7 @@ export class GroupSync {
     this.#scheduleMarker();
   }
 
-  /** Queues a store renewal, ordered with appends. Later appends belong to the new store. */
+  /** Queues a change of store ID, in order with appends. Later appends use the new ID. */
   renew(renewal: () => RenewalPlan, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) return queueMicrotask(() => done(failure));
@@ -149,7 +152,7 @@ export class GroupSync {
   /** Resolves once everything is durable and confirmed by a sync marker, or after a failure. */
   async drain(): Promise<void> {
     await this.#waitUntilIdle();
-    // A marker that starts a segment shares its write with the carry-over, which needs another one.
+    // Loop, because a marker that starts a new segment writes a carry-over, which needs a marker.
     while (this.#markers.isNeeded && this.#failure === undefined && this.#canWriteMarker()) {
       this.#enqueue(buildAppendGroup([]), undefined);
       await this.#waitUntilIdle();
@@ -163,7 +166,7 @@ export class GroupSync {
     this.#rotator.close();
   }
 
-  #barrier(done: AppendCallback): void {
+  #afterEarlierAppends(done: AppendCallback): void {
     if (this.#queue.length > 0) this.#queue.push({ done });
     else if (this.#filling.usedBytes > 0) {
       this.#filling.callbacks.push(done);
@@ -190,18 +193,18 @@ export class GroupSync {
   }
 
   #schedule(): void {
-    if (this.#options.writeImmediately) this.#pump();
+    if (this.#options.writeImmediately) this.#advance();
     else if (!this.#isScheduled) {
       this.#isScheduled = true;
       queueMicrotask(() => {
         this.#isScheduled = false;
-        this.#pump();
+        this.#advance();
       });
     }
   }
 
   /** Every write and every rotation starts here. */
-  #pump(): void {
+  #advance(): void {
     if (this.#inFlight !== undefined || this.#isSwitching || this.#isRejecting) return;
     if (this.#failure !== undefined) return;
     this.#fillFromQueue();
@@ -216,7 +219,7 @@ export class GroupSync {
       if (next === undefined) return;
       const { group, done, renewal } = next;
       if (renewal !== undefined) {
-        if (this.#filling.usedBytes === 0) this.#renew(renewal());
+        if (this.#filling.usedBytes === 0) this.#changeStoreId(renewal());
         return;
       }
       if (group !== undefined && !this.#ensureSpace(group.bytes, done === undefined)) return;
@@ -228,7 +231,7 @@ export class GroupSync {
     }
   }
 
-  /** Returns false if the group must wait for the next write or the next segment. */
+  /** Returns false if the write group must wait for the next write or the next segment. */
   #ensureSpace(bytes: number, isMarker: boolean): boolean {
     const filling = this.#filling;
     if (this.#space.fits(filling, bytes, isMarker)) return true;
@@ -243,12 +246,12 @@ export class GroupSync {
   }
 
   #fill(group: EncodedGroup, done: AppendCallback | undefined): void {
-    this.#addGroup(group, false);
+    this.#addToBuffer(group, false);
     this.#filling.waitingBytes += group.bytes;
     if (done !== undefined) this.#filling.callbacks.push(done);
   }
 
-  #addGroup(group: EncodedGroup, isCarryOver: boolean): void {
+  #addToBuffer(group: EncodedGroup, isCarryOver: boolean): void {
     const { firstSlot, nextGroupNumber } = this.#state;
     this.#filling.add(group, {
       number: nextGroupNumber,
@@ -263,7 +266,7 @@ export class GroupSync {
     const batch = this.#filling;
     const truncations = this.#state.buildTruncationGroup();
     if (truncations && this.#space.fits(batch, truncations.bytes, true))
-      this.#addGroup(truncations, false);
+      this.#addToBuffer(truncations, false);
     const length = batch.seal();
     this.#markers.cancel();
     this.#filling = this.#standby;
@@ -288,7 +291,7 @@ export class GroupSync {
     this.#inFlight = undefined;
     const { callbacks } = batch;
     this.#reclaimer.oldestNeededSegment = batch.oldestNeededSegment;
-    this.#pump();
+    this.#advance();
     this.#reclaimer.reclaimNext();
     this.#context.onProgress(false);
     for (const done of callbacks) invoke(done);
@@ -310,7 +313,7 @@ export class GroupSync {
       this.#enqueue(buildAppendGroup([]), undefined);
   }
 
-  /** Skips a sync marker that would need a new segment when no spare is ready. */
+  /** False if a sync marker would need a new segment and no preallocated file is ready. */
   #canWriteMarker(): boolean {
     return this.#context.pool.hasSpare || this.#space.fits(this.#filling, groupHeaderBytes, true);
   }
@@ -322,9 +325,9 @@ export class GroupSync {
       // Prefer recycling a segment to allocating one, which may fail on a full disk.
       this.#reclaimer.reclaimNext();
       if (this.#reclaimer.isDue) return;
-      const canFree = this.#space.wouldFreeSegments();
-      if (canFree && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
-        this.#addGroup(buildAppendGroup([]), false);
+      const canFreeSegments = this.#space.wouldFreeSegments();
+      if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
+        this.#addToBuffer(buildAppendGroup([]), false);
         return;
       }
     }
@@ -344,7 +347,7 @@ export class GroupSync {
     this.#addCarryOver(carryOver);
     this.#context.pool.preallocate();
     this.#context.onProgress(true);
-    this.#pump();
+    this.#advance();
   }
 
   /** The carry-over of a shared log can be larger than the buffer. */
@@ -353,12 +356,12 @@ export class GroupSync {
       this.#filling.grow(carryOver.bytes + blockBytes);
       this.#context.writer.setBuffer(this.#filling.index, this.#filling.sharedBuffer);
     }
-    this.#addGroup(carryOver, true);
+    this.#addToBuffer(carryOver, true);
   }
 
   /**
-   * Rejects every queued append, including those made before the first callback runs: their caller
-   * could not know yet that an earlier append, which they may depend on, was not stored.
+   * Rejects every queued append, including those made before the first callback runs. Such an
+   * append may depend on an earlier one, whose failure has not been reported to the caller yet.
    */
   #rejectQueue(error: RslError): void {
     this.#isSwitching = false;
@@ -368,27 +371,27 @@ export class GroupSync {
       const rejected = this.#queue.splice(0);
       for (const { group } of rejected) this.#waitingBytes -= group?.bytes ?? 0;
       for (const { done } of rejected) if (done !== undefined) invoke(done, error);
-      this.#pump();
+      this.#advance();
     });
   }
 
-  #renew(renewal: RenewalPlan): void {
+  #changeStoreId(plan: RenewalPlan): void {
     this.#isSwitching = true;
-    performRenewal(renewal, this.#context.writer, {
+    performRenewal(plan, this.#context.writer, {
       onRefused: (error) => this.#rejectQueue(error),
       onFailed: (error) => this.fail(error),
       onRenewed: () => {
         if (this.#failure !== undefined) return;
-        this.#state.beginIncarnation(renewal.store);
+        this.#state.beginIncarnation(plan.store);
         const done = this.#queue.shift()?.done;
         this.#isSwitching = false;
-        this.#pump();
+        this.#advance();
         if (done !== undefined) invoke(done);
       },
     });
   }
 
-  /** Stops the log for good. All pending and future appends fail with `error`. */
+  /** Stops the log permanently. All pending and future appends fail with `error`. */
   fail(error: RslError): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;

@@ -18,8 +18,8 @@ import type { Successor } from '../format/successor.ts';
 /** A log that no replica can open until it is released. */
 export interface LockedLog {
   /**
-   * Durably and permanently marks the store as abandoned. Opening it then fails with
-   * `RSL_WRONG_STORE`, naming the successor. The records are unchanged and can still be inspected.
+   * Permanently marks the log as replaced by `successor`, a new group. Opening the log then fails
+   * with `RSL_WRONG_STORE`. The records are unchanged and can still be inspected.
    */
   abandon(successor: Successor): void;
   /** Releases the lock. */

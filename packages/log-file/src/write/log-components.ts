@@ -24,7 +24,7 @@ import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.t
 import { InlineWriter, ThreadWriter, type Writer } from './writer.ts';
 
 export interface TestOverrides {
-  /** Use together with `sync: 'inline'`; the writer thread has its own file system. */
+  /** Requires `sync: 'inline'`, because the writer thread cannot use this object. */
   readonly files?: FileSystem | undefined;
   /** Defaults to the writer that the `sync` option selects. */
   readonly writer?: Writer | undefined;
@@ -43,7 +43,7 @@ export interface OpenLogContext<S extends SegmentCatalog> extends LockedDirector
   createState(this: void, store: StoreId): S;
   /** Called after all segments are read, before the first append. */
   afterRecovery?(this: void, state: S): Promise<void>;
-  /** Called after each durable write and each rotation. */
+  /** Called after each durable write and each switch to a new segment. */
   onWritten?(this: void): void;
 }
 
@@ -80,9 +80,9 @@ export async function openLogComponents<S extends SegmentCatalog>(
 ): Promise<LogComponents<S>> {
   const { directory, options, context, files } = setup;
   const listing = listDirectory(directory);
-  for (const draft of listing.drafts) files.remove(draft);
+  for (const file of listing.drafts) files.remove(file);
   const created = !listing.hasIdentity;
-  // Check the identity first, to avoid modifying another replica's log.
+  // Check the identity file first, to avoid modifying another replica's log.
   const existing = created ? undefined : readIdentity(directory, context);
   await prepareUnsyncedFlag(directory, options);
   if (created) {
@@ -97,7 +97,7 @@ export async function openLogComponents<S extends SegmentCatalog>(
   return { ...createComponents(setup, state, recovered, spares), created, copied };
 }
 
-/** The caller drains `groupSync` first, and releases the lock afterwards. */
+/** The caller must drain `appender` first, and release the lock afterwards. */
 export async function closeLogComponents<S extends SegmentCatalog>(
   components: LogComponents<S>,
 ): Promise<void> {

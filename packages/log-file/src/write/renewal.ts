@@ -1,6 +1,6 @@
 /**
- * Gives a store a new ID without rewriting its log. One rename replaces the identity file; segments
- * with another ID then belong to a former incarnation, and the next append starts a new segment.
+ * Changes a log's store ID without rewriting its records. One rename replaces the identity file.
+ * Existing segments keep the old ID in their headers, and the next append starts a new segment.
  */
 import type { RslError } from '@rsl/core';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
@@ -20,7 +20,7 @@ import type { Writer } from './writer.ts';
 export interface RenewalPlan {
   readonly directory: string;
   readonly store: StoreId;
-  /** Runs first. If it fails, the store is unchanged. */
+  /** Writes the new identity to a temporary file. If this fails, the log is unchanged. */
   readonly write: FileTask;
   readonly rename: FileTask;
 }
@@ -32,21 +32,21 @@ export function planRenewal(
 ): RenewalPlan {
   const store = generateStoreId(context.random);
   const formerly = [...new Set(state.segments.map(({ header }) => header.store))];
-  const draft = draftFile(directory, 0);
+  const temp = draftFile(directory, 0);
   const bytes = encodeIdentity(createIdentity(context, store, formerly));
   return {
     directory,
     store,
-    write: { kind: 'write', file: draft, bytes },
-    rename: { kind: 'rename', from: draft, to: identityFile(directory) },
+    write: { kind: 'write', file: temp, bytes },
+    rename: { kind: 'rename', from: temp, to: identityFile(directory) },
   };
 }
 
 export interface RenewalCallbacks {
   onRenewed(this: void): void;
-  /** The disk is full, and the store is unchanged. */
+  /** The log is unchanged, and remains usable. */
   onRefused(this: void, error: RslError): void;
-  /** The store may have either the old or the new ID. */
+  /** The log may have either the old or the new store ID. */
   onFailed(this: void, error: RslError): void;
 }
 

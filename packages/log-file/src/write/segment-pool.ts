@@ -9,9 +9,9 @@ import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-heade
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
- * One spare is enough to make progress, but each recycled one saves zero-filling a new file: under
- * load, a snapshot frees several segments at once, and the log needs as many before the next one.
- * Most of `storeBytesMax` must stay available, because an oversized append needs its own file.
+ * One spare is enough to make progress, but each recycled file saves zero-filling a new one. Under
+ * load, a snapshot frees several segments, and about as many are filled before the next snapshot.
+ * Spares leave most of `storeBytesMax` free, for an append that needs a larger file than a segment.
  */
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
@@ -37,11 +37,11 @@ export class SegmentPool {
   readonly #options: SegmentPoolOptions;
   readonly #writer: Writer;
   readonly #spares: string[];
-  readonly #drafts = new Set<string>();
-  #nextFile: number;
+  readonly #tempFiles = new Set<string>();
+  #nextFileNumber: number;
   #isPreallocating = false;
   #allocatingBytes = 0;
-  /** A `reserve` call that is waiting for the preallocation in progress. */
+  /** An `acquire` call that is waiting for the preallocation in progress. */
   #waiter: IoCallback | undefined;
   #hasWarned = false;
   #hasFailed = false;
@@ -51,7 +51,7 @@ export class SegmentPool {
     this.#writer = writer;
     this.#spares = [...options.spares];
     const numbers = this.#spares.map((file) => Number(/[0-9]+$/.exec(file)?.[0] ?? 0));
-    this.#nextFile = Math.max(0, ...numbers) + 1;
+    this.#nextFileNumber = Math.max(0, ...numbers) + 1;
   }
 
   get bytesUsed(): number {
@@ -60,7 +60,7 @@ export class SegmentPool {
 
   /** The files being preallocated. */
   get drafts(): readonly string[] {
-    return [...this.#drafts];
+    return [...this.#tempFiles];
   }
 
   get hasSpare(): boolean {
@@ -124,10 +124,10 @@ export class SegmentPool {
   retire(segment: Segment, done: IoCallback): void {
     const { directory, segmentBytes } = this.#options;
     const recycle = segment.size === segmentBytes && this.#spares.length < sparesMax(this.#options);
-    const spare = recycle ? spareFile(directory, this.#nextFile++) : undefined;
+    const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
     this.#writer.run({ kind: 'retire', file: segment.file, spare }, (error) => {
       if (error === undefined && spare !== undefined) this.#spares.push(spare);
-      // Space was freed. Clear the flag here, because no preallocation runs while a spare exists.
+      // Space was freed. No preallocation runs while a spare exists, so reset the failure here.
       this.#hasFailed = false;
       done(error);
     });
@@ -139,15 +139,15 @@ export class SegmentPool {
       queueMicrotask(() => done(Object.assign(new Error(text), { code: 'ENOSPC' })));
       return;
     }
-    const n = this.#nextFile++;
+    const n = this.#nextFileNumber++;
     const { directory, isDirect } = this.#options;
     const file = spareFile(directory, n);
-    const draft = draftFile(directory, n);
+    const temp = draftFile(directory, n);
     this.#allocatingBytes += bytes;
-    this.#drafts.add(draft);
-    this.#writer.run({ kind: 'prepare', draft, file, bytes, isDirect }, (error) => {
+    this.#tempFiles.add(temp);
+    this.#writer.run({ kind: 'prepare', draft: temp, file, bytes, isDirect }, (error) => {
       this.#allocatingBytes -= bytes;
-      this.#drafts.delete(draft);
+      this.#tempFiles.delete(temp);
       if (error === undefined) this.#options.onAllocated(bytes);
       done(error, error === undefined ? file : undefined);
     });

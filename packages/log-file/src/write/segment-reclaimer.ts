@@ -1,6 +1,6 @@
 /**
- * Recycles or deletes obsolete segments once a durable group records that they are not needed. It
- * works oldest first and one at a time, so that a crash cannot leave a gap.
+ * Recycles or deletes log segments once a durable write has recorded that they are obsolete.
+ * Segments are removed oldest first and one at a time, so that a crash cannot leave a gap.
  */
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import type { Segment } from '../read/segment.ts';
@@ -8,7 +8,7 @@ import type { SegmentPool } from './segment-pool.ts';
 import type { IoCallback } from './writer.ts';
 
 export class SegmentReclaimer {
-  /** As recorded by the last durable group. */
+  /** The sequence number recorded by the last durable write. Lower segments are obsolete. */
   oldestNeededSegment = 0;
   readonly #state: SegmentCatalog;
   readonly #pool: SegmentPool;

@@ -31,7 +31,7 @@ export interface SegmentRotatorContext {
 /** Exactly one of these is called, possibly synchronously. */
 export interface RotationCallbacks {
   onRotated(this: void, segment: Segment, carryOver: EncodedGroup): void;
-  /** The disk is full, and the log is unchanged. */
+  /** The log is unchanged, and remains usable. */
   onRefused(this: void, error: RslError): void;
   onFailed(this: void, error: RslError): void;
 }
@@ -58,7 +58,10 @@ export class SegmentRotator {
     return this.#activeFile;
   }
 
-  /** Starts a segment large enough for the carry-over, `bytes` and `reservedBytes`. */
+  /**
+   * Starts a segment large enough for `bytes`, `reservedBytes` and the carry-over, which is the
+   * metadata that the log repeats at the start of each segment.
+   */
   rotate(bytes: number, reservedBytes: number, callbacks: RotationCallbacks): void {
     const { state, pool, random } = this.#context;
     const { directory, segmentBytes, writeBytesMax } = this.#options;

@@ -1,4 +1,4 @@
-/** Decides what still fits into the active segment. */
+/** Decides whether a write still fits into the active log segment. */
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { blockBytes } from '../format/record.ts';
 import type { SegmentReclaimer } from './segment-reclaimer.ts';
@@ -6,8 +6,9 @@ import type { SegmentPool } from './segment-pool.ts';
 import type { WriteBuffer } from './write-buffer.ts';
 
 /**
- * While there is no spare, the end of the active segment is reserved for two sync markers: one to
- * confirm the last write, and one to record that older segments can be reclaimed.
+ * A sync marker is an empty append. While no spare (preallocated) file is ready for the next
+ * segment, the end of the active segment is reserved for two markers: one to confirm that the last
+ * write was synced, and one to record that older segments can be reclaimed.
  */
 export const syncMarkerReserveBytes = 2 * blockBytes;
 
@@ -39,7 +40,7 @@ export class SegmentSpace {
     return this.wouldFreeSegments() ? 0 : blockBytes;
   }
 
-  /** True if writing a group now would allow more segments to be reclaimed. */
+  /** True if any write would record a newer oldest needed segment, and so free older ones. */
   wouldFreeSegments(): boolean {
     const needed = this.#state.oldestNeededSegment();
     const oldest = this.#state.segments[0]?.sequence ?? needed;

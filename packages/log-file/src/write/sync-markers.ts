@@ -1,6 +1,7 @@
 /**
- * Schedules a sync marker, an empty append group, when the log is idle. It proves that the previous
- * write was synced, so that corruption there is not taken for a torn tail, and records truncations.
+ * Schedules a sync marker, an append without records, when the log is idle. The marker proves that
+ * the previous write was synced, so that corruption there is not mistaken for a torn write. Its
+ * header also records the latest truncation.
  */
 import type { Clock } from '@rsl/core';
 

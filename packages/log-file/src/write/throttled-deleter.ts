@@ -1,7 +1,7 @@
 /**
  * Frees the space of deleted segments gradually, like RocksDB's DeleteScheduler. A snapshot frees
- * many segments at once, and on a file system mounted with `discard` that stalls every log on it.
- * Each file is unlinked first and then truncated through an open descriptor, so a crash leaks none.
+ * many segments at once, which can stall all writes on a file system mounted with `discard`. Each
+ * file is unlinked first and then shrunk through an open descriptor, so a crash leaks no space.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -9,7 +9,7 @@ import path from 'node:path';
 /** About 60 MiB per second. */
 export const freeStepBytes = 1024 * 1024;
 export const freeStepMs = 16;
-/** Files beyond this number are deleted without throttling. */
+/** Once this many files are pending, further ones are deleted without throttling. */
 export const pendingDeletesMax = 64;
 /** Below this fraction of free disk space, throttling is disabled. */
 const freeRatioMin = 0.1;

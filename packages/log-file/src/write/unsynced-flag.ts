@@ -1,7 +1,7 @@
 /**
- * Makes `sync: 'none'` safe against machine crashes. Unsynced writes survive a process crash, but a
- * power failure can lose votes, and a replica that forgets a vote can undo a decision. So a flag
- * file records the boot ID before the first write, and the log does not open under another boot ID.
+ * Detects writes that `sync: 'none'` may have lost. Unsynced writes survive a process crash but not
+ * a power failure, and a replica that forgets a vote can undo a decision. So a flag file records
+ * the boot ID before the first write. If the flag remains after a reboot, the log does not open.
  */
 import fs from 'node:fs';
 import path from 'node:path';

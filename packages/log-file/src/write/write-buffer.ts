@@ -1,4 +1,4 @@
-/** Collects consecutive append groups of one segment into a single write. */
+/** Collects consecutive write groups (each the records of one append) into a single disk write. */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
@@ -21,9 +21,9 @@ export class WriteBuffer {
   callbacks: AppendCallback[] = [];
   /** This write's share of `GroupSync.waitingBytes`. */
   waitingBytes = 0;
-  /** True if the write holds more than sync markers, so that a later group must confirm it. */
+  /** True if the write holds data, so that a later write must confirm that it was synced. */
   needsSyncMarker = false;
-  /** These two are copied from the header of the last group. */
+  /** This and `firstSlot` are taken from the header of the last write group. */
   oldestNeededSegment = 0;
   firstSlot: Slot = 1;
   #lastGroupAt = -1;
@@ -51,12 +51,12 @@ export class WriteBuffer {
     this.#lastGroupAt = -1;
   }
 
-  /** True if `bytes` more fit both the buffer and the segment, less `reservedBytes` at its end. */
+  /** True if `bytes` more fit in the buffer and the segment, leaving `reservedBytes` unused. */
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
-    // Recovery erases only `writeBytesMax` after a torn write. A single group may be longer,
-    // because erasing its header is enough.
+    // Recovery erases only `writeBytesMax` bytes of a torn write, so no header may lie beyond that.
+    // A single write group may be longer, because erasing its header invalidates all of it.
     return this.usedBytes === 0 || end <= this.segment.header.writeBytesMax;
   }
 
@@ -67,12 +67,12 @@ export class WriteBuffer {
   }
 
   add(
-    group: EncodedGroup,
+    writeGroup: EncodedGroup,
     fields: Omit<GroupHeader, 'offset' | 'syncedSegment' | 'syncedOffset'>,
   ): void {
-    requires(() => this.fits(group.bytes), 'file-7 an added group fits the buffer');
+    requires(() => this.fits(writeGroup.bytes), 'file-7 an added group fits the buffer');
     this.#sealLast(this.usedBytes);
-    encodeGroup(this.memory, this.usedBytes, group, {
+    encodeGroup(this.memory, this.usedBytes, writeGroup, {
       ...fields,
       offset: this.start + this.usedBytes,
       // Writes never overlap, so everything before `start` is synced by the time this one begins.
@@ -80,14 +80,14 @@ export class WriteBuffer {
       syncedOffset: this.start,
     });
     this.#lastGroupAt = this.usedBytes;
-    this.usedBytes += group.bytes;
+    this.usedBytes += writeGroup.bytes;
     this.oldestNeededSegment = fields.oldestNeededSegment;
     this.firstSlot = fields.firstSlot;
-    // A carry-over needs confirming too, because it will be the only copy of its records.
-    this.needsSyncMarker ||= group.records.length > 0 || fields.isCarryOver;
+    // A carry-over (metadata repeated in a new segment) counts too: it will become the only copy.
+    this.needsSyncMarker ||= writeGroup.records.length > 0 || fields.isCarryOver;
   }
 
-  /** Pads the last group to a block boundary, and returns the length of the write. */
+  /** Pads the last write group to a block boundary, and returns the length of the write. */
   seal(): number {
     const length = roundUp(this.usedBytes, blockBytes);
     this.memory.bytes.fill(0, this.usedBytes, length);
@@ -100,7 +100,7 @@ export class WriteBuffer {
     sealGroup(this.memory, this.#lastGroupAt, end - this.#lastGroupAt, this.segment.seed);
   }
 
-  /** Parses the groups of a sealed write, as recovery would. */
+  /** Parses the write groups in a sealed buffer, as recovery would. */
   *groups(): Generator<{ readonly at: number; readonly header: StoredGroupHeader }> {
     for (let at = 0; at < this.usedBytes; ) {
       const { seed } = this.segment;

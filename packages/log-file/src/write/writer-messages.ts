@@ -1,8 +1,11 @@
-/** The protocol between the main thread and the writer thread. */
+/** The protocol between the file log and its writer thread. */
 import type { MessagePort } from 'node:worker_threads';
 import type { Durability, FileTask } from '../format/file-system.ts';
 
-/** Indexes into the shared Int32Array. The last four describe the requested write. */
+/**
+ * Indexes into the shared control array. `wake` counts all requests and `writes` counts the write
+ * requests. `buffer`, `length`, `fd` and `position` describe the requested write.
+ */
 export const controlIndex = {
   wake: 0,
   writes: 1,

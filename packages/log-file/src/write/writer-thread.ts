@@ -1,4 +1,4 @@
-/** The writer thread. It blocks in a loop, and returns to its event loop only to exit. */
+/** The file log's writer thread. It blocks in a loop, and runs its event loop only to exit. */
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import type { FileTask } from '../format/file-system.ts';
 import { createFileSystem, runTask, taskSteps, zeroFillStepBytes } from '../format/file-system.ts';
@@ -16,28 +16,33 @@ let steps: Generator<void> | undefined;
 let writesDone = 0;
 
 /** Preallocation runs at full speed once no request has arrived for this long. */
-const quietMs = 2;
-let isQuiet = false;
-/** Under constant load, preallocation advances by two bytes for every byte appended. */
-let owedBytes = 0;
+const idleThresholdMs = 2;
+let isIdle = false;
+/** Preallocation work that is due. Under load, two bytes are preallocated per byte appended. */
+let preallocationDueBytes = 0;
 
 for (;;) {
-  const wake = Atomics.load(control, controlIndex.wake);
-  // Read before the requests, so that a write is never seen before its `set-buffer` request.
-  const writes = Atomics.load(control, controlIndex.writes);
+  const wakeCount = Atomics.load(control, controlIndex.wake);
+  // Load this before receiving messages, so that a write is never seen before its `set-buffer`.
+  const writeCount = Atomics.load(control, controlIndex.writes);
   if (!receiveRequests()) break;
-  const writtenBytes = writeIfRequested(writes);
-  const idleMs = deleter.runDueStep();
+  const writtenBytes = writeIfRequested(writeCount);
+  const nextDeleteMs = deleter.runDueStep();
   const [task] = tasks;
-  isQuiet &&= writtenBytes === 0;
+  isIdle &&= writtenBytes === 0;
   if (task !== undefined && task.kind !== 'prepare') stepTask();
   else if (writtenBytes > 0) {
-    owedBytes = task === undefined ? 0 : owedBytes + 2 * writtenBytes;
-    for (; owedBytes >= zeroFillStepBytes && tasks[0] === task; owedBytes -= zeroFillStepBytes)
+    preallocationDueBytes = task === undefined ? 0 : preallocationDueBytes + 2 * writtenBytes;
+    for (
+      ;
+      preallocationDueBytes >= zeroFillStepBytes && tasks[0] === task;
+      preallocationDueBytes -= zeroFillStepBytes
+    )
       stepTask();
-  } else if (task === undefined) Atomics.wait(control, controlIndex.wake, wake, idleMs);
-  else if (isQuiet) stepTask();
-  else isQuiet = Atomics.wait(control, controlIndex.wake, wake, quietMs) === 'timed-out';
+  } else if (task === undefined) Atomics.wait(control, controlIndex.wake, wakeCount, nextDeleteMs);
+  else if (isIdle) stepTask();
+  else
+    isIdle = Atomics.wait(control, controlIndex.wake, wakeCount, idleThresholdMs) === 'timed-out';
 }
 steps?.return(undefined);
 deleter.freeNow(Infinity);
@@ -55,9 +60,9 @@ function receiveRequests(): boolean {
 }
 
 /** Returns the number of bytes written, or 0 if no write was requested. */
-function writeIfRequested(writes: number): number {
-  if (writes === writesDone) return 0;
-  writesDone = writes;
+function writeIfRequested(writeCount: number): number {
+  if (writeCount === writesDone) return 0;
+  writesDone = writeCount;
   const length = readControl(controlIndex.length);
   const bytes = (buffers[readControl(controlIndex.buffer)] as Uint8Array).subarray(0, length);
   runAndRespond('write', () => {
@@ -80,7 +85,7 @@ function stepTask(): void {
 }
 
 function* stepsOf(task: FileTask): Generator<void> {
-  // Release pending deletes first, so that throttling does not increase the log's disk usage.
+  // Free deleted files' space first, so that throttling does not increase the log's disk usage.
   if (task.kind === 'prepare') deleter.freeNow(task.bytes);
   if (task.kind !== 'retire' || task.spare !== undefined) yield* taskSteps(files, task);
   else deleter.deleteFile(task.file, () => runTask(files, task));
@@ -94,7 +99,7 @@ function runAndRespond(kind: WriterResponse['kind'], work: () => boolean): boole
   } catch (error) {
     const { message, code } = error as NodeJS.ErrnoException;
     failure = { message, code };
-    // The cause may be a full disk, or a quota, which statfs does not show.
+    // The cause may be a full disk or an exceeded quota, so free the deleted files' space at once.
     deleter.freeNow(Infinity);
   }
   port.postMessage({ kind, failure } satisfies WriterResponse);

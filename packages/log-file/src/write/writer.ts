@@ -12,7 +12,7 @@ export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 
 /** Accepts one write at a time, and any number of tasks, which run in order. */
 export interface Writer {
-  /** Registers the memory that writes from `buffer` use. */
+  /** Registers the memory of write buffer 0 or 1. */
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void;
   /** Calls `done` once the write is durable or has failed, but never synchronously. */
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void;
@@ -24,7 +24,7 @@ export class InlineWriter implements Writer {
   readonly #files: FileSystem;
   readonly #defer: (run: () => void) => void;
   readonly #memory: Uint8Array[] = [];
-  #preparing: { readonly steps: Generator<void>; readonly finished: IoCallback } | undefined;
+  #preallocation: { readonly steps: Generator<void>; readonly finished: IoCallback } | undefined;
   #isClosed = false;
 
   constructor(files: FileSystem, defer: (run: () => void) => void) {
@@ -44,31 +44,31 @@ export class InlineWriter implements Writer {
   run(task: FileTask, done: IoCallback): void {
     if (task.kind !== 'prepare')
       return attempt(() => runTask(this.#files, task), deferCallback(done));
-    // One step per event loop turn: zero-filling 64 MiB at once would block the thread too long.
-    this.#finishPreparing();
-    this.#preparing = { steps: taskSteps(this.#files, task), finished: done };
+    // One step per event loop iteration: zero-filling 64 MiB at once would block for too long.
+    this.#finishPreallocation();
+    this.#preallocation = { steps: taskSteps(this.#files, task), finished: done };
     this.#defer(() => this.#step());
   }
 
   #step(): void {
-    const current = this.#preparing;
+    const current = this.#preallocation;
     if (current === undefined || this.#isClosed) return;
     attempt(
       () => {
-        if (current.steps.next().done) this.#preparing = undefined;
+        if (current.steps.next().done) this.#preallocation = undefined;
       },
       (error) => {
-        if (error !== undefined) this.#preparing = undefined;
-        if (this.#preparing === undefined) current.finished(error);
+        if (error !== undefined) this.#preallocation = undefined;
+        if (this.#preallocation === undefined) current.finished(error);
         else this.#defer(() => this.#step());
       },
     );
   }
 
-  #finishPreparing(): void {
-    const current = this.#preparing;
+  #finishPreallocation(): void {
+    const current = this.#preallocation;
     if (current === undefined) return;
-    this.#preparing = undefined;
+    this.#preallocation = undefined;
     attempt(() => {
       while (!current.steps.next().done);
     }, deferCallback(current.finished));
@@ -76,7 +76,7 @@ export class InlineWriter implements Writer {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#preparing?.steps.return(undefined);
+    this.#preallocation?.steps.return(undefined);
   }
 }
 
@@ -101,7 +101,7 @@ const threadFile = new URL(
 );
 
 /**
- * The thread sleeps in `Atomics.wait` on the `wake` counter, which every request increments last.
+ * The thread sleeps in `Atomics.wait` on the `wake` counter, incremented after each request.
  * It sleeps only if the counter has not changed since it checked for work, so no wake-up is lost.
  * Responses use a message port, which is as fast as `Atomics.waitAsync` (16 µs vs. 15 µs per round
  * trip) and can keep the process alive while a request is outstanding.

@@ -2,11 +2,11 @@
 import { invariant } from '@rsl/contracts';
 import { envelopeBytes, envelopeTypes, pingBytes, writeEnvelope, writeU32 } from './framing.ts';
 
-/** Small parts are copied into slabs of this size, so that one write carries many frames. */
+/** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
 /** A queue starts with a small slab, since a thousand groups may share one connection. */
 export const firstSlabBytes = 4 * 1024;
-/** Parts of this size or larger are written in place, because copying would cost more. */
+/** Buffers of this size or larger go to the socket as they are, since copying would cost more. */
 export const zeroCopyBytesMin = 16 * 1024;
 const pooledSlabsMax = 64;
 
@@ -33,11 +33,11 @@ export interface Chunk {
   readonly frameBytes: number;
   /** Set on the last chunk of a slab, which can be reused once this chunk is written. */
   readonly slab: Buffer | undefined;
-  /** The chunk ends on a frame boundary, so another channel's data may follow it. */
+  /** The chunk ends on a frame boundary, so another queue's data may follow it on the wire. */
   readonly endsFrame: boolean;
 }
 
-/** A FIFO of encoded envelopes. */
+/** A FIFO of encoded messages. The open chunk is the end of the current slab, still growing. */
 export class ChunkQueue {
   readonly #slabs: SlabPool;
   readonly #firstSlabBytes: number;
@@ -61,7 +61,7 @@ export class ChunkQueue {
     return this.#bytes;
   }
 
-  /** Appends one frame. Large parts are not copied, so the caller must not modify them. */
+  /** Appends a frame, the concatenation of `parts`. Large parts are not copied: do not modify. */
   pushFrame(channel: number, parts: readonly Uint8Array[], bytes: number): void {
     let copiedBytes = envelopeBytes + bytes;
     if (bytes >= zeroCopyBytesMin) {
@@ -177,7 +177,7 @@ export class ChunkQueue {
       const endsFrame = position === 'frame-end';
       this.#chunks.push({ bytes, frameBytes: this.#frameBytes, slab: retired, endsFrame });
     } else if (retired !== undefined && last !== undefined && last.slab === undefined) {
-      // The slab's data was followed by a zero-copy chunk, so release the slab after that one.
+      // The slab's data is all in closed chunks, so release it after the zero-copy chunk instead.
       this.#chunks[this.#chunks.length - 1] = { ...last, slab: retired };
     }
     this.#chunkStart = this.#used;

@@ -17,7 +17,7 @@ import {
 import type { ConnectionContext } from './context.ts';
 import type { SocketLike } from './socket-like.ts';
 
-/** Once this many bytes are queued, they are written without waiting for the end of the turn. */
+/** Once this many bytes are queued, they are written at once instead of at the next flush. */
 const flushBytes = 64 * 1024;
 /** How long a graceful close may take to send the remaining data. */
 const lingerMs = 250;
@@ -40,11 +40,11 @@ export interface ConnectionOwner<Hello = Handshake> {
   onFrame(frame: Uint8Array, channel: number): void;
   /** The peer answered a `probe`. */
   onAlive(): void;
-  /** Called once, unless the owner closed it. `error` is absent if the peer closed it cleanly. */
+  /** Called once, unless the owner called `close`. `error` is absent if the peer closed cleanly. */
   onClose(connection: Connection<Hello>, reason: string, error?: Error): void;
 }
 
-/** `Hello` is the type of the peer's handshake, which differs between links and clients. */
+/** `Hello` is the type of the peer's handshake, which differs between replicas and clients. */
 export class Connection<Hello = Handshake> {
   readonly remote: string;
   owner: ConnectionOwner<Hello>;
@@ -96,7 +96,7 @@ export class Connection<Hello = Handshake> {
 
   /**
    * Switches from the handshake to frames; `frameBytesMax` is the peer's limit. With `onControl`
-   * the connection is multiplexed into channels; without it, there is only channel 0.
+   * the connection carries one numbered channel per group; without it, there is only channel 0.
    */
   startFrames(
     frameBytesMax: number,
@@ -127,7 +127,7 @@ export class Connection<Hello = Handshake> {
     if (!this.#closed) this.#socket.write(bytes);
   }
 
-  /** Creates the send queue of a channel. `onDrain` is called after a rejected `send`. */
+  /** Creates a channel's send queue. `onDrain` reports free space after a rejected `send`. */
   createQueue(channel: number, onDrain: () => void): SendQueue {
     return this.#scheduler.createQueue(channel, onDrain);
   }
@@ -191,7 +191,7 @@ export class Connection<Hello = Handshake> {
     this.#socket.destroy();
   }
 
-  /** Sends `finalHandshake` and any queued data, then closes. The owner is not notified. */
+  /** Sends `finalHandshake` (a refusal) and queued data, then closes. The owner is not notified. */
   closeGracefully(finalHandshake?: Uint8Array): void {
     if (this.#closed) return;
     if (finalHandshake !== undefined) this.sendHandshake(finalHandshake);
@@ -269,29 +269,29 @@ export class Connection<Hello = Handshake> {
 
   #sendPing(number: number | undefined): void {
     this.#pingDue = number ?? this.#pingDue;
-    this.#flushAtEndOfTurn();
+    this.#scheduleFlush();
   }
 
   #sendPong(number: number): void {
     // Only the latest ping is answered, so a flood of pings uses no memory.
     this.#pongDue = number;
-    this.#flushAtEndOfTurn();
+    this.#scheduleFlush();
   }
 
   #scheduleWrite(): void {
     const { nextWrite, waitingBytes } = this.#scheduler;
     const isLarge = nextWrite.bytes + waitingBytes >= flushBytes;
     if (isLarge && this.#writing === undefined && !this.#closed) this.#write();
-    else this.#flushAtEndOfTurn();
+    else this.#scheduleFlush();
   }
 
-  #flushAtEndOfTurn(): void {
+  #scheduleFlush(): void {
     if (this.#flushScheduled || this.#writing !== undefined) return;
     this.#flushScheduled = true;
     this.#context.flusher.add(this);
   }
 
-  /** Called by the flusher: sends the data queued during this turn in one write. */
+  /** Called by the Flusher: sends the data queued during this event loop iteration in one write. */
   flush(): void {
     this.#flushScheduled = false;
     if (this.#closed) return;
@@ -309,7 +309,7 @@ export class Connection<Hello = Handshake> {
     this.#writeChunks(batch, this.#onWritten);
     // The kernel accepted the whole batch synchronously.
     if (this.#socket.writableLength === 0) this.#completeWrite();
-    if (this.#writing === undefined && this.#scheduler.hasPending) this.#flushAtEndOfTurn();
+    if (this.#writing === undefined && this.#scheduler.hasPending) this.#scheduleFlush();
   }
 
   #nextBatch(): WriteBatch | undefined {

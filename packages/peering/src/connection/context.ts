@@ -20,7 +20,7 @@ export interface ConnectionContext {
   readonly sockets: OpenSockets;
 }
 
-/** Creates a context that flushes writes at the end of the event loop turn. */
+/** Creates a context that flushes writes once per event loop iteration. */
 export function createConnectionContext<Settings extends LivenessSettings>(
   settings: Settings,
   clock: Clock,
@@ -38,8 +38,8 @@ export function createConnectionContext<Settings extends LivenessSettings>(
 }
 
 /**
- * A context for client connections. Both ends already batch their messages, so it flushes on the
- * next tick instead of at the end of the turn: results do not wait for replication traffic.
+ * A context for client connections. Both ends already batch their messages, so it flushes earlier,
+ * with `process.nextTick`. Results then do not wait until replication traffic has been handled.
  */
 export function createClientConnectionContext<Settings extends LivenessSettings>(
   settings: Settings,
@@ -61,14 +61,14 @@ export interface TransportContext extends ConnectionContext {
   readonly random: Random;
   /** Identifies this run of the transport: 16 hex digits, chosen when it is opened. */
   readonly processId: () => string;
-  /** Numbers outbound links, starting at 1. */
+  /** Returns the number, from 1 up, for the next pair of connections that this process dials. */
   nextLinkNumber(): number;
 }
 
 /** Tracks every open socket, so that shutdown can wait for all of them to close. */
 export class OpenSockets {
   readonly #open = new Set<SocketLike>();
-  readonly #lingering = new Map<SocketLike, number>();
+  readonly #closeDeadlines = new Map<SocketLike, number>();
   #onEmpty: (() => void) | undefined;
 
   get size(): number {
@@ -81,17 +81,17 @@ export class OpenSockets {
 
   delete(socket: SocketLike): void {
     this.#open.delete(socket);
-    this.#lingering.delete(socket);
+    this.#closeDeadlines.delete(socket);
     if (this.#open.size === 0) this.#onEmpty?.();
   }
 
   /** Destroys the socket at `untilMs` if it has not closed by then. */
   linger(socket: SocketLike, untilMs: number): void {
-    if (this.#open.has(socket)) this.#lingering.set(socket, untilMs);
+    if (this.#open.has(socket)) this.#closeDeadlines.set(socket, untilMs);
   }
 
   tick(nowMs: number): void {
-    for (const [socket, untilMs] of this.#lingering) if (nowMs >= untilMs) socket.destroy();
+    for (const [socket, untilMs] of this.#closeDeadlines) if (nowMs >= untilMs) socket.destroy();
   }
 
   waitUntilEmpty(): Promise<void> {

@@ -1,4 +1,4 @@
-/** Coalesces the writes of all connections into one callback per event loop turn. */
+/** Coalesces the writes of all connections into one callback per event loop iteration. */
 import type { Clock } from '@rsl/core';
 
 export interface Flushable {
@@ -14,7 +14,7 @@ export class Flusher {
   #pending: Flushable[] = [];
   #earlyFlushes = 0;
 
-  /** `deferEarly` schedules a flush before the end of the turn, as `process.nextTick` does. */
+  /** `deferEarly`, such as `process.nextTick`, flushes without waiting for the iteration to end. */
   constructor(clock: Clock, deferEarly?: Clock['defer']) {
     this.#clock = clock;
     this.#deferEarly = deferEarly;

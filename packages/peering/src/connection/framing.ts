@@ -1,8 +1,8 @@
-/** The envelope format that delimits frames and control messages in a byte stream. */
+/** Delimits the messages in a byte stream by prefixing each with a header, its envelope. */
 import { FrameError } from '@rsl/core';
 import { invariant, requires } from '@rsl/contracts';
 
-/** A fixed set, because each reason names a counter: `invalid.<reason>`. */
+/** Why input was rejected; each has a counter, `invalid.<reason>`. `early` means out of order. */
 export type ViolationReason = 'length' | 'type' | 'channel' | 'early' | 'join';
 
 export class WireViolation extends FrameError {
@@ -26,7 +26,7 @@ export const envelopeTypes = {
   opened: 7,
   leave: 8,
 } as const;
-/** Messages that open and close the channels of a link. */
+/** Messages that open and close a channel: one group's numbered stream within a connection. */
 export type ControlType = 'join' | 'joined' | 'refused' | 'opened' | 'leave';
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
@@ -84,13 +84,13 @@ export interface SplitterEvents {
   frame(bytes: Uint8Array, channel: number): void;
   ping(number: number): void;
   pong(number: number): void;
-  /** Omitted if the stream has only channel 0. The body is valid only during the call. */
+  /** Omitted on client connections, which use only channel 0. `body` is valid during the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
 }
 
 const assemblyBytesMin = 64 * 1024;
-/** Large enough for a snapshot chunk or a batch. A larger buffer is freed after use. */
-const retainedBytesMax = 1280 * 1024;
+/** Assembly buffers up to this size, enough for a snapshot chunk or a batch, are reused. */
+const reusedBufferBytesMax = 1280 * 1024;
 
 /**
  * Splits a byte stream into frames. A frame within one chunk is delivered without copying. A frame
@@ -101,7 +101,7 @@ export class FrameSplitter {
   readonly #frameBytesMax: number;
   readonly #events: SplitterEvents;
   #assembly = new Uint8Array(0);
-  #assembled = 0;
+  #assembledBytes = 0;
   #stopped = false;
 
   constructor(frameBytesMax: number, events: SplitterEvents) {
@@ -111,7 +111,7 @@ export class FrameSplitter {
 
   /** Throws WireViolation, after which the splitter must not be used. */
   push(chunk: Uint8Array): void {
-    let offset = this.#assembled === 0 ? 0 : this.#continueFrame(chunk);
+    let offset = this.#assembledBytes === 0 ? 0 : this.#continueFrame(chunk);
     while (!this.#stopped && chunk.length - offset >= envelopeBytes) {
       const end = offset + envelopeBytes + this.#checkHeader(chunk, offset);
       if (end > chunk.length) break;
@@ -125,49 +125,49 @@ export class FrameSplitter {
   stop(): void {
     this.#stopped = true;
     this.#assembly = new Uint8Array(0);
-    this.#assembled = 0;
+    this.#assembledBytes = 0;
   }
 
   get bufferedBytes(): number {
-    return this.#assembled;
+    return this.#assembledBytes;
   }
 
   /** Continues the partially received frame. Returns the number of bytes consumed. */
   #continueFrame(chunk: Uint8Array): number {
     let consumed = 0;
-    if (this.#assembled < envelopeBytes) {
-      consumed = Math.min(envelopeBytes - this.#assembled, chunk.length);
+    if (this.#assembledBytes < envelopeBytes) {
+      consumed = Math.min(envelopeBytes - this.#assembledBytes, chunk.length);
       this.#append(chunk.subarray(0, consumed));
-      if (this.#assembled < envelopeBytes) return consumed;
+      if (this.#assembledBytes < envelopeBytes) return consumed;
     }
     const totalBytes = envelopeBytes + this.#checkHeader(this.#assembly, 0);
-    const missing = Math.min(totalBytes - this.#assembled, chunk.length - consumed);
-    this.#append(chunk.subarray(consumed, consumed + missing), totalBytes);
+    const copiedBytes = Math.min(totalBytes - this.#assembledBytes, chunk.length - consumed);
+    this.#append(chunk.subarray(consumed, consumed + copiedBytes), totalBytes);
     invariant(
-      () => this.#assembled <= totalBytes,
+      () => this.#assembledBytes <= totalBytes,
       'peering-9 assembly stops at the end of the frame',
     );
-    if (this.#assembled === totalBytes) {
+    if (this.#assembledBytes === totalBytes) {
       const frame = this.#assembly;
-      this.#assembled = 0;
+      this.#assembledBytes = 0;
       this.#deliver(frame, 0, totalBytes);
-      if (frame.length > retainedBytesMax) this.#assembly = new Uint8Array(0);
+      if (frame.length > reusedBufferBytesMax) this.#assembly = new Uint8Array(0);
     }
-    return consumed + missing;
+    return consumed + copiedBytes;
   }
 
   #append(bytes: Uint8Array, totalBytes = 0): void {
-    const needed = this.#assembled + bytes.length;
+    const needed = this.#assembledBytes + bytes.length;
     if (needed > this.#assembly.length) {
       // Doubling keeps the total copying linear in the frame size.
       const doubled = Math.max(assemblyBytesMin, this.#assembly.length * 2);
       const size = Math.max(needed, totalBytes > 0 ? Math.min(doubled, totalBytes) : doubled);
       const grown = new Uint8Array(Buffer.allocUnsafeSlow(size).buffer);
-      grown.set(this.#assembly.subarray(0, this.#assembled));
+      grown.set(this.#assembly.subarray(0, this.#assembledBytes));
       this.#assembly = grown;
     }
-    this.#assembly.set(bytes, this.#assembled);
-    this.#assembled = needed;
+    this.#assembly.set(bytes, this.#assembledBytes);
+    this.#assembledBytes = needed;
   }
 
   /** Validates the header at `offset` and returns the body length. */

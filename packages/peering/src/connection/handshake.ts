@@ -1,7 +1,7 @@
 /**
  * The handshake between two processes: the dialer sends a hello, and the listener replies with a
- * welcome or a refusal. All three share one layout, whose first 12 bytes are the same in every
- * version (see docs/reference/wire-format.md). Groups join the link afterwards.
+ * welcome or a refusal. All three share one layout, whose first 12 bytes have the same format in
+ * every version (see docs/reference/wire-format.md). The handshake is not specific to a group.
  */
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';
@@ -11,14 +11,15 @@ import { requires } from '@rsl/contracts';
 /** A decoded hello, welcome or refusal. */
 export interface Handshake {
   readonly kind: HandshakeKind;
-  /** The supported envelope versions. In a welcome, both fields hold the chosen version. */
+  /** The supported protocol versions. In a welcome, both fields hold the chosen version. */
   readonly versionMin: number;
   readonly versionMax: number;
+  /** Two processes share a link of two connections. This one is for votes or for bulk data. */
   readonly lane: Lane;
-  /** The receiver must understand bits 16 to 31, and may ignore bits 0 to 15. */
+  /** The receiver must refuse an unknown flag in bits 16 to 31, and may ignore bits 0 to 15. */
   readonly flags: number;
   readonly frameBytesMax: number;
-  /** The link number, assigned by the dialer. It is the same on both lanes. */
+  /** The link's number, assigned by the dialer. It is the same on both connections. */
   readonly link: number;
   /** The refusal code, or 0. */
   readonly reason: number;
@@ -31,7 +32,7 @@ export type HandshakeKind = 'hello' | 'welcome' | 'refusal';
 export const protocolVersion = 1;
 export const flagsMustUnderstand = 0xffff_0000;
 
-/** The reasons for refusing a hello or a join, with their wire codes. */
+/** The reasons for refusing a hello or a join (a group's request to use a link), with codes. */
 export const refusalReasons = {
   version: { code: 1, description: 'no protocol version in common' },
   'no-such-group': { code: 2, description: 'this process does not serve that group' },

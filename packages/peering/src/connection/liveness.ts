@@ -40,7 +40,7 @@ export class LivenessMonitor {
     );
   }
 
-  /** Returns the number for an unsolicited pong: 0, which no ping uses. */
+  /** Notes that we send a pong without being pinged. Returns its number: 0, which no ping uses. */
   recordKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;
@@ -53,7 +53,7 @@ export class LivenessMonitor {
     return this.#pingNumber;
   }
 
-  /** Like `startPing`, but with a deadline. Returns undefined if a probe is already pending. */
+  /** Starts a probe: a ping with a deadline. Returns undefined if one is already pending. */
   startProbe(nowMs: number, timeoutMs: number): number | undefined {
     if (this.#probe !== undefined) return undefined;
     const number = this.startPing(nowMs);

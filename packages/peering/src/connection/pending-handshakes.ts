@@ -1,4 +1,4 @@
-/** Holds inbound connections until their hello arrives, then passes them to a handler. */
+/** Holds inbound connections until their first message, the hello, arrives; then hands them on. */
 import { FrameError } from '@rsl/core';
 import { Connection, type ConnectionOwner } from './connection.ts';
 import type { ListenerContext } from './context.ts';
@@ -17,7 +17,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
     this.#handler = handler;
   }
 
-  /** Wraps an accepted socket. If the handler refuses it, destroys it and returns undefined. */
+  /** Wraps an accepted socket, or destroys it and returns undefined if the handler refuses it. */
   admit(socket: SocketLike, remote: string): Connection<Hello> | undefined {
     const { settings, counters, time, log } = this.#context;
     counters.increment('accepts');

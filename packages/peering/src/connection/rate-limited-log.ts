@@ -1,4 +1,4 @@
-/** Logs each key at most once per ten seconds, with the number of suppressed repeats. */
+/** Logs each kind of message at most once per ten seconds, and counts the suppressed repeats. */
 import type { Logger } from '@rsl/core';
 
 const intervalMs = 10_000;

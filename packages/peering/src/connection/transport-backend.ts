@@ -1,12 +1,12 @@
-/** The interfaces that a network (TCP or RDMA) implements to carry links. */
+/** The interfaces that a network (TCP or RDMA) implements to connect processes. */
 import type { Connection, ConnectionOwner, ConnectionProtocol } from './connection.ts';
 import type { HostPort } from '../address.ts';
 import type { Handshake } from './handshake.ts';
 import type { ConnectionContext, TransportContext } from './context.ts';
 
-/** Takes over inbound connections once their hello has arrived. */
+/** Takes over inbound connections once their first message, the hello, has arrived. */
 export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
-  /** Why to refuse a new connection, if at all. `pendingCount` others have yet to send a hello. */
+  /** Returns why to refuse a new connection, if at all, given how many are still in handshake. */
   refusalReason(pendingCount: number): string | undefined;
   onHandshake(connection: Connection<Hello>, hello: Hello): void;
 }

@@ -1,12 +1,12 @@
-/** Per-channel send queues, and the scheduler that merges them into a connection's writes. */
+/** Send queues, one per channel (one group's traffic), merged into one connection's writes. */
 import { invariant, requires } from '@rsl/contracts';
 import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
 import { firstSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
 
-/** A soft limit on one write, so that senders see a drain before the whole backlog is sent. */
+/** A soft limit on one write, so that blocked senders resume before the whole backlog is sent. */
 export const writeBytesMax = 1024 * 1024;
-/** A soft limit on one channel's share per round. A larger frame is still sent whole. */
+/** The quantum: a channel's share per round-robin round. A larger frame is still sent whole. */
 export const channelQuantumBytes = 64 * 1024;
 
 export interface WriteBatch {
@@ -27,11 +27,11 @@ export class SendQueue {
   readonly #scheduler: WriteScheduler;
   readonly #onDrain: () => void;
   readonly #chunks: ChunkQueue;
-  /** Frame bytes, including envelopes, that are still in this queue. */
+  /** Frame bytes, including their headers, that are still in this queue. */
   #waitingBytes = 0;
   /** Frame bytes moved into the current or next write. */
   #writingBytes = 0;
-  /** The free space required before `onDrain` is called, or 0 if no send was rejected. */
+  /** `onDrain` is called once this many bytes fit. 0 if no send was rejected. */
   #neededBytes = 0;
 
   constructor(channel: number, scheduler: WriteScheduler, slabs: SlabPool, onDrain: () => void) {
@@ -45,7 +45,7 @@ export class SendQueue {
     return this.#waitingBytes + this.#writingBytes;
   }
 
-  /** Ignores frames already moved into a write. */
+  /** Whether the queue is empty. Frames already moved into a write do not count. */
   get isEmpty(): boolean {
     return this.#chunks.bytes === 0;
   }
@@ -119,7 +119,7 @@ export class SendQueue {
   /** Calls `onDrain` if it is due. Returns false if a sender must keep waiting. */
   tryEmitDrain(): boolean {
     if (this.#neededBytes === 0) return true;
-    // Wait until the queue is half empty, to keep drains rare, and the rejected frame fits.
+    // Wait until the rejected frame fits and, to keep drains rare, the queue is half empty.
     const { sendQueueBytesMax } = this.#scheduler.limits;
     const { queuedBytes } = this;
     if (queuedBytes * 2 > sendQueueBytesMax) return false;
@@ -142,7 +142,7 @@ export class WriteScheduler {
   /** The write being assembled. */
   readonly nextWrite: ChunkQueue;
   readonly #slabs: SlabPool;
-  /** Control messages sent during a write. They go ahead of the queued frames. */
+  /** Control messages queued while a write is in progress. They go ahead of the queued frames. */
   readonly #control: ChunkQueue;
   /** Queues that hold data, in round-robin order. */
   readonly #waiting = new Set<SendQueue>();
@@ -179,7 +179,7 @@ export class WriteScheduler {
     return this.#control.bytes;
   }
 
-  /** Sends a control message ahead of queued frames, for a channel that has no frames yet. */
+  /** Sends a control message. It overtakes queued frames, so its channel must not have any. */
   sendControl(type: ControlType, channel: number, body: Uint8Array): void {
     if (this.isClosed) return;
     const queue = this.isWriting ? this.#control : this.nextWrite;
@@ -220,7 +220,7 @@ export class WriteScheduler {
     return { chunks: nextWrite.takeAll(), bytes };
   }
 
-  /** Called once the kernel has accepted the batch, so its slabs can be reused. */
+  /** Called once the kernel has accepted the batch, so that its buffers can be reused. */
   completeWrite(batch: WriteBatch): void {
     this.isWriting = false;
     const queues = this.#inWrite;

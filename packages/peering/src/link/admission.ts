@@ -1,4 +1,7 @@
-/** Validates hellos, welcomes and joins, and counts and logs refusals. */
+/**
+ * Validates the messages that open a connection (hello, answered by welcome) and that attach a
+ * group to the connection (join). Counts and logs refusals.
+ */
 import { type Limits, PeerRefusedError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
 import type { TransportBackend } from '../connection/transport-backend.ts';
@@ -36,7 +39,7 @@ export function createHandshake(
   };
 }
 
-/** Returns the reason to refuse a hello, if any, without considering existing links. */
+/** Returns the reason to refuse a hello, if any. Ignores conflicts with existing connections. */
 export function checkHello(hello: Handshake, ownProcessId: string): RefusalReason | undefined {
   if (hello.versionMin > protocolVersion || hello.versionMax < protocolVersion) return 'version';
   if ((hello.flags & flagsMustUnderstand) !== 0) return 'flags';
@@ -57,7 +60,7 @@ export function checkWelcome(
   return undefined;
 }
 
-/** Returns the reason to refuse a join, if any, without considering existing channels. */
+/** Returns the reason to refuse a join, if any. Ignores conflicts with earlier joins. */
 export function checkJoin(join: JoinIdentity, local: LocalIdentity): RefusalReason | undefined {
   if (join.id === 0 || (join.targetId !== 0 && join.targetId !== local.id)) return 'wrong-id';
   return join.id === local.id ? 'own-id' : undefined;
@@ -103,7 +106,7 @@ export function reportJoinRefused(
   else context.log.rateLimited('warn', key, fields, error.message);
 }
 
-/** Counts and logs a refusal of, or an invalid reply to, our hello or (with `join`) our join. */
+/** Counts and logs a refusal or invalid reply from the peer: to `join`, or else to our hello. */
 export function reportRefusedByPeer(
   remote: string,
   reason: string,

@@ -1,4 +1,7 @@
-/** A channel carries one group's frames over both lanes of a link. */
+/**
+ * A channel carries one group's frames over a link: two connections (the votes and bulk lanes) to
+ * another process. It opens with `join`, `joined` and `opened` messages, and closes with `leave`.
+ */
 import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import type { Connection } from '../connection/connection.ts';
@@ -33,7 +36,7 @@ export class Channel {
   readonly link: ChannelLink;
   readonly number: number;
   readonly group: string;
-  /** We sent the join, as opposed to accepting it. */
+  /** True if we sent the join, false if we accepted the peer's. */
   readonly isOutbound: boolean;
   readonly owner: ChannelOwner;
   /** The deadline for the peer to answer our join, or to confirm our acceptance of its join. */
@@ -107,10 +110,10 @@ export class Channel {
     return this.#votes.queuedBytes + this.#bulk.queuedBytes;
   }
 
-  /** Closes the channel after the frames queued on the votes lane. The owner is not notified. */
+  /** Sends `leave` after the queued votes, and drops queued bulk data. No event is emitted. */
   leave(): void {
     if (this.#phase === 'closed') return;
-    // `leave` must not overtake this channel's frames or, before it is up, its `join` or `joined`.
+    // `leave` must not overtake earlier messages of this channel, so it goes in the same queue.
     if (this.#phase === 'up') this.#votes.sendControl('leave');
     else this.link.votes.sendControl('leave', this.number, new Uint8Array(0));
     this.#bulk.discardPending();
@@ -140,7 +143,7 @@ export interface ChannelOwner extends ProbeOwner {
   onDrain(): void;
 }
 
-/** A join that we have received but not answered. */
+/** A request to open a channel that we have received but not answered. */
 export interface IncomingJoin {
   readonly link: ChannelLink;
   readonly number: number;

@@ -1,4 +1,4 @@
-/** Dials one address on behalf of all groups that use it, and tracks the resulting link. */
+/** Dials one address for all groups that use it, to get a link: a pair of connections to it. */
 import { invariant } from '@rsl/contracts';
 import type { HostPort } from '../address.ts';
 import { Backoff } from '../backoff.ts';
@@ -12,7 +12,7 @@ import {
 import { createHandshake, type LinkDeps, reportRefusedByPeer, checkWelcome } from './admission.ts';
 import type { Link } from './link.ts';
 
-/** An outbound votes lane that has not been welcomed yet. */
+/** The first connection of a new link, until the peer answers our hello with a welcome. */
 interface Attempt {
   readonly number: number;
   readonly connection: Connection;
@@ -26,7 +26,7 @@ export interface DialerSubscriber {
 
 export interface DialerOwner {
   readonly linkDeps: LinkDeps;
-  /** Our hello was welcomed. Returns the link to use for this address. */
+  /** The peer accepted our hello. Returns the link to use for this address. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;
   linkTo(processId: string): Link | undefined;
 }
@@ -90,7 +90,7 @@ export class Dialer implements ConnectionOwner {
     this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
   }
 
-  /** Cancels the current attempt. An established link stays open while it has channels. */
+  /** Cancels the current attempt. An established link stays open while any group uses it. */
   close(): void {
     this.#attempt?.connection.close();
     this.#attempt = undefined;
@@ -136,12 +136,12 @@ export class Dialer implements ConnectionOwner {
   }
 
   #onRefusal(connection: Connection, { reason, processId }: Handshake): void {
-    const name = refusalReasonOf(reason) ?? `reason ${reason}`;
+    const reasonName = refusalReasonOf(reason) ?? `reason ${reason}`;
     const { context } = this.#owner.linkDeps;
-    reportRefusedByPeer(connection.remote, name, context);
-    const link = name === 'connected' ? this.#owner.linkTo(processId) : undefined;
+    reportRefusedByPeer(connection.remote, reasonName, context);
+    const link = reasonName === 'connected' ? this.#owner.linkTo(processId) : undefined;
     if (link === undefined) {
-      this.#failAttempt(`refused: ${name}`);
+      this.#failAttempt(`refused: ${reasonName}`);
       return;
     }
     // That process dialed us, or we reached it at another address. Reuse the existing link.
@@ -182,15 +182,15 @@ export class Dialer implements ConnectionOwner {
   }
 }
 
-/** Connects one lane and sends its hello. */
+/** Opens one of a link's two connections, for votes or for bulk data, and sends its hello. */
 export function dialLane(
   address: HostPort,
   lane: 'votes' | 'bulk',
-  link: number,
+  linkNumber: number,
   { backend, context, limits }: LinkDeps,
   owner: ConnectionOwner,
 ): Connection {
-  const hello = createHandshake(context, limits, { kind: 'hello', lane, link });
+  const hello = createHandshake(context, limits, { kind: 'hello', lane, link: linkNumber });
   const protocol = { limits, createReader: () => new HandshakeReader() };
   return backend.dial(address, protocol, context, owner, (connection) => {
     connection.sendHandshake(encodeHandshake(hello));

@@ -1,4 +1,4 @@
-/** Encodes and decodes the bodies of the `join`, `joined` and `refused` control messages. */
+/** Encodes the messages that attach a group to a connection: `join`, and `joined` or `refused`. */
 import type { LocalIdentity, PeerIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import { groupBytesMax, joinIdentityBytes, WireViolation } from '../connection/framing.ts';
@@ -40,7 +40,7 @@ export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Ar
   return bytes;
 }
 
-/** Throws WireViolation. The splitter has already checked the length. */
+/** Throws WireViolation. FrameSplitter has already checked the length of `body`. */
 export function decodeJoin(body: Uint8Array): JoinRequest {
   const identity = decodeJoined(body);
   try {

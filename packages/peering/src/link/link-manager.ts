@@ -1,4 +1,7 @@
-/** Owns a transport's dialers (one per address) and remote processes (one per process ID). */
+/**
+ * Manages a transport's links, each a pair of connections to another process. It owns one Dialer
+ * per address and one RemoteProcess per process ID.
+ */
 import { formatAddress, type HostPort } from '../address.ts';
 import type { IncomingJoin } from './channel.ts';
 import type { Connection } from '../connection/connection.ts';
@@ -12,7 +15,7 @@ export interface Tickable {
   tick(): 'idle' | 'active';
 }
 
-/** A link or channel that stays up this long resets the reconnect backoff. */
+/** A link, or one group's channel on it, that stays up this long resets the reconnect backoff. */
 export const stableAfterMs = 1_000;
 
 export class LinkManager implements RemoteProcessOwner, DialerOwner {

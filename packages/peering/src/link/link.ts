@@ -1,7 +1,8 @@
 /**
- * A link is a pair of connections to one process (the votes and bulk lanes), multiplexed into one
- * channel per group. The side that dialed uses odd channel numbers and the other side even ones.
- * Numbers are never reused, so a late message for a closed channel can be recognized and dropped.
+ * A link is a pair of connections, called lanes, to one process: one for votes and one for bulk
+ * data. Each group that uses it gets a numbered channel, opened by a `join` message. The side that
+ * dialed assigns odd numbers and the other side even ones. Numbers are never reused, so a late
+ * message for a closed channel can be recognized and dropped.
  */
 import { FrameError } from '@rsl/core';
 import type { LocalIdentity, ReplicaId } from '@rsl/core/protocol';
@@ -42,13 +43,13 @@ export interface LinkOwner {
 }
 
 export class Link implements ConnectionOwner, ChannelLink {
-  /** Assigned by the side that dialed. */
+  /** Pairs the two connections during their handshakes. Assigned by the side that dialed. */
   readonly number: number;
   readonly isOutbound: boolean;
   readonly votes: Connection;
   readonly #owner: LinkOwner;
   /** The deadline for the bulk lane's handshake. */
-  readonly #deadlineMs: number;
+  readonly #bulkDeadlineMs: number;
   #bulk: Connection | undefined;
   #upSinceMs: number | undefined;
   #closed = false;
@@ -56,8 +57,8 @@ export class Link implements ConnectionOwner, ChannelLink {
   readonly #pendingJoins = new Map<number, IncomingJoin>();
   /** The peer's pending and accepted joins, by group. Only one replica per group may join. */
   readonly #inboundByGroup = new Map<string, IncomingJoin | Channel>();
-  #nextNumber: number;
-  #highestInbound = 0;
+  #nextChannelNumber: number;
+  #highestInboundChannel = 0;
   readonly #probeOwners = new Set<ProbeOwner>();
   #idleSinceMs = 0;
 
@@ -72,8 +73,8 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.isOutbound = direction === 'outbound';
     this.votes = votes;
     this.#owner = owner;
-    this.#deadlineMs = deadlineMs;
-    this.#nextNumber = this.isOutbound ? 1 : 2;
+    this.#bulkDeadlineMs = deadlineMs;
+    this.#nextChannelNumber = this.isOutbound ? 1 : 2;
     votes.owner = this;
   }
 
@@ -120,12 +121,12 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined {
     if (!this.isUp) return undefined;
-    const number = this.#nextNumber;
+    const number = this.#nextChannelNumber;
     if (number > channelMax) {
       this.abort('channel numbers exhausted');
       return undefined;
     }
-    this.#nextNumber += 2;
+    this.#nextChannelNumber += 2;
     this.#owner.context.counters.increment('joins');
     this.votes.sendControl('join', number, encodeJoin(local, targetId));
     const channel = new Channel(this, { number, group: local.group }, owner, this.#replyDeadline());
@@ -186,7 +187,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (!this.isUp) throw new WireViolation('early', 'frame before both lanes are up');
     const channel = this.#channels.get(number);
     if (channel === undefined) {
-      this.#checkUsedNumber(number);
+      this.#checkChannelExisted(number);
       return;
     }
     if (channel.phase === 'joining') throw new WireViolation('early', 'frame before join reply');
@@ -211,7 +212,7 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   tick(nowMs: number): void {
     if (!this.isUp) {
-      if (nowMs >= this.#deadlineMs) this.abort('timed out waiting for the bulk lane');
+      if (nowMs >= this.#bulkDeadlineMs) this.abort('timed out waiting for the bulk lane');
       return;
     }
     this.votes.tick();
@@ -221,7 +222,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (isIdle && nowMs - this.#idleSinceMs >= handshakeTimeoutMs) this.abort('idle timeout');
   }
 
-  /** Closes both lanes, discards queued data, and notifies the link's and channels' owners. */
+  /** Closes both lanes and discards queued data. Notifies the link's owner, then each channel's. */
   abort(reason: string): void {
     if (this.#closed) return;
     this.#closed = true;
@@ -249,10 +250,10 @@ export class Link implements ConnectionOwner, ChannelLink {
   // Incoming control messages.
 
   #onJoin(number: number, body: Uint8Array): void {
-    if (number % 2 === this.#nextNumber % 2 || number <= this.#highestInbound) {
+    if (number % 2 === this.#nextChannelNumber % 2 || number <= this.#highestInboundChannel) {
       throw new WireViolation('channel', `join with invalid channel number ${number}`);
     }
-    this.#highestInbound = number;
+    this.#highestInboundChannel = number;
     const { group, ...peer } = decodeJoin(body);
     if (this.votes.controlBytes > controlBytesMax) {
       throw new WireViolation('join', 'the peer sends joins but does not read the replies');
@@ -273,7 +274,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   #onJoinReply(type: ControlType, number: number, body: Uint8Array): void {
     const channel = this.#channels.get(number);
     if (channel === undefined) {
-      this.#checkUsedNumber(number);
+      this.#checkChannelExisted(number);
       return;
     }
     const isExpected = channel.isOutbound
@@ -297,7 +298,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     }
     const channel = this.#channels.get(number);
     if (channel === undefined) {
-      this.#checkUsedNumber(number);
+      this.#checkChannelExisted(number);
       return;
     }
     channel.markClosed();
@@ -309,10 +310,11 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (this.#inboundByGroup.get(join.group) === join) this.#inboundByGroup.delete(join.group);
   }
 
-  /** A message for a closed channel is harmless, but one for an unused number is a violation. */
-  #checkUsedNumber(number: number): void {
-    const isOutbound = number % 2 === this.#nextNumber % 2;
-    if (isOutbound ? number < this.#nextNumber : number <= this.#highestInbound) return;
+  /** A message for a closed channel is harmless. Throws if the channel never existed. */
+  #checkChannelExisted(number: number): void {
+    const isOutbound = number % 2 === this.#nextChannelNumber % 2;
+    if (isOutbound ? number < this.#nextChannelNumber : number <= this.#highestInboundChannel)
+      return;
     throw new WireViolation('channel', `channel ${number} was never joined`);
   }
 

@@ -1,6 +1,6 @@
 /**
- * Validates the hellos of inbound connections and passes them to the link manager. Clients that
- * never send a hello can hold at most `handshakesMax` connections, each for `handshakeTimeoutMs`.
+ * Validates the hello (first message) of each inbound connection, and passes the connection on.
+ * Senders that stay silent hold at most `handshakesMax` connections, each for `handshakeTimeoutMs`.
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';

@@ -1,4 +1,4 @@
-/** Maintains exactly one link to another process, regardless of which side dials. */
+/** Maintains exactly one link (a pair of connections) to another process, whichever side dials. */
 import { invariant } from '@rsl/contracts';
 import type { HostPort } from '../address.ts';
 import type { IncomingJoin, ProbeOwner } from './channel.ts';
@@ -10,7 +10,7 @@ import type { TransportContext } from '../connection/context.ts';
 import { dialLane } from './dialer.ts';
 
 /** An inbound hello on hold until we know whether the existing link is alive. */
-interface Candidate {
+interface HeldHello {
   readonly connection: Connection;
   readonly hello: Handshake;
   readonly deadlineMs: number;
@@ -27,8 +27,8 @@ export interface RemoteProcessOwner {
  * The link carries frames in both directions for all groups that the two processes share.
  *
  * 1. Each side dials every address that a group needs and that has no known link, with backoff.
- * 2. The dialer opens the votes lane and, once that is welcomed, the bulk lane. Conflicts are
- *    resolved on the votes lane alone.
+ * 2. A link's connections are called lanes. The dialer opens the votes lane with a hello and, once
+ *    the reply is a welcome, opens the bulk lane. Conflicts are resolved on the votes lane alone.
  * 3. A hello is welcomed if there is no link to its process. A dialer learns the remote process ID
  *    only from the reply, so two processes that dial simultaneously may welcome each other. The
  *    link dialed by the higher process ID then wins, and both sides drop the other.
@@ -41,7 +41,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   readonly processId: string;
   readonly #owner: RemoteProcessOwner;
   #link: Link | undefined;
-  #candidate: Candidate | undefined;
+  #heldHello: HeldHello | undefined;
 
   constructor(processId: string, owner: RemoteProcessOwner) {
     this.processId = processId;
@@ -57,7 +57,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   }
 
   get isUnused(): boolean {
-    return this.#link === undefined && this.#candidate === undefined;
+    return this.#link === undefined && this.#heldHello === undefined;
   }
 
   onHello(connection: Connection, hello: Handshake): void {
@@ -67,7 +67,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     else this.#holdHello(connection, hello);
   }
 
-  /** The process welcomed our votes lane. Returns the link that survives. */
+  /** The process welcomed our votes lane. If that makes two links, returns the winning one. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
     const existing = this.#link;
     if (existing?.isOutbound === false && this.context.processId() < this.processId) {
@@ -75,12 +75,12 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
       if (existing.isUp) existing.probe(this);
       return existing;
     }
-    // Hide the candidate during `abort`, which would welcome it. It waits on the new link instead.
-    const candidate = this.#candidate;
-    this.#candidate = undefined;
+    // `abort` would welcome the held hello, so hide it. It stays on hold, behind the new link.
+    const held = this.#heldHello;
+    this.#heldHello = undefined;
     existing?.abort('replaced by a new link');
-    this.#candidate = candidate;
-    // The peer's link comes up before ours, so pause this lane until the bulk lane is welcomed.
+    this.#heldHello = held;
+    // The peer may send frames before our bulk lane is welcomed, so stop reading until then.
     const link = this.#createLink('outbound', votes, welcome.link);
     votes.startFrames(welcome.frameBytesMax, link.onControl);
     votes.pause();
@@ -91,35 +91,35 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   tick(): void {
     const { nowMs } = this.context.time;
     this.#link?.tick(nowMs);
-    if (this.#candidate !== undefined && nowMs >= this.#candidate.deadlineMs) {
-      this.#dropCandidate()?.closeGracefully();
+    if (this.#heldHello !== undefined && nowMs >= this.#heldHello.deadlineMs) {
+      this.#dropHeldHello()?.closeGracefully();
     }
   }
 
   /** Closes the link after sending its queued data. */
   close(): void {
-    this.#candidate?.connection.close();
+    this.#heldHello?.connection.close();
     this.#link?.closeGracefully();
-    this.#candidate = this.#link = undefined;
+    this.#heldHello = this.#link = undefined;
   }
 
-  // ConnectionOwner, for the candidate's connection.
+  // ConnectionOwner, for the connection of the held hello.
 
   onHandshake(): void {}
 
   onFrame(): void {}
 
   onClose(connection: Connection): void {
-    if (connection === this.#candidate?.connection) this.#dropCandidate();
+    if (connection === this.#heldHello?.connection) this.#dropHeldHello();
   }
 
   // ProbeOwner and LinkOwner.
 
   onAlive(): void {
-    const candidate = this.#candidate;
-    if (candidate === undefined) return;
-    this.#candidate = undefined;
-    refuseConnection(candidate.connection, candidate.hello, 'connected', this.#owner.linkDeps);
+    const held = this.#heldHello;
+    if (held === undefined) return;
+    this.#heldHello = undefined;
+    refuseConnection(held.connection, held.hello, 'connected', this.#owner.linkDeps);
   }
 
   onLinkUp(link: Link): void {
@@ -127,7 +127,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     counters.increment('links');
     log.debug({ remote: link.votes.remote, dialed: link.isOutbound }, 'link established');
     this.#owner.onLinkUp(link);
-    if (this.#candidate !== undefined && this.#link === link) link.probe(this);
+    if (this.#heldHello !== undefined && this.#link === link) link.probe(this);
   }
 
   onLinkClosed(link: Link, reason: string): void {
@@ -135,10 +135,10 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     this.#link = undefined;
     this.context.log.debug({ remote: link.votes.remote, reason }, 'link closed');
     this.#owner.onLinkClosed(link);
-    const candidate = this.#candidate;
-    if (candidate === undefined) return;
-    this.#candidate = undefined;
-    this.#acceptLink(candidate.connection, candidate.hello);
+    const held = this.#heldHello;
+    if (held === undefined) return;
+    this.#heldHello = undefined;
+    this.#acceptLink(held.connection, held.hello);
   }
 
   checkBulkHandshake(link: Link, bulk: Connection, reply: Handshake): string | undefined {
@@ -168,10 +168,10 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   }
 
   #holdHello(connection: Connection, hello: Handshake): void {
-    this.#candidate?.connection.close();
+    this.#heldHello?.connection.close();
     const { time, settings } = this.context;
     const deadlineMs = time.nowMs + settings.handshakeTimeoutMs;
-    this.#candidate = { connection, hello, deadlineMs };
+    this.#heldHello = { connection, hello, deadlineMs };
     if (this.#link?.isUp === true) this.#link.probe(this);
   }
 
@@ -195,9 +195,9 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     connection.startFrames(frameBytesMax, link.onControl);
   }
 
-  #dropCandidate(): Connection | undefined {
-    const connection = this.#candidate?.connection;
-    this.#candidate = undefined;
+  #dropHeldHello(): Connection | undefined {
+    const connection = this.#heldHello?.connection;
+    this.#heldHello = undefined;
     this.#link?.cancelProbe(this);
     return connection;
   }

@@ -24,7 +24,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly #events: TransportEvents;
   readonly #onClose: () => void;
   readonly #peers = new Map<ReplicaId, Peer>();
-  /** Peers with a rejected send. A drain is emitted when the queue drains or the peer comes up. */
+  /** Peers with a refused send. `drain` is emitted when the queue has space or the peer is up. */
   readonly #needDrain = new Set<ReplicaId>();
   readonly #ticking = new Set<Peer>();
   #closed = false;

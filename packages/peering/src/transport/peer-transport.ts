@@ -1,6 +1,6 @@
 /**
- * A transport between replicas over any backend. It has one listener, one link to each other
- * process, and one endpoint per group. The endpoints share the links.
+ * A transport between replicas over TCP or RDMA. It has one listener, one link (a pair of
+ * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
 import { createHash } from 'node:crypto';
 import { InvalidOptionError, type Limits, type ProcessContext } from '@rsl/core';
@@ -100,14 +100,14 @@ export class PeerTransport implements Transport {
   }
 
   async #close(): Promise<void> {
-    // Close the links first: this flushes both lanes and makes a `leave` per channel unnecessary.
+    // Close the links first: this sends their queued data and ends every group's traffic at once.
     this.#links.close();
     for (const endpoint of this.#endpoints.values()) endpoint.close();
     await Promise.all([this.#listener.close(), this.#context.sockets.waitUntilEmpty()]);
     this.#stopTicking();
   }
 
-  /** Routes a join to the endpoint of its group. */
+  /** Routes a peer's request to use a link for a group (a join) to that group's endpoint. */
   #routeJoin(join: IncomingJoin): void {
     const { group, link, peer } = join;
     const endpoint = this.#endpoints.get(group);

@@ -1,4 +1,4 @@
-/** Maintains exactly one channel to another replica of the group, whichever side joins. */
+/** Keeps this replica connected to one other replica of its group, whichever side initiates. */
 import type { Limits } from '@rsl/core';
 import type {
   ConnectedPeer,
@@ -32,14 +32,17 @@ export interface PeerOwner {
 }
 
 /**
- * 1. Each side sends a join to every peer that it has a link but no channel to, and retries with
- *    backoff if refused. A refusal leaves the link open, because other groups share it.
- * 2. A join is accepted if there is no channel. If both sides join at once, the higher ID wins: the
- *    lower withdraws its join, and the higher holds the incoming join until its own is answered.
- *    If its own is refused, it accepts the held join, so one wrong address cannot block the pair.
+ * A link is the pair of connections between two processes. A channel is one group's share of a
+ * link, and a join is the request to open a channel. There is at most one channel per peer:
+ *
+ * 1. Each side sends a join if it has a link to the peer but no channel, and retries with backoff
+ *    if refused. A refusal leaves the link open, because other groups share it.
+ * 2. A join is accepted if there is no channel. If both sides join at once, the replica with the
+ *    lower ID withdraws its join. The other holds the incoming join until its own is answered, and
+ *    accepts the held join if its own is refused. One wrong address thus cannot block the pair.
  * 3. A join on the same link as the existing channel replaces that channel, because a process runs
- *    only one replica per group. The exception is a join from the same instance when the channel is
- *    outbound: the two joins crossed in flight, so the incoming one is refused.
+ *    only one replica per group. The exception: if we opened the channel and the peer has not
+ *    restarted since, the two joins crossed in flight, so the incoming one is refused.
  * 4. A join on a different link comes from a different process: either the replica restarted before
  *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. If
  *    the link responds, we refuse; if it closes or is silent for `probeTimeoutMs`, we accept.
@@ -51,13 +54,13 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #dialer: Dialer | undefined;
   /** `requestLink` has been called, and `onLinkReady` has not. */
   #awaitingLink = false;
-  /** Our unanswered join. */
-  #attempt: Channel | undefined;
+  /** The channel for our own join, until the peer answers. */
+  #outboundJoin: Channel | undefined;
   #channel: Channel | undefined;
   /** Set while the peer is up. */
   #identity: ConnectedPeer | undefined;
-  /** An incoming join on hold. */
-  #candidate: { readonly join: IncomingJoin; readonly deadlineMs: number } | undefined;
+  /** An incoming join that we have neither accepted nor refused yet. */
+  #heldJoin: { readonly join: IncomingJoin; readonly deadlineMs: number } | undefined;
   #nextJoinMs = 0;
   #closed = false;
 
@@ -81,26 +84,26 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#awaitingLink = false;
     this.#backoff.reset();
     this.#nextJoinMs = 0;
-    this.#acceptCandidate();
+    this.#acceptHeldJoin();
     this.#joinIfDue();
   }
 
-  /** Stops dialing. An inbound channel stays open; an outbound one closes once it has drained. */
+  /** Stops dialing. A channel that we opened closes once it has drained; the peer's stays open. */
   clearAddress(): void {
     this.#dialer?.release(this);
     this.#dialer = undefined;
     this.#awaitingLink = false;
     this.#withdrawJoin();
-    this.#acceptCandidate();
+    this.#acceptHeldJoin();
     this.#owner.scheduleTicks(this);
   }
 
   get isUnused(): boolean {
-    return (this.#dialer ?? this.#attempt ?? this.#channel ?? this.#candidate) === undefined;
+    return (this.#dialer ?? this.#outboundJoin ?? this.#channel ?? this.#heldJoin) === undefined;
   }
 
   get needsTick(): boolean {
-    if (this.#attempt !== undefined || this.#candidate !== undefined) return true;
+    if (this.#outboundJoin !== undefined || this.#heldJoin !== undefined) return true;
     if (this.#channel !== undefined) {
       return (
         this.#channel.phase !== 'up' || (this.#channel.isOutbound && this.#dialer === undefined)
@@ -121,7 +124,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   onIncomingJoin(join: IncomingJoin): void {
     const channel = this.#channel;
     if (channel === undefined) {
-      const ourJoinWins = this.#attempt !== undefined && this.#owner.local.id > this.id;
+      const ourJoinWins = this.#outboundJoin !== undefined && this.#owner.local.id > this.id;
       if (ourJoinWins) this.#holdJoin(join);
       else this.#accept(join);
     } else if (channel.link !== join.link) this.#holdJoin(join);
@@ -130,15 +133,15 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     else {
       this.#channel = undefined;
       channel.leave();
-      this.#onChannelClosed(channel, 'replaced by a new join', 'keep-candidate');
+      this.#onChannelClosed(channel, 'replaced by a new join', 'keep-held-join');
       this.#accept(join);
     }
   }
 
   tick(): void {
     const nowMs = this.#nowMs;
-    const attempt = this.#attempt;
-    if (attempt !== undefined && nowMs >= attempt.deadlineMs) {
+    const outboundJoin = this.#outboundJoin;
+    if (outboundJoin !== undefined && nowMs >= outboundJoin.deadlineMs) {
       this.#withdrawJoin();
       this.#scheduleRetry('join timed out');
     }
@@ -150,21 +153,21 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       if (isExpired || isDrained)
         this.#leave(channel, isDrained ? 'peer was removed' : 'join was not confirmed');
     }
-    const candidate = this.#candidate;
-    if (candidate !== undefined && nowMs >= candidate.deadlineMs) {
-      this.#refuse(candidate.join, 'busy');
-      this.#dropCandidate();
+    const held = this.#heldJoin;
+    if (held !== undefined && nowMs >= held.deadlineMs) {
+      this.#refuse(held.join, 'busy');
+      this.#dropHeldJoin();
     }
     this.#joinIfDue();
   }
 
-  /** Closes the channel after the frames queued on the votes lane. No events follow. */
+  /** Closes the channel once the queued votes are sent. No events follow. */
   close(): void {
     this.#closed = true;
     this.#dialer?.release(this);
     this.#withdrawJoin();
-    if (this.#candidate !== undefined) this.#refuse(this.#candidate.join, 'no-such-group');
-    this.#dropCandidate();
+    if (this.#heldJoin !== undefined) this.#refuse(this.#heldJoin.join, 'no-such-group');
+    this.#dropHeldJoin();
     this.#channel?.leave();
     this.#dialer = this.#channel = undefined;
   }
@@ -174,26 +177,26 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   onLinkReady(link: ChannelLink): void {
     this.#awaitingLink = false;
     if (this.#closed || this.#dialer === undefined) return;
-    if (this.#channel !== undefined || this.#attempt !== undefined) return;
+    if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
     invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
-    this.#attempt = link.join(this.#owner.local, this.id, this);
+    this.#outboundJoin = link.join(this.#owner.local, this.id, this);
     this.#owner.scheduleTicks(this);
   }
 
   onAlive(link: ChannelLink): void {
-    const candidate = this.#candidate;
+    const held = this.#heldJoin;
     const channel = this.#channel;
-    if (candidate === undefined || channel?.link !== link) return;
-    this.#candidate = undefined;
-    const { join } = candidate;
+    if (held === undefined || channel?.link !== link) return;
+    this.#heldJoin = undefined;
+    const { join } = held;
     this.#refuse(join, channel.isConnectedTo(join.peer) ? 'connected' : 'duplicate-id');
   }
 
   // ChannelOwner.
 
   onJoinAccepted(channel: Channel, peer: JoinIdentity): void {
-    if (channel !== this.#attempt) return;
-    this.#attempt = undefined;
+    if (channel !== this.#outboundJoin) return;
+    this.#outboundJoin = undefined;
     if (peer.id !== this.id || peer.targetId !== this.#owner.local.id) {
       channel.leave();
       this.#onRefusal(channel, 'wrong-id');
@@ -204,8 +207,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   onJoinRefused(channel: Channel, code: number): void {
-    if (channel !== this.#attempt) return;
-    this.#attempt = undefined;
+    if (channel !== this.#outboundJoin) return;
+    this.#outboundJoin = undefined;
     this.#onRefusal(channel, refusalReasonOf(code) ?? `reason ${code}`);
   }
 
@@ -228,9 +231,9 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   onLinkClosed(channel: Channel, reason: string): void {
-    if (channel === this.#attempt) {
-      this.#attempt = undefined;
-      this.#acceptCandidate();
+    if (channel === this.#outboundJoin) {
+      this.#outboundJoin = undefined;
+      this.#acceptHeldJoin();
       this.#joinIfDue();
     } else if (channel === this.#channel) {
       this.#channel = undefined;
@@ -239,7 +242,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   onJoinWithdrawn(join: IncomingJoin): void {
-    if (this.#candidate?.join === join) this.#dropCandidate();
+    if (this.#heldJoin?.join === join) this.#dropHeldJoin();
   }
 
   onDrain(): void {
@@ -248,10 +251,10 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   // Outbound joins.
 
-  /** Requests a link to join on, unless the backoff delay is still running. */
+  /** Asks the dialer for a link to send our join on, unless the backoff delay is still running. */
   #joinIfDue(): void {
     if (this.#closed || this.#dialer === undefined || this.#awaitingLink) return;
-    if (this.#channel !== undefined || this.#attempt !== undefined) return;
+    if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
     if (this.#nowMs < this.#nextJoinMs) {
       this.#owner.scheduleTicks(this);
       return;
@@ -261,8 +264,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   #withdrawJoin(): void {
-    this.#attempt?.leave();
-    this.#attempt = undefined;
+    this.#outboundJoin?.leave();
+    this.#outboundJoin = undefined;
   }
 
   #onRefusal({ link }: Channel, reason: string): void {
@@ -279,13 +282,13 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       'could not join; trying again',
     );
     this.#owner.scheduleTicks(this);
-    this.#acceptCandidate();
+    this.#acceptHeldJoin();
   }
 
   // Inbound joins.
 
   #holdJoin(join: IncomingJoin): void {
-    const held = this.#candidate?.join;
+    const held = this.#heldJoin?.join;
     if (held !== undefined) {
       const { store, instance } = held.peer;
       const isSameInstance = store === join.peer.store && instance === join.peer.instance;
@@ -294,7 +297,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     }
     const { time, settings } = this.#owner.context;
     join.link.defer(join, this);
-    this.#candidate = { join, deadlineMs: time.nowMs + settings.handshakeTimeoutMs };
+    this.#heldJoin = { join, deadlineMs: time.nowMs + settings.handshakeTimeoutMs };
     this.#owner.scheduleTicks(this);
     this.#channel?.link.probe(this);
   }
@@ -316,15 +319,15 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     link.refuse(join, reason);
   }
 
-  #acceptCandidate(): void {
-    const candidate = this.#candidate;
-    if (candidate === undefined || this.#channel !== undefined) return;
-    this.#candidate = undefined;
-    this.#accept(candidate.join);
+  #acceptHeldJoin(): void {
+    const held = this.#heldJoin;
+    if (held === undefined || this.#channel !== undefined) return;
+    this.#heldJoin = undefined;
+    this.#accept(held.join);
   }
 
-  #dropCandidate(): void {
-    this.#candidate = undefined;
+  #dropHeldJoin(): void {
+    this.#heldJoin = undefined;
     this.#channel?.link.cancelProbe(this);
   }
 
@@ -338,14 +341,14 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const { remote } = channel.link.votes;
     const fields = { group: local.group, peer: this.id, remote, joined: channel.isOutbound };
     context.log.info(fields, 'peer is up');
-    const candidate = this.#candidate?.join;
+    const held = this.#heldJoin?.join;
     this.#owner.onPeerUp(identity);
-    if (candidate === undefined || candidate !== this.#candidate?.join) return;
+    if (held === undefined || held !== this.#heldJoin?.join) return;
     if (this.#channel !== channel) return;
-    if (candidate.link !== channel.link) channel.link.probe(this);
+    if (held.link !== channel.link) channel.link.probe(this);
     else {
-      this.#candidate = undefined;
-      this.#refuse(candidate, 'connected');
+      this.#heldJoin = undefined;
+      this.#refuse(held, 'connected');
     }
   }
 
@@ -356,7 +359,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#onChannelClosed(channel, reason);
   }
 
-  #onChannelClosed(channel: Channel, reason: string, mode?: 'keep-candidate'): void {
+  #onChannelClosed(channel: Channel, reason: string, mode?: 'keep-held-join'): void {
     const identity = this.#identity;
     this.#identity = undefined;
     if (channel.wasUp && identity !== undefined) {
@@ -365,8 +368,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       this.#owner.onPeerDown(identity);
     }
     this.#owner.scheduleTicks(this);
-    if (mode === 'keep-candidate') return;
-    this.#acceptCandidate();
+    if (mode === 'keep-held-join') return;
+    this.#acceptHeldJoin();
     this.#joinIfDue();
   }
 

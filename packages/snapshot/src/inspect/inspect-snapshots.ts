@@ -23,9 +23,9 @@ import type {
 import { countValidBytes, verifyContent } from './verify.ts';
 
 /**
- * Lists the snapshots, partial copies and drafts in a directory, and reports any corruption. Holds
- * one chunk in memory at a time. If a replica is using the directory, snapshots may be added or
- * deleted during the scan.
+ * Lists the snapshots, partial copies of peers' snapshots and drafts (unfinished saves) in a
+ * directory, and reports any corruption. Holds one chunk in memory at a time. If a replica is using
+ * the directory, snapshots may be added or deleted during the scan.
  *
  * Rejects with `RSL_INVALID_OPTION` if the path is not a snapshot directory, and with
  * `RSL_STORAGE_UNUSABLE` if the process lacks permission to read it.
@@ -43,14 +43,14 @@ export async function inspectSnapshots(
     }
     const inspector = new Inspector(directory, verify);
     const newestFirst = names.filter(isCommittedFileName).reverse();
-    const snapshots = await inspector.inspectAll(newestFirst, inspector.snapshot);
+    const snapshots = await inspector.inspectAll(newestFirst, inspector.inspectSnapshot);
     inspector.checkSameGroup(snapshots);
-    const copies = await inspector.inspectAll(names.filter(isCopyFileName), inspector.copy);
-    const drafts = await inspector.inspectAll(names.filter(isDraftFileName), inspector.draft);
+    const copies = await inspector.inspectAll(names.filter(isCopyFileName), inspector.inspectCopy);
+    const drafts = await inspector.inspectAll(names.filter(isDraftFileName), inspector.statDraft);
     const { count: damageCount, list: damage } = inspector.damageList;
     const [quarantined] = await new Inspector(directory, verify).inspectAll(
       names.filter(isQuarantined),
-      inspector.quarantined,
+      inspector.inspectQuarantined,
     );
     return { directory, usedBy, snapshots, copies, drafts, quarantined, damage, damageCount };
   });
@@ -110,7 +110,7 @@ class Inspector {
     return results;
   }
 
-  readonly snapshot = async (file: string, handle: OpenFile): Promise<InspectedSnapshot> => {
+  readonly inspectSnapshot = async (file: string, handle: OpenFile): Promise<InspectedSnapshot> => {
     const snapshot = await this.#inspect(file, handle, this.damageList);
     const { meta } = snapshot;
     if (meta !== undefined && committedPath(this.#directory, meta.slot) !== file) {
@@ -120,7 +120,7 @@ class Inspector {
   };
 
   /** A quarantined file is known to be bad, so its corruption is not reported. */
-  readonly quarantined = (file: string, handle: OpenFile): Promise<InspectedSnapshot> =>
+  readonly inspectQuarantined = (file: string, handle: OpenFile): Promise<InspectedSnapshot> =>
     this.#inspect(file, handle, new DamageList());
 
   async #inspect(file: string, handle: OpenFile, damage: DamageList): Promise<InspectedSnapshot> {
@@ -137,17 +137,17 @@ class Inspector {
     return { ...summary, meta, verified: await verifyContent(file, handle, info, damage) };
   }
 
-  readonly copy = async (file: string, handle: OpenFile): Promise<InspectedCopy> => {
+  readonly inspectCopy = async (file: string, handle: OpenFile): Promise<InspectedCopy> => {
     const fileBytes = await handle.length();
     const summary = { file, fileBytes, ...parseCopyFileName(path.basename(file)) };
     if (!this.#verify) return { ...summary, bytes: undefined };
-    const start = await readHeader(handle);
-    if (start === undefined) return { ...summary, bytes: 0 };
-    const offsets = new ChunkOffsets(start.bytes.length, start.header);
+    const fileHeader = await readHeader(handle);
+    if (fileHeader === undefined) return { ...summary, bytes: 0 };
+    const offsets = new ChunkOffsets(fileHeader.bytes.length, fileHeader.header);
     return { ...summary, bytes: await countValidBytes(handle, offsets) };
   };
 
-  readonly draft = async (file: string, handle: OpenFile) => {
+  readonly statDraft = async (file: string, handle: OpenFile) => {
     return { file, fileBytes: await handle.length() };
   };
 

@@ -1,7 +1,7 @@
 /** The result types of `inspectSnapshots`. All are serializable as JSON. */
 import type { SnapshotMeta } from '@rsl/core/protocol';
 
-/** Something that is not as it was written. */
+/** Corruption or another problem found in a file. */
 export interface Damage {
   readonly file: string;
   /** In bytes. */
@@ -9,7 +9,7 @@ export interface Damage {
   readonly problem: string;
 }
 
-/** A committed or quarantined snapshot file. */
+/** A complete snapshot file, either in use or quarantined (set aside as bad). */
 export interface InspectedSnapshot {
   readonly file: string;
   readonly fileBytes: number;

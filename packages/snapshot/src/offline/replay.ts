@@ -25,7 +25,7 @@ import { writeSnapshot } from './write-snapshot.ts';
 
 /** Options for `replay`. */
 export interface ReplayOptions {
-  /** A new state machine in its initial state. It holds the replayed state afterwards. */
+  /** A new state machine that has executed nothing. It holds the replayed state afterwards. */
   readonly stateMachine: StateMachine;
   /** The result of `decidedLog(directory)` from `@rsl/log-file/inspect`. */
   readonly log: DecidedLog;
@@ -33,7 +33,7 @@ export interface ReplayOptions {
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
-  /** Slots that the group does not execute. See `startReplica`. */
+  /** Slots whose commands must not be executed. Pass the same `skip` as to `startReplica`. */
   readonly skip?: readonly Slot[];
   /** An empty or nonexistent directory in which to save a snapshot of the result. */
   readonly to?: string;
@@ -45,15 +45,15 @@ export interface ReplayOptions {
 export interface ReplayResult {
   /** The last slot that the state machine's state reflects. */
   readonly slot: Slot;
-  /** The group time at that slot. */
+  /** The replicated time (the clock that the state machine sees) at that slot. */
   readonly timeMs: number;
   /** The snapshot that the replay started from, if any. */
   readonly baseSnapshot: SnapshotMeta | undefined;
   /** The snapshot written to `to`, and the path of its file. */
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
-   * Writes this state as the initial state of a replica in a new group, like `restoreBackup`. The
-   * state machine must not have been modified since the replay.
+   * Writes this state as the snapshot from which a replica of a new group starts, like
+   * `restoreBackup`. The state machine must not have been modified since the replay.
    */
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
@@ -62,8 +62,8 @@ export interface ReplayResult {
  * Loads the newest valid snapshot at or before slot `through`, then executes the log up to that
  * slot. Does not contact other replicas, and modifies neither the log nor the snapshots.
  *
- * Rejects with RSL_INVALID_OPTION if `through` is not known to be decided, RSL_LOG_TRUNCATED if no
- * valid snapshot reaches the start of the log, or RSL_WRONG_STORE if the snapshots belong to
+ * Rejects with RSL_INVALID_OPTION if `through` is not known to be decided, RSL_LOG_TRUNCATED if
+ * slots are missing between the snapshot and the log, or RSL_WRONG_STORE if the snapshots belong to
  * another group. Errors from the log, the snapshots and the state machine are passed on.
  */
 export async function replay(options: ReplayOptions): Promise<ReplayResult> {
@@ -108,7 +108,7 @@ async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonl
   return files;
 }
 
-/** A restored backup has no membership, so it is matched against the group's initial state. */
+/** A restored backup has no membership, so it must match the state that the group started from. */
 const belongsToGroup = ({ group, membership }: DecidedLog, meta: SnapshotMeta): boolean =>
   meta.membership.number === emptyMembership.number
     ? sameInitialState(membership?.initialState, meta)
@@ -155,17 +155,17 @@ async function loadNewest(
 async function save(
   { state }: OfflineState,
   directory: string,
-  base: SnapshotMeta | undefined,
+  baseSnapshot: SnapshotMeta | undefined,
   log: DecidedLog,
 ): Promise<ReplayResult['saved']> {
   const slot = state.executedThrough;
-  const membership = membershipAfter(slot, base, log);
+  const membership = membershipAfter(slot, baseSnapshot, log);
   const { name: group, replica: self } = log;
   const descriptor = { slot, membership, layout: imageLayout };
   return writeSnapshot({ directory, group, self, descriptor, image: () => state.save() });
 }
 
-/** A snapshot stores the membership of the slot after its own. */
+/** A snapshot of `slot` stores the membership that applies to `slot + 1`. */
 function membershipAfter(slot: Slot, base: SnapshotMeta | undefined, log: DecidedLog): Membership {
   const membership = [log.membership, base?.membership].find(
     (candidate) => candidate !== undefined && candidate.firstSlot <= slot + 1,

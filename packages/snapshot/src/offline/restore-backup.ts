@@ -1,4 +1,4 @@
-/** Restores a backup as the initial state of a new group. */
+/** Restores a backup as the state from which a new group starts. */
 import { stat } from 'node:fs/promises';
 import { InvalidOptionError } from '@rsl/core';
 import type { SnapshotReader } from '@rsl/core/protocol';
@@ -21,7 +21,7 @@ export interface RestoreBackupOptions extends RestoreTarget {
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
  * Replicas that were given the same backup can then bootstrap a group, which starts at the slot
- * after the backup's. Sessions and group time are preserved; ballots start over.
+ * after the backup's. Client sessions and the state machine's clock carry on; ballots start over.
  *
  * Rejects with RSL_INVALID_OPTION if there is no backup or `to` is not empty, and with
  * RSL_SNAPSHOT_CORRUPT if the backup is corrupt; nothing is written then. Writing can also fail.

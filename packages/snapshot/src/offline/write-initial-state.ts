@@ -1,4 +1,4 @@
-/** Writes a state as the snapshot that a new group is bootstrapped from. */
+/** Writes an initial state: the snapshot from which a new group starts, instead of being empty. */
 import {
   type InitialState,
   toInitialStateImage,
@@ -23,7 +23,7 @@ export interface RestoreTarget {
 
 /** The initial state that was written for a new replica. */
 export interface RestoredBackup {
-  /** Must be identical on all initial members, or bootstrap fails. */
+  /** The slot and digest. Must be identical on all initial members, or bootstrap fails. */
   readonly initialState: InitialState;
   /** The size of the snapshot's content. */
   readonly bytes: number;
@@ -35,10 +35,11 @@ export interface SourceState {
   /** The group that the state came from, if known. */
   readonly from: GroupId | undefined;
   readonly slot: Slot;
+  /** Returns the serialized state. */
   readonly image: () => AsyncIterable<Uint8Array>;
 }
 
-/** The snapshot has no members. It names the source group, which the new group records forever. */
+/** The snapshot lists no members, only the source group's ID, which the new group then records. */
 export async function writeInitialState(
   { group, self, to }: RestoreTarget,
   { from = noGroup, image, slot }: SourceState,
@@ -51,6 +52,6 @@ export async function writeInitialState(
     descriptor,
     image: () => toInitialStateImage(image()),
   });
-  const origin = from === noGroup ? {} : { from };
-  return { initialState: { slot, digest: meta.digest, ...origin }, bytes: meta.bytes, location };
+  const source = from === noGroup ? {} : { from };
+  return { initialState: { slot, digest: meta.digest, ...source }, bytes: meta.bytes, location };
 }

@@ -14,6 +14,7 @@ export interface WriteSnapshotOptions {
   /** Not stored: a snapshot file is not tied to a replica. */
   readonly self: ReplicaId;
   readonly descriptor: SnapshotDescriptor;
+  /** Returns the serialized state. */
   readonly image: () => AsyncIterableIterator<Uint8Array, undefined, undefined>;
 }
 

@@ -6,7 +6,8 @@
  *
  * Until then the replica appears to be down: it does not promise, vote or reply. The real protocol
  * then starts as after any restart, with the promises and votes in the log. Starting it earlier is
- * unsafe, because it treats decided slots as dispatched and does not report them as votes in a 1b.
+ * unsafe: it would assume that every decided slot was dispatched (handed to the state machine), and
+ * would therefore omit the votes for those slots from its 1b messages.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -40,19 +41,19 @@ export interface AwaitingSnapshotContext {
 
 export class AwaitingSnapshotProtocol implements Protocol {
   readonly #context: AwaitingSnapshotContext;
-  readonly #buffered: InputBuffer;
+  readonly #bufferedInputs: InputBuffer;
   #inner: Protocol | undefined;
   #firstSlot: Slot;
   /** The input that reported the installed snapshot. */
   #installed: InstalledInput | undefined;
   #dispatchedThrough: Slot = 0;
   #executedThrough: Slot = 0;
-  #readMs = -Infinity;
+  #lastReadAtMs = -Infinity;
 
   constructor(context: AwaitingSnapshotContext) {
     this.#context = context;
     this.#firstSlot = context.restored.firstSlot;
-    this.#buffered = new InputBuffer(context.bufferedInputsMax);
+    this.#bufferedInputs = new InputBuffer(context.bufferedInputsMax);
   }
 
   get view(): ReplicaView {
@@ -102,7 +103,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
       case 'storage':
       case 'layer-response':
       case 'connection':
-        this.#buffered.add(input);
+        this.#bufferedInputs.add(input);
         return [];
       default:
         return [];
@@ -135,12 +136,12 @@ export class AwaitingSnapshotProtocol implements Protocol {
     ];
   }
 
-  /** Reads the next slots of the local log by serving them to itself, one read at a time. */
+  /** Reads the next slots of the local log, one read at a time, as if serving a peer. */
   #readLog(nowMs: number): readonly Effect[] {
     const { decidedThrough: through } = this.#context.restored;
     const { self } = this.#context;
-    if (this.#dispatchedThrough >= through || nowMs - this.#readMs < readRetryMs) return [];
-    this.#readMs = nowMs;
+    if (this.#dispatchedThrough >= through || nowMs - this.#lastReadAtMs < readRetryMs) return [];
+    this.#lastReadAtMs = nowMs;
     const slots = { fromSlot: this.#dispatchedThrough + 1, through, bytesMax: readBytesMax };
     const bounds = { firstSlot: this.#firstSlot, decidedThrough: through };
     return [{ kind: 'serve', to: self, ...slots, ...bounds }];
@@ -154,7 +155,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
       return { kind: 'execute', slot: fromSlot + i, value, membership };
     });
     this.#dispatchedThrough += values.length;
-    if (values.length > 0) this.#readMs = -Infinity;
+    if (values.length > 0) this.#lastReadAtMs = -Infinity;
     return [...effects, ...this.#readLog(nowMs)];
   }
 
@@ -178,7 +179,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     // The snapshot may be from a later configuration than the log. The protocol must learn that
     // first, so that it never votes in the earlier configuration again.
     const installed = this.#installed === undefined ? [] : [this.#installed];
-    const inputs = [...installed, ...this.#buffered.drain()];
+    const inputs = [...installed, ...this.#bufferedInputs.drain()];
     return inputs.flatMap((input) => inner.step(input, nowMs));
   }
 }

@@ -3,6 +3,7 @@
  *
  *   0 …… written …… drained …… requested …… bytes      requested − written ≤ windowBytes
  *
+ * Bytes before `written` are in the file, and bytes before `drained` were handed to the writer.
  * Chunks between `drained` and `requested` are either in flight or were received out of order.
  */
 import { ensures, invariant, old, requires } from '@rsl/contracts';
@@ -82,8 +83,8 @@ export class ChunkWindow {
   }
 
   /**
-   * Retries requests that are at least `timeoutMs` old and were overtaken by a later one. A lane
-   * preserves order, so those were lost. Others are just slow, and a retry would add to the load.
+   * Retries requests that are at least `timeoutMs` old and were overtaken by a later one. Replies
+   * arrive in order, so those were lost. Others are just slow, and a retry would add to the load.
    */
   retryOverdue(timeoutMs: number, nowMs: number): ChunkRange[] {
     const isOverdue = ({ atMs, sequence }: PendingRequest): boolean =>

@@ -1,6 +1,7 @@
 /**
- * Detects replicas whose states differ. At each comparison slot, every member saves a snapshot and
- * broadcasts its digest. Copied snapshots do not count, since they reflect a peer's execution.
+ * Detects replicas whose states differ. Members save a snapshot at each multiple of
+ * `compareEverySlots` and broadcast its digest. A member skips that slot if it is already saving,
+ * has paused saving, or is a `followersOnly` leader. Snapshots downloaded from a peer do not count.
  */
 import { type Membership, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
 import type { DivergenceVerdict, StateDigest } from '../messages.ts';
@@ -69,7 +70,7 @@ export class DivergenceDetector {
     out.request({ kind: 'diverged', slot, verdict, others });
   }
 
-  /** Ignores digests of a different layout, which are not comparable. */
+  /** Groups replicas by whether they match `local`. Ignores other layouts (format versions). */
   #partition(local: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
     const agreeing = new Set<ReplicaId>();
     const differing: [ReplicaId, string][] = [];

@@ -1,4 +1,4 @@
-/** The engine side of the snapshot layer, which wraps the protocol in a `SnapshotLayer`. */
+/** Plugs snapshot transfer into the engine (the Paxos driver) by wrapping its protocol. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';

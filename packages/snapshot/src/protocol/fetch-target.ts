@@ -1,24 +1,24 @@
-/** Chooses which snapshot to fetch, preferring one that is already partially copied. */
+/** Chooses which snapshot to fetch from peers, preferring one that is partially downloaded. */
 import type { Slot, SnapshotKey } from '@rsl/core/protocol';
 import type { Offer, SourceSelector } from './source-selector.ts';
 
 export interface FetchGoal {
   /** The snapshot must be at or after this slot. */
   readonly neededSlot: Slot;
-  /** `state`: install the snapshot. `store`: only store it. */
+  /** `state`: load the snapshot into the state machine. `store`: only keep it on disk. */
   readonly purpose: 'state' | 'store';
 }
 
 export interface FetchTargetContext {
   readonly giveUpMs: number;
-  /** A snapshot is worth installing only if it is after this slot. */
+  /** The last slot handed to the state machine. Only a later snapshot is worth installing. */
   readonly dispatchedThrough: () => Slot;
 }
 
 export class FetchTarget {
   readonly #context: FetchTargetContext;
   goal: FetchGoal | undefined;
-  /** A partial copy may exist. `sinceMs` is when the wait for a source of it started. */
+  /** The partial download, if any. `sinceMs` is when the wait for a peer to offer it started. */
   #partial: { readonly key: SnapshotKey; readonly sinceMs: number | undefined } | undefined;
 
   constructor(context: FetchTargetContext) {
@@ -49,14 +49,14 @@ export class FetchTarget {
     this.#partial = undefined;
   }
 
-  /** Restarts the wait for a source of the partial copy. */
+  /** Restarts the wait for a peer to offer the partially downloaded snapshot. */
   resetTimeout(): void {
     if (this.#partial !== undefined) this.#partial = { ...this.#partial, sinceMs: undefined };
   }
 
   /**
-   * Prefers an offer of the partial copy. Falls back to the best other offer after `giveUpMs`, or
-   * once all peers have responded: waiting is then pointless, and would stall a leader's group.
+   * Prefers the partially downloaded snapshot. Falls back to the best other offer after `giveUpMs`,
+   * or once all peers have responded without it: if this replica leads, waiting stalls the group.
    */
   chooseOffer(
     sources: SourceSelector,

@@ -1,7 +1,7 @@
 /**
- * Buffers protocol inputs while a snapshot is installed. For status inputs, only the latest is
- * retained. Reads beyond the limit are dropped, and time out. Responses to other layers are never
- * dropped; they are bounded by the requests that those layers made.
+ * Buffers protocol inputs while a snapshot is being installed. Of inputs that report a status, such
+ * as a peer's connection, only the latest is retained. Reads beyond the limit are dropped, and time
+ * out. Responses to other layers (plug-ins) are never dropped; those layers' requests bound them.
  */
 import type { Input } from '@rsl/core/protocol';
 

@@ -1,57 +1,58 @@
 /**
- * Estimates the bytes of values between two slots. Counts only slots executed or replayed since
- * startup. The error is at most one sampling interval, which doubles when there are too many marks.
+ * Estimates the size of the log between two slots, by sampling the cumulative bytes of values
+ * executed or replayed since startup. The error is at most one sampling interval. The interval
+ * doubles whenever there are too many samples.
  */
 import { requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
 
-const marksMax = 4_096;
+const samplesMax = 4_096;
 
 /** The cumulative bytes of values up to and including `slot`. */
-interface Mark {
+interface Sample {
   readonly slot: Slot;
   readonly bytes: number;
 }
 
 export class LogSizeIndex {
   #intervalBytes: number;
-  #marks: Mark[] = [];
-  #bytes = 0;
+  #samples: Sample[] = [];
+  #totalBytes = 0;
 
   constructor(intervalBytes = 1024 * 1024) {
     this.#intervalBytes = intervalBytes;
   }
 
-  /** The slot of the latest mark. */
+  /** The slot of the latest sample. */
   get lastSlot(): Slot {
-    return this.#marks.at(-1)?.slot ?? 0;
+    return this.#samples.at(-1)?.slot ?? 0;
   }
 
   /** Call in slot order. `bytes` is the amount since the previous call. */
   add(slot: Slot, bytes: number): void {
-    const last = this.#marks.at(-1);
+    const last = this.#samples.at(-1);
     requires(
       () => last === undefined || slot > last.slot,
       'snap-1 bytes are counted in slot order',
     );
-    this.#bytes += bytes;
-    if (last !== undefined && this.#bytes - last.bytes < this.#intervalBytes) return;
-    this.#marks.push({ slot, bytes: this.#bytes });
-    if (this.#marks.length <= marksMax) return;
+    this.#totalBytes += bytes;
+    if (last !== undefined && this.#totalBytes - last.bytes < this.#intervalBytes) return;
+    this.#samples.push({ slot, bytes: this.#totalBytes });
+    if (this.#samples.length <= samplesMax) return;
     this.#intervalBytes *= 2;
-    this.#marks = this.#marks.filter((_, i) => i % 2 === 0);
+    this.#samples = this.#samples.filter((_, i) => i % 2 === 0);
   }
 
-  /** The first slot from which at most `bytesMax` lie up to `through`, or 0 if everything fits. */
+  /** The lowest slot such that slots from it to `through` fit in `bytesMax`. 0 if all slots fit. */
   firstWithin(bytesMax: number, through: Slot): Slot {
-    const end = this.#marks.find(({ slot }) => slot >= through)?.bytes ?? this.#bytes;
-    if (end <= bytesMax) return 0;
-    const before = this.#marks.find(({ bytes }) => end - bytes <= bytesMax);
-    return Math.min(before?.slot ?? through, through) + 1;
+    const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;
+    if (endBytes <= bytesMax) return 0;
+    const startSample = this.#samples.find(({ bytes }) => endBytes - bytes <= bytesMax);
+    return Math.min(startSample?.slot ?? through, through) + 1;
   }
 
   truncateBefore(before: Slot): void {
-    const last = this.#marks.findLastIndex(({ slot }) => slot < before);
-    if (last > 0) this.#marks = this.#marks.slice(last);
+    const last = this.#samples.findLastIndex(({ slot }) => slot < before);
+    if (last > 0) this.#samples = this.#samples.slice(last);
   }
 }

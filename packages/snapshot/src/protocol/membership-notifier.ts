@@ -6,10 +6,10 @@ import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
 
 export class MembershipNotifier {
-  #membership: Membership | undefined;
+  #notifiedMembership: Membership | undefined;
   #isLeader = false;
 
-  /** The request to send to the application side just before this effect, if any. */
+  /** The notification to send to `SnapshotService` just before this effect, if any. */
   notificationBefore(effect: Effect): SnapshotRequest | undefined {
     switch (effect.kind) {
       case 'execute':
@@ -27,10 +27,10 @@ export class MembershipNotifier {
     const { membership, slot, value } = effect;
     // A replica that joined later executes slots of earlier configurations that it does not know.
     if (slot < membership.firstSlot) return undefined;
-    const isKnown = membership === this.#membership;
-    // Always notify for the slot after a stop.
-    this.#membership = valueKindOf(value) === 'stop' ? undefined : membership;
-    return isKnown ? undefined : { kind: 'membership-changed', fromSlot: slot, membership };
+    const wasSent = membership === this.#notifiedMembership;
+    // A stop value ends a configuration, so always notify for the slot after it.
+    this.#notifiedMembership = valueKindOf(value) === 'stop' ? undefined : membership;
+    return wasSent ? undefined : { kind: 'membership-changed', fromSlot: slot, membership };
   }
 
   #setLeader(isLeader: boolean): SnapshotRequest | undefined {

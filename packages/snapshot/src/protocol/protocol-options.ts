@@ -15,20 +15,21 @@ export const defaultProtocolOptions = {
 
   /** Slots retained so that a slightly lagging follower can catch up from the log. */
   retainSlots: 10_000,
-  /** The same limit in bytes of values. The limit reached first applies. */
+  /** Like `retainSlots`, in bytes of values. The limit reached first applies. */
   retainBytes: 64 * MiB,
   /** The log is retained back to this many older snapshots, in case the newest is corrupt. */
   spareSnapshots: 1,
   /**
-   * Caps the log retained for older snapshots and for peers that are copying. If more than this is
-   * executed while a peer copies and loads a snapshot, that peer has to fetch another.
+   * A hard cap on the log below the newest snapshot, even if spare snapshots or downloading peers
+   * need more. A peer that falls further behind during its download must fetch another snapshot.
    */
   keepSlotsMax: 10_000_000,
+  /** Like `keepSlotsMax`, in bytes of values. */
   keepBytesMax: 4 * GiB,
 
   // ---- fetching from a peer
 
-  /** The size of one request, capped at half of `frameBytesMax`. Must arrive within `stallMs`. */
+  /** Bytes per request, capped at half of `frameBytesMax`. A chunk must arrive within `stallMs`. */
   chunkBytes: MiB,
   /**
    * Chunks requested but not yet written. Bounds memory at `windowChunks * chunkBytes`, which is
@@ -48,11 +49,11 @@ export const defaultProtocolOptions = {
   /** The delay after a failed write, for example on a full disk. */
   writeRetryMs: 5_000,
   /**
-   * A leader whose newest snapshot is this many slots old copies one from a follower, so that it
+   * A leader whose newest snapshot is this many slots old downloads one from a follower, so that it
    * does not have to save. 0 disables this trigger.
    */
   copyAfterSlots: 0,
-  /** The same trigger in bytes of executed values. 0 disables it. */
+  /** Like `copyAfterSlots`, in bytes of executed values. 0 disables it. */
   copyAfterBytes: 0,
 
   // ---- serving peers
@@ -63,7 +64,7 @@ export const defaultProtocolOptions = {
   readsMax: 16,
   /** The rate limit across all peers. 0 means unlimited. */
   bytesPerSecondMax: 0,
-  /** How long a snapshot and the log after it stay pinned once a peer stalls or finishes. */
+  /** How long a snapshot and later slots are pinned (retained) after a peer stalls or finishes. */
   pinMs: 600_000,
   /** How many snapshots can be pinned for peers. */
   pinsMax: 4,
@@ -114,7 +115,7 @@ export function resolveProtocolOptions(
 
 /**
  * Limits requests to what a peer with the same limits can send. A chunk too large for a frame never
- * arrives, and one dropped from a full queue costs a retry. Log values share the same lane.
+ * arrives. One dropped from a full send queue costs a retry, and log values share that queue.
  */
 export function clampToLimits(
   options: SnapshotProtocolOptions,

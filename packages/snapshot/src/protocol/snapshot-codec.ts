@@ -13,7 +13,7 @@ import type { SnapshotMessage } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
-/** As JSON. A membership with 31 current and 31 previous members takes a tenth of this. */
+/** The limit on a membership as JSON. With 31 current and 31 previous members, a tenth is used. */
 const membershipBytesMax = 256 * 1024;
 
 /** Part of the wire format: never renumber. */
@@ -33,6 +33,7 @@ const kindsByCode = new Map(
 
 export const snapshotCodec: LayerCodec = {
   kindOf: (message) => messageCodes[(message as SnapshotMessage).kind],
+  // Each peer has two ordered streams (lanes). Chunks use the bulk one, so as not to delay votes.
   laneOf: (message) => ((message as SnapshotMessage).kind === 'chunk' ? 'bulk' : 'votes'),
   write: (message, out) => write(message as SnapshotMessage, out),
   read(frame) {

@@ -12,7 +12,7 @@ type Options = Pick<
 
 export class SnapshotDownload {
   readonly meta: SnapshotMeta;
-  /** The ID of the `copy` request, which the store's responses carry. */
+  /** The ID of the `copy` request to the local snapshot store. The store's responses carry it. */
   readonly requestId: number;
   readonly #options: Options;
   readonly #sources: SourceSelector;
@@ -22,9 +22,9 @@ export class SnapshotDownload {
   /** Every peer that was sent a request. Each is sent `done` at the end, or penalized. */
   readonly usedSources = new Set<ReplicaId>();
   /** When the current source last sent a chunk, or the wait for it started. */
-  #sourceActiveMs = 0;
+  #sourceActiveAtMs = 0;
   /** When the download last made progress, from any source. */
-  #progressMs: number;
+  #lastProgressAtMs: number;
   #isCommitting = false;
 
   constructor(
@@ -37,14 +37,14 @@ export class SnapshotDownload {
     this.requestId = requestId;
     this.#sources = sources;
     this.#options = options;
-    this.#progressMs = nowMs;
+    this.#lastProgressAtMs = nowMs;
   }
 
   /** There was no progress for `timeoutMs`, and the current source is missing or stalled. */
   hasNoLiveSource(timeoutMs: number, nowMs: number): boolean {
     const window = this.#window;
     if (window === undefined || this.#isCommitting) return false;
-    if (nowMs - this.#progressMs < timeoutMs) return false;
+    if (nowMs - this.#lastProgressAtMs < timeoutMs) return false;
     return this.#source === undefined || (window.hasPendingRequests && this.#isStalled(nowMs));
   }
 
@@ -55,22 +55,22 @@ export class SnapshotDownload {
 
   /** Restarts the wait for a source, after this replica was cut off from all peers. */
   resetTimeout(nowMs: number): void {
-    this.#progressMs = nowMs;
+    this.#lastProgressAtMs = nowMs;
   }
 
   #isStalled(nowMs: number): boolean {
-    return nowMs - this.#sourceActiveMs >= this.#options.stallMs;
+    return nowMs - this.#sourceActiveAtMs >= this.#options.stallMs;
   }
 
   get inFlightBytes(): number {
     return this.#window?.inFlightBytes ?? 0;
   }
 
-  /** The store already has the first `bytes`. */
+  /** The store has opened the file, and has the first `bytes` from an earlier attempt. */
   onCopyStarted(bytes: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window !== undefined) return;
     this.#window = new ChunkWindow(this.meta.bytes, bytes, this.#options);
-    this.#progressMs = nowMs;
+    this.#lastProgressAtMs = nowMs;
     this.#advance(nowMs, out);
   }
 
@@ -78,7 +78,7 @@ export class SnapshotDownload {
     if (this.#window === undefined || this.#isCommitting) return;
     this.#window.onWritten(bytes);
     // Time spent waiting for the store does not count against the sources.
-    this.#progressMs = nowMs;
+    this.#lastProgressAtMs = nowMs;
     this.#advance(nowMs, out);
   }
 
@@ -91,8 +91,8 @@ export class SnapshotDownload {
   ): void {
     if (this.#window === undefined || !this.usedSources.has(from)) return;
     if (!this.#window.accept(offset, bytes)) return;
-    this.#progressMs = nowMs;
-    if (from === this.#source) this.#sourceActiveMs = nowMs;
+    this.#lastProgressAtMs = nowMs;
+    if (from === this.#source) this.#sourceActiveAtMs = nowMs;
     for (const chunk of this.#window.drainInOrder()) out.request({ kind: 'write', bytes: chunk });
     this.#advance(nowMs, out);
   }
@@ -114,7 +114,7 @@ export class SnapshotDownload {
     this.#advance(nowMs, out);
   }
 
-  /** Sends the requests that are due, or commits the copy if it is complete. */
+  /** Sends the requests that are due, or commits the file if the download is complete. */
   #advance(nowMs: number, out: SnapshotOutbox): void {
     const window = this.#window;
     if (window === undefined || this.#isCommitting) return;
@@ -127,7 +127,7 @@ export class SnapshotDownload {
     const source = this.#source;
     if (source === undefined) return;
     this.usedSources.add(source);
-    if (isNewSource || !window.hasPendingRequests) this.#sourceActiveMs = nowMs;
+    if (isNewSource || !window.hasPendingRequests) this.#sourceActiveAtMs = nowMs;
     // A new source takes over the pending requests of the previous one.
     const { chunkRetryMs } = this.#options;
     const retries = isNewSource ? window.retryAll(nowMs) : window.retryOverdue(chunkRetryMs, nowMs);

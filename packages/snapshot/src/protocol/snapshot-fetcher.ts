@@ -6,7 +6,7 @@
  *                          └── copy failed or obsolete ──┴──── install failed ────┘
  *
  * Sticks to one snapshot as long as any peer serves it, because switching discards the partial
- * copy. Failures are retried with exponential backoff, up to `giveUpMs`.
+ * copy. Failures are retried with exponential backoff; the delay is capped at `giveUpMs`.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
@@ -21,7 +21,7 @@ export interface SnapshotFetcherContext {
   readonly options: SnapshotProtocolOptions;
   readonly randomBelow: (limit: number) => number;
   readonly peers: () => Iterable<ReplicaId>;
-  /** A snapshot is worth installing only if it is after this slot. */
+  /** The last slot handed to the state machine. Only a later snapshot is worth installing. */
   readonly dispatchedThrough: () => Slot;
   /** Durable local snapshots, newest first. */
   readonly localSnapshots: () => readonly SnapshotMeta[];
@@ -29,7 +29,7 @@ export interface SnapshotFetcherContext {
 
 type State =
   | { readonly kind: 'idle' }
-  /** At `chooseMs` the best offer is chosen; if there is none yet, the first to arrive. */
+  /** At time `chooseMs`, the best offer is chosen. If there is none yet, the next one is taken. */
   | { readonly kind: 'discovering'; readonly chooseMs: number }
   | { readonly kind: 'copying'; readonly copy: SnapshotDownload }
   /** The protocol is paused until the `install` request is answered. */
@@ -47,7 +47,7 @@ export class SnapshotFetcher {
   #installSources: readonly ReplicaId[] = [];
   #failures = 0;
   #requestId = 0;
-  #queriedMs = -Infinity;
+  #lastQueryAtMs = -Infinity;
   /** When the fetch last had a live source, or `no-source` was last reported. */
   #noSourceSinceMs = Infinity;
   #lastOfferMs = -Infinity;
@@ -64,7 +64,7 @@ export class SnapshotFetcher {
     return this.#state.kind;
   }
 
-  /** A fetch that only fills the store does not need ticks while it waits for an offer. */
+  /** A fetch that will not be installed needs no ticks while it waits for an offer. */
   get isIdle(): boolean {
     const { state } = this;
     return state === 'idle' || (state === 'discovering' && this.#target.goal?.purpose === 'store');
@@ -102,7 +102,7 @@ export class SnapshotFetcher {
     this.#target.onCopyStarted(meta, nowMs);
     if (this.#target.goal?.purpose === 'store') return;
     if (meta.slot > this.#context.dispatchedThrough()) return;
-    // The state has passed this snapshot, so the copy will never be resumed.
+    // The state machine is already past this snapshot, so the copy will never be resumed.
     this.#target.clearPartialCopy();
     for (const peer of usedSources) out.send(peer, { kind: 'done', digest: meta.digest });
   }
@@ -132,7 +132,7 @@ export class SnapshotFetcher {
   }
 
   #queryAll(nowMs: number, out: SnapshotOutbox): void {
-    this.#queriedMs = nowMs;
+    this.#lastQueryAtMs = nowMs;
     for (const peer of this.#context.peers()) this.#query(peer, out);
   }
 
@@ -161,7 +161,7 @@ export class SnapshotFetcher {
     const state = this.#state;
     if (state.kind === 'idle' || state.kind === 'installing') return;
     if (this.#target.isObsolete) return this.#cancel(nowMs, out);
-    if (nowMs - this.#queriedMs >= this.#options.queryIntervalMs) this.#queryAll(nowMs, out);
+    if (nowMs - this.#lastQueryAtMs >= this.#options.queryIntervalMs) this.#queryAll(nowMs, out);
     this.#warnIfNoSource(nowMs, out);
     if (state.kind === 'discovering') return this.#chooseIfDue(nowMs, out);
     if (this.#trySwitchSnapshot(state.copy, nowMs, out)) return;
@@ -180,8 +180,8 @@ export class SnapshotFetcher {
   }
 
   /**
-   * Switches to another snapshot if no peer serves this one. Only a copy with data waits `giveUpMs`
-   * first, because snapshots may rotate so fast that one is deleted before the first `get`.
+   * Switches to another snapshot if no peer serves this one. A copy that has data waits `giveUpMs`
+   * first. An empty copy does not, as peers may have deleted the snapshot before the first `get`.
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
     const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;
@@ -201,7 +201,7 @@ export class SnapshotFetcher {
     const state = this.#state;
     if (state.kind === 'idle' || state.kind === 'installing') return;
     if (message.kind === 'offer') {
-      this.#recordOffer(nowMs);
+      this.#recordOfferTime(nowMs);
       this.#sources.onOffer(from, message.snapshots, message.isLeader);
       if (state.kind === 'discovering') this.#chooseIfDue(nowMs, out);
       else state.copy.onTick(nowMs, out);
@@ -216,8 +216,8 @@ export class SnapshotFetcher {
     state.copy.onSourceLost(from, nowMs, out);
   }
 
-  /** If no peer was reachable, the lack of offers meant nothing, so the timeouts restart. */
-  #recordOffer(nowMs: number): void {
+  /** Restarts the timeouts after a long silence, during which this replica was probably cut off. */
+  #recordOfferTime(nowMs: number): void {
     const { queryIntervalMs, stallMs } = this.#options;
     const wasIsolated = nowMs - this.#lastOfferMs >= queryIntervalMs + stallMs;
     this.#lastOfferMs = nowMs;

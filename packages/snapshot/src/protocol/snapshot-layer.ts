@@ -1,7 +1,7 @@
 /**
- * Wraps a protocol to fetch snapshots when it falls behind, serve snapshots to peers, and truncate
- * the log. Other inputs pass through, except during an install: the protocol is then paused, so
- * that the install is a single atomic step for it, however long it takes.
+ * Wraps the Paxos protocol to fetch a snapshot when the replica falls behind, serve snapshots to
+ * peers, and truncate the log. Other inputs pass through. While a fetched snapshot is being loaded
+ * (installed), the protocol is paused, so that it sees the install as one atomic step.
  */
 import { ensures, invariant, old } from '@rsl/contracts';
 import type {
@@ -28,7 +28,7 @@ import { computeTruncationPoint } from './truncation.ts';
 type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
 
 /** How often log truncation is considered, in addition to whenever the snapshots change. */
-const compactIntervalMs = 1_000;
+const truncateIntervalMs = 1_000;
 
 export class SnapshotLayer implements Protocol {
   readonly #inner: Protocol;
@@ -37,12 +37,12 @@ export class SnapshotLayer implements Protocol {
   readonly #fetcher: SnapshotFetcher;
   readonly #server: SnapshotServer;
   readonly #divergence: DivergenceDetector;
-  readonly #buffered: InputBuffer;
+  readonly #bufferedInputs: InputBuffer;
   readonly #logSizes = new LogSizeIndex();
   readonly #connected = new Set<ReplicaId>();
   readonly #notifier = new MembershipNotifier();
   readonly #out = new SnapshotOutbox();
-  #compactedMs = -Infinity;
+  #lastTruncateAtMs = -Infinity;
 
   constructor(inner: Protocol, context: LayerContext, options: SnapshotProtocolOptions) {
     this.#inner = inner;
@@ -54,7 +54,7 @@ export class SnapshotLayer implements Protocol {
       peers: () => this.#peers(),
       membership: () => this.#inner.view.membership,
     });
-    this.#buffered = new InputBuffer(options.bufferedInputsMax);
+    this.#bufferedInputs = new InputBuffer(options.bufferedInputsMax);
     this.#fetcher = new SnapshotFetcher({
       options,
       randomBelow: context.randomInt,
@@ -93,7 +93,7 @@ export class SnapshotLayer implements Protocol {
       () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
     );
     invariant(
-      () => this.#fetcher.isInstalling || this.#buffered.size === 0,
+      () => this.#fetcher.isInstalling || this.#bufferedInputs.size === 0,
       'snap-5 inputs are buffered only while a snapshot is installed',
     );
     return this.#out.drain();
@@ -130,7 +130,7 @@ export class SnapshotLayer implements Protocol {
         return this.#out.add({ kind: 'reject', value: input.value, leader });
       }
       default:
-        return this.#buffered.add(input);
+        return this.#bufferedInputs.add(input);
     }
   }
 
@@ -153,17 +153,17 @@ export class SnapshotLayer implements Protocol {
     if (neededSlot !== undefined) this.#fetcher.onBehind(neededSlot, nowMs, this.#out);
   }
 
-  /** Forwards effects to the engine, except `behind`, which this layer handles. */
+  /** Outputs the protocol's effects, except `behind`, which this class handles. */
   #forward(effects: readonly Effect[]): void {
-    const isBehind = effects.some(({ kind }) => kind === 'behind');
-    this.#out.addAll(isBehind ? effects.filter(({ kind }) => kind !== 'behind') : effects);
+    const hasBehindEffect = effects.some(({ kind }) => kind === 'behind');
+    this.#out.addAll(hasBehindEffect ? effects.filter(({ kind }) => kind !== 'behind') : effects);
   }
 
   #onTick(nowMs: number): void {
     this.#deliver({ kind: 'tick' }, nowMs);
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
-    if (nowMs - this.#compactedMs >= compactIntervalMs) this.#compact(nowMs);
+    if (nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
@@ -186,7 +186,7 @@ export class SnapshotLayer implements Protocol {
 
   /**
    * Removes offered snapshots of another group (the peer was started with the wrong directory) or
-   * of another layout (only another software version can load them).
+   * of another layout (a format version that only other software can load).
    */
   #filterOffer(message: SnapshotMessage): SnapshotMessage {
     if (message.kind !== 'offer') return message;
@@ -209,12 +209,12 @@ export class SnapshotLayer implements Protocol {
     this.#fetcher.onResponse(response, nowMs, this.#out);
     if (response.kind === 'snapshots') {
       this.#fetcher.onPartialCopy(response.partialCopy);
-      this.#compact(nowMs);
+      this.#truncateLog(nowMs);
     }
     if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);
   }
 
-  /** Replay precedes live execution, but a report from another thread can arrive too late. */
+  /** Counts log bytes replayed at startup. Ignores a report that arrives after later slots ran. */
   #onReplayed({ bytes, slot }: Extract<SnapshotResponse, { readonly kind: 'replayed' }>): void {
     if (slot > this.#logSizes.lastSlot) this.#logSizes.add(slot, bytes);
   }
@@ -229,16 +229,16 @@ export class SnapshotLayer implements Protocol {
       'snap-6 the protocol continues after the installed snapshot (R8)',
     );
     this.#flushBuffered(nowMs);
-    this.#compact(nowMs);
+    this.#truncateLog(nowMs);
   }
 
   #flushBuffered(nowMs: number): void {
-    for (const input of this.#buffered.drain()) this.#deliver(input, nowMs);
+    for (const input of this.#bufferedInputs.drain()) this.#deliver(input, nowMs);
   }
 
-  /** Truncates the log, and makes a leader copy a snapshot if its newest is too old. */
-  #compact(nowMs: number): void {
-    this.#compactedMs = nowMs;
+  /** Truncates the log. On a leader, also downloads a snapshot if the newest one is too old. */
+  #truncateLog(nowMs: number): void {
+    this.#lastTruncateAtMs = nowMs;
     if (this.#fetcher.isInstalling) return;
     const { executedThrough, firstSlot } = this.#inner.view;
     const snapshots = this.#server.snapshots.map(({ slot }) => slot);
@@ -249,10 +249,10 @@ export class SnapshotLayer implements Protocol {
       this.#logSizes.truncateBefore(before);
       this.#stepInner({ kind: 'truncate', before }, nowMs);
     }
-    this.#copyIfStale(snapshots[0] ?? 0, nowMs);
+    this.#fetchIfSnapshotIsStale(snapshots[0] ?? 0, nowMs);
   }
 
-  #copyIfStale(newest: Slot, nowMs: number): void {
+  #fetchIfSnapshotIsStale(newest: Slot, nowMs: number): void {
     const { copyAfterBytes, copyAfterSlots } = this.#options;
     const { executedThrough: through, role } = this.#inner.view;
     const bySlots = copyAfterSlots > 0 ? through - copyAfterSlots + 1 : 0;

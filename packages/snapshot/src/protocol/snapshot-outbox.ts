@@ -1,4 +1,4 @@
-/** Collects the effects of one step of the snapshot layer, in order. */
+/** Collects, in order, the messages and other effects of one step of the snapshot protocol. */
 import { LayerOutbox } from '@rsl/core/protocol';
 import { type SnapshotRequest, snapshotChannel, type SnapshotMessage } from '../messages.ts';
 

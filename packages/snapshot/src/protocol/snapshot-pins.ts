@@ -1,7 +1,7 @@
 /**
- * Pins the snapshots that peers are copying: one per peer, at most `pinsMax` in total, and for at
- * most `pinMs` without progress. A peer that has finished still pins the log after the snapshot,
- * because it needs those slots next.
+ * Pins (keeps available) each snapshot that peers are downloading, and the log after it: one per
+ * peer, at most `pinsMax` in total, and for at most `pinMs` without progress. The log stays pinned
+ * after a peer has finished, because the peer needs those slots next.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
@@ -17,7 +17,7 @@ interface Reader {
 interface Pin {
   readonly meta: SnapshotMeta;
   readonly readers: Map<ReplicaId, Reader>;
-  /** The application side has the snapshot open, or is about to open it. */
+  /** `SnapshotService` has the snapshot open, or is about to open it. */
   isOpen: boolean;
 }
 

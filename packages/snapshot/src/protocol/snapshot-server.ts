@@ -38,9 +38,9 @@ export class SnapshotServer {
   #snapshots: readonly SnapshotMeta[] = [];
   /** In arrival order. */
   #queue: ChunkRequest[] = [];
-  readonly #reading = new Map<number, ChunkRequest>();
+  readonly #reads = new Map<number, ChunkRequest>();
   /** Reads in progress that the peer does not need any more. Their results are discarded. */
-  readonly #orphans = new Set<number>();
+  readonly #cancelled = new Set<number>();
   #requestId = 0;
   /** When `save-needed` was last requested. */
   #saveRequestedMs = -Infinity;
@@ -61,7 +61,7 @@ export class SnapshotServer {
   }
 
   get isIdle(): boolean {
-    return this.#queue.length === 0 && this.#reading.size === 0;
+    return this.#queue.length === 0 && this.#reads.size === 0;
   }
 
   onMessage(
@@ -76,7 +76,7 @@ export class SnapshotServer {
     else if (message.kind === 'done') this.#onDone(from, message.digest, nowMs, out);
   }
 
-  /** A truncated slot was once in a snapshot. If none has it any more, requests a new save. */
+  /** Replies with an offer. Requests a save if the needed slot is executed but in no snapshot. */
   #onQuery(
     from: ReplicaId,
     request: Query,
@@ -86,9 +86,9 @@ export class SnapshotServer {
   ): void {
     const { neededSlot } = request;
     const { executedThrough, isLeader } = local;
-    out.send(from, { kind: 'offer', snapshots: this.#offered, isLeader });
+    out.send(from, { kind: 'offer', snapshots: this.#offeredSnapshots, isLeader });
     if (request.purpose === 'store' || executedThrough < neededSlot) return;
-    if (this.#offered.some(({ slot }) => slot >= neededSlot)) return;
+    if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
     if (nowMs - this.#saveRequestedMs < this.#options.giveUpMs) return;
     this.#saveRequestedMs = nowMs;
     out.request({ kind: 'save-needed', neededSlot });
@@ -100,17 +100,17 @@ export class SnapshotServer {
   }
 
   onTick(nowMs: number, out: SnapshotOutbox): void {
-    this.#sweep(nowMs, out);
+    this.#releaseUnusedSnapshots(nowMs, out);
     this.#startReads(nowMs, out);
   }
 
-  /** Includes discarded snapshots that are still open, so that their readers can finish. */
-  get #offered(): readonly SnapshotMeta[] {
+  /** Includes deleted snapshots that are still open, so that peers can finish downloading them. */
+  get #offeredSnapshots(): readonly SnapshotMeta[] {
     const digests = new Set(this.#snapshots.map(({ digest }) => digest));
     const others = this.#pins.openSnapshots.filter(({ digest }) => !digests.has(digest));
     return [...others, ...this.#snapshots]
       .slice(0, offeredSnapshotsMax)
-      .sort((a, b) => b.slot - a.slot);
+      .sort((other, b) => b.slot - other.slot);
   }
 
   #metaOf(digest: string): SnapshotMeta | undefined {
@@ -123,44 +123,46 @@ export class SnapshotServer {
     if (meta === undefined) return out.send(peer, { kind: 'unavailable', digest });
     if (offset >= meta.bytes || bytesMax === 0) return;
     const bytes = Math.min(bytesMax, wireChunkBytesMax, meta.bytes - offset);
-    const pending = [...this.#queue, ...this.#reading.values()].filter((a) => a.peer === peer);
-    const isDuplicate = pending.some((a) => a.offset === offset && a.digest === digest);
+    const pending = [...this.#queue, ...this.#reads.values()].filter(
+      (other) => other.peer === peer,
+    );
+    const isDuplicate = pending.some((other) => other.offset === offset && other.digest === digest);
     if (isDuplicate || pending.length >= this.#options.requestsPerPeerMax) return;
     if (!this.#pins.tryPin(peer, meta, offset + bytes, nowMs)) {
       return out.send(peer, { kind: 'unavailable', digest });
     }
     this.#queue.push({ peer, digest, offset, bytesMax: bytes });
-    this.#sweep(nowMs, out);
+    this.#releaseUnusedSnapshots(nowMs, out);
     this.#startReads(nowMs, out);
   }
 
   #onDone(from: ReplicaId, digest: string, nowMs: number, out: SnapshotOutbox): void {
     this.#cancel((request) => request.peer === from && request.digest === digest);
     this.#pins.markDone(from, digest, nowMs);
-    this.#sweep(nowMs, out);
+    this.#releaseUnusedSnapshots(nowMs, out);
     this.#startReads(nowMs, out);
   }
 
   onResponse(response: SnapshotResponse, nowMs: number, out: SnapshotOutbox): void {
     if (response.kind === 'snapshots') this.#snapshots = response.snapshots;
     if (response.kind !== 'read' && response.kind !== 'read-failed') return;
-    const request = this.#reading.get(response.requestId);
+    const request = this.#reads.get(response.requestId);
     requires(() => request !== undefined, 'serve-2 a read is answered once');
     if (request === undefined) return;
-    this.#reading.delete(response.requestId);
-    const isOrphan = this.#orphans.delete(response.requestId);
+    this.#reads.delete(response.requestId);
+    const isCancelled = this.#cancelled.delete(response.requestId);
     const { digest, offset, peer } = request;
-    if (response.kind === 'read-failed') this.#onReadFailed(request, isOrphan, out);
-    else if (!isOrphan) out.send(peer, { kind: 'chunk', digest, offset, bytes: response.bytes });
+    if (response.kind === 'read-failed') this.#onReadFailed(request, isCancelled, out);
+    else if (!isCancelled) out.send(peer, { kind: 'chunk', digest, offset, bytes: response.bytes });
     this.#startReads(nowMs, out);
   }
 
   /** Notifies every waiting peer immediately, so that it can switch to another source. */
-  #onReadFailed({ digest, peer }: ChunkRequest, isOrphan: boolean, out: SnapshotOutbox): void {
-    const peers = new Set(isOrphan ? [] : [peer]);
+  #onReadFailed({ digest, peer }: ChunkRequest, isCancelled: boolean, out: SnapshotOutbox): void {
+    const peers = new Set(isCancelled ? [] : [peer]);
     for (const request of this.#queue) if (request.digest === digest) peers.add(request.peer);
-    for (const [requestId, request] of this.#reading) {
-      if (request.digest === digest && !this.#orphans.has(requestId)) peers.add(request.peer);
+    for (const [requestId, request] of this.#reads) {
+      if (request.digest === digest && !this.#cancelled.has(requestId)) peers.add(request.peer);
     }
     for (const id of peers) out.send(id, { kind: 'unavailable', digest });
     this.#cancel((request) => request.digest === digest);
@@ -168,27 +170,27 @@ export class SnapshotServer {
   }
 
   #startReads(nowMs: number, out: SnapshotOutbox): void {
-    while (this.#reading.size < this.#options.readsMax) {
+    while (this.#reads.size < this.#options.readsMax) {
       const [request] = this.#queue;
       if (request === undefined || !this.#tokenBucket.tryConsume(request.bytesMax, nowMs)) break;
       this.#queue.shift();
       this.#requestId += 1;
-      this.#reading.set(this.#requestId, request);
+      this.#reads.set(this.#requestId, request);
       const { bytesMax, digest, offset } = request;
       out.request({ kind: 'read', digest, offset, bytesMax, requestId: this.#requestId });
     }
     ensures(
-      () => this.#reading.size <= this.#options.readsMax,
+      () => this.#reads.size <= this.#options.readsMax,
       'serve-3 at most readsMax chunks are read at a time',
     );
   }
 
   #cancel(matches: (request: ChunkRequest) => boolean): void {
     this.#queue = this.#queue.filter((request) => !matches(request));
-    for (const [id, request] of this.#reading) if (matches(request)) this.#orphans.add(id);
+    for (const [id, request] of this.#reads) if (matches(request)) this.#cancelled.add(id);
   }
 
-  #sweep(nowMs: number, out: SnapshotOutbox): void {
+  #releaseUnusedSnapshots(nowMs: number, out: SnapshotOutbox): void {
     for (const digest of this.#pins.sweep(nowMs)) {
       this.#cancel((request) => request.digest === digest);
       out.request({ kind: 'release', digest });

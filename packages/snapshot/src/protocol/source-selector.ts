@@ -32,7 +32,7 @@ export class SourceSelector {
     this.#sources.set(id, { id, snapshots, isLeader });
   }
 
-  /** The peer has sent an offer and has not disconnected since. */
+  /** The peer has sent its list of snapshots and has not disconnected since. */
   hasResponded(id: ReplicaId): boolean {
     return this.#sources.has(id);
   }
@@ -66,13 +66,13 @@ export class SourceSelector {
   /** The newest matching snapshot among the peers with the lowest penalty. */
   bestOffer(matches: (meta: SnapshotMeta) => boolean): Offer | undefined {
     const offers: Offer[] = [];
-    let lowest = Infinity;
+    let lowestPenalty = Infinity;
     for (const { id, snapshots, isLeader } of this.#sources.values()) {
       const penalty = (this.#failures.get(id) ?? 0) + (isLeader ? leaderPenalty : 0);
       const meta = newestOf(snapshots.filter(matches));
-      if (meta === undefined || penalty > lowest) continue;
-      if (penalty < lowest) offers.length = 0;
-      lowest = penalty;
+      if (meta === undefined || penalty > lowestPenalty) continue;
+      if (penalty < lowestPenalty) offers.length = 0;
+      lowestPenalty = penalty;
       offers.push({ from: id, meta });
     }
     const newest = newestOf(offers.map(({ meta }) => meta));

@@ -1,27 +1,27 @@
 /**
- * Limits a byte rate, allowing a burst of 100 ms worth of bytes plus one request. A request may
- * overdraw the bucket, which delays later requests.
+ * Limits a byte rate. The bucket holds 100 ms worth of bytes. A request succeeds whenever the
+ * bucket is not empty and may overdraw it, which delays later requests.
  */
 export class TokenBucket {
   readonly #bytesPerMs: number;
-  readonly #bytesMax: number;
-  #bytes: number;
-  #refilledMs: number | undefined;
+  readonly #capacityBytes: number;
+  #tokens: number;
+  #refilledAtMs: number | undefined;
 
   /** 0 means unlimited. */
   constructor(bytesPerSecondMax: number) {
     this.#bytesPerMs = bytesPerSecondMax / 1_000;
-    this.#bytesMax = Math.max(1, bytesPerSecondMax / 10);
-    this.#bytes = this.#bytesMax;
+    this.#capacityBytes = Math.max(1, bytesPerSecondMax / 10);
+    this.#tokens = this.#capacityBytes;
   }
 
   tryConsume(bytes: number, nowMs: number): boolean {
     if (this.#bytesPerMs === 0) return true;
-    const elapsedMs = Math.max(0, nowMs - (this.#refilledMs ?? nowMs));
-    this.#refilledMs = nowMs;
-    this.#bytes = Math.min(this.#bytesMax, this.#bytes + elapsedMs * this.#bytesPerMs);
-    if (this.#bytes <= 0) return false;
-    this.#bytes -= bytes;
+    const elapsedMs = Math.max(0, nowMs - (this.#refilledAtMs ?? nowMs));
+    this.#refilledAtMs = nowMs;
+    this.#tokens = Math.min(this.#capacityBytes, this.#tokens + elapsedMs * this.#bytesPerMs);
+    if (this.#tokens <= 0) return false;
+    this.#tokens -= bytes;
     return true;
   }
 }

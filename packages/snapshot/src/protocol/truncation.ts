@@ -23,24 +23,24 @@ type Options = Pick<
  * are always retained. Earlier slots are retained:
  *
  *   - for slightly lagging followers, so that they catch up from the log instead of a snapshot;
- *   - back to the spare snapshots, which are the fallback if the newest is corrupt;
+ *   - back to the `spareSnapshots` older snapshots, the fallback if the newest is corrupt;
  *   - back to any snapshot that a peer is copying or has just copied. Otherwise the peer would
  *     install it, miss the next slot, and copy again, forever.
  *
- * Together these are capped at `keepSlotsMax` and `keepBytesMax`. The byte count includes only
- * values executed since startup.
+ * `retainSlots` and `retainBytes` size the first case. `keepSlotsMax` and `keepBytesMax` are a hard
+ * cap on all three. Byte counts include only values executed since startup.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
   const { logSizes, executedThrough, pinned, snapshots } = retention;
   const newest = snapshots[0];
   if (newest === undefined) return 0;
-  const floorOf = (slotsMax: number, bytesMax: number): Slot =>
+  const firstSlotUnderLimits = (slotsMax: number, bytesMax: number): Slot =>
     Math.max(newest + 1 - slotsMax, logSizes.firstWithin(bytesMax, newest));
-  const retained = floorOf(options.retainSlots, options.retainBytes);
-  const spare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
-  const desired = Math.min(retained, spare + 1, ...pinned.map((slot) => slot + 1));
-  const floor = floorOf(options.keepSlotsMax, options.keepBytesMax);
-  const before = Math.min(Math.max(desired, floor, 0), newest + 1, executedThrough + 1);
+  const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
+  const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
+  const desired = Math.min(firstForFollowers, oldestSpare + 1, ...pinned.map((slot) => slot + 1));
+  const firstWithinCap = firstSlotUnderLimits(options.keepSlotsMax, options.keepBytesMax);
+  const before = Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1);
   ensures(() => before <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');
   ensures(() => before <= executedThrough + 1, 'snap-3 only executed slots are truncated');
   return before;

@@ -1,6 +1,6 @@
 /**
  * Tracks the membership of the slot after the last executed one, which is what a snapshot stores.
- * Each notification names its slot, because it can arrive earlier or later than that slot does.
+ * Notifications name their slot, because they can arrive before or after that slot is executed.
  */
 import { requires } from '@rsl/contracts';
 import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';
@@ -14,7 +14,7 @@ interface Notification {
 export class AppliedMembership {
   #executedThrough: Slot = 0;
   #loadedSlot: Slot = 0;
-  /** The slot of the last executed stop. */
+  /** The slot of the last executed stop (the log value that ends a configuration). */
   #stopSlot: Slot = 0;
   #membership: Membership | undefined;
   /** Notifications for future slots, in slot order. */

@@ -23,8 +23,8 @@ export type SnapshotProgress =
   /** The snapshot is corrupt or holds a diverged state, and will not be used again. */
   | { readonly kind: 'quarantined'; readonly meta: SnapshotMeta; readonly error: Error }
   /**
-   * At startup, no valid snapshot reaches the start of the log. The replica takes no part in the
-   * group until it has fetched a snapshot at or after `neededSlot`.
+   * At startup, the log is truncated and no valid snapshot covers the missing slots. The replica
+   * takes no part in the group until it has fetched a snapshot at or after `neededSlot`.
    */
   | { readonly kind: 'awaiting-snapshot'; readonly neededSlot: Slot; readonly error: Error }
   /**
@@ -42,9 +42,9 @@ export type SnapshotProgress =
   /** No peer has served a snapshot that covers this slot for `giveUpMs`. The fetch continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
-const stepBytes = 16 * 1024 * 1024;
+const reportIntervalBytes = 16 * 1024 * 1024;
 
-/** Thins out byte counts, and isolates the caller from exceptions in the listener. */
+/** Drops frequent byte-count events, and isolates the caller from exceptions in the listener. */
 export class ProgressReporter {
   readonly #listener: ((progress: SnapshotProgress) => void) | undefined;
   readonly #logger: Logger;
@@ -66,7 +66,8 @@ export class ProgressReporter {
   }
 
   #shouldReport(bytes: number): boolean {
-    const isDue = bytes < this.#lastBytes || bytes === 0 || bytes >= this.#lastBytes + stepBytes;
+    const isDue =
+      bytes < this.#lastBytes || bytes === 0 || bytes >= this.#lastBytes + reportIntervalBytes;
     if (isDue) this.#lastBytes = bytes;
     return isDue;
   }

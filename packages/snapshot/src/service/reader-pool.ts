@@ -1,4 +1,4 @@
-/** Holds snapshots open while peers copy them, so that they stay readable even if discarded. */
+/** Holds snapshots open while peers download them, so that they stay readable even if deleted. */
 import { requires } from '@rsl/contracts';
 import { OverloadedError, SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';

@@ -1,4 +1,4 @@
-/** Streams a state machine image into a new snapshot. */
+/** Streams an image (the serialized state of the state machine) into a new snapshot. */
 import type {
   SnapshotDescriptor,
   SnapshotMeta,

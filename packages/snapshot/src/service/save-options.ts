@@ -11,9 +11,12 @@ export const defaultSaveOptions = {
   everySlots: 1_000_000,
   /** Saves after this many bytes of executed values, that is, of log growth. 0 disables it. */
   everyBytes: 512 * MiB,
-  /** Saves after this much group time, if any slot was executed in it. 0 disables it. */
+  /** Saves after this long on the state machine's clock, if a slot was executed. 0 disables it. */
   everyMs: 0,
-  /** All members save at each multiple of this slot count and compare digests. 0 disables it. */
+  /**
+   * Members save at each multiple of this slot count and compare digests. A member skips the slot
+   * if it is already saving, has paused saving, or is a `followersOnly` leader. 0 disables it.
+   */
   compareEverySlots: 10_000_000,
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
   keep: 2,
@@ -33,14 +36,14 @@ type NumericOptions = { readonly [K in keyof typeof defaultSaveOptions]: number 
 /** Options for saving and retaining snapshots. See docs/reference/limits.md for ranges. */
 export interface SaveOptions extends NumericOptions {
   /**
-   * If true, a leader copies snapshots from its followers instead of saving, so that saves do not
-   * delay commands. It still saves when a peer needs a newer snapshot. Defaults to false.
+   * If true, a leader downloads snapshots from its followers instead of saving, so that saves do
+   * not delay commands. It still saves when a peer needs a newer snapshot. Defaults to false.
    */
   readonly followersOnly: boolean;
   /**
-   * What to do when this replica's state differs from a quorum's. `stop`, the default, quarantines
-   * its snapshots and stops it with RSL_DIVERGED. `warn` only logs, which suits state machines that
-   * can save equal states as different bytes.
+   * What to do when this replica's state differs from a quorum's. `stop`, the default, sets its
+   * snapshots aside and stops it with RSL_DIVERGED. `warn` only logs, which suits state machines
+   * that may serialize equal states to different bytes.
    */
   readonly onDiverged: 'stop' | 'warn';
   /** Receives events about saves, copies and loads. Exceptions that it throws are logged. */

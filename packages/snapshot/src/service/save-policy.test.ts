@@ -30,7 +30,7 @@ describe('save triggers', () => {
     expect(collectSaves(createPolicy({}), 1_000)).toEqual([]);
   });
 
-  test('saves at the configured interval of slots, bytes or group time', () => {
+  test('saves at the configured interval of slots, bytes or replicated time', () => {
     expect(collectSaves(createPolicy({ everySlots: 30 }), 100)).toEqual([30, 60, 90]);
     expect(collectSaves(createPolicy({ everyBytes: 250 }), 100)).toEqual([25, 50, 75, 100]);
     expect(collectSaves(createPolicy({ everyMs: 40 }), 100)).toEqual([40, 80]);
@@ -56,7 +56,7 @@ describe('save triggers', () => {
     expect(late.isDue).toBe(false);
   });
 
-  test('ignores group time before the first executed slot', () => {
+  test('ignores replicated time before the first executed slot', () => {
     const policy = createPolicy({ everyMs: 1_000 });
     policy.onExecuted(1, 1, 1_700_000_000_500);
     expect(policy.isDue).toBe(false);

@@ -1,6 +1,6 @@
 /**
- * Decides when a snapshot is due. All members execute the same slots at the same group time, so
- * each is given a different offset within the interval, to avoid all of them saving at once.
+ * Decides when a snapshot is due. Slots and replicated time (the clock recorded in the log) advance
+ * identically on all members, so each member offsets its intervals to avoid all saving at once.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -11,36 +11,36 @@ export type SavePolicyOptions = Pick<
   'compareEverySlots' | 'everyBytes' | 'everyMs' | 'everySlots' | 'followersOnly'
 >;
 
-/** A periodic trigger on a value that advances identically on all members: slot or group time. */
+/** Fires once per interval of a growing value: the slot number or the replicated time. */
 class IntervalTrigger {
   readonly #interval: number;
   #offset = 0;
-  #lastSaved: number | undefined;
+  #valueAtLastSave: number | undefined;
   #current = 0;
 
   constructor(interval: number) {
     this.#interval = interval;
   }
 
-  stagger(index: number, members: number): void {
-    this.#offset = Math.floor((this.#interval * index) / members);
+  stagger(index: number, memberCount: number): void {
+    this.#offset = Math.floor((this.#interval * index) / memberCount);
   }
 
   advance(value: number): void {
     this.#current = value;
-    // The time of any earlier save is unknown, so count from the first value seen.
-    this.#lastSaved ??= value;
+    // The value at any earlier save is unknown, so count from the first value seen.
+    this.#valueAtLastSave ??= value;
   }
 
   onSaved(value: number): void {
-    this.#lastSaved = value;
+    this.#valueAtLastSave = value;
     this.#current = Math.max(this.#current, value);
   }
 
   /** An interval boundary has passed since the last save. */
   get isDue(): boolean {
-    if (this.#interval === 0 || this.#lastSaved === undefined) return false;
-    return this.#periodOf(this.#current) > this.#periodOf(this.#lastSaved);
+    if (this.#interval === 0 || this.#valueAtLastSave === undefined) return false;
+    return this.#periodOf(this.#current) > this.#periodOf(this.#valueAtLastSave);
   }
 
   #periodOf(value: number): number {
@@ -50,39 +50,39 @@ class IntervalTrigger {
 
 export class SavePolicy {
   readonly #options: SavePolicyOptions;
-  readonly #slots: IntervalTrigger;
-  readonly #time: IntervalTrigger;
-  #bytes = 0;
-  #bytesMax: number;
+  readonly #slotTrigger: IntervalTrigger;
+  readonly #timeTrigger: IntervalTrigger;
+  #bytesSinceSave = 0;
+  #bytesThreshold: number;
   #hasSaved = false;
-  #members = 1;
+  #memberCount = 1;
   #isLeader = false;
   #isPaused = false;
-  #isAtComparison = false;
+  #isAtStateComparisonSlot = false;
   /** The last save failed, or its snapshot was lost or corrupt. */
-  #isMissing = false;
-  #isNeeded = false;
+  #isSnapshotMissing = false;
+  #isNeededByPeer = false;
 
   constructor(options: SavePolicyOptions) {
     this.#options = options;
-    this.#slots = new IntervalTrigger(options.everySlots);
-    this.#time = new IntervalTrigger(options.everyMs);
-    this.#slots.onSaved(0);
-    this.#bytesMax = options.everyBytes;
+    this.#slotTrigger = new IntervalTrigger(options.everySlots);
+    this.#timeTrigger = new IntervalTrigger(options.everyMs);
+    this.#slotTrigger.onSaved(0);
+    this.#bytesThreshold = options.everyBytes;
   }
 
   /** Offsets this member's saves by `index / members` of an interval. */
-  stagger(index: number, members: number): void {
+  stagger(index: number, memberCount: number): void {
     requires(
-      () => index >= 0 && index < members,
+      () => index >= 0 && index < memberCount,
       'policy-1 the member index is within the member count',
     );
-    this.#members = members;
-    this.#slots.stagger(index, members);
-    this.#time.stagger(index, members);
+    this.#memberCount = memberCount;
+    this.#slotTrigger.stagger(index, memberCount);
+    this.#timeTrigger.stagger(index, memberCount);
     if (this.#hasSaved) return;
     // Staggering the first save is enough, since the byte count grows equally on all members.
-    this.#bytesMax = Math.ceil((this.#options.everyBytes * (index + 1)) / members);
+    this.#bytesThreshold = Math.ceil((this.#options.everyBytes * (index + 1)) / memberCount);
   }
 
   setLeader(isLeader: boolean): void {
@@ -94,13 +94,16 @@ export class SavePolicy {
   }
 
   onExecuted(slot: Slot, bytes: number, timeMs: number): void {
-    this.#slots.advance(slot);
-    this.#time.advance(timeMs);
-    this.#bytes += bytes;
-    this.#isAtComparison = this.isComparisonSlot(slot);
+    this.#slotTrigger.advance(slot);
+    this.#timeTrigger.advance(timeMs);
+    this.#bytesSinceSave += bytes;
+    this.#isAtStateComparisonSlot = this.isComparisonSlot(slot);
   }
 
-  /** Every member that is not already saving saves at this slot, for divergence detection. */
+  /**
+   * Whether members save at this slot in order to compare their states. A member skips the slot if
+   * it is already saving, has paused saving, or is a `followersOnly` leader.
+   */
   isComparisonSlot(slot: Slot): boolean {
     const { compareEverySlots: interval } = this.#options;
     return interval > 0 && slot % interval === 0;
@@ -108,35 +111,35 @@ export class SavePolicy {
 
   /** A snapshot of this slot exists or is being saved. */
   onSaved(slot: Slot, timeMs: number): void {
-    this.#slots.onSaved(slot);
-    this.#time.onSaved(timeMs);
-    if (this.#bytes > 0) {
+    this.#slotTrigger.onSaved(slot);
+    this.#timeTrigger.onSaved(timeMs);
+    if (this.#bytesSinceSave > 0) {
       this.#hasSaved = true;
-      this.#bytesMax = this.#options.everyBytes;
+      this.#bytesThreshold = this.#options.everyBytes;
     }
-    this.#bytes = 0;
-    this.#isMissing = false;
-    this.#isNeeded = false;
-    this.#isAtComparison = false;
+    this.#bytesSinceSave = 0;
+    this.#isSnapshotMissing = false;
+    this.#isNeededByPeer = false;
+    this.#isAtStateComparisonSlot = false;
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
   }
 
   markMissing(): void {
-    this.#isMissing = true;
+    this.#isSnapshotMissing = true;
   }
 
-  /** Overrides `followersOnly`, since the leader may be the only replica that has the state. */
+  /** A peer needs a snapshot. Even a `followersOnly` leader saves: it may have the only copy. */
   markNeededByPeer(): void {
-    this.#isNeeded = true;
+    this.#isNeededByPeer = true;
   }
 
   get isDue(): boolean {
     if (this.#isPaused) return false;
-    if (this.#isNeeded) return true;
+    if (this.#isNeededByPeer) return true;
     const { everyBytes, followersOnly } = this.#options;
-    if (followersOnly && this.#isLeader && this.#members > 1) return false;
-    if (this.#isMissing || this.#isAtComparison) return true;
-    if (this.#slots.isDue || this.#time.isDue) return true;
-    return everyBytes > 0 && this.#bytes >= this.#bytesMax;
+    if (followersOnly && this.#isLeader && this.#memberCount > 1) return false;
+    if (this.#isSnapshotMissing || this.#isAtStateComparisonSlot) return true;
+    if (this.#slotTrigger.isDue || this.#timeTrigger.isDue) return true;
+    return everyBytes > 0 && this.#bytesSinceSave >= this.#bytesThreshold;
   }
 }

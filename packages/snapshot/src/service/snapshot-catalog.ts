@@ -1,4 +1,4 @@
-/** Caches the list of a store's committed snapshots, and applies retention and quarantine. */
+/** Caches the list of stored snapshots, deletes old ones and quarantines (sets aside) bad ones. */
 import {
   type Logger,
   emptyMembership,
@@ -11,7 +11,7 @@ import type { ProgressReporter } from './progress.ts';
 
 export class SnapshotCatalog {
   readonly store: SnapshotStore;
-  readonly #keep: number;
+  readonly #keepCount: number;
   readonly #logger: Logger;
   readonly #reporter: ProgressReporter;
   readonly #onChanged: (metas: readonly SnapshotMeta[]) => void;
@@ -25,13 +25,13 @@ export class SnapshotCatalog {
     onChanged: (metas: readonly SnapshotMeta[]) => void,
   ) {
     this.store = store;
-    this.#keep = keep;
+    this.#keepCount = keep;
     this.#logger = logger;
     this.#reporter = reporter;
     this.#onChanged = onChanged;
   }
 
-  /** Excludes snapshots that another software version saved in a different layout. */
+  /** Excludes snapshots whose layout (format version) this software cannot load. */
   get loadable(): readonly SnapshotMeta[] {
     return this.snapshots.filter(({ layout }) => layout === imageLayout);
   }
@@ -40,7 +40,7 @@ export class SnapshotCatalog {
     return this.snapshots.find((meta) => meta.digest === digest);
   }
 
-  /** Excludes a restored backup, which has no membership. */
+  /** Ignores a snapshot restored from a backup, which has no membership and cannot be served. */
   findBySlot(slot: Slot): SnapshotMeta | undefined {
     const hasMembership = ({ membership }: SnapshotMeta): boolean =>
       membership.number > emptyMembership.number;
@@ -55,10 +55,10 @@ export class SnapshotCatalog {
   /** Call after a commit. Discards all but the newest `keep` snapshots. */
   async onAdded(): Promise<void> {
     await this.refresh();
-    const oldest = this.snapshots[this.#keep - 1];
-    if (oldest !== undefined && this.snapshots.length > this.#keep) {
+    const oldestRetained = this.snapshots[this.#keepCount - 1];
+    if (oldestRetained !== undefined && this.snapshots.length > this.#keepCount) {
       try {
-        await this.store.discard(oldest.slot);
+        await this.store.discard(oldestRetained.slot);
       } catch (err) {
         this.#logger.warn({ err }, 'failed to delete old snapshots; check the disk');
       }
@@ -67,7 +67,7 @@ export class SnapshotCatalog {
     this.#onChanged(this.loadable);
   }
 
-  /** A snapshot disappeared without having been discarded. */
+  /** A snapshot disappeared, although this replica did not delete it. */
   async onLost(meta: SnapshotMeta): Promise<void> {
     this.#logger.error({ slot: meta.slot }, 'snapshot is missing; check the disk');
     await this.refresh();

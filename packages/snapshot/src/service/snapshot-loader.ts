@@ -22,7 +22,7 @@ export interface SnapshotLoaderContext {
   readonly reporter: ProgressReporter;
 }
 
-/** The group that the log belongs to, and that group's initial state. */
+/** The group that the log belongs to, and the backup that the group started from, if any. */
 type LogIdentity = Pick<ApplicationLayerContext, 'initialState' | 'group'>;
 
 export type LoadResult =
@@ -42,8 +42,8 @@ export class SnapshotLoader {
   /**
    * Loads the newest snapshot that passes verification, falling back to older ones. Rejects with
    * RSL_WRONG_STORE if a snapshot belongs to a different group than the log, even one of the same
-   * name. If the log is truncated and the last attempt hit an I/O error, rejects with that error,
-   * since a restart may succeed.
+   * name. If the log is truncated and the last snapshot tried hit an I/O error, rejects with that
+   * error, since a restart may succeed.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
     const { catalog, logger } = this.#context;
@@ -56,19 +56,19 @@ export class SnapshotLoader {
       } catch (error) {
         if (errorCodeOf(error) === 'RSL_LOAD_FAILED') throw error;
         lastError = toError(error);
-        // A restored backup has no fallback. If it were quarantined, a restart would begin empty.
+        // No group yet, so this is a restored backup. If quarantined, a restart would begin empty.
         if (log.group === undefined) throw lastError;
         const { slot } = meta;
         if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
         else logger.error({ err: error, slot }, 'failed to load a snapshot; trying an older one');
       }
     }
-    if (firstSlot > 1) return this.#awaitSnapshot(firstSlot, lastError);
+    if (firstSlot > 1) return this.#reportStateLost(firstSlot, lastError);
     if (lastError !== undefined) logger.warn({}, 'no usable snapshot; replaying the whole log');
     return { kind: 'none' };
   }
 
-  #awaitSnapshot(firstSlot: Slot, lastError: Error | undefined): LoadResult {
+  #reportStateLost(firstSlot: Slot, lastError: Error | undefined): LoadResult {
     const { catalog, logger, reporter } = this.#context;
     const isPermanent = isCorrupt(lastError) || lastError instanceof FrameError;
     if (lastError !== undefined && !isPermanent) throw lastError;
@@ -80,7 +80,7 @@ export class SnapshotLoader {
     return { kind: 'awaiting-snapshot', error };
   }
 
-  /** Pass `verified` if the content was checked when this process committed the snapshot. */
+  /** Pass `verified` to skip verification, if this process checked the content on commit. */
   async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
     const { catalog, logger, state, reporter } = this.#context;
     if (meta.layout !== imageLayout) throw layoutError(meta);
@@ -112,7 +112,7 @@ function checkSameGroup(
 ): readonly SnapshotMeta[] {
   const foreign = metas.find(({ digest, membership, slot }) => {
     if (membership.number !== emptyMembership.number) return membership.group !== group;
-    // A restored backup has no membership, so it is matched against the group's initial state.
+    // A restored backup has no membership, so it must match the state that the group started from.
     return group !== undefined && !sameInitialState(initialState, { slot, digest });
   });
   if (foreign === undefined) return metas;

@@ -36,7 +36,7 @@ export interface SnapshotSaverContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
-  /** Called after saving a snapshot at a comparison slot. */
+  /** Called after a save at a multiple of `compareEverySlots`, where members compare digests. */
   readonly onComparisonSnapshot: (meta: SnapshotMeta) => void;
   /** Stops the replica after an unexpected error. */
   readonly fail: (error: Error) => void;
@@ -49,8 +49,8 @@ export class SnapshotSaver {
   readonly #context: SnapshotSaverContext;
   #waiters: Waiter[] = [];
   /** Pending `saveNow` calls, including those that the running save will answer. */
-  #callers = 0;
-  #running: Promise<void> | undefined;
+  #callerCount = 0;
+  #runningSave: Promise<void> | undefined;
   #isRequestedSave = false;
   #isAborted = false;
   #isSuspended = false;
@@ -63,14 +63,14 @@ export class SnapshotSaver {
 
   saveNow(): Promise<SavedSnapshot> {
     if (this.#isClosed) return Promise.reject(closedError());
-    if (this.#callers >= saveCallersMax) return Promise.reject(overloadedError());
-    this.#callers += 1;
+    if (this.#callerCount >= saveCallersMax) return Promise.reject(overloadedError());
+    this.#callerCount += 1;
     const saved = new Promise<SavedSnapshot>((resolve, reject) => {
       this.#waiters.push({ resolve, reject });
       this.saveIfDue();
     });
     return saved.finally(() => {
-      this.#callers -= 1;
+      this.#callerCount -= 1;
     });
   }
 
@@ -78,13 +78,13 @@ export class SnapshotSaver {
   saveIfDue(): void {
     const { appliedMembership, state } = this.#context;
     const { membership } = appliedMembership;
-    if (this.#running !== undefined || this.#isSuspended || this.#isClosed) return;
+    if (this.#runningSave !== undefined || this.#isSuspended || this.#isClosed) return;
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
     if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
-    this.#running = this.#run(membership, waiters)
+    this.#runningSave = this.#run(membership, waiters)
       .then(() => {
-        this.#running = undefined;
+        this.#runningSave = undefined;
         this.saveIfDue();
       })
       .catch((cause: unknown) => this.#context.fail(toError(cause)));
@@ -99,7 +99,7 @@ export class SnapshotSaver {
   async suspend(): Promise<void> {
     this.#isSuspended = true;
     this.#isAborted = true;
-    await this.#running;
+    await this.#runningSave;
   }
 
   resume(): void {
@@ -118,7 +118,7 @@ export class SnapshotSaver {
     return policy.isDue && clock.nowMs() >= this.#retryAtMs;
   }
 
-  /** Captures the image before the first `await`, so that no later slot can affect it. */
+  /** Captures the state before the first `await`, so that no later slot can affect the snapshot. */
   async #run(membership: Membership, waiters: readonly Waiter[]): Promise<void> {
     const { clock, catalog, policy, state } = this.#context;
     const { executedThrough: slot, timeMs } = state;
@@ -133,7 +133,7 @@ export class SnapshotSaver {
       const location = catalog.store.locationOf(meta);
       if (existing === undefined) {
         this.#reportSaved(meta, location, clock.nowMs() - startMs);
-        // An existing snapshot may be a peer's copy, which says nothing about local execution.
+        // Only a new save is compared: an existing snapshot may have been downloaded from a peer.
         if (shouldCompare) this.#context.onComparisonSnapshot(meta);
       }
       for (const { resolve } of waiters) resolve({ meta, location });
@@ -149,25 +149,25 @@ export class SnapshotSaver {
       () => state.executedThrough === slot,
       'save-1 a snapshot holds the state immediately after its slot (P9)',
     );
-    const image = state.save();
+    const chunks = state.save();
     const throttle = new WriteThrottle(saveBytesPerSecondMax);
     reporter.report({ kind: 'saving', slot, bytes: 0 });
-    const meta = await saveImage(catalog.store, descriptor, image, {
+    const meta = await saveImage(catalog.store, descriptor, chunks, {
       isAborted: () => this.#isAborted,
       onWritten: (bytes) => reporter.report({ kind: 'saving', slot, bytes }),
-      throttle: (bytes) => this.#pause(throttle, bytes),
+      throttle: (bytes) => this.#waitForThrottle(throttle, bytes),
     });
     await catalog.onAdded();
     return meta;
   }
 
   /** Yields to the event loop at least once, and for as long as the rate limit requires. */
-  async #pause(throttle: WriteThrottle, bytes: number): Promise<void> {
+  async #waitForThrottle(throttle: WriteThrottle, bytes: number): Promise<void> {
     const { clock } = this.#context;
     throttle.recordWrite(bytes, clock.nowMs());
     do {
       const waitMs = Math.min(Math.ceil(throttle.waitMs(clock.nowMs())), sleepMsMax);
-      await (waitMs === 0 ? nextTurn(clock) : sleep(clock, waitMs));
+      await (waitMs === 0 ? yieldToEventLoop(clock) : sleep(clock, waitMs));
     } while (throttle.waitMs(clock.nowMs()) > 0 && !this.#isAborted);
   }
 
@@ -198,7 +198,8 @@ const overloadedError = (): OverloadedError => {
   return new OverloadedError('saveCallersMax', reason);
 };
 
-const nextTurn = (clock: Clock): Promise<void> => new Promise((resolve) => clock.defer(resolve));
+const yieldToEventLoop = (clock: Clock): Promise<void> =>
+  new Promise((resolve) => clock.defer(resolve));
 
 const sleep = (clock: Clock, ms: number): Promise<void> =>
   new Promise((resolve) => {

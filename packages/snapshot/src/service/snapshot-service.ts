@@ -1,6 +1,6 @@
 /**
- * The application side of the snapshot layer, which owns the store. It loads a snapshot at startup,
- * saves when one is due, and handles the engine side's disk requests one at a time, in order.
+ * Owns the snapshot store, on the state machine's thread. Loads a snapshot at startup and saves
+ * when one is due. Also handles, in order, the disk requests of the engine (which runs Paxos).
  */
 import { invariant } from '@rsl/contracts';
 import { DivergedError } from '@rsl/core';
@@ -30,7 +30,7 @@ import { ReaderPool } from './reader-pool.ts';
 import { SavePolicy } from './save-policy.ts';
 import { SnapshotSaver, type SavedSnapshot } from './snapshot-saver.ts';
 
-/** The engine side never has this many requests outstanding. */
+/** The engine never has this many requests outstanding. */
 const queuedRequestsMax = 4_096;
 
 /** Requests that need no disk I/O, and so bypass the queue. */
@@ -71,10 +71,10 @@ export class SnapshotService implements ApplicationLayer {
   #queueLength = 0;
   /** No snapshot was loaded at startup, and the log is truncated. */
   #isAwaitingSnapshot = false;
-  /** Startup has finished trying snapshots, so the catalog holds only those it did not reject. */
-  #hasLoaded = false;
+  /** Startup has finished choosing a snapshot, and has quarantined those found to be corrupt. */
+  #isStartupLoadDone = false;
   #closing: Promise<void> | undefined;
-  /** Replayed bytes not yet reported. Undefined once the engine side is running. */
+  /** Log bytes replayed at startup but not yet reported. Undefined once the engine is running. */
   #replayedBytes: number | undefined = 0;
 
   constructor(store: SnapshotStore, options: SaveOptions, context: PortContext) {
@@ -99,7 +99,7 @@ export class SnapshotService implements ApplicationLayer {
       if (membership.number !== emptyMembership.number) replica.setMembership(membership);
     }
     const partialCopy = await catalog.store.findPartialCopy();
-    this.#hasLoaded = true;
+    this.#isStartupLoadDone = true;
     this.#respond({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
     if (result.kind !== 'awaiting-snapshot') return;
     this.#isAwaitingSnapshot = true;
@@ -107,7 +107,7 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   onExecuted(slot: Slot, value: Value): void {
-    const { replica, saver } = this.#started;
+    const { replica, saver } = this.#startedComponents;
     this.#countReplayed(slot, value.bytes.length);
     this.#policy.onExecuted(slot, value.bytes.length, replica.state.timeMs);
     this.#appliedMembership.onExecuted(slot, value);
@@ -125,7 +125,7 @@ export class SnapshotService implements ApplicationLayer {
     );
     this.#queue = this.#queue
       .then(() => (this.#closing === undefined ? this.#handleQueued(request) : undefined))
-      .catch((cause: unknown) => this.#started.replica.fail(toError(cause)))
+      .catch((cause: unknown) => this.#startedComponents.replica.fail(toError(cause)))
       .finally(() => {
         this.#queueLength -= 1;
       });
@@ -138,7 +138,7 @@ export class SnapshotService implements ApplicationLayer {
 
   /** If no slot has been executed yet, waits for the first. */
   saveNow(): Promise<SavedSnapshot> {
-    return this.#started.saver.saveNow();
+    return this.#startedComponents.saver.saveNow();
   }
 
   pauseSaving(): void {
@@ -163,7 +163,7 @@ export class SnapshotService implements ApplicationLayer {
     return this.#store.open(meta);
   }
 
-  get #started(): Components {
+  get #startedComponents(): Components {
     if (this.#components === undefined) throw new Error('the snapshot service is not started');
     return this.#components;
   }
@@ -175,7 +175,7 @@ export class SnapshotService implements ApplicationLayer {
     const reporter = new ProgressReporter(onProgress, logger);
     const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
       // Not during startup: the engine would truncate the log for snapshots that may be corrupt.
-      if (this.#hasLoaded) this.#respond({ kind: 'snapshots', snapshots });
+      if (this.#isStartupLoadDone) this.#respond({ kind: 'snapshots', snapshots });
     });
     const saver = new SnapshotSaver({
       appliedMembership: this.#appliedMembership,
@@ -199,15 +199,15 @@ export class SnapshotService implements ApplicationLayer {
 
   #respond(response: SnapshotResponse | undefined): void {
     if (response === undefined || this.#closing !== undefined) return;
-    this.#started.replica.respond(response);
+    this.#startedComponents.replica.respond(response);
   }
 
   #handleImmediate(request: ImmediateRequest): void {
-    const { catalog, reporter, saver } = this.#started;
+    const { catalog, reporter, saver } = this.#startedComponents;
     switch (request.kind) {
       case 'membership-changed':
         this.#appliedMembership.onMembershipChanged(request);
-        this.#stagger(request.membership);
+        this.#staggerSaves(request.membership);
         return saver.saveIfDue();
       case 'leadership-changed':
         this.#policy.setLeader(request.isLeader);
@@ -225,7 +225,7 @@ export class SnapshotService implements ApplicationLayer {
     }
   }
 
-  #stagger({ members }: Membership): void {
+  #staggerSaves({ members }: Membership): void {
     const ids = members.map(({ id }) => id).sort((a, b) => a - b);
     this.#policy.stagger(Math.max(0, ids.indexOf(this.#context.self)), Math.max(1, ids.length));
   }
@@ -234,7 +234,7 @@ export class SnapshotService implements ApplicationLayer {
     const isBackup = membership.number === emptyMembership.number;
     this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
     this.#policy.onSaved(slot, replica.state.timeMs);
-    if (!isBackup) return this.#stagger(membership);
+    if (!isBackup) return this.#staggerSaves(membership);
     const { group: from } = membership;
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
     // A restored backup has no membership and cannot be served, so save a regular snapshot.
@@ -242,7 +242,7 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   async #handleQueued(request: Exclude<SnapshotRequest, ImmediateRequest>): Promise<void> {
-    const { copyWriter, readers } = this.#started;
+    const { copyWriter, readers } = this.#startedComponents;
     switch (request.kind) {
       case 'read':
         return this.#read(request);
@@ -271,10 +271,10 @@ export class SnapshotService implements ApplicationLayer {
     this.#replayedBytes = 0;
   }
 
-  /** Quarantines every local snapshot, or a restart would reproduce the diverged state. */
+  /** Before stopping, quarantines every snapshot, or a restart would reload the diverged state. */
   async #onDiverged(request: SnapshotRequest & { kind: 'diverged' }): Promise<void> {
     const { others, slot, verdict } = request;
-    const { replica, catalog, saver, reporter } = this.#started;
+    const { replica, catalog, saver, reporter } = this.#startedComponents;
     const { logger } = this.#context;
     const error = new DivergedError(slot, verdict, others);
     const shouldStop = verdict === 'here' && this.#options.onDiverged === 'stop';
@@ -283,14 +283,14 @@ export class SnapshotService implements ApplicationLayer {
     reporter.report({ kind: 'diverged', slot, verdict, others, error });
     if (!shouldStop) return;
     await saver.suspend();
-    // Only the last quarantined file is retained, and the newest is best for diagnosis.
+    // Oldest first: each quarantined file replaces the last, and the newest is best for diagnosis.
     for (const meta of catalog.snapshots.toReversed()) await catalog.quarantine(meta, error);
     replica.fail(error);
   }
 
   async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
     const { digest, requestId } = request;
-    const { readers } = this.#started;
+    const { readers } = this.#startedComponents;
     try {
       this.#respond({ kind: 'read', requestId, bytes: await readers.read(request) });
     } catch (error) {
@@ -305,25 +305,25 @@ export class SnapshotService implements ApplicationLayer {
 
   /** Handles a missing or corrupt snapshot. If it was the newest, saves a replacement. */
   async #onSnapshotLost(meta: SnapshotMeta, error: Error | undefined): Promise<void> {
-    const { catalog } = this.#started;
+    const { catalog } = this.#startedComponents;
     const isNewest = catalog.snapshots[0]?.digest === meta.digest;
     if (error !== undefined) await catalog.quarantine(meta, error);
-    // An older snapshot may just have been discarded, but the newest never is.
+    // An older snapshot may be gone because retention just deleted it. The newest never is.
     else if (isNewest) await catalog.onLost(meta);
     if (!isNewest) return;
     this.#policy.markMissing();
-    this.#started.saver.saveIfDue();
+    this.#startedComponents.saver.saveIfDue();
   }
 
   async #commit(): Promise<void> {
-    const { copyWriter, catalog } = this.#started;
+    const { copyWriter, catalog } = this.#startedComponents;
     const response = await copyWriter.commit();
     this.#respond(response);
     if (response?.kind === 'copied') await catalog.onAdded();
   }
 
   async #install({ digest }: SnapshotMeta): Promise<void> {
-    const { replica, catalog, loader, saver } = this.#started;
+    const { replica, catalog, loader, saver } = this.#startedComponents;
     const meta = catalog.findByDigest(digest);
     if (meta === undefined) {
       return this.#respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });

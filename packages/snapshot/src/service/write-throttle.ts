@@ -5,8 +5,8 @@ const creditMsMax = 20;
 
 export class WriteThrottle {
   readonly #bytesPerMs: number;
-  /** When the bytes written so far will be within the rate. */
-  #untilMs = -Infinity;
+  /** The time at which the bytes written so far no longer exceed the rate limit. */
+  #nextWriteAtMs = -Infinity;
 
   /** 0 means unlimited. */
   constructor(bytesPerSecondMax: number) {
@@ -14,11 +14,12 @@ export class WriteThrottle {
   }
 
   recordWrite(bytes: number, nowMs: number): void {
-    this.#untilMs = Math.max(this.#untilMs, nowMs - creditMsMax) + bytes / this.#bytesPerMs;
+    this.#nextWriteAtMs =
+      Math.max(this.#nextWriteAtMs, nowMs - creditMsMax) + bytes / this.#bytesPerMs;
   }
 
   /** How long the next write must wait. */
   waitMs(nowMs: number): number {
-    return Math.max(0, this.#untilMs - nowMs);
+    return Math.max(0, this.#nextWriteAtMs - nowMs);
   }
 }

@@ -10,11 +10,11 @@ import {
 } from './file-format.ts';
 
 /** The fastest deflate level, because a save competes with commands for CPU time. */
-const level = 1;
+const deflateLevel = 1;
 
 /**
- * Writes consecutive prefixed chunks, starting with chunk number `first`. A deflated chunk occupies
- * only the start of its range; the rest is a hole, which takes no disk space.
+ * Writes consecutive chunks, each with its length and checksum prefix, starting at chunk number
+ * `first`. A deflated chunk fills only the start of its range; the rest is a sparse-file hole.
  */
 export async function writeChunks(
   file: OpenFile,
@@ -36,31 +36,32 @@ export async function writeChunks(
 
 /** Returns the content unchanged if deflating does not shrink it. */
 async function compress(content: Uint8Array): Promise<Uint8Array> {
-  const stored = await promisify(deflateRaw)(content, { level });
+  const stored = await promisify(deflateRaw)(content, { level: deflateLevel });
   return stored.length < content.length ? stored : content;
 }
 
 /**
- * Reads and verifies chunk `number` of a snapshot with `bytes` of content. Returns undefined if the
- * chunk is corrupt. Reuses `memory` if it has the right length; otherwise allocates a new buffer.
+ * Reads and verifies chunk `number` of a snapshot whose content is `bytes` long. Returns undefined
+ * if the chunk is corrupt. Reads into `reusableBuffer` if it has the right length.
  */
 export async function readChunk(
   file: OpenFile,
   offsets: ChunkOffsets,
   { bytes, number }: { readonly number: number; readonly bytes: number },
-  memory?: Uint8Array,
+  reusableBuffer?: Uint8Array,
 ): Promise<Uint8Array | undefined> {
   const contentBytes = offsets.chunkLength(number, bytes) - chunkPrefixBytes;
   const prefix = new Uint8Array(chunkPrefixBytes);
-  const buffer = memory?.length === contentBytes ? memory : allocateUninitialized(contentBytes);
-  const restBytes =
+  const buffer =
+    reusableBuffer?.length === contentBytes ? reusableBuffer : allocateUninitialized(contentBytes);
+  const bytesAfterPrefix =
     (await file.read([prefix, buffer], offsets.chunkOffset(number))) - chunkPrefixBytes;
-  const stored = decodeChunk(number, prefix, buffer.subarray(0, Math.max(0, restBytes)));
+  const stored = decodeChunk(number, prefix, buffer.subarray(0, Math.max(0, bytesAfterPrefix)));
   if (stored === undefined || stored.length === contentBytes) return stored;
   return offsets.compression === 'deflate' ? decompress(stored, contentBytes) : undefined;
 }
 
-/** Safe, since it is returned only when fully overwritten. `Buffer.slice` would not copy. */
+/** Safe, as callers see only overwritten bytes. Not a `Buffer`, whose `slice` would not copy. */
 const allocateUninitialized = (bytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
 
@@ -68,7 +69,7 @@ async function decompress(stored: Uint8Array, bytes: number): Promise<Uint8Array
   try {
     const content = await promisify(inflateRaw)(stored, { maxOutputLength: bytes });
     if (content.length !== bytes) return undefined;
-    // Return a plain Uint8Array (`Buffer.slice` would not copy) that is not part of a zlib pool.
+    // Avoid returning a `Buffer`, whose `slice` does not copy, or memory shared with zlib's pool.
     const ownsBuffer = content.buffer.byteLength === bytes;
     return ownsBuffer ? new Uint8Array(content.buffer) : new Uint8Array(content);
   } catch {

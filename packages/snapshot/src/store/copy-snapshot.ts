@@ -47,7 +47,7 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
  */
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];
-  // A restored backup has no membership, so it is compatible with any group.
+  // A snapshot restored from a backup has no membership, so it is compatible with any group.
   if (Math.min(a.number, b.number) <= emptyMembership.number || a.group === b.group) return;
   const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
   throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);

@@ -5,7 +5,7 @@
 import type { FileHandle } from 'node:fs/promises';
 import { allocateAlignedBytes, directBlockBytes } from '@rsl/storage/direct-io';
 
-/** Bounds how long one write can delay a log on the same disk. */
+/** Bounds how long one write can delay the Paxos log, if that is on the same disk. */
 export const directBytesMax = 256 * 1024;
 /** Smaller writes are not worth the two extra system calls for their unaligned ends. */
 const directBytesMin = 64 * 1024;
@@ -18,15 +18,15 @@ interface WriteResult {
   readonly bytesWritten: number;
 }
 
-/** One file with two handles. Allows one write at a time, and writes may be short. */
+/** One file with a buffered and a direct handle. Allows one write at a time; it may be partial. */
 export class DirectFile implements WritableHandle {
-  readonly #cached: WritableHandle;
+  readonly #buffered: WritableHandle;
   readonly #direct: WritableHandle;
   #alignedBuffer: Uint8Array | undefined;
   #isDirectUnsupported = false;
 
-  constructor(cached: WritableHandle, direct: WritableHandle) {
-    this.#cached = cached;
+  constructor(buffered: WritableHandle, direct: WritableHandle) {
+    this.#buffered = buffered;
     this.#direct = direct;
   }
 
@@ -37,10 +37,10 @@ export class DirectFile implements WritableHandle {
     position: number,
   ): Promise<WriteResult> {
     if (this.#isDirectUnsupported || length < directBytesMin) {
-      return this.#cached.write(bytes, offset, length, position);
+      return this.#buffered.write(bytes, offset, length, position);
     }
-    const skew = position % directBlockBytes;
-    if (skew > 0) return this.#cached.write(bytes, offset, directBlockBytes - skew, position);
+    const excess = position % directBlockBytes;
+    if (excess > 0) return this.#buffered.write(bytes, offset, directBlockBytes - excess, position);
     const alignedBytes = Math.min(directBytesMax, length - (length % directBlockBytes));
     this.#alignedBuffer ??= allocateAlignedBytes(directBytesMax);
     this.#alignedBuffer.set(bytes.subarray(offset, offset + alignedBytes));
@@ -50,7 +50,7 @@ export class DirectFile implements WritableHandle {
       // EINVAL means that the disk needs a larger alignment, so fall back to buffered writes.
       if ((error as NodeJS.ErrnoException).code !== 'EINVAL') throw error;
       this.#isDirectUnsupported = true;
-      return this.#cached.write(bytes, offset, length, position);
+      return this.#buffered.write(bytes, offset, length, position);
     }
   }
 
@@ -58,7 +58,7 @@ export class DirectFile implements WritableHandle {
     try {
       await this.#direct.close();
     } finally {
-      await this.#cached.close();
+      await this.#buffered.close();
     }
   }
 }

@@ -6,11 +6,12 @@
  *        8      4  length of the header JSON, at most 1 MiB
  *       12      4  CRC-32 of the header JSON
  *       16      …  header: { version, group, slot, layout, chunkBytes, membership } as UTF-8 JSON,
- *                  zero-padded to a multiple of 4,096. Version 2 adds { compression }
- *        …      …  chunks: length (4), CRC-32 of the chunk number (4 bytes) and data (4), data.
+ *                  zero-padded to a multiple of 4,096. Version 2 adds { compression }. `layout` is
+ *                  the format version of the content
+ *        …      …  chunks: length (4), CRC-32 (4) over the 4-byte chunk number and the data, data.
  *                  All but the last hold `chunkBytes` of content, and none is empty. In version 2,
- *                  a chunk shorter than its content is deflated and followed by a hole, so that
- *                  offsets do not depend on the content
+ *                  data shorter than its content is deflated, and is followed by a sparse-file hole
+ *                  so that offsets do not depend on the content
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
  *    end−40     32  SHA-256 of the content
@@ -197,15 +198,15 @@ export class ChunkOffsets {
     return this.#start + number * (chunkPrefixBytes + this.chunkBytes);
   }
 
-  /** The space that the chunk occupies, including its prefix. `bytes` is the content length. */
+  /** The space that the chunk occupies, with its prefix. `bytes` is the total content length. */
   chunkLength(number: number, bytes: number): number {
     return chunkPrefixBytes + Math.min(this.chunkBytes, bytes - number * this.chunkBytes);
   }
 
   footerOffset(bytes: number): number {
-    const full = this.chunkIndexOf(bytes);
-    const rest = bytes - full * this.chunkBytes;
-    return this.chunkOffset(full) + (rest === 0 ? 0 : chunkPrefixBytes + rest);
+    const fullChunks = this.chunkIndexOf(bytes);
+    const rest = bytes - fullChunks * this.chunkBytes;
+    return this.chunkOffset(fullChunks) + (rest === 0 ? 0 : chunkPrefixBytes + rest);
   }
 }
 

@@ -62,8 +62,8 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #deleter: ThrottledDeleter;
   /** Readers that are being opened, and so are not in `#readers` yet. */
   #pendingOpens = 0;
-  #creating: SnapshotWriter | 'opening' | undefined;
-  #copying: SnapshotWriter | 'opening' | undefined;
+  #saveWriter: SnapshotWriter | 'opening' | undefined;
+  #copyWriter: SnapshotWriter | 'opening' | undefined;
   #draftCount = 0;
   #lock: DirectoryLock | undefined;
   #isClosed = false;
@@ -115,27 +115,27 @@ export class FileSnapshotStore implements SnapshotStore {
 
   async create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter> {
     this.#assertOpen();
-    if (this.#creating !== undefined) throw busyError('create');
-    this.#creating = 'opening';
+    if (this.#saveWriter !== undefined) throw busyError('create');
+    this.#saveWriter = 'opening';
     this.#draftCount += 1;
     const file = draftPath(this.#directory, this.#draftCount);
-    const onClosed = (): void => void (this.#creating = undefined);
+    const onClosed = (): void => void (this.#saveWriter = undefined);
     const options = {
       ...this.#writerOptions(descriptor, file),
       isDirect: this.#options.direct,
       onClosed,
     };
     const writer = await this.#openWriter(options, async () => false);
-    this.#creating = writer;
+    this.#saveWriter = writer;
     return writer;
   }
 
   async copy(meta: SnapshotMeta): Promise<SnapshotWriter> {
     this.#assertOpen();
-    if (this.#copying !== undefined) throw busyError('copy');
-    this.#copying = 'opening';
+    if (this.#copyWriter !== undefined) throw busyError('copy');
+    this.#copyWriter = 'opening';
     const file = copyPath(this.#directory, meta);
-    const onClosed = (): void => void (this.#copying = undefined);
+    const onClosed = (): void => void (this.#copyWriter = undefined);
     const { layout, membership, slot } = meta;
     const options: SnapshotWriterOptions = {
       ...this.#writerOptions({ slot, membership, layout }, file),
@@ -143,7 +143,7 @@ export class FileSnapshotStore implements SnapshotStore {
       onClosed,
     };
     const writer = await this.#openWriter(options, () => this.#prepareCopy(file));
-    this.#copying = writer;
+    this.#copyWriter = writer;
     return writer;
   }
 
@@ -200,7 +200,7 @@ export class FileSnapshotStore implements SnapshotStore {
     });
   }
 
-  /** Deletes a file, throttled if configured. The fsync also makes earlier deletions durable. */
+  /** Deletes a file, throttled if configured. The directory fsync covers earlier deletions too. */
   async #remove(slot: Slot): Promise<void> {
     const name = committedPath(this.#directory, slot);
     const isBeingRead =
@@ -232,7 +232,7 @@ export class FileSnapshotStore implements SnapshotStore {
     try {
       await this.#deleter.flush();
       for (const reader of this.#readers) await reader.close();
-      for (const writer of [this.#creating, this.#copying]) {
+      for (const writer of [this.#saveWriter, this.#copyWriter]) {
         if (typeof writer === 'object') await writer.suspend();
       }
     } finally {
@@ -244,7 +244,7 @@ export class FileSnapshotStore implements SnapshotStore {
     const files = this.#files;
     await files.makeDirectory(this.#directory);
     this.#lock = await files.lock(this.#directory);
-    // A crash may have come between a rename and its fsync, and the log is truncated on that basis.
+    // A crash may have left a snapshot's rename unsynced, and log truncation will rely on it.
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
     for (const name of names.filter(isDraftFileName)) await files.remove(this.#pathOf(name));
@@ -272,7 +272,7 @@ export class FileSnapshotStore implements SnapshotStore {
     const info = await readMetadata(file);
     if (info.header !== undefined) this.#checkGroup(info.header);
     if (!isReadable(info)) {
-      // Quarantining it would lose the state for an operator who returns to the newer version.
+      // Throw instead of quarantining, so that the newer software can still load the snapshot.
       if (info.isNewerVersion === true) throw newerVersionError(name);
       return undefined;
     }
@@ -309,7 +309,7 @@ export class FileSnapshotStore implements SnapshotStore {
     }
   }
 
-  /** Deletes all other partial copies, and returns whether `file` exists. */
+  /** Deletes all partial copies except `file`, and returns whether `file` exists. */
   async #prepareCopy(file: string): Promise<boolean> {
     return withStorageErrors(this.#directory, async () => {
       const names = (await this.#files.list(this.#directory)).filter(isCopyFileName);

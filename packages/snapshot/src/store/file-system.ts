@@ -110,7 +110,7 @@ class NodeFile implements OpenFile {
   async write(parts: readonly Uint8Array[], position: number): Promise<void> {
     let offset = position;
     for (const part of parts) {
-      // A short write is not an error. If there is an underlying cause, the next write reports it.
+      // A short write is not an error. If a full disk caused it, the next write reports that.
       for (let done = 0; done < part.length; ) {
         const remaining = part.length - done;
         const { bytesWritten } = await this.#writable.write(part, done, remaining, offset);

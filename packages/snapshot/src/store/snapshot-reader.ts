@@ -15,17 +15,17 @@ const noop = (): void => {};
 
 export class FileSnapshotReader implements SnapshotReader {
   readonly meta: SnapshotMeta;
-  readonly #name: string;
+  readonly #path: string;
   readonly #offsets: ChunkOffsets;
   readonly #onClosed: () => void;
   #file: OpenFile | undefined;
-  /** The last chunk read, and its content unless a caller has taken ownership of the buffer. */
-  #number = -1;
-  #content: Uint8Array | undefined;
+  /** The last chunk read. Its content is undefined once the buffer has been given to a caller. */
+  #lastNumber = -1;
+  #lastContent: Uint8Array | undefined;
   /** Reads in progress for the following chunks, since most access is sequential. */
-  readonly #ahead: Promise<Uint8Array>[] = [];
+  readonly #readAheads: Promise<Uint8Array>[] = [];
   /** A buffer that no caller has seen, reused for the next chunk to avoid garbage. */
-  #spare: Uint8Array | undefined;
+  #spareBuffer: Uint8Array | undefined;
   #queue: Promise<void> = Promise.resolve();
 
   constructor(
@@ -35,7 +35,7 @@ export class FileSnapshotReader implements SnapshotReader {
     offsets: ChunkOffsets,
     onClosed: () => void,
   ) {
-    this.#name = name;
+    this.#path = name;
     this.meta = meta;
     this.#file = file;
     this.#offsets = offsets;
@@ -54,7 +54,7 @@ export class FileSnapshotReader implements SnapshotReader {
     return this.#serialize(() => this.#close());
   }
 
-  /** Overlapping calls would consume each other's read-ahead. */
+  /** Runs calls one at a time, because overlapping calls would consume each other's read-ahead. */
   #serialize<T>(call: () => Promise<T>): Promise<T> {
     const result = this.#queue.then(call);
     this.#queue = result.then(noop, noop);
@@ -67,7 +67,7 @@ export class FileSnapshotReader implements SnapshotReader {
     const content = await this.#getChunk(number);
     const from = offset - number * this.#offsets.chunkBytes;
     if (from > 0 || bytesMax < content.length) return content.slice(from, from + bytesMax);
-    this.#content = undefined;
+    this.#lastContent = undefined;
     return content;
   }
 
@@ -78,7 +78,7 @@ export class FileSnapshotReader implements SnapshotReader {
       hash.update(await this.#getChunk(number));
     }
     if (hash.digest('hex') === digest) return;
-    throw new SnapshotCorruptError(this.#name, 0, 'the content does not match the digest');
+    throw new SnapshotCorruptError(this.#path, 0, 'the content does not match the digest');
   }
 
   async #close(): Promise<void> {
@@ -87,55 +87,55 @@ export class FileSnapshotReader implements SnapshotReader {
     if (file === undefined) return;
     await this.#dropReadAhead();
     this.#onClosed();
-    await withStorageErrors(this.#name, () => file.close());
+    await withStorageErrors(this.#path, () => file.close());
   }
 
   /** Returns a chunk, and starts read-ahead if access is sequential. */
   async #getChunk(number: number): Promise<Uint8Array> {
-    if (number === this.#number && this.#content !== undefined) return this.#content;
-    const isSequential = number === this.#number + 1;
-    this.#spare = this.#content;
-    this.#content = undefined;
+    if (number === this.#lastNumber && this.#lastContent !== undefined) return this.#lastContent;
+    const isSequential = number === this.#lastNumber + 1;
+    this.#spareBuffer = this.#lastContent;
+    this.#lastContent = undefined;
     // If this read fails, the next one must not count as sequential.
-    this.#number = NaN;
+    this.#lastNumber = NaN;
     // After a seek or a failure, the read-ahead is for the wrong chunks.
     if (!isSequential) await this.#dropReadAhead();
-    const content = await (this.#ahead.shift() ?? this.#fetchChunk(number));
-    this.#content = content;
-    this.#number = number;
-    if (isSequential) this.#readAhead();
+    const content = await (this.#readAheads.shift() ?? this.#fetchChunk(number));
+    this.#lastContent = content;
+    this.#lastNumber = number;
+    if (isSequential) this.#startReadAhead();
     return content;
   }
 
-  #readAhead(): void {
+  #startReadAhead(): void {
     const { chunkBytes } = this.#offsets;
     const chunksMax = Math.max(1, Math.min(aheadChunksMax, Math.floor(aheadBytesMax / chunkBytes)));
-    while (this.#ahead.length < chunksMax) {
-      const number = this.#number + 1 + this.#ahead.length;
+    while (this.#readAheads.length < chunksMax) {
+      const number = this.#lastNumber + 1 + this.#readAheads.length;
       if (number * chunkBytes >= this.meta.bytes) return;
       const chunk = this.#fetchChunk(number);
       // A failure is reported when the chunk is requested.
       chunk.catch(noop);
-      this.#ahead.push(chunk);
+      this.#readAheads.push(chunk);
     }
   }
 
   /** Waits for the read-ahead to finish, and discards its results and errors. */
   async #dropReadAhead(): Promise<void> {
-    await Promise.allSettled(this.#ahead.splice(0));
+    await Promise.allSettled(this.#readAheads.splice(0));
   }
 
   async #fetchChunk(number: number): Promise<Uint8Array> {
     const file = this.#file;
     if (file === undefined) throw new Error('the snapshot reader is closed');
     const { bytes } = this.meta;
-    const memory = this.#spare;
-    this.#spare = undefined;
-    const content = await withStorageErrors(this.#name, () =>
-      readChunk(file, this.#offsets, { number, bytes }, memory),
+    const spareBuffer = this.#spareBuffer;
+    this.#spareBuffer = undefined;
+    const content = await withStorageErrors(this.#path, () =>
+      readChunk(file, this.#offsets, { number, bytes }, spareBuffer),
     );
     if (content !== undefined) return content;
     const position = this.#offsets.chunkOffset(number);
-    throw new SnapshotCorruptError(this.#name, position, `chunk ${number} fails its checksum`);
+    throw new SnapshotCorruptError(this.#path, position, `chunk ${number} fails its checksum`);
   }
 }

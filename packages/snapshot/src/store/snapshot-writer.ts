@@ -17,14 +17,14 @@ import {
 } from './file-format.ts';
 
 const MiB = 1024 * 1024;
-/** Chunks are written in batches of this size (at least one chunk) while the next is filled. */
+/** Limits for a batch: the chunks (at least one) that are written while the next batch fills. */
 const batchChunksMax = 4;
 const batchBytesMax = MiB;
 /**
- * The bytes between fsyncs. One step is synced while the next is written, so a log on the same disk
- * waits for at most two. Copies use larger steps, because the group is a replica short meanwhile.
+ * The bytes between fsyncs. One interval is synced while the next is written, so the Paxos log on
+ * the same disk waits for at most two. Copies from a peer sync less often, to catch up sooner.
  */
-const stepBytes = { save: 2 * MiB, copy: 8 * MiB };
+const syncIntervalBytes = { save: 2 * MiB, copy: 8 * MiB };
 
 export interface SnapshotWriterOptions {
   readonly files: FileSystem;
@@ -34,7 +34,7 @@ export interface SnapshotWriterOptions {
   readonly target: string;
   readonly directory: string;
   readonly header: SnapshotHeader;
-  /** For a copy, the snapshot that the result must match. */
+  /** When copying an existing snapshot, the size and digest that the result must match. */
   readonly expected?: SnapshotMeta;
   /** Bypasses the page cache. */
   readonly isDirect?: boolean;
@@ -52,7 +52,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   #batch: Buffer;
   #spareBatch: Buffer | undefined;
   /** The number of the batch's first chunk. */
-  #batchFirst = 0;
+  #batchFirstChunk = 0;
   /** The size of the batch's complete chunks, including their prefixes. */
   #batchBytes = 0;
   /** The content bytes in the incomplete chunk that follows them. */
@@ -60,13 +60,13 @@ export class FileSnapshotWriter implements SnapshotWriter {
   #chunkCount = 0;
   /** The write of the previous batch. */
   #writing: Promise<void> = Promise.resolve();
-  /** The previous step's fsync. The kernel reports a failure only once, so fsyncs never overlap. */
+  /** The latest fsync. The kernel reports a failure only once, so fsyncs must never overlap. */
   #syncing: Promise<void> = Promise.resolve();
   #hasSyncFailed = false;
   /** Bytes written since that fsync started. */
   #unsyncedBytes = 0;
   /** An fsync is pending or has failed, so data that reads back correctly may not be on disk. */
-  #isInDoubt = false;
+  #isDurabilityInDoubt = false;
 
   private constructor(options: SnapshotWriterOptions) {
     this.#options = options;
@@ -118,10 +118,10 @@ export class FileSnapshotWriter implements SnapshotWriter {
       const problem = 'the copy does not match its digest and was deleted; use another source';
       throw new SnapshotCorruptError(name, 0, problem);
     }
-    const end = encodeFooter(this.#headerBytes, { bytes, digest });
+    const footer = encodeFooter(this.#headerBytes, { bytes, digest });
     await withStorageErrors(name, async () => {
-      await this.#openFile.write([end], this.#offsets.footerOffset(bytes));
-      this.#isInDoubt = true;
+      await this.#openFile.write([footer], this.#offsets.footerOffset(bytes));
+      this.#isDurabilityInDoubt = true;
       await this.#openFile.sync();
       await this.#close();
       await files.rename(name, target);
@@ -146,8 +146,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
     if (this.#file === undefined) return;
     // A failed write is harmless here, because resuming verifies the file.
     await this.#flushBatch().catch(() => {});
-    await this.#settle();
-    if (this.#isInDoubt) return this.abort();
+    await this.#waitForPendingIo();
+    if (this.#isDurabilityInDoubt) return this.abort();
     await withStorageErrors(this.#options.file, () => this.#close());
   }
 
@@ -158,13 +158,13 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   /** Waits for the pending write and fsync, ignoring their errors. */
-  async #settle(): Promise<void> {
+  async #waitForPendingIo(): Promise<void> {
     await this.#writing.catch(() => {});
     await this.#syncing.catch(() => {});
   }
 
   async #close(): Promise<void> {
-    await this.#settle();
+    await this.#waitForPendingIo();
     const file = this.#file;
     this.#file = undefined;
     this.#options.onClosed();
@@ -180,15 +180,15 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   /**
-   * Accepts the valid full chunks at the start of the file, and truncates the rest. The last two
-   * steps are rewritten, because the previous process may have died before seeing their fsync fail.
+   * Accepts the valid full chunks at the start of the file, and truncates the rest. Rewrites the
+   * last two sync intervals, whose fsync may have failed just before the previous process died.
    * Such data reads back correctly from the page cache, but no later fsync would write it to disk.
    */
   async #resume(file: OpenFile): Promise<void> {
     const { expected } = this.#options;
     const header = await readBytesAt(file, 0, this.#headerBytes.length);
     if (Buffer.compare(header, this.#headerBytes) !== 0) return file.truncate(0);
-    const durableBytes = (await file.length()) - 2 * (stepBytes.copy + this.#batch.length);
+    const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
     const fullChunks = this.#offsets.chunkIndexOf(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
       const chunk = { number: this.#chunkCount, bytes: Infinity };
@@ -199,7 +199,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
       this.#hash.update(content);
       this.#chunkCount += 1;
     }
-    this.#batchFirst = this.#chunkCount;
+    this.#batchFirstChunk = this.#chunkCount;
     await file.truncate(this.#offsets.chunkOffset(this.#chunkCount));
   }
 
@@ -232,20 +232,20 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /** Waits for the previous batch, starts writing this one, and swaps the buffers. */
   async #flushBatch(): Promise<void> {
     await this.#writing;
-    // Stop at once after a failed fsync, because resuming rewrites only the last two steps.
+    // Throw at once after a failed fsync, because resuming rewrites only two sync intervals.
     if (this.#hasSyncFailed) await this.#syncing;
     if (this.#batchBytes === 0) return;
     const batch = this.#batch.subarray(0, this.#batchBytes);
-    this.#writing = this.#writeBatch(batch, this.#batchFirst);
+    this.#writing = this.#writeBatch(batch, this.#batchFirstChunk);
     this.#writing.catch(() => {});
     [this.#batch, this.#spareBatch] = [this.#spareBatch ?? this.#newBatch(), this.#batch];
-    this.#batchFirst = this.#chunkCount;
+    this.#batchFirstChunk = this.#chunkCount;
     this.#batchBytes = 0;
   }
 
   async #writeBatch(batch: Uint8Array, first: number): Promise<void> {
     const { file, expected } = this.#options;
-    const bytesMax = expected === undefined ? stepBytes.save : stepBytes.copy;
+    const bytesMax = expected === undefined ? syncIntervalBytes.save : syncIntervalBytes.copy;
     await withStorageErrors(file, () => writeChunks(this.#openFile, this.#offsets, first, batch));
     this.#unsyncedBytes += batch.length;
     if (this.#unsyncedBytes >= bytesMax) {
@@ -258,8 +258,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   async #sync(): Promise<void> {
-    this.#isInDoubt = true;
+    this.#isDurabilityInDoubt = true;
     await this.#openFile.sync();
-    this.#isInDoubt = false;
+    this.#isDurabilityInDoubt = false;
   }
 }

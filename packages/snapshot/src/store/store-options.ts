@@ -7,7 +7,7 @@ import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts
 export interface FileSnapshotsOptions {
   /**
    * The unit of checksumming and reading: 512 bytes to 16 MiB, defaults to 1 MiB. Snapshots with
-   * other sizes stay readable. Up to four chunks, totaling 1 MiB, are compressed in parallel.
+   * other sizes stay readable. Up to four chunks are compressed in parallel if they fit in 1 MiB.
    */
   readonly chunkBytes?: number;
   /**
@@ -16,8 +16,9 @@ export interface FileSnapshotsOptions {
    */
   readonly compression?: Compression;
   /**
-   * Saves with `O_DIRECT` where supported, so a large save does not evict the page cache. It is
-   * still fsynced. Copies stay buffered, as they are usually loaded next. Defaults to false.
+   * Saves with `O_DIRECT` where supported, so a large save does not evict the page cache. The file
+   * is still fsynced. Snapshots downloaded from peers stay buffered, as they are usually loaded
+   * next. Defaults to false.
    */
   readonly direct?: boolean;
   /**

@@ -1,6 +1,6 @@
 /**
  * Frees a deleted snapshot's disk space gradually. A file system mounted with `discard` trims each
- * freed block, which stalls a log on the same disk. Based on RocksDB's DeleteScheduler.
+ * freed block, which stalls the Paxos log on the same disk. Based on RocksDB's DeleteScheduler.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OpenFile } from './file-system.ts';
@@ -10,7 +10,7 @@ const stepMs = 25;
 export class ThrottledDeleter {
   readonly #stepBytes: number;
   readonly #onError: (error: unknown) => void;
-  /** The file being freed gradually. Any earlier file is freed at once. */
+  /** The latest file, which is freed gradually. Queuing another frees the rest of it at once. */
   #file: OpenFile | undefined;
   #done: Promise<unknown> = Promise.resolve();
 

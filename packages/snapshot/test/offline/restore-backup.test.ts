@@ -34,7 +34,7 @@ async function createBackup() {
 const restore = (backup: string, to = createTempDirectory()) =>
   restoreBackup({ backup, to, group: 'new', self: 1 });
 
-test('a restored backup preserves the state, sessions and group time', async () => {
+test('a restored backup preserves the state, sessions and replicated time', async () => {
   const { directory, file, standalone, machine, session, slot } = await createBackup();
   const restored = await restore(directory);
   expect(await restore(file)).toMatchObject({ initialState: restored.initialState });

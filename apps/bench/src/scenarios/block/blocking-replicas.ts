@@ -12,8 +12,9 @@ export interface BlockingReplicasOptions {
 
 export interface BlockingReplicaStatus {
   readonly leader: number | undefined;
+  /** The round of the current ballot. It increases with each election. */
   readonly round: number;
-  /** The number of log appends. Each makes the votes of one turn durable. */
+  /** The number of log appends. One append may make several votes durable. */
   readonly appends: number;
   readonly framesSent: number;
   readonly executedThrough: number;
@@ -37,16 +38,16 @@ function createCounter(id: number) {
   });
 }
 
-interface Member {
+interface LocalReplica {
   readonly replica: Replica<BlockCommand, number>;
   readonly encodedAdd: Uint8Array;
   probe?: LatencyProbe;
 }
 
-/** One replica per group. The parent process calls these methods. */
+/** Holds this process's replica of each group. The parent process calls these methods. */
 export class BlockingReplicas {
   readonly #options: BlockingReplicasOptions;
-  readonly #groups = new Map<string, Member>();
+  readonly #groups = new Map<string, LocalReplica>();
 
   constructor(options: BlockingReplicasOptions) {
     this.#options = options;
@@ -69,45 +70,45 @@ export class BlockingReplicas {
   }
 
   async bootstrap(group: string, members: readonly PeerAddress[]): Promise<void> {
-    await this.#memberOf(group).replica.bootstrap(members);
+    await this.#replicaIn(group).replica.bootstrap(members);
   }
 
   status(group: string): BlockingReplicaStatus {
-    const { ballot, counters, executedThrough, leader } = this.#memberOf(group).replica.status();
+    const { ballot, counters, executedThrough, leader } = this.#replicaIn(group).replica.status();
     const { appends = 0, framesSent = 0 } = counters;
     return { leader, round: ballot.round, appends, framesSent, executedThrough };
   }
 
   startProbe(group: string): void {
-    const member = this.#memberOf(group);
-    member.probe = new LatencyProbe(member.replica);
+    const local = this.#replicaIn(group);
+    local.probe = new LatencyProbe(local.replica);
   }
 
   stopProbe(group: string): ProbeStats {
-    const { probe } = this.#memberOf(group);
+    const { probe } = this.#replicaIn(group);
     if (probe === undefined) throw new Error(`group ${group} has no probe; call startProbe first`);
     return probe.stop();
   }
 
   async block(group: string, ms: number): Promise<void> {
     const command = { kind: 'block', id: this.#options.id, ms } as const;
-    await this.#memberOf(group).replica.propose(command, { timeoutMs: ms + 60_000 });
+    await this.#replicaIn(group).replica.propose(command, { timeoutMs: ms + 60_000 });
   }
 
   measureThroughput(group: string, ms: number): Promise<number> {
-    const { encodedAdd, replica } = this.#memberOf(group);
+    const { encodedAdd, replica } = this.#replicaIn(group);
     return measureThroughput(replica, encodedAdd, ms);
   }
 
   async close(group: string): Promise<void> {
-    const { replica } = this.#memberOf(group);
+    const { replica } = this.#replicaIn(group);
     this.#groups.delete(group);
     await replica.close();
   }
 
-  #memberOf(group: string): Member {
-    const member = this.#groups.get(group);
-    if (member === undefined) throw new Error(`group ${group} is not open; call open first`);
-    return member;
+  #replicaIn(group: string): LocalReplica {
+    const local = this.#groups.get(group);
+    if (local === undefined) throw new Error(`group ${group} is not open; call open first`);
+    return local;
   }
 }

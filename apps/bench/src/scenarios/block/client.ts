@@ -1,4 +1,4 @@
-/** The two loads of `block`: a light one that measures latency, and a saturating one. */
+/** The loads of `rsl-bench block`: a light one to measure latency, and one for peak throughput. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
 import { roundTo } from '../../math.ts';
@@ -8,6 +8,7 @@ const timeoutMs = 60_000;
 const commandsPerCall = 1_000;
 const callsInFlight = 20;
 
+/** `add` increments a counter. `block` stalls the state machine of replica `id` for `ms`. */
 export type BlockCommand =
   | { readonly kind: 'add' }
   | { readonly kind: 'block'; readonly id: number; readonly ms: number };
@@ -57,20 +58,20 @@ export class LatencyProbe {
 /** Saturates the replica with small commands, and returns commands per second. */
 export async function measureThroughput(
   replica: Replica<BlockCommand, number>,
-  encoded: Uint8Array,
+  encodedCommand: Uint8Array,
   ms: number,
 ): Promise<number> {
-  const commands = Array.from({ length: commandsPerCall }, () => encoded);
+  const commands = Array.from({ length: commandsPerCall }, () => encodedCommand);
   let completed = 0;
   let isRunning = true;
   const proposeBatch = (): void => {
     let remaining = commands.length;
-    const onSettled = (): void => {
+    const onCompleted = (): void => {
       completed += 1;
       remaining -= 1;
       if (remaining === 0 && isRunning) proposeBatch();
     };
-    replica.proposeMany(commands, { result: onSettled, error: onSettled }, { timeoutMs });
+    replica.proposeMany(commands, { result: onCompleted, error: onCompleted }, { timeoutMs });
   };
   for (let i = 0; i < callsInFlight; i += 1) proposeBatch();
   await sleep(1_000);

@@ -1,6 +1,7 @@
 /**
- * `rsl-bench block`: blocks one group's state machine in the process that leads two groups. With
- * engine threads, neither leader may change, and the other replicas must keep serving commands.
+ * `rsl-bench block`: one process leads two groups, and the state machine of one group blocks. If
+ * consensus runs on worker threads (`isolation: 'thread'`), neither group may change its leader,
+ * and the other replicas must keep serving commands.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +18,7 @@ import { MultiProcessGroup, type ProcessesById } from './group.ts';
 const loadMs = 5_000;
 const bootstrapAttemptsMax = 10;
 const catchUpTimeoutMs = 300_000;
-/** The minimum throughput of each group at the two replicas that are not blocked. */
+/** The minimum commands per second for each group, summed over its two unblocked replicas. */
 const perSecondMin = 10;
 
 interface GroupResult extends ProbeStats {
@@ -33,7 +34,7 @@ interface GroupResult extends ProbeStats {
 async function measure(isolation: BlockingReplicasOptions['isolation'], seconds: number) {
   const folder = mkdtempSync(join(tmpdir(), `rsl-block-${isolation}-`));
   const start = (setup: BlockingReplicasOptions) =>
-    new ChildRpc<BlockingReplicas>('block-replicas', { setup, nodeFlags: [] });
+    new ChildRpc<BlockingReplicas>('blocking-replicas', { setup, nodeFlags: [] });
   const processes = new Map([1, 2, 3].map((id) => [id, start({ id, isolation })]));
   try {
     const first = await MultiProcessGroup.create('blocked', folder, processes, 1);
@@ -51,7 +52,7 @@ async function measure(isolation: BlockingReplicasOptions['isolation'], seconds:
   }
 }
 
-/** The block can affect the second group only if the same process leads it, so retry until then. */
+/** Creates the second group, retrying until both groups have their leader in the same process. */
 async function startBystander(first: MultiProcessGroup, folder: string, processes: ProcessesById) {
   for (let attempt = 1; attempt <= bootstrapAttemptsMax; attempt += 1) {
     const leaderId = await first.waitForLeader();

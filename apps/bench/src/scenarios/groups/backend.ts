@@ -58,7 +58,7 @@ async function openMemoryBackend(): Promise<GroupBackend> {
   };
 }
 
-/** Three runtimes connected by TCP, each with one file log that all of its groups share. */
+/** Three runtimes connected by TCP. All groups in a runtime share its transport and file log. */
 async function openSharedBackend(): Promise<GroupBackend> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
   const runtimes = await Promise.all(

@@ -1,4 +1,4 @@
-/** Measures the CPU time and memory of idle groups, and how quickly they wake. */
+/** Measures the cost of idle groups, which quiesce (stop heartbeats), and how fast they wake. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -15,7 +15,7 @@ export interface IdleReport {
   readonly seconds: number;
   /** The CPU usage of all idle groups together, as a percentage of one core. */
   readonly cpuPercent: number;
-  /** Memory is per group: three replicas with their state and ports. */
+  /** Both sizes are per group: three replicas with their state, logs and transports. */
   readonly residentBytes: number;
   readonly heapBytes: number;
   readonly wakeMs: { readonly p50: number; readonly max: number };

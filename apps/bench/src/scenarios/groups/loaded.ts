@@ -13,12 +13,13 @@ export interface LoadedReport {
   readonly rounds: number;
   readonly singleGroupPerSecond: number;
   readonly manyGroupsPerSecond: number;
+  /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. */
   readonly ratio: number;
-  /** The same ratio per second of CPU time, which background load affects less. */
+  /** Like `ratio`, but for commands per second of CPU time, which background load affects less. */
   readonly cpuRatio: number;
 }
 
-/** More commands in flight do not help the single group, and barely help the many. */
+/** Higher values do not speed up the single group, and barely speed up the many groups. */
 const singleGroupInFlight = 64_000;
 const perGroupInFlight = 4_000;
 /** Slow ticks limit the timer cost of many groups. A long timeout avoids elections under load. */
@@ -80,24 +81,24 @@ async function measureRate(backend: GroupBackend, count: number, inFlight: numbe
   return { perSecond: commands / seconds, perCpuSecond: (commands * 1e6) / (user + system) };
 }
 
-/** A closed loop that replaces all commands completed in one turn with a single call. */
+/** A closed loop. The commands completed in one event loop iteration are replaced in one call. */
 function startLoad(
   leader: Replica,
   inFlight: number,
   state: { commands: number; isOver: boolean },
 ): void {
-  let free = inFlight;
+  let freeCount = inFlight;
   let isScheduled = false;
   const send = (): void => {
     isScheduled = false;
     if (state.isOver) return;
-    const commands = Array.from({ length: free }, () => command);
-    free = 0;
+    const commands = Array.from({ length: freeCount }, () => command);
+    freeCount = 0;
     leader.proposeMany(commands, { result: onResult, error: onError }, { timeoutMs: 60_000 });
   };
   const onResult = (): void => {
     state.commands += 1;
-    free += 1;
+    freeCount += 1;
     if (isScheduled) return;
     isScheduled = true;
     setImmediate(send);

@@ -8,6 +8,7 @@ import { measureLoaded } from './loaded.ts';
 interface Options {
   readonly groups: number;
   readonly seconds: number;
+  /** The number of loaded groups. `groups` is the number of idle groups. */
   readonly loaded: number;
   readonly rounds: number;
   readonly backend: BackendKind;
@@ -17,14 +18,15 @@ const cpuPercentMax = 5;
 /** Per group of three replicas. */
 const residentBytesMax = 3 * 128 * 1024;
 const wakeMsMax = 100;
+/** The minimum total throughput of many groups, relative to that of a single group. */
 const ratioMin = 0.8;
 
-/** With a small young generation, the scavenger copies the many pending commands repeatedly. */
-const largeYoungSpace = '--max-semi-space-size=64';
+/** With a small young generation, each minor GC would copy the many pending commands again. */
+const largeYoungSpaceFlag = '--max-semi-space-size=64';
 
 export async function run(options: Options): Promise<Verdict> {
   const idle = await runInChild([], ({ rpc }) => rpc.idle(options));
-  const loaded = await runInChild([largeYoungSpace], ({ rpc }) => rpc.loaded(options));
+  const loaded = await runInChild([largeYoungSpaceFlag], ({ rpc }) => rpc.loaded(options));
   const targets = { cpuPercentMax, residentBytesMax, wakeMsMax, ratioMin };
   const verdict = {
     isCorrect: idle.residentBytes <= residentBytesMax,
@@ -35,7 +37,7 @@ export async function run(options: Options): Promise<Verdict> {
   return verdict;
 }
 
-/** Each measurement gets a new process, because the heap of idle groups slows down loaded ones. */
+/** Each measurement gets a new process, because leftover heap from one would slow the next. */
 async function runInChild<T>(
   nodeFlags: readonly string[],
   call: (child: ChildRpc<typeof childFunctions>) => Promise<T>,

@@ -9,26 +9,26 @@ export interface AppendLatency {
   readonly p99: number;
 }
 
-const warmUpMax = 2_000;
+const warmUpAppendsMax = 2_000;
 
 /** Appends one vote at a time, and truncates the log periodically so that it does not fill. */
 export async function measureAppendLatency(
-  port: Port<LogStore>,
+  logFactory: Port<LogStore>,
   bytes: number,
-  commits: number,
+  appendCount: number,
 ): Promise<AppendLatency> {
-  const log = await port.open(portContext);
+  const log = await logFactory.open(portContext);
   await log.recover(() => {});
   const value = { bytes: new Uint8Array(bytes).fill(1), checksum: 0 };
   value.checksum = crc32(value.bytes);
   const timesNs: number[] = [];
-  const warmUp = Math.min(warmUpMax, commits / 4);
-  for (let slot = 1; slot <= warmUp + commits; slot += 1) {
+  const warmUpAppends = Math.min(warmUpAppendsMax, appendCount / 4);
+  for (let slot = 1; slot <= warmUpAppends + appendCount; slot += 1) {
     const ballot = { configuration: 1, round: 1, proposer: 1 };
     const records: LogRecord[] = [{ kind: 'vote', slot, vote: { ballot, value } }];
     const startMs = performance.now();
     await append(log, records);
-    if (slot > warmUp) timesNs.push((performance.now() - startMs) * 1e6);
+    if (slot > warmUpAppends) timesNs.push((performance.now() - startMs) * 1e6);
     if (slot % 100 === 0) log.truncate(slot - 10);
   }
   await log.close();

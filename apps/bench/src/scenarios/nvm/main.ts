@@ -1,6 +1,7 @@
 /**
- * `rsl-bench nvm`: compares commit latency on the NVM log, from C++ and from TypeScript, with the
- * file log. A file in tmpfs stands in for persistent memory, so cache lines are flushed to DRAM.
+ * `rsl-bench nvm`: compares the commit latency of the persistent-memory (NVM) log, called from C++
+ * and from TypeScript, with that of the file log. A file in tmpfs substitutes for persistent
+ * memory, so cache lines are flushed to DRAM.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
@@ -57,10 +58,10 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
   }
 
   const groups = withoutGroups ? undefined : measureGroups(folders);
-  const kib = rows['1024 B'];
+  const oneKiBRow = rows['1024 B'];
   const targetsMet = {
-    native: kib !== undefined && kib.native.p50 < targetsNs.native,
-    typescript: kib !== undefined && kib.typescript.p50 < targetsNs.typescript,
+    native: oneKiBRow !== undefined && oneKiBRow.native.p50 < targetsNs.native,
+    typescript: oneKiBRow !== undefined && oneKiBRow.typescript.p50 < targetsNs.typescript,
   };
   const machine = describeMachine();
   console.log(JSON.stringify({ targetsNs, targetsMet, commits: rows, groups, machine }));
@@ -75,7 +76,7 @@ function measureNative(program: string, inMemory: string, bytes: number): Append
   return JSON.parse(output) as AppendLatency;
 }
 
-/** Returns, for each kind of log, the p50 in µs of three replicas with one command in flight. */
+/** For each kind of log, returns the p50 latency in µs of a group with one command in flight. */
 function measureGroups({ inMemory, onDisk }: Folders): Record<string, number> {
   const bench = [...process.execArgv, programPath()];
   const logs = {

@@ -12,6 +12,7 @@ import { redisBenchmark, redisCli, ServerProcesses, waitForLeaderPort } from './
 /** A multiple of 64, because redis-benchmark always sends a full pipeline. */
 const increments = 64_000;
 const perSecondMin = 200_000;
+/** The minimum throughput of rsl-server relative to redis-server. */
 const ratioMin = 0.3;
 
 export async function run({ small = false }: { readonly small?: boolean }): Promise<Verdict> {
@@ -56,7 +57,7 @@ async function measure(
   return verdict;
 }
 
-/** A lost SET would go unnoticed, so send INCR the same way and check the sum on each replica. */
+/** A lost SET would go unnoticed, so this sends pipelined INCRs and checks each replica's sum. */
 async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
   const load = ['-t', 'incr', '-P', '64', '-n', String(increments)];
   await redisBenchmark(await waitForLeaderPort(ports), load, signal);

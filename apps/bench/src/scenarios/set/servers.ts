@@ -1,4 +1,4 @@
-/** Starts the servers that `set` compares, and runs the Redis command-line tools against them. */
+/** Starts the servers that `rsl-bench set` compares, and runs the Redis tools against them. */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

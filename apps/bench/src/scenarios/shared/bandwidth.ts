@@ -1,4 +1,4 @@
-/** Measures raw link and disk bandwidth, with the access pattern of a snapshot transfer. */
+/** Measures raw network and disk bandwidth, with the access pattern of a snapshot transfer. */
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -17,7 +17,7 @@ export interface LinkBandwidthOptions {
   readonly ms: number;
 }
 
-/** Saturates one bulk lane and returns bytes per second. Both ends must call it. */
+/** Sends bulk data between two replicas and returns bytes per second. Both ends must call it. */
 export async function measureLinkBandwidth(
   options: LargeStateReplicaOptions,
   { from, ms, to }: LinkBandwidthOptions,

@@ -12,7 +12,7 @@ const keyBytes = 4;
 const chunkBytes = 64 * 1024;
 const emptyResult = new Uint8Array(0);
 
-/** Encodes a command that generates `count` values from key `from`, without logging them. */
+/** Encodes a command that creates `count` values, starting at key `from`, when it executes. */
 export function encodeFill(from: number, count: number): Uint8Array {
   const command = Buffer.alloc(9);
   command.writeUInt8(kinds.fill, 0);
@@ -21,7 +21,7 @@ export function encodeFill(from: number, count: number): Uint8Array {
   return new Uint8Array(command);
 }
 
-/** Encodes a command of `bytes` bytes (at least 5) that overwrites the start of one value. */
+/** Encodes a command that overwrites the start of one value. Its size `bytes` is at least 5. */
 export function encodePatch(key: number, bytes: number): Uint8Array {
   const command = Buffer.alloc(bytes, key & 0xff);
   command.writeUInt8(kinds.patch, 0);

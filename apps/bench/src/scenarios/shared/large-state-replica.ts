@@ -53,10 +53,11 @@ export class LargeStateReplica {
     });
   }
 
+  /** Creates `count` values, starting at key `from`. */
   async fill(from: number, count: number): Promise<void> {
     for (let key = from; key < from + count; key += valuesPerFill) {
       const batchSize = Math.min(valuesPerFill, from + count - key);
-      await this.#openReplica.propose(encodeFill(key, batchSize), { timeoutMs });
+      await this.#startedReplica.propose(encodeFill(key, batchSize), { timeoutMs });
     }
   }
 
@@ -68,13 +69,13 @@ export class LargeStateReplica {
   }
 
   status(): LargeStateReplicaStatus {
-    const { executedThrough, firstSlot, leader, state } = this.#openReplica.status();
+    const { executedThrough, firstSlot, leader, state } = this.#startedReplica.status();
     const isLeader = state === 'leader';
     return { isLeader, leader, executedThrough, firstSlot, valueCount: this.#machine.count };
   }
 
   async bootstrap(): Promise<void> {
-    await this.#openReplica.bootstrap(this.#options.members);
+    await this.#startedReplica.bootstrap(this.#options.members);
   }
 
   /** Bytes per second over the transport alone. Call it at both ends, before `open`. */
@@ -88,11 +89,11 @@ export class LargeStateReplica {
 
   /** The maximum throughput, in commands per second. */
   measureMaxThroughput(load: LoadOptions, ms: number): Promise<number> {
-    return measureMaxThroughput(this.#openReplica, load, ms);
+    return measureMaxThroughput(this.#startedReplica, load, ms);
   }
 
   startLoad(load: LoadOptions): void {
-    this.#load = new OpenLoopLoad(this.#openReplica, load);
+    this.#load = new OpenLoopLoad(this.#startedReplica, load);
   }
 
   startPhase(name: string): void {
@@ -112,7 +113,7 @@ export class LargeStateReplica {
     await this.#replica?.close();
   }
 
-  get #openReplica(): Replica {
+  get #startedReplica(): Replica {
     if (this.#replica === undefined) throw new Error('the replica is not open; call open first');
     return this.#replica;
   }

@@ -14,10 +14,11 @@ class PhaseRecorder {
   readonly #startMs = performance.now();
   readonly latencyUs = createHistogram();
   readonly #eventLoopDelay = monitorEventLoopDelay({ resolution: 1 });
+  /** The number of commands sent during this phase. */
   offered = 0;
   errors = 0;
   acknowledged = 0;
-  #ms = 0;
+  #durationMs = 0;
 
   constructor() {
     this.#eventLoopDelay.enable();
@@ -25,16 +26,16 @@ class PhaseRecorder {
 
   end(): void {
     this.#eventLoopDelay.disable();
-    this.#ms = performance.now() - this.#startMs;
+    this.#durationMs = performance.now() - this.#startMs;
   }
 
   get stats(): PhaseStats {
     const ms = (percent: number): number => roundTo(this.latencyUs.percentile(percent) / 1_000, 1);
     return {
-      ms: Math.round(this.#ms),
+      ms: Math.round(this.#durationMs),
       offered: this.offered,
       errors: this.errors,
-      acknowledgedPerSecond: Math.round((1_000 * this.acknowledged) / this.#ms),
+      acknowledgedPerSecond: Math.round((1_000 * this.acknowledged) / this.#durationMs),
       p50Ms: ms(50),
       p99Ms: ms(99),
       p999Ms: ms(99.9),
@@ -44,7 +45,7 @@ class PhaseRecorder {
   }
 }
 
-/** Generates patches to pseudo-random keys from a fixed seed. */
+/** Generates commands that update pseudo-random keys. The seed is fixed. */
 function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   let state = 1;
   return Array.from({ length: commandCount }, () => {
@@ -56,7 +57,7 @@ function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
 export class OpenLoopLoad {
   readonly #replica: Replica;
   readonly #commands: readonly Uint8Array[];
-  readonly #perMs: number;
+  readonly #commandsPerMs: number;
   readonly #startMs = performance.now();
   readonly #timer: NodeJS.Timeout;
   readonly #phases = new Map<string, PhaseRecorder>();
@@ -68,12 +69,12 @@ export class OpenLoopLoad {
   constructor(replica: Replica, load: LoadOptions) {
     this.#replica = replica;
     this.#commands = generateCommands(load);
-    this.#perMs = load.perSecond / 1_000;
+    this.#commandsPerMs = load.perSecond / 1_000;
     this.startPhase('initial');
     this.#timer = setInterval(() => this.#tick(), 1);
   }
 
-  /** Ends the current phase. Commands that become due after this call belong to the new one. */
+  /** Ends the current phase. Commands that become due after this call belong to the new phase. */
   startPhase(name: string): void {
     this.#phase.end();
     this.#phase = new PhaseRecorder();
@@ -97,7 +98,7 @@ export class OpenLoopLoad {
 
   /** Sends all commands that have become due, no matter how late the timer is. */
   #tick(): void {
-    const due = Math.floor((performance.now() - this.#startMs) * this.#perMs);
+    const due = Math.floor((performance.now() - this.#startMs) * this.#commandsPerMs);
     while (this.#sent < due) this.#send(Math.min(commandsPerCall, due - this.#sent));
   }
 
@@ -110,25 +111,25 @@ export class OpenLoopLoad {
     this.#inFlight += commands.length;
     phase.offered += commands.length;
     const result = (i: number): void => {
-      const dueMs = this.#startMs + (first + i) / this.#perMs;
+      const dueMs = this.#startMs + (first + i) / this.#commandsPerMs;
       const latencyUs = 1_000 * (performance.now() - dueMs);
       phase.latencyUs.record(Math.max(1, Math.round(latencyUs)));
       this.#phase.acknowledged += 1;
-      this.#onSettled(1);
+      this.#onCompleted(1);
     };
     const error = (): void => {
       phase.errors += 1;
-      this.#onSettled(1);
+      this.#onCompleted(1);
     };
     try {
       this.#replica.proposeMany(commands, { result, error }, { timeoutMs });
     } catch {
       phase.errors += commands.length;
-      this.#onSettled(commands.length);
+      this.#onCompleted(commands.length);
     }
   }
 
-  #onSettled(count: number): void {
+  #onCompleted(count: number): void {
     this.#inFlight -= count;
     if (this.#inFlight === 0) this.#onDrained?.();
   }
@@ -141,20 +142,20 @@ export async function measureMaxThroughput(
   ms: number,
 ): Promise<number> {
   const commands = generateCommands(load);
-  const calls = 10;
+  const callsInFlight = 10;
   let [completed, isRunning] = [0, true];
   const propose = (call: number): void => {
     const from = (call * commandsPerCall) % (commandCount - commandsPerCall);
     let remaining = commandsPerCall;
-    const onSettled = (): void => {
+    const onCompleted = (): void => {
       completed += 1;
       remaining -= 1;
-      if (remaining === 0 && isRunning) propose(call + calls);
+      if (remaining === 0 && isRunning) propose(call + callsInFlight);
     };
-    const results = { result: onSettled, error: onSettled };
+    const results = { result: onCompleted, error: onCompleted };
     replica.proposeMany(commands.slice(from, from + commandsPerCall), results, { timeoutMs });
   };
-  for (let i = 0; i < calls; i += 1) propose(i);
+  for (let i = 0; i < callsInFlight; i += 1) propose(i);
   await sleep(ms / 4);
   const [before, startMs] = [completed, performance.now()];
   await sleep(ms);

@@ -1,4 +1,4 @@
-/** The context for opening a log or a transport directly, without a replica. */
+/** The clock, limits and logger needed to open a log or a transport directly, without a replica. */
 import { defaultLimits, type PortContext, silentLogger } from '@rsl/core';
 
 export const portContext: PortContext = {

@@ -7,7 +7,7 @@ import type { LargeStateReplicaOptions } from './types.ts';
 
 const sampleEveryMs = 20;
 
-/** Recommended for large states in docs/guide/operations.md. The environment can override them. */
+/** The malloc settings that docs/guide/operations.md recommends for large states. */
 const tunables = [
   'glibc.malloc.hugetlb=1',
   'glibc.malloc.mmap_threshold=33554432',

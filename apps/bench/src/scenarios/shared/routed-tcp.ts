@@ -9,9 +9,10 @@ export interface RoutedTcpOptions {
   readonly routes: Readonly<Record<number, string>>;
 }
 
-/** The engine thread imports this file by URL, so it is an entry point in tsup.config.ts. */
+/** The replica's worker thread imports this file by URL, so tsup.config.ts lists it as an entry. */
 const entryPoint = new URL(`routed-tcp${extname(import.meta.url)}`, import.meta.url).href;
 
+/** Returns a transport factory (`Port`). `remote` lets a worker thread recreate the factory. */
 export function routedTcp(options: RoutedTcpOptions): Port<TcpTransport, ProcessContext> {
   return {
     open: async (context) => addRoutes(await tcp(options.listen).open(context), options.routes),
@@ -21,8 +22,8 @@ export function routedTcp(options: RoutedTcpOptions): Port<TcpTransport, Process
 
 function addRoutes(transport: TcpTransport, routes: RoutedTcpOptions['routes']): TcpTransport {
   const open = transport.open.bind(transport);
-  transport.open = (local, on) => {
-    const endpoint = open(local, on);
+  transport.open = (local, events) => {
+    const endpoint = open(local, events);
     const setPeers = endpoint.setPeers.bind(endpoint);
     endpoint.setPeers = (peers) =>
       setPeers(

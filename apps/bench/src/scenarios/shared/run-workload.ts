@@ -6,7 +6,7 @@ import type { WorkloadSummary } from '../../summary.ts';
 /** The flags that `--small` appends to each workload. */
 export const smallRunFlags = '--warm-up 0 --runs 1 --seconds 0.5';
 
-/** Prints the run's tables. Failed commands are counted in `errors`; any other failure throws. */
+/** Also prints the run's output. Throws if the run fails, but not if individual commands fail. */
 export function runBenchProcess(options: string): WorkloadSummary {
   console.log(`\nrsl-bench ${options}`);
   const { signal, status, stdout } = spawnSync(

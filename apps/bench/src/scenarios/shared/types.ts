@@ -23,13 +23,15 @@ export interface LargeStateReplicaStatus {
   readonly isLeader: boolean;
   readonly leader: number | undefined;
   readonly executedThrough: number;
+  /** The lowest slot that is still in the log. */
   readonly firstSlot: number;
   readonly valueCount: number;
 }
 
-/** Statistics for the commands that became due during one phase of the load. */
+/** Statistics for the commands that were scheduled in one phase of a fixed-rate load. */
 export interface PhaseStats {
   readonly ms: number;
+  /** The number of commands sent. */
   readonly offered: number;
   readonly errors: number;
   /** Counts all commands acknowledged during the phase, even those that were due earlier. */
@@ -45,7 +47,7 @@ export interface PhaseStats {
 export interface LoadOptions {
   readonly perSecond: number;
   readonly commandBytes: number;
-  /** The size of the key space. Each command patches one key. */
+  /** The number of distinct keys. Each command updates one key. */
   readonly keys: number;
 }
 

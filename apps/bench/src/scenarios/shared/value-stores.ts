@@ -1,18 +1,18 @@
 /** Two in-memory layouts for many fixed-size values. Both produce the same snapshot. */
 import { SnapshotMap } from '@rsl/snapshot';
 
-/** Writes one value as it was when the view was frozen. */
+/** Copies one value, as it was at the call to `freeze`, into a buffer. */
 export type ValueWriter = (into: Buffer, at: number) => void;
 
 export interface ValueStore {
   readonly size: number;
   /** Overwrites the start of a value. A new value is padded with zeros. */
   patch(key: number, bytes: Buffer): void;
-  /** Iterate the view once, and call each writer before requesting the next entry. */
+  /** Returns a point-in-time view. Iterate it once, calling each writer before the next entry. */
   freeze(): Iterable<[key: number, write: ValueWriter]>;
 }
 
-/** The simple layout. With 1 GiB of changing strings, GC costs more than any save does. */
+/** Stores each value as a string. At 1 GiB, GC then costs more than saving a snapshot does. */
 class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();
   readonly #scratch: Buffer;
@@ -40,9 +40,9 @@ class StringStore implements ValueStore {
   }
 
   #mergeWithExisting(key: number, bytes: Buffer): Buffer {
-    const previous = this.#map.get(key);
-    if (previous === undefined) this.#scratch.fill(0);
-    else this.#scratch.write(previous, 'latin1');
+    const existing = this.#map.get(key);
+    if (existing === undefined) this.#scratch.fill(0);
+    else this.#scratch.write(existing, 'latin1');
     this.#scratch.set(bytes);
     return this.#scratch;
   }
@@ -61,10 +61,10 @@ class PagedStore implements ValueStore {
   #cellCount = 0;
   #free: number[] = [];
   #viewCount = 0;
-  /** Per page, 1 for each cell allocated since the last freeze, to which no view refers. */
+  /** One flag per cell: 1 if the cell was assigned after the last freeze, so no view uses it. */
   readonly #unshared: Uint8Array[] = [];
-  /** Cells to which only views refer. They are freed when the last view ends. */
-  readonly #retired: number[] = [];
+  /** Cells that only views still use. They are freed when the last view ends. */
+  readonly #viewOnly: number[] = [];
 
   constructor(valueBytes: number) {
     this.#valueBytes = valueBytes;
@@ -75,10 +75,10 @@ class PagedStore implements ValueStore {
   }
 
   patch(key: number, bytes: Buffer): void {
-    const previous = this.#map.get(key);
+    const existing = this.#map.get(key);
     const isInPlace =
-      previous !== undefined && (this.#viewCount === 0 || this.#isUnshared(previous));
-    const cell = isInPlace ? previous : this.#move(key, previous);
+      existing !== undefined && (this.#viewCount === 0 || this.#isUnshared(existing));
+    const cell = isInPlace ? existing : this.#move(key, existing);
     this.#pageOf(cell).set(bytes, this.#startOf(cell));
   }
 
@@ -93,16 +93,16 @@ class PagedStore implements ValueStore {
       for (const [key, cell] of frozen) yield [key, (into, at) => this.#copy(cell, into, at)];
     } finally {
       this.#viewCount -= 1;
-      if (this.#viewCount === 0) this.#free = this.#free.concat(this.#retired.splice(0));
+      if (this.#viewCount === 0) this.#free = this.#free.concat(this.#viewOnly.splice(0));
     }
   }
 
-  #move(key: number, previous: number | undefined): number {
+  #move(key: number, existing: number | undefined): number {
     // A new value needs a cell that has never been used, because it must be all zeros.
-    const cell = (previous === undefined ? undefined : this.#free.pop()) ?? this.#allocateCell();
-    if (previous !== undefined) {
-      this.#copy(previous, this.#pageOf(cell), this.#startOf(cell));
-      this.#retired.push(previous);
+    const cell = (existing === undefined ? undefined : this.#free.pop()) ?? this.#allocateCell();
+    if (existing !== undefined) {
+      this.#copy(existing, this.#pageOf(cell), this.#startOf(cell));
+      this.#viewOnly.push(existing);
     }
     this.#unsharedFlagsOf(cell)[cell % cellsPerPage] = 1;
     this.#map.set(key, cell);

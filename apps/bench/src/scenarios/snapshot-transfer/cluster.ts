@@ -7,16 +7,17 @@ import type { ValueStoreKind } from '../shared/value-stores.ts';
 import { CountingProxy } from './proxy.ts';
 
 export const followerId = 3;
+/** The replicas that can send the snapshot to the follower. */
 export const sourceIds = [1, 2];
 export const valueBytes = 1_024;
 
 const ids = [...sourceIds, followerId];
 const cacheBytesMax = 64 * 1024;
-/** Replicas save only on request. No rate limit is needed, as saves precede the measurement. */
+/** Replicas save only on request. The saves precede the measurement, so they are not throttled. */
 const manualSaves = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
 
-/** Either side may dial, so there is a proxy for each direction. */
-interface Link {
+/** The proxies between the follower and one source. Either side may dial, so there are two. */
+interface ProxyPair {
   readonly toSource: CountingProxy;
   readonly toFollower: CountingProxy;
 }
@@ -24,7 +25,7 @@ interface Link {
 export class ProxiedCluster {
   readonly #folder: string;
   readonly #valueStoreKind: ValueStoreKind;
-  readonly #links = new Map<number, Link>();
+  readonly #pairs = new Map<number, ProxyPair>();
   readonly #replicas = new Map<number, ReplicaProcess>();
   #addresses: readonly string[] = [];
 
@@ -39,7 +40,7 @@ export class ProxiedCluster {
     for (const id of sourceIds) {
       const toSource = await CountingProxy.open(this.#addressOf(id));
       const toFollower = await CountingProxy.open(this.#addressOf(followerId));
-      this.#links.set(id, { toSource, toFollower });
+      this.#pairs.set(id, { toSource, toFollower });
     }
     for (const id of ids) this.start(id);
   }
@@ -56,7 +57,7 @@ export class ProxiedCluster {
 
   /** The bytes that the follower has received from replica `id`. */
   bytesReceivedFrom(id: number): number {
-    const { toFollower, toSource } = this.#links.get(id) as Link;
+    const { toFollower, toSource } = this.#pairs.get(id) as ProxyPair;
     return toSource.bytes.downstream + toFollower.bytes.upstream;
   }
 
@@ -75,7 +76,7 @@ export class ProxiedCluster {
   }
 
   get #proxies(): CountingProxy[] {
-    return [...this.#links.values()].flatMap((link) => [link.toFollower, link.toSource]);
+    return [...this.#pairs.values()].flatMap((pair) => [pair.toFollower, pair.toSource]);
   }
 
   #addressOf(id: number): string {
@@ -83,11 +84,11 @@ export class ProxiedCluster {
   }
 
   #optionsFor(id: number): LargeStateReplicaOptions {
-    const link = this.#links.get(id);
+    const pair = this.#pairs.get(id);
     const routes =
-      link === undefined
-        ? Object.fromEntries([...this.#links].map(([peer, l]) => [peer, l.toSource.address]))
-        : { [followerId]: link.toFollower.address };
+      pair === undefined
+        ? Object.fromEntries([...this.#pairs].map(([peer, p]) => [peer, p.toSource.address]))
+        : { [followerId]: pair.toFollower.address };
     return {
       id,
       folder: join(this.#folder, String(id)),

@@ -1,6 +1,7 @@
 /**
- * `rsl-bench snapshot-transfer`: measures how fast a follower catches up from a snapshot under load
- * while its connections are reset and its source is killed, relative to the raw link bandwidth.
+ * `rsl-bench snapshot-transfer`: measures how fast a follower catches up from a snapshot, relative
+ * to the raw network bandwidth. During the transfer the group is under load, the follower's
+ * connections are reset, and the replica that sends the snapshot (the source) is killed.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,12 +30,12 @@ const resetPoints = [0.2, 0.5, 0.8];
 const killPoint = 0.35;
 /** The time allowed for detecting the lag, finding a source, reconnecting and switching sources. */
 const overheadSeconds = 10;
-/** The transfer may take this many times as long as it would at the raw link bandwidth. */
+/** The transfer may take this many times as long as it would at the raw network bandwidth. */
 const slowdownMax = 3;
 /**
- * A source may grow by its send queues (two peers, two lanes), the chunks being read, and the
- * garbage of two threads. The follower is compared with an empty process plus the snapshot size,
- * and also needs per-value overhead and loaded chunks that are not yet collected.
+ * Limits on memory growth. A source needs memory for its send queues, the chunks being read, and
+ * the garbage of two threads. The follower's growth excludes the snapshot size itself; it covers
+ * per-value overhead and loaded chunks that are not yet garbage-collected.
  */
 const growthMiBMax = { source: 256, follower: 512 };
 const cacheEvictionMs = 1_000;
@@ -43,7 +44,7 @@ const lagSlotsMax = 200;
 /** More frequent polling would slow down the follower. */
 const pollIntervalMs = 50;
 
-/** The proxies forward the whole snapshot, so they run in a child with a large old space. */
+/** Runs in a child process, because the proxies need the V8 heap flag that children are given. */
 export async function run(options: Options): Promise<Verdict> {
   const child = new ChildRpc<typeof childFunctions>('snapshot-transfer');
   try {
@@ -63,7 +64,7 @@ export const childFunctions = {
     } finally {
       await cluster.close();
       rmSync(folder, { recursive: true, force: true });
-      // Pipes are written asynchronously when full, and the parent kills this process next.
+      // Flush stdout, because the parent kills this process next.
       await new Promise((resolve) => process.stdout.write('', resolve));
     }
   },
@@ -80,14 +81,14 @@ async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: n
   return { link: link as number, disk };
 }
 
-/** Stops the follower, then fills, saves and truncates the sources. Returns the snapshot size. */
+/** Makes the follower lag beyond the sources' truncated logs. Returns the snapshot size. */
 async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<number> {
   const sources = sourceIds.map((id) => cluster.replica(id));
   const all = [...sources, cluster.replica(followerId)];
   await Promise.all(all.map((replica) => replica.rpc.open()));
   await sources[0]?.rpc.bootstrap();
   await waitForCatchUp([await waitForLeader(all), cluster.replica(followerId)]);
-  const through = (await cluster.replica(followerId).rpc.status()).executedThrough;
+  const followerSlot = (await cluster.replica(followerId).rpc.status()).executedThrough;
   await cluster.replica(followerId).rpc.close();
   await cluster.replica(followerId).kill();
   const leader = await waitForLeader(sources);
@@ -100,7 +101,7 @@ async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<numb
     sources.map((replica) =>
       waitFor(`replica ${replica.id} to truncate its log`, async () => {
         const { firstSlot } = await replica.rpc.status();
-        return firstSlot > through + 1;
+        return firstSlot > followerSlot + 1;
       }),
     ),
   );
@@ -116,7 +117,7 @@ async function saveSameSlot(sources: readonly ReplicaProcess[]): Promise<readonl
   }
 }
 
-/** Resets connections and kills a source as the transfer proceeds. Returns the killed source. */
+/** Resets connections and kills a source during the transfer. Returns the killed source's ID. */
 async function injectFaults(cluster: ProxiedCluster, snapshotBytes: number): Promise<number> {
   const initialBytes = cluster.bytesReceived;
   const progress = (): number => (cluster.bytesReceived - initialBytes) / snapshotBytes;
@@ -182,11 +183,11 @@ async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdi
   const stateMiB = options.stateMib ?? (small ? 48 : 1_024);
   const workload = { perSecond, commandBytes, keys: (stateMiB * MiB) / valueBytes };
   const { disk, link } = await measureBandwidth(cluster, stateMiB, small ? 1_000 : 2_000);
-  const baseMiB = Math.round(cluster.replica(followerId).memoryBytes / MiB);
+  const emptyProcessMiB = Math.round(cluster.replica(followerId).memoryBytes / MiB);
   const snapshotBytes = await prepare(cluster, workload);
   const result = await catchUp(cluster, workload, snapshotBytes);
   const secondsMax = roundTo((slowdownMax * snapshotBytes) / link + overheadSeconds, 1);
-  const followerGrowthMiB = result.followerMiB - baseMiB - Math.round(snapshotBytes / MiB);
+  const followerGrowthMiB = result.followerMiB - emptyProcessMiB - Math.round(snapshotBytes / MiB);
   const isBounded =
     result.sourceGrowthMiB <= growthMiBMax.source && followerGrowthMiB <= growthMiBMax.follower;
   const verdict = { isCorrect: isBounded, isFast: result.seconds <= secondsMax };

@@ -1,4 +1,7 @@
-/** The targets for three replicas and a client on two cores. See docs/guide/performance.md. */
+/**
+ * Performance targets for three replicas and a client on two cores; see docs/guide/performance.md.
+ * Some are relative to the baseline, which does the same I/O without consensus.
+ */
 import { mean, median, roundTo } from '../../math.ts';
 import type { WorkloadSummary } from '../../summary.ts';
 
@@ -25,8 +28,8 @@ const atLeast = (metric: string, value: number, min: number): TargetResult =>
 const perSecond = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>
   atLeast('commands/s', commandsPerSecond, min);
 
-// Latency targets take the median over all runs, because at a fixed rate the run with the median
-// throughput is arbitrary.
+// Latency targets use the median latency over all runs. The summary's own latency is that of the
+// run with the median throughput, which is an arbitrary run if the rate is fixed.
 
 function p99Below({ runs }: WorkloadSummary, ms: number): TargetResult {
   const p99Ms = median(runs.map(({ p99Us }) => p99Us)) / 1_000;

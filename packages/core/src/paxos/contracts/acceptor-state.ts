@@ -1,4 +1,4 @@
-/** Helpers that let contracts inspect an acceptor's state and the effects of a step. */
+/** Helpers that let runtime assertions inspect an acceptor's state and the effects of a step. */
 import type { Ballot } from '../ballot.ts';
 import type { Effect, Send } from '../effect.ts';
 import type { Learner } from '../learner.ts';
@@ -12,7 +12,9 @@ export interface AcceptorState {
   readonly promised: Ballot;
   readonly firstSlot: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
+  /** The ballots of votes whose values cannot be read from the log. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
+  /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
   /** The decided values above `dispatchedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;

@@ -1,4 +1,8 @@
-/** Postconditions of phase 1, checked against a naive restatement of the adoption rule. */
+/**
+ * Postconditions of phase 1, checked against a naive restatement of how a new leader chooses
+ * (adopts) the values to propose from its first slot (the base) on. A vote is "lost" if its value
+ * is unreadable. IDs such as (P4) name rules in docs/internals/protocol.md.
+ */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -14,6 +18,7 @@ export interface AdoptionStep {
   readonly quorumSize: number;
   /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
   readonly knownDecidedThrough: Slot;
+  /** The last slot that the candidate has passed to its state machine. */
   readonly dispatchedThrough: Slot;
 }
 
@@ -22,25 +27,25 @@ type ReportIn<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>
 const reportsOf = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] =>
   [...promises.values()].flat().filter(({ slot }) => slot >= adoption.base);
 
-const inState = <S extends SlotReport['state']>(
+const reportsInState = <S extends SlotReport['state']>(
   step: AdoptionStep,
   state: S,
 ): readonly ReportIn<S>[] =>
   reportsOf(step).filter((report): report is ReportIn<S> => report.state === state);
 
-const slotsOf = ({ adoption }: AdoptionStep): readonly Slot[] =>
+const adoptedSlotsOf = ({ adoption }: AdoptionStep): readonly Slot[] =>
   adoption.values.map((_, i) => adoption.base + i);
 
 const adoptedAt = ({ adoption }: AdoptionStep, slot: Slot): Value | undefined =>
   adoption.values[slot - adoption.base];
 
 const isDecided = (step: AdoptionStep, slot: Slot): boolean =>
-  inState(step, 'decided').some((report) => report.slot === slot);
+  reportsInState(step, 'decided').some((report) => report.slot === slot);
 
-/** True if `slot` is reported as decided, or as voted in `ballot` or higher. */
+/** A lost vote in `ballot` is covered by a reported decision, or a vote in `ballot` or higher. */
 const isCovered = (step: AdoptionStep, slot: Slot, ballot: Ballot): boolean =>
   isDecided(step, slot) ||
-  inState(step, 'voted').some(
+  reportsInState(step, 'voted').some(
     (report) => report.slot === slot && compareBallots(report.ballot, ballot) >= 0,
   );
 
@@ -65,9 +70,9 @@ export const adoptionClauses = {
       ({ slot }) => slot === step.adoption.base + step.adoption.values.length - 1,
     ),
   'adopt-6 a decided value outranks any vote (P4)': {
-    when: (step) => inState(step, 'decided').length > 0,
+    when: (step) => reportsInState(step, 'decided').length > 0,
     holds: (step) =>
-      inState(step, 'decided').every(({ slot, value }) => {
+      reportsInState(step, 'decided').every(({ slot, value }) => {
         const proposal = adoptedAt(step, slot);
         return (
           proposal !== undefined && sameValue(proposal, value) && step.adoption.decided.has(slot)
@@ -75,21 +80,21 @@ export const adoptionClauses = {
       }),
   },
   'adopt-7 the vote with the highest ballot is adopted (P4)': {
-    when: (step) => inState(step, 'voted').length > 0,
+    when: (step) => reportsInState(step, 'voted').length > 0,
     holds: (step) =>
-      inState(step, 'voted').every((report) => {
+      reportsInState(step, 'voted').every((report) => {
         if (isDecided(step, report.slot)) return true;
-        const rivals = inState(step, 'voted').filter(({ slot }) => slot === report.slot);
-        if (rivals.some(({ ballot }) => compareBallots(ballot, report.ballot) > 0)) return true;
+        const slotVotes = reportsInState(step, 'voted').filter(({ slot }) => slot === report.slot);
+        if (slotVotes.some(({ ballot }) => compareBallots(ballot, report.ballot) > 0)) return true;
         const proposal = adoptedAt(step, report.slot);
         return proposal !== undefined && sameValue(proposal, report.value);
       }),
   },
   'adopt-8 all votes for a slot in one ballot agree (P3)': {
-    when: (step) => inState(step, 'voted').length > 1,
+    when: (step) => reportsInState(step, 'voted').length > 1,
     holds: (step) =>
-      inState(step, 'voted').every((a) =>
-        inState(step, 'voted').every(
+      reportsInState(step, 'voted').every((a) =>
+        reportsInState(step, 'voted').every(
           (b) =>
             a.slot !== b.slot || !sameBallot(a.ballot, b.ballot) || sameValue(a.value, b.value),
         ),
@@ -97,9 +102,9 @@ export const adoptionClauses = {
   },
   'adopt-9 a gap is filled with a no-op (P4)': {
     when: (step) =>
-      slotsOf(step).some((slot) => !reportsOf(step).some((report) => report.slot === slot)),
+      adoptedSlotsOf(step).some((slot) => !reportsOf(step).some((report) => report.slot === slot)),
     holds: (step) =>
-      slotsOf(step).every((slot) => {
+      adoptedSlotsOf(step).every((slot) => {
         const proposal = adoptedAt(step, slot);
         const hasValue = reportsOf(step).some(
           (report) => report.slot === slot && report.state !== 'lost',
@@ -108,8 +113,9 @@ export const adoptionClauses = {
       }),
   },
   'adopt-10 a promise with a lost vote counts only if that vote is covered (S3)': {
-    when: (step) => inState(step, 'lost').length > 0,
-    holds: (step) => slotsOf(step).every((slot) => countPromisesFor(step, slot) >= step.quorumSize),
+    when: (step) => reportsInState(step, 'lost').length > 0,
+    holds: (step) =>
+      adoptedSlotsOf(step).every((slot) => countPromisesFor(step, slot) >= step.quorumSize),
   },
   'adopt-11 only slots reported as decided are marked as decided': (step) =>
     [...step.adoption.decided.keys()].every((slot) => isDecided(step, slot)),

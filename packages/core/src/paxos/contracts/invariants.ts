@@ -1,6 +1,8 @@
 /**
  * The invariants of a replica's state and of each step. `MultiPaxos.step` checks all of them when
- * contracts are enabled. A failure prints the name, as listed in docs/internals/invariants.md.
+ * assertions are enabled. A failure prints the name, as listed in docs/internals/invariants.md.
+ * "Dispatched" means passed to the state machine, and a "stop" ends a configuration. A leader's
+ * "base" is the first slot it proposes in; its "barrier" is the last slot it adopted in phase 1.
  */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -66,7 +68,7 @@ export function capturePaxosState(paxos: PaxosComponents): PaxosState {
   };
 }
 
-const isActive = ({ proposer }: PaxosComponents): boolean =>
+const isLeaderOrCandidate = ({ proposer }: PaxosComponents): boolean =>
   proposer.isLeading || proposer.isCandidate;
 const isLeading = ({ proposer }: PaxosComponents): boolean => proposer.isLeading;
 const hasStopped = ({ executor }: PaxosComponents): boolean => executor.stoppedAt !== undefined;
@@ -86,11 +88,11 @@ export const stateInvariants = {
   'I5 votes belong to this configuration': ({ acceptor, membership }) =>
     all(acceptor.votes.values(), (v) => v.ballot.configuration === membership.number),
   'I6 a leader or candidate has promised at least its own ballot': {
-    when: isActive,
+    when: isLeaderOrCandidate,
     holds: ({ acceptor, proposer }) => compareBallots(acceptor.promised, proposer.ballot) >= 0,
   },
   'I7 only a voter leads or campaigns': {
-    when: isActive,
+    when: isLeaderOrCandidate,
     holds: ({ view }) => view.isVoter,
   },
   'I8 a leader proposes nothing below its base': {

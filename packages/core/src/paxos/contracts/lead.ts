@@ -1,16 +1,20 @@
-/** Postconditions of becoming leader. */
+/** Postconditions of becoming leader. IDs such as (P8) name rules in docs/internals/protocol.md. */
 import type { Clauses } from '@rsl/contracts';
 import type { Adoption } from '../election/adoption.ts';
 import type { Slot } from '../slot.ts';
 
 /** The state of a proposer that has just become leader. */
 export interface LeadStep {
+  /** The values that phase 1 requires the leader to propose, from slot `adoption.base` on. */
   readonly adoption: Adoption;
+  /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
   readonly nextSlot: Slot;
   readonly barrier: Slot;
   readonly inFlight: number;
+  /** Whether one of those values was a stop, which ends the configuration. */
   readonly stopProposed: boolean;
+  /** For each follower, the last slot that it has acknowledged. */
   readonly followerWatermarks: readonly Slot[];
 }
 

@@ -1,4 +1,4 @@
-/** Postconditions of the acceptor's 1a handler, which hold for any input. */
+/** Postconditions of the 1a handler. IDs such as (P1) name rules in docs/internals/protocol.md. */
 import type { Clauses } from '@rsl/contracts';
 import { compareBallots, sameBallot } from '../ballot.ts';
 import type { Phase1a, SlotReport } from '../messages.ts';
@@ -15,18 +15,18 @@ import {
 
 export type Step1a = AcceptorStep<Phase1a>;
 
-const isBelow = ({ message, before }: Step1a): boolean =>
+const isBelowPromise = ({ message, before }: Step1a): boolean =>
   compareBallots(message.ballot, before.promised) < 0;
-const isNew = ({ message, before }: Step1a): boolean =>
+const isAbovePromise = ({ message, before }: Step1a): boolean =>
   compareBallots(message.ballot, before.promised) > 0;
 const isRepeated = ({ message, before }: Step1a): boolean =>
   sameBallot(message.ballot, before.promised);
-const isPromised = (step: Step1a): boolean => !isBelow(step);
+const isPromised = (step: Step1a): boolean => !isBelowPromise(step);
 
 const reportsIn = (step: Step1a): readonly SlotReport[] =>
   promisesIn(step.effects).flatMap(({ reports }) => reports);
 
-/** The slots that a complete promise must report. */
+/** The slots that a promise must report: those not yet dispatched (passed to the state machine). */
 function slotsToReport({ before, message }: Step1a): readonly number[] {
   const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
   const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
@@ -35,9 +35,10 @@ function slotsToReport({ before, message }: Step1a): readonly number[] {
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;
 
+/** A large promise is split into several 1b messages. True if this one covers `slot`. */
 const isInThisPart = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
 
-/** True if the report matches the acceptor's state for that slot. */
+/** True if the report matches the acceptor's state. A lost vote is one with an unreadable value. */
 function isAccurate(report: SlotReport, { decided, lost, votes }: AcceptorState): boolean {
   const vote = votes.get(report.slot);
   const lostBallot = lost.get(report.slot);
@@ -61,7 +62,7 @@ export const on1aClauses = {
   '1a-1 the promise never decreases (P1)': ({ before, after }) =>
     compareBallots(after.promised, before.promised) >= 0,
   '1a-2 a ballot below the promise gets a nack and changes nothing (P1)': {
-    when: isBelow,
+    when: isBelowPromise,
     holds: ({ after, before, effects }) => {
       const [nack] = immediateSendsOf(effects);
       if (effects.length !== 1 || nack?.kind !== 'nack') return false;
@@ -71,11 +72,11 @@ export const on1aClauses = {
     },
   },
   '1a-3 a higher ballot becomes the promise (P1)': {
-    when: isNew,
+    when: isAbovePromise,
     holds: ({ after, message }) => sameBallot(after.promised, message.ballot),
   },
   '1a-4 a new promise is one record, and the 1b waits for it (P2)': {
-    when: isNew,
+    when: isAbovePromise,
     holds: ({ effects, message }) => {
       const [persist] = persistsOf(effects);
       const [record] = persist?.records ?? [];

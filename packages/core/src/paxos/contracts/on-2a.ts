@@ -1,4 +1,4 @@
-/** Postconditions of the acceptor's 2a handler, which hold for any input. */
+/** Postconditions of the 2a handler. IDs such as (P1) name rules in docs/internals/protocol.md. */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
 import type { Phase2a } from '../messages.ts';
@@ -22,19 +22,20 @@ export interface Step2a extends AcceptorStep<Phase2a> {
   readonly slotMax: Slot;
 }
 
-const isBelow = ({ message, before }: Step2a): boolean =>
+const isBelowPromise = ({ message, before }: Step2a): boolean =>
   compareBallots(message.ballot, before.promised) < 0;
 
 const isDecided = (step: Step2a): boolean =>
-  !isBelow(step) && isDecidedIn(step.before, step.message.slot);
+  !isBelowPromise(step) && isDecidedIn(step.before, step.message.slot);
 
 const conflictsWithDecision = ({ decided, message }: Step2a): boolean =>
   decided !== undefined && !sameValue(decided, message.value);
 
-const isTooFar = (step: Step2a): boolean =>
-  !isBelow(step) && !isDecided(step) && step.message.slot > step.slotMax;
+const isTooFarAhead = (step: Step2a): boolean =>
+  !isBelowPromise(step) && !isDecided(step) && step.message.slot > step.slotMax;
 
-const isVotable = (step: Step2a): boolean => !isBelow(step) && !isDecided(step) && !isTooFar(step);
+const isVotable = (step: Step2a): boolean =>
+  !isBelowPromise(step) && !isDecided(step) && !isTooFarAhead(step);
 
 const hadVoted = (step: Step2a): boolean => {
   const vote = step.before.votes.get(step.message.slot);
@@ -60,7 +61,7 @@ const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effe
 const isUnchanged = ({ before, after }: Step2a): boolean =>
   sameBallot(before.promised, after.promised) && sameVotes(before, after);
 
-/** True if every slot from `base` to `through` is decided or has a vote in `ballot`. */
+/** True if each slot from `base` to `through` (the watermark) is decided or voted in `ballot`. */
 function covers(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
   for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
@@ -73,9 +74,12 @@ function covers(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot)
 export const on2aClauses = {
   '2a-1 the promise never decreases (P1)': ({ before, after }) =>
     compareBallots(after.promised, before.promised) >= 0,
-  '2a-2 a ballot below the promise changes nothing (P1)': { when: isBelow, holds: isUnchanged },
+  '2a-2 a ballot below the promise changes nothing (P1)': {
+    when: isBelowPromise,
+    holds: isUnchanged,
+  },
   '2a-3 a ballot below the promise gets only a nack (P1)': {
-    when: isBelow,
+    when: isBelowPromise,
     holds: ({ before, effects, message }) => {
       const [nack] = immediateSendsOf(effects);
       if (effects.length !== 1 || nack?.kind !== 'nack') return false;
@@ -138,7 +142,7 @@ export const on2aClauses = {
     },
   },
   '2a-15 a 2a too far ahead is ignored': {
-    when: isTooFar,
+    when: isTooFarAhead,
     holds: (step) => isUnchanged(step) && step.effects.length === 0,
   },
   '2a-16 votes in other slots are unchanged': ({ after, before, message }) =>
@@ -168,6 +172,7 @@ export const on2aClauses = {
         return through >= message.base - 1 && !covers(after, ballot, next, next);
       }),
   },
+  // A lost vote is one whose value cannot be read from the log.
   '2a-21 a new vote replaces a lost vote in its slot (S3)': {
     when: (step) => isNewVote(step) && step.before.lost.has(step.message.slot),
     holds: ({ after, message }) => !after.lost.has(message.slot),

@@ -1,4 +1,8 @@
-/** Postconditions of `MultiPaxos.step`, which hold for any input. */
+/**
+ * Postconditions of `MultiPaxos.step`. "Dispatched" means passed to the state machine, and a "stop"
+ * ends a configuration. A leader's "base" is the first slot it proposes in; its "barrier" is the
+ * last slot it adopted in phase 1. IDs such as (P7) name rules in docs/internals/protocol.md.
+ */
 import { type Clauses, ensuresAll, invariantAll } from '@rsl/contracts';
 import { compareBallots, sameBallot } from '../ballot.ts';
 import type { Effect } from '../effect.ts';
@@ -47,8 +51,8 @@ const recorded = <K extends LogRecord['kind']>(
 ): readonly Extract<LogRecord, { kind: K }>[] =>
   recordsOf(step).filter((r): r is Extract<LogRecord, { kind: K }> => r.kind === kind);
 
-/** The slot after which this step starts dispatching, allowing for an installed snapshot. */
-const startOf = (step: PaxosStep): number =>
+/** The last slot dispatched before this step, or the slot of a snapshot that the step installed. */
+const dispatchedBefore = (step: PaxosStep): number =>
   Math.max(step.before.dispatchedThrough, ...emitted(step, 'installed').map(({ slot }) => slot));
 
 /** Checks the step's postconditions and all invariants. */
@@ -80,14 +84,14 @@ export const stepClauses = {
   'step-1 slots are dispatched in order, each once (P7)': {
     when: (step) => emitted(step, 'execute').length > 0,
     holds: (step) => {
-      const from = startOf(step);
+      const from = dispatchedBefore(step);
       return emitted(step, 'execute').every(({ slot }, i) => slot === from + 1 + i);
     },
   },
   'step-2 every dispatched slot has an execute effect (P7)': {
     when: ({ before, after }) => after.executor.dispatchedThrough > before.dispatchedThrough,
     holds: (step) => {
-      const dispatched = step.after.executor.dispatchedThrough - startOf(step);
+      const dispatched = step.after.executor.dispatchedThrough - dispatchedBefore(step);
       return emitted(step, 'execute').length === dispatched;
     },
   },

@@ -1,4 +1,4 @@
-/** Sends the 1a messages of one ballot, including requests for the rest of a partial promise. */
+/** Sends the 1a messages of one ballot. A large promise arrives in parts, one 1b for each 1a. */
 import { requires } from '@rsl/contracts';
 import type { Acceptor } from '../acceptor.ts';
 import type { Adoption } from './adoption.ts';
@@ -14,8 +14,9 @@ export interface CandidacyOptions {
   readonly ballot: Ballot;
   readonly fromSlot: Slot;
   readonly others: readonly ReplicaId[];
+  /** Opaque data to include in every 1a. */
   readonly cookie: Uint8Array;
-  /** The ballot whose leader relinquished its lease, so that its grantors may promise. */
+  /** The ballot whose leader gave up its lease, so acceptors need not wait for it to expire. */
   readonly releasedLease: Ballot;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
@@ -50,8 +51,8 @@ export class Candidacy {
   }
 
   /**
-   * Requests all missing promises and parts again, because a new ballot would discard the parts
-   * received so far. Returns false if no peer has made progress since the last attempt.
+   * Asks again for the missing promises and parts, which is cheaper than a new ballot that discards
+   * the parts received. Returns false and sends nothing if no peer sent a part since the last call.
    */
   resend1a(out: Outbox): boolean {
     requires(() => !this.isPersistingPromise, 'campaign-7 the promise is durable first (P2)');

@@ -12,15 +12,15 @@ export interface ElectionOptions {
   readonly nowMs: number;
 }
 
-/** Limits the backoff to 2^5 times the initial wait for promises. */
-const failuresMax = 6;
+/** The wait for promises doubles with each consecutive campaign, up to this many campaigns. */
+const campaignsMax = 6;
 
 export class Election {
   readonly #options: ElectionOptions;
   readonly #grants = new Set<ReplicaId>();
   #deadlineMs: number;
   /** The number of campaigns since the last contact with a leader, up to `failuresMax`. */
-  #failures = 0;
+  #campaigns = 0;
   #leaderContactMs = -Infinity;
 
   constructor(options: ElectionOptions) {
@@ -28,11 +28,11 @@ export class Election {
     this.#deadlineMs = options.nowMs + this.#randomTimeout(options.timings.electionTimeoutMsMin);
   }
 
-  /** Sending a 1b also counts as contact, or an old leader would campaign against its successor. */
+  /** Also called after sending a 1b, so that a deposed leader does not campaign at once. */
   onLeaderContact(nowMs: number): void {
     requires(() => nowMs >= this.#leaderContactMs, 'elect-4 time is monotonic (L5)');
     this.#leaderContactMs = nowMs;
-    this.#failures = 0;
+    this.#campaigns = 0;
     const { electionTimeoutMsMin } = this.#options.timings;
     this.#deadlineMs = nowMs + this.#randomTimeout(electionTimeoutMsMin);
     ensures(() => !this.wouldGrantPreVote(nowMs), 'elect-1 leader contact blocks pre-votes (L1)');
@@ -47,7 +47,7 @@ export class Election {
     this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
   }
 
-  /** Retries soon with a higher ballot, unless another replica becomes leader first. */
+  /** Schedules another campaign soon. Contact with a new leader before then postpones it. */
   onNack(nowMs: number): void {
     this.#deadlineMs = nowMs + 10 + this.#options.random.nextInt(40);
     ensures(() => !this.isDue(nowMs), 'elect-7 a nack is not retried immediately (L6)');
@@ -71,21 +71,21 @@ export class Election {
 
   /** Backs off exponentially, because promises on slow disks can take longer than the timeout. */
   onCampaignStarted(nowMs: number): void {
-    this.#failures = Math.min(failuresMax, this.#failures + 1);
+    this.#campaigns = Math.min(campaignsMax, this.#campaigns + 1);
     this.onPromised(nowMs);
-    const waitMsMax = 2 ** failuresMax * this.#options.timings.electionTimeoutMsMin;
+    const waitMsMax = 2 ** campaignsMax * this.#options.timings.electionTimeoutMsMin;
     ensures(() => this.#deadlineMs - nowMs <= waitMsMax, 'elect-3 the backoff is bounded (L6)');
   }
 
-  /** Extends the deadline after all or part of a promise has arrived. */
+  /** Restarts the wait for promises, for example because a 1b has arrived. */
   onPromised(nowMs: number): void {
-    const factor = 2 ** Math.max(0, this.#failures - 1);
+    const factor = 2 ** Math.max(0, this.#campaigns - 1);
     this.#deadlineMs =
       nowMs + factor * this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
   }
 
   onElected(): void {
-    this.#failures = 0;
+    this.#campaigns = 0;
   }
 
   onPreVoteGranted(from: ReplicaId): void {

@@ -1,7 +1,7 @@
 /**
  * Transfers leadership to a healthier member, if there is one, when the leader's log is stalled or
- * full or it cannot learn the slots below its base. The leader keeps leading in case the transfer
- * fails, but does not campaign against its successor.
+ * full, or when the leader cannot learn the slots decided before its first proposal (its `base`).
+ * The leader keeps leading in case the transfer fails, but does not campaign against its successor.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '../membership.ts';
@@ -39,7 +39,7 @@ export class LeadershipTransfer {
     if (this.#attemptedAtMs > -Infinity)
       this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);
     this.#attemptedAtMs = nowMs;
-    // The next leader's 1a releases the grantors from this lease, so stop relying on it first.
+    // Give up the lease first: followers stop honoring it once they receive the next leader's 1a.
     this.#proposer.reads?.lease.relinquish();
     out.send(nextLeader, { kind: 'timeout-now', ballot: this.#proposer.ballot });
     ensures(() => this.isInProgress(nowMs), 'transfer-1 one transfer runs at a time (L6)');

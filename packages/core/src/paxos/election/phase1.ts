@@ -1,4 +1,4 @@
-/** Collects the promises for one ballot and determines the values to adopt. */
+/** Collects the promises for one ballot and determines the values that the leader must propose. */
 import { ensures, ensuresAll, requires } from '@rsl/contracts';
 import type { Adoption } from './adoption.ts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -9,7 +9,7 @@ import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 import { noOp, type Value } from '../value.ts';
 
-/** The parts of one member's promise that have arrived so far. */
+/** A large promise is split into several 1b messages (parts). Holds those received so far. */
 interface PartialPromise {
   readonly reports: SlotReport[];
   /** The first slot of the next part, or undefined if the promise is complete. */
@@ -22,7 +22,8 @@ export class Phase1 {
   readonly #fromSlot: Slot;
   readonly #promises = new Map<ReplicaId, PartialPromise>();
   readonly #complete = new Set<ReplicaId>();
-  #floor: Slot;
+  /** The first slot to propose in. All earlier slots are known to be decided. */
+  #base: Slot;
   /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
   #knownDecidedThrough: Slot = 0;
 
@@ -31,7 +32,7 @@ export class Phase1 {
     this.ballot = ballot;
     this.#quorum = quorum;
     this.#fromSlot = fromSlot;
-    this.#floor = fromSlot;
+    this.#base = fromSlot;
   }
 
   /** The first slot that `from` has yet to report, or undefined if its promise is complete. */
@@ -41,9 +42,9 @@ export class Phase1 {
   }
 
   /**
-   * Returns true if this is the next expected part. Parts may be built at different times: the
-   * acceptor casts no more votes in lower ballots, so earlier parts stay valid, and each part
-   * reports what the acceptor has dispatched since.
+   * Returns true if this is the next expected part. The acceptor may build the parts at different
+   * times. Earlier parts stay valid because it casts no more votes in lower ballots, and any slot
+   * that it has passed to its state machine meanwhile is covered by the part's `decidedThrough`.
    */
   on1b(from: ReplicaId, message: Phase1b): boolean {
     requires(() => sameBallot(message.ballot, this.ballot), 'promise-1 the ballot matches (P4)');
@@ -51,11 +52,11 @@ export class Phase1 {
     if (message.fromSlot !== this.nextSlotOf(from)) return false;
     const promise = this.#promises.get(from) ?? { reports: [], nextSlot: undefined };
     this.#promises.set(from, promise);
-    // Not a spread call: the candidate's own promise is unsplit and can exceed the argument limit.
+    // No `push(...reports)`: the candidate's own 1b is not split and can exceed the argument limit.
     for (const report of message.reports) promise.reports.push(report);
     promise.nextSlot = message.nextSlot;
-    // Slots that an acceptor has truncated or dispatched are decided and must be learned. Proposing
-    // there could overwrite a decision that no member of our quorum still reports.
+    // Slots below an acceptor's `firstSlot` or up to its `decidedThrough` are decided, and its 1b
+    // omits their votes. They must be learned: proposing there could overwrite the decision.
     const decidedThrough = Math.max(message.firstSlot - 1, message.decidedThrough);
     this.#knownDecidedThrough = Math.max(this.#knownDecidedThrough, decidedThrough);
     if (promise.nextSlot === undefined) this.#complete.add(from);
@@ -71,11 +72,11 @@ export class Phase1 {
   }
 
   /**
-   * Returns the values to propose, or undefined until every slot is covered by a quorum of
-   * promises. Slots that this replica has dispatched in the meantime also fall below the base.
+   * Returns the values to propose, or undefined until every slot has a quorum of promises. Skips
+   * the slots up to `dispatchedThrough`, which this replica has passed to its state machine.
    */
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
-    this.#floor = Math.max(this.#floor, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
+    this.#base = Math.max(this.#base, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
     if (!this.#quorum.isMetBy(this.#complete)) return undefined;
     const best = new Map<Slot, SlotReport>();
     for (const report of this.#relevantReports())
@@ -102,27 +103,27 @@ export class Phase1 {
   #adopt(best: ReadonlyMap<Slot, SlotReport>): Adoption {
     const values: Value[] = [];
     const decided = new Map<Slot, Value>();
-    let last = this.#floor - 1;
+    let last = this.#base - 1;
     for (const slot of best.keys()) last = Math.max(last, slot);
-    for (let slot = this.#floor; slot <= last; slot += 1) {
+    for (let slot = this.#base; slot <= last; slot += 1) {
       const report = best.get(slot);
       const value = report === undefined || report.state === 'lost' ? noOp : report.value;
       if (report?.state === 'decided') decided.set(slot, value);
       values.push(value);
     }
-    return { base: this.#floor, values, decided };
+    return { base: this.#base, values, decided };
   }
 
-  /** The reports at or above the floor, from complete promises only. */
+  /** The reports for `#base` and later slots, from complete promises only. */
   *#relevantReports(): Iterable<SlotReport> {
     for (const from of this.#complete) {
-      for (const report of this.#reportsFrom(from)) if (report.slot >= this.#floor) yield report;
+      for (const report of this.#reportsFrom(from)) if (report.slot >= this.#base) yield report;
     }
   }
 
   /**
-   * For each slot with an uncovered lost vote, the members whose promises still count. A lost vote
-   * is covered if another member reports the slot as decided, or voted in at least its ballot.
+   * A vote is lost if its value is unreadable. A promise with a lost vote counts for that slot only
+   * if the best report `covers` the vote. Returns, for each affected slot, the members that count.
    */
   #votersForLostSlots(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
     const voters = new Map<Slot, Set<ReplicaId>>();
@@ -148,6 +149,7 @@ function outranks(candidate: SlotReport, best: ReadonlyMap<Slot, SlotReport>): b
   return compareBallots(candidate.ballot, current.ballot) > 0;
 }
 
+/** True if `best` is a decision, or a vote in the lost vote's ballot or a higher one. */
 function covers(best: SlotReport, lost: Ballot): boolean {
   if (best.state === 'decided') return true;
   return best.state === 'voted' && compareBallots(best.ballot, lost) >= 0;

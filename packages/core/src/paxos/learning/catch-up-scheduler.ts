@@ -7,7 +7,7 @@ import type { Slot } from '../slot.ts';
 export class CatchUpScheduler {
   readonly #retryMs: number;
   #pending: { readonly to: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
-  #nextIndex = 0;
+  #nextSourceIndex = 0;
   #missing: { readonly slot: Slot; readonly sinceMs: number } | undefined;
   /** The last source that returned values, and so probably has more. */
   #preferred: ReplicaId | undefined;
@@ -34,9 +34,9 @@ export class CatchUpScheduler {
       if (nowMs - this.#pending.atMs < this.#retryMs) return undefined;
       this.#preferred = undefined;
     }
-    const next = this.#preferred ?? sources[this.#nextIndex % sources.length];
+    const next = this.#preferred ?? sources[this.#nextSourceIndex % sources.length];
     if (next === undefined) return undefined;
-    if (this.#preferred === undefined) this.#nextIndex += 1;
+    if (this.#preferred === undefined) this.#nextSourceIndex += 1;
     const before = old(() => this.#pending);
     this.#pending = { to: next, fromSlot: slot, atMs: nowMs };
     ensures(
@@ -47,7 +47,7 @@ export class CatchUpScheduler {
     return next;
   }
 
-  /** True if the reply answers the pending request with values, so the next can be sent now. */
+  /** True if the reply answers the pending request with values, so another request can follow. */
   onReply(from: ReplicaId, reply: LearnReply): boolean {
     if (this.#pending?.to !== from || this.#pending.fromSlot !== reply.fromSlot) return false;
     this.#pending = undefined;

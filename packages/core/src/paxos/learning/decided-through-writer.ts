@@ -1,7 +1,8 @@
 /**
- * Periodically writes a `decided-through` record, which bounds what a restart must learn again and
- * hold in memory, and what a 1b reports. This is safe because the value of every dispatched slot
- * was appended earlier, as a decided record or as a vote that the leader announced as decided.
+ * Periodically writes a `decided-through` record for the slots dispatched to the state machine. It
+ * limits how many slots a restarted replica must learn again, hold in memory and report in a 1b.
+ * This is safe because the log already has each of these values, as a decided record or as a vote
+ * that the leader announced as decided.
  */
 import { ensures, old } from '@rsl/contracts';
 import type { Executor } from '../executor.ts';
@@ -24,7 +25,7 @@ export class DecidedThroughWriter {
     this.#writtenAtMs = nowMs;
   }
 
-  /** True if the last record covers every dispatched slot other than a stop. */
+  /** True if the last record covers every slot that can be recorded. */
   get isUpToDate(): boolean {
     return this.#writtenThrough >= this.#lastRecordable();
   }
@@ -43,8 +44,8 @@ export class DecidedThroughWriter {
   }
 
   /**
-   * Excludes the stop, or a restart would resume after it in the configuration that it ended. The
-   * stop is recorded together with the next configuration.
+   * Excludes a stop (the value that ends a configuration), which is recorded together with the next
+   * configuration. Otherwise a restart would resume after the stop, but in the old configuration.
    */
   #lastRecordable(): Slot {
     const { dispatchedThrough, stoppedAt } = this.#executor;

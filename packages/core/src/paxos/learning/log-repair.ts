@@ -1,6 +1,7 @@
 /**
  * Requests missing decided values from other replicas and serves their requests. Decided values are
- * valid across ballots and configurations, so any replica can serve its dispatched slots.
+ * valid across ballots and configurations, so any replica can serve the slots that it has
+ * dispatched (passed to its state machine).
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { persistsOf } from '../contracts/acceptor-state.ts';
@@ -25,7 +26,7 @@ export class LogRepair {
   readonly #settings: PaxosSettings;
   readonly #context: LogRepairContext;
   readonly #catchUp: CatchUpScheduler;
-  /** The replicas to ask: current and previous members first, then senders of hints. */
+  /** The replicas to ask: current and previous members, then those added by `onDecidedHint`. */
   readonly #sources: Set<ReplicaId>;
   /** The number of leading entries in `#sources` that are current or previous members. */
   readonly #memberCount: number;
@@ -54,7 +55,7 @@ export class LogRepair {
     );
   }
 
-  /** Waits half a heartbeat before requesting a slot, in case its 2a was only reordered. */
+  /** Waits half a heartbeat interval before requesting a slot, in case its 2a is merely late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
   }
@@ -132,7 +133,8 @@ export class LogRepair {
     learner.decide(slot, value);
     acceptor.forget(slot);
     ensures(
-      () => persistsOf(out.since(mark)).some(({ records }) => isDecided(records[0], slot, value)),
+      () =>
+        persistsOf(out.since(mark)).some(({ records }) => isDecidedRecord(records[0], slot, value)),
       'learn-4 a learned value is written as a decided record (P11)',
     );
     ensures(
@@ -147,7 +149,7 @@ export class LogRepair {
     const { executor, learner, proposer } = this.#context;
     const fromSlot = learner.dispatchedThrough + 1;
     if (learner.knownThrough < fromSlot || executor.stoppedAt !== undefined) return;
-    // A leader decides its own proposals by counting votes.
+    // `base` is the leader's first proposal. It decides those slots itself, by counting votes.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));
     const source = this.#catchUp.nextSource(fromSlot, sources, graceMs, nowMs);
@@ -157,6 +159,6 @@ export class LogRepair {
   }
 }
 
-function isDecided(record: LogRecord | undefined, slot: Slot, value: Value): boolean {
+function isDecidedRecord(record: LogRecord | undefined, slot: Slot, value: Value): boolean {
   return record?.kind === 'decided' && record.slot === slot && record.value === value;
 }

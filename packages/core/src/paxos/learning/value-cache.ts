@@ -1,4 +1,4 @@
-/** Caches the latest dispatched values, so that slightly lagging followers cost no log read. */
+/** Caches the latest decided values, so that serving a slightly lagging peer needs no log read. */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
@@ -7,12 +7,12 @@ export class ValueCache {
   readonly #values = new Map<Slot, Value>();
   readonly #bytesMax: number;
   #bytes = 0;
-  #first: Slot;
-  #next: Slot;
+  #firstSlot: Slot;
+  #nextSlot: Slot;
 
-  constructor(next: Slot, bytesMax: number) {
-    this.#first = next;
-    this.#next = next;
+  constructor(nextSlot: Slot, bytesMax: number) {
+    this.#firstSlot = nextSlot;
+    this.#nextSlot = nextSlot;
     this.#bytesMax = bytesMax;
   }
 
@@ -22,7 +22,7 @@ export class ValueCache {
 
   /** The oldest cached slot, or the next slot to be added if the cache is empty. */
   get firstSlot(): Slot {
-    return this.#first;
+    return this.#firstSlot;
   }
 
   at(slot: Slot): Value | undefined {
@@ -30,33 +30,36 @@ export class ValueCache {
   }
 
   add(slot: Slot, value: Value): void {
-    requires(() => slot === this.#next, 'cache-1 slots are consecutive');
+    requires(() => slot === this.#nextSlot, 'cache-1 slots are consecutive');
     this.#values.set(slot, value);
     this.#bytes += value.bytes.length;
-    this.#next = slot + 1;
+    this.#nextSlot = slot + 1;
     this.#evict();
     ensures(
-      () => this.#bytes <= this.#bytesMax || this.#first === slot,
+      () => this.#bytes <= this.#bytesMax || this.#firstSlot === slot,
       'cache-2 only a single large value may exceed the byte limit',
     );
-    ensures(() => this.#values.size === this.#next - this.#first, 'cache-3 there are no gaps');
+    ensures(
+      () => this.#values.size === this.#nextSlot - this.#firstSlot,
+      'cache-3 there are no gaps',
+    );
   }
 
   /** Empties the cache. The next slot to be added is `slot + 1`. */
   skipTo(slot: Slot): void {
     this.#values.clear();
     this.#bytes = 0;
-    this.#first = slot + 1;
-    this.#next = slot + 1;
+    this.#firstSlot = slot + 1;
+    this.#nextSlot = slot + 1;
   }
 
   /** Evicts the oldest values down to `bytesMax`, but never the newest value. */
   #evict(): void {
-    while (this.#bytes > this.#bytesMax && this.#first < this.#next - 1) {
-      const oldest = this.#values.get(this.#first) as Value;
+    while (this.#bytes > this.#bytesMax && this.#firstSlot < this.#nextSlot - 1) {
+      const oldest = this.#values.get(this.#firstSlot) as Value;
       this.#bytes -= oldest.bytes.length;
-      this.#values.delete(this.#first);
-      this.#first += 1;
+      this.#values.delete(this.#firstSlot);
+      this.#firstSlot += 1;
     }
   }
 }

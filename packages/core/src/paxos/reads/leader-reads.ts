@@ -27,13 +27,13 @@ export class LeaderReads {
   readonly lease: Lease;
   readonly #self: ReplicaId;
   readonly #quorum: Quorum;
-  readonly #rounds = new Map<ReplicaId, number>();
+  readonly #lastRepliedRound = new Map<ReplicaId, number>();
   /** The send time of the newest heartbeat that each member has replied to. */
   readonly #contactMs = new Map<ReplicaId, number>();
   readonly #sentAtMs = new Map<number, number>();
   #round = 0;
   #waiting: ReadIndexRequest[] = [];
-  #running: Round | undefined;
+  #runningRound: Round | undefined;
 
   constructor(self: ReplicaId, quorum: Quorum, nowMs: number, terms?: LeaseTerms) {
     this.#self = self;
@@ -56,12 +56,12 @@ export class LeaderReads {
   }
 
   get isIdle(): boolean {
-    return this.#running === undefined && this.#waiting.length === 0;
+    return this.#runningRound === undefined && this.#waiting.length === 0;
   }
 
   /**
-   * No heartbeats were sent during quiescence, so assume contact with every voter as of now. This
-   * does not extend the lease, which is measured from the heartbeats that requested it.
+   * No heartbeats were sent while the group was idle, so assume contact with every voter as of now.
+   * This does not extend the lease, which is measured from the heartbeats that requested it.
    */
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
@@ -76,17 +76,17 @@ export class LeaderReads {
 
   /**
    * Starts a round for all waiting reads, unless one is running. If it returns true, the caller
-   * must send a heartbeat. `target` must cover every decided slot and the leader's barrier.
+   * must send a heartbeat. `target` must cover every slot that is decided or adopted in phase 1.
    */
   startRound(target: Slot): boolean {
-    if (this.#running !== undefined || this.#waiting.length === 0) return false;
+    if (this.#runningRound !== undefined || this.#waiting.length === 0) return false;
     const waiting = old(() => this.#waiting);
-    this.#running = { number: this.#round + 1, requests: this.#waiting, target };
+    this.#runningRound = { number: this.#round + 1, requests: this.#waiting, target };
     this.#waiting = [];
-    const { number } = this.#running;
+    const { number } = this.#runningRound;
     ensures(() => number > this.#round, 'read-2 a round needs a new heartbeat (Q1)');
     ensures(
-      () => this.#waiting.length === 0 && this.#running?.requests === waiting,
+      () => this.#waiting.length === 0 && this.#runningRound?.requests === waiting,
       'read-5 a round covers exactly the reads that were waiting when it started (Q1)',
     );
     return true;
@@ -96,17 +96,17 @@ export class LeaderReads {
   onHeartbeatReply(from: ReplicaId, round: number): void {
     requires(() => round <= this.#round, 'read-1 a reply is for a round that was sent (Q1)');
     requires(() => from !== this.#self, 'read-6 the leader does not reply to itself (P5)');
-    const before = old(() => this.#rounds.get(from) ?? 0);
+    const before = old(() => this.#lastRepliedRound.get(from) ?? 0);
     const sentAtMs = this.#sentAtMs.get(round) ?? -Infinity;
     this.#contactMs.set(from, Math.max(this.#contactMs.get(from) ?? -Infinity, sentAtMs));
-    this.#rounds.set(from, Math.max(this.#rounds.get(from) ?? 0, round));
+    this.#lastRepliedRound.set(from, Math.max(this.#lastRepliedRound.get(from) ?? 0, round));
     ensures(
-      () => (this.#rounds.get(from) ?? -1) >= before,
+      () => (this.#lastRepliedRound.get(from) ?? -1) >= before,
       'read-7 a late reply does not override a newer one (Q1)',
     );
   }
 
-  /** A grant is also dated from when its heartbeat was sent. */
+  /** Records a lease grant, which is also dated from when its heartbeat was sent. */
   onGrant(from: ReplicaId, round: number): void {
     requires(() => round <= this.#round, 'lease-1 a grant is for a round that was sent (Q2)');
     this.lease.onGrant(from, this.#sentAtMs.get(round) ?? -Infinity);
@@ -114,23 +114,23 @@ export class LeaderReads {
 
   /** Ends and returns the running round if a quorum has replied to it. */
   takeConfirmedRound(): Omit<Round, 'number'> | undefined {
-    const running = this.#running;
+    const running = this.#runningRound;
     if (running === undefined) return undefined;
     const lastRoundOf = (m: ReplicaId): number =>
-      m === this.#self ? this.#round : (this.#rounds.get(m) ?? -1);
+      m === this.#self ? this.#round : (this.#lastRepliedRound.get(m) ?? -1);
     if (this.#quorum.highestReached(lastRoundOf) < running.number) return undefined;
     ensures(
       () => this.#countReplies(running.number) >= this.#quorum.size,
       'read-3 a quorum of distinct voters has replied to this round or a later one (Q1)',
     );
-    this.#running = undefined;
+    this.#runningRound = undefined;
     return running;
   }
 
   #countReplies(round: number): number {
     const others = this.#quorum.voters.filter((m) => m !== this.#self);
     const own = this.#quorum.voters.length - others.length;
-    return own + others.filter((m) => (this.#rounds.get(m) ?? -1) >= round).length;
+    return own + others.filter((m) => (this.#lastRepliedRound.get(m) ?? -1) >= round).length;
   }
 
   /** The send time of the newest heartbeat that this member has replied to. */
@@ -138,7 +138,7 @@ export class LeaderReads {
     return this.#contactMs.get(id) ?? -Infinity;
   }
 
-  /** The last contact with a quorum, counting this leader. Infinity if it is a quorum alone. */
+  /** When a quorum, counting this leader, was last in contact. Infinity for a sole voter. */
   quorumContactMs(): number {
     const contactOf = (m: ReplicaId): number =>
       m === this.#self ? Infinity : this.lastContactMs(m);
@@ -147,8 +147,8 @@ export class LeaderReads {
 
   /** Removes and returns all unanswered requests, to answer them by lease or to reject them. */
   drain(): readonly ReadIndexRequest[] {
-    const requests = [...(this.#running?.requests ?? []), ...this.#waiting];
-    this.#running = undefined;
+    const requests = [...(this.#runningRound?.requests ?? []), ...this.#waiting];
+    this.#runningRound = undefined;
     this.#waiting = [];
     return requests;
   }

@@ -1,6 +1,7 @@
 /**
- * Grants leases. While a grant lasts, this replica neither promises to another proposer nor
- * campaigns. It still votes in a higher ballot, whose leader must have found an unbound quorum.
+ * Grants leases to the leader. While a grant lasts, this replica neither promises to another
+ * proposer nor campaigns. It still votes in a higher ballot: that ballot's leader must already have
+ * promises from a quorum of replicas that no grant was binding.
  */
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../ballot.ts';
 import type { LogRecord } from '../log-record.ts';
@@ -10,7 +11,7 @@ import type { Outbox } from '../outbox.ts';
 
 export interface LeaseGrantorOptions {
   readonly self: ReplicaId;
-  /** Only shorter leases are granted, so that a lease cannot delay an election for long. */
+  /** Only leases shorter than this are granted, so that they cannot delay an election for long. */
   readonly electionTimeoutMsMin: number;
   /** The longest lease recorded in the log, in milliseconds; 0 if none. */
   readonly leaseMs: number;
@@ -19,7 +20,7 @@ export interface LeaseGrantorOptions {
 
 export class LeaseGrantor {
   readonly #options: LeaseGrantorOptions;
-  /** When any lease granted before the restart, to an unknown leader, must have expired. */
+  /** A lease granted before a restart may last until this time. Its holder is not recorded. */
   readonly #restartWaitUntilMs: number;
   /** The highest ballot to which a lease was granted. */
   #ballot: Ballot = zeroBallot;
@@ -47,8 +48,8 @@ export class LeaseGrantor {
   }
 
   /**
-   * Grants the lease requested by a heartbeat at or above the promise. The grant is sent only once
-   * the log records a lease at least this long, so that a restart can wait it out.
+   * Grants the lease that a heartbeat requests; its ballot must not be below the promise. The grant
+   * is sent once the log records a lease at least this long, so that a restart can wait it out.
    */
   onHeartbeat({ ballot, leaseMs, round }: Heartbeat, nowMs: number, out: Outbox): void {
     if (leaseMs === 0 || leaseMs >= this.#options.electionTimeoutMsMin) return;

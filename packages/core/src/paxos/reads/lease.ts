@@ -6,13 +6,13 @@ import type { Quorum } from '../quorum.ts';
 
 /** The lease that a leader requests, and the clock assumption under which it is safe. */
 export interface LeaseTerms {
-  /** How long a grantor refuses to support another leader, in milliseconds on its own clock. */
+  /** How long a follower refuses to support another leader, in milliseconds on its own clock. */
   readonly durationMs: number;
   /** The maximum rate error of any clock in the group, as a fraction of real time. */
   readonly drift: number;
 }
 
-/** A margin for suspends that are too short to detect at the wall clock's resolution. */
+/** A margin for system suspends that are too short to detect at the wall clock's resolution. */
 export const suspendMarginMs = 10;
 
 export const leaseMsMax = 4_000;
@@ -32,14 +32,14 @@ export const leaseUsableMs = ({ durationMs, drift }: LeaseTerms): number =>
 
 /**
  * While the lease is held, no quorum can have promised another leader, so nothing is decided
- * without this leader. It is measured from when the heartbeat was sent, which is before the grantor
- * starts its timer, and allows for a fast clock there and a slow clock here.
+ * without this leader. The lease runs from when the heartbeat was sent, before any follower starts
+ * its timer, and is shortened in case a follower's clock is fast and the leader's is slow.
  */
 export class Lease {
   readonly #self: ReplicaId;
   readonly #quorum: Quorum;
   readonly #terms: LeaseTerms | undefined;
-  /** The send time of the newest heartbeat that each member has granted. */
+  /** For each member, the send time of the newest heartbeat that it answered with a grant. */
   readonly #grantedAtMs = new Map<ReplicaId, number>();
   #isRelinquished = false;
 
@@ -65,7 +65,7 @@ export class Lease {
     );
   }
 
-  /** Gives up the lease for the rest of this ballot: on a stop, a transfer or a suspend. */
+  /** Gives up the lease in this ballot, on reconfiguration, leader transfer or system suspend. */
   relinquish(): void {
     this.#isRelinquished = true;
   }
@@ -75,7 +75,7 @@ export class Lease {
     return nowMs < this.#untilMs;
   }
 
-  /** Measured from the latest time for which a quorum, counting the leader, has granted it. */
+  /** When the lease expires, based on the newest grants of a quorum that includes the leader. */
   get #untilMs(): number {
     if (this.#terms === undefined || this.#isRelinquished) return -Infinity;
     const grantedAt = (m: ReplicaId): number =>

@@ -19,13 +19,14 @@ export class PendingReads {
   #ballot: Ballot = zeroBallot;
   /** The earliest time to retry after that leader rejected a request. */
   #retryAtMs = -Infinity;
+  /** Reads that the leader has answered. They wait for `target` to be executed locally. */
   #granted: { readonly target: Slot; readonly reads: readonly ReadId[] }[] = [];
-  #number: number;
+  #lastRequestNumber: number;
 
   /** `firstNumber` is random, so that a reply from before a restart matches no new request. */
   constructor(retryMs: number, firstNumber: number) {
     this.#retryMs = retryMs;
-    this.#number = firstNumber;
+    this.#lastRequestNumber = firstNumber;
   }
 
   get isIdle(): boolean {
@@ -54,15 +55,15 @@ export class PendingReads {
       this.#requeue();
     }
     if (this.#waiting.length === 0 || nowMs < this.#retryAtMs) return undefined;
-    this.#number += 1;
+    this.#lastRequestNumber += 1;
     const pending = old(() => this.#pending());
-    this.#inFlight = { number: this.#number, reads: this.#waiting, atMs: nowMs };
+    this.#inFlight = { number: this.#lastRequestNumber, reads: this.#waiting, atMs: nowMs };
     this.#waiting = [];
     ensures(() => sameReads(pending, this.#pending()), 'pending-1 a request preserves all reads');
-    return this.#number;
+    return this.#lastRequestNumber;
   }
 
-  /** `slot` is undefined for a rejection. Replies to earlier requests may be stale: ignore them. */
+  /** `slot` is undefined for a rejection. Ignores possibly stale replies to older requests. */
   onReply(number: number, slot: Slot | undefined): void {
     if (this.#inFlight?.number !== number) return;
     if (slot === undefined) {

@@ -58,7 +58,7 @@ export class ReadIndex {
 
   /** Sends due requests, answers confirmed ones and emits ready reads. Runs after every input. */
   advance(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
-    // Loop so that local reads queued behind an answered request join the next round.
+    // Answering a request can unblock more local reads, so loop to send their request at once.
     do this.#sendRequest(leader, nowMs, out);
     while (this.#serveRequests(nowMs, out));
     this.#reads.emitReady(this.#executor.executedThrough, out);
@@ -72,10 +72,11 @@ export class ReadIndex {
   }
 
   /**
-   * Answers all requests while the lease is held. Otherwise starts a round if requests are waiting
-   * and none is running. Returns true if any request was answered.
+   * Answers all requests if the lease is held. Otherwise they need a heartbeat round to confirm the
+   * leadership, so starts one unless one is running. Returns true if any request was answered.
    */
   #serveRequests(nowMs: number, out: Outbox): boolean {
+    // `barrier` is the last slot adopted in phase 1, which an earlier leader may have decided.
     const { barrier, reads } = this.#proposer;
     if (reads?.isIdle === true) return false;
     const target = Math.max(this.#executor.dispatchedThrough, barrier);

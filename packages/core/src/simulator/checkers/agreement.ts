@@ -1,4 +1,4 @@
-/** Checks that every replica executes the same batch in each slot, at the same group time. */
+/** Checks that every replica executes the same batch in each slot, with the same timestamp. */
 import type { Slot } from '../../paxos/slot.ts';
 import { check } from './check.ts';
 
@@ -13,19 +13,19 @@ export interface ExecutedBatch {
 }
 
 export class AgreementChecker {
-  readonly #slots = new Map<Slot, ExecutedBatch>();
+  readonly #firstExecutions = new Map<Slot, ExecutedBatch>();
   /** The highest slot with a batch that any replica has executed. */
   lastSlot: Slot = 0;
-  #timeMs = 0;
+  #lastTimeMs = 0;
 
   get slotCount(): number {
-    return this.#slots.size;
+    return this.#firstExecutions.size;
   }
 
   /** Returns true if this is the first replica to execute the slot. */
   onExecuted(replica: number, executed: ExecutedBatch): boolean {
     const { slot } = executed;
-    const first = this.#slots.get(slot);
+    const first = this.#firstExecutions.get(slot);
     if (first !== undefined) {
       check(first.digest === executed.digest, () => {
         const both = `${JSON.stringify(first)} and ${JSON.stringify(executed)}`;
@@ -33,13 +33,16 @@ export class AgreementChecker {
       });
       return false;
     }
-    // Slots without a batch are not reported, so gaps are allowed, but never filled in later.
+    // Slots without a batch are not reported. A slot may thus be skipped, but not reported later.
     const { lastSlot } = this;
     check(slot > lastSlot, () => `agreement: slot ${slot} was executed after slot ${lastSlot}`);
-    check(executed.timeMs >= this.#timeMs, () => `group time decreased in slot ${slot} (P10)`);
-    this.#slots.set(slot, executed);
+    check(
+      executed.timeMs >= this.#lastTimeMs,
+      () => `replicated time decreased in slot ${slot} (P10)`,
+    );
+    this.#firstExecutions.set(slot, executed);
     this.lastSlot = slot;
-    this.#timeMs = executed.timeMs;
+    this.#lastTimeMs = executed.timeMs;
     return true;
   }
 }

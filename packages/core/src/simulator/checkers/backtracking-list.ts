@@ -7,9 +7,9 @@ export class BacktrackingList<T> {
   /** Index `all.length` is the sentinel. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  /** One bit per taken item. */
-  readonly #bits: Uint32Array;
-  /** The highest index taken so far, recorded after each `take`. */
+  /** One bit per item, set while the item is taken (removed from the list). */
+  readonly #takenBits: Uint32Array;
+  /** A stack with one entry per taken item: the highest index that was taken at that point. */
   readonly #highestTaken: number[] = [];
 
   constructor(all: readonly T[]) {
@@ -17,7 +17,7 @@ export class BacktrackingList<T> {
     const size = all.length + 1;
     this.#next = Int32Array.from({ length: size }, (_, i) => (i + 1) % size);
     this.#previous = Int32Array.from({ length: size }, (_, i) => (i + size - 1) % size);
-    this.#bits = new Uint32Array(Math.ceil(size / 32));
+    this.#takenBits = new Uint32Array(Math.ceil(size / 32));
   }
 
   get takenCount(): number {
@@ -43,14 +43,14 @@ export class BacktrackingList<T> {
     const [before, after] = [this.#previous[index] as number, this.#after(index)];
     this.#next[before] = after;
     this.#previous[after] = before;
-    this.#bits[index >>> 5] = (this.#bits[index >>> 5] as number) | (1 << (index & 31));
+    this.#takenBits[index >>> 5] = (this.#takenBits[index >>> 5] as number) | (1 << (index & 31));
     this.#highestTaken.push(Math.max(index, this.#highestTaken.at(-1) ?? -1));
   }
 
   putBack(index: number): void {
     this.#next[this.#previous[index] as number] = index;
     this.#previous[this.#after(index)] = index;
-    this.#bits[index >>> 5] = (this.#bits[index >>> 5] as number) & ~(1 << (index & 31));
+    this.#takenBits[index >>> 5] = (this.#takenBits[index >>> 5] as number) & ~(1 << (index & 31));
     this.#highestTaken.pop();
   }
 
@@ -58,7 +58,7 @@ export class BacktrackingList<T> {
   takenKey(): string {
     const first = this.#after(this.all.length) >>> 5;
     const last = (this.#highestTaken.at(-1) ?? -1) >> 5;
-    return `${first}:${this.#bits.subarray(first, last + 1).join()}`;
+    return `${first}:${this.#takenBits.subarray(first, last + 1).join()}`;
   }
 
   #after(index: number): number {

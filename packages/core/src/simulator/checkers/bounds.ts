@@ -13,12 +13,13 @@ export interface ResourceUsage {
 }
 
 export function checkBounds(usage: ResourceUsage): void {
-  const { status, limits, unwrittenBytes, queuedBytesMax } = usage;
+  const { status, limits, unwrittenBytes, queuedBytesMax: longestQueueBytes } = usage;
   const bounds: readonly (readonly [string, number, number])[] = [
     ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
     ['pendingBytesMax', status.pendingBytes, limits.pendingBytesMax],
-    ['sendQueueBytesMax, both lanes', queuedBytesMax, 2 * limits.sendQueueBytesMax],
-    // The limit is checked between turns, so one turn's input may overshoot it.
+    // A peer has two send queues (lanes), and the limit applies to each.
+    ['sendQueueBytesMax, both lanes', longestQueueBytes, 2 * limits.sendQueueBytesMax],
+    // The limit is checked once per pass of the event loop, so one pass may overshoot it.
     ['logQueueBytesMax', unwrittenBytes, limits.logQueueBytesMax + 2 * limits.frameBytesMax],
   ];
   for (const [name, used, max] of bounds) {

@@ -19,7 +19,7 @@ export class CheckerSet {
     this.decisions.checkSnapshotMembership(id, slot, membership),
   );
   readonly #durability = new DurabilityChecker(this.decisions);
-  /** Called for the first process to persist each new configuration. */
+  /** Called once per configuration, with the first process that persists it. */
   onNewConfiguration: (process: SimProcess) => void = () => {};
   readonly #onFailure: (error: unknown) => void;
 

@@ -1,6 +1,7 @@
 /**
- * Checks the Paxos safety rules from outside. Proposals on the wire and durable votes determine
- * what is decided, even before any replica has learned it.
+ * Checks the Paxos safety rules from outside the replicas. Proposals on the wire and durable votes
+ * determine what is decided, even before any replica has learned it. A "stop" is the value that
+ * ends a configuration and lists the members of the next one.
  */
 import { encodeMembership, readStop } from '../../codec/membership-codec.ts';
 import {
@@ -47,7 +48,7 @@ export class DecisionChecker {
   /** The slot of the stop that ended each configuration. */
   readonly #stopSlots = new Map<number, Slot>();
   /** Stops in the latest configuration that have at least one vote. */
-  #stops: { readonly slot: Slot; readonly value: Value }[] = [];
+  #votedStops: { readonly slot: Slot; readonly value: Value }[] = [];
 
   /** Every configuration that is durable on some replica, oldest first. */
   get configurations(): readonly Membership[] {
@@ -56,7 +57,7 @@ export class DecisionChecker {
 
   /** The members of each stop that may still be decided: any later leader may adopt it. */
   get possibleNextMembers(): readonly (readonly Member[])[] {
-    return this.#stops
+    return this.#votedStops
       .filter(({ slot, value }) => (this.checksumOf(slot) ?? value.checksum) === value.checksum)
       .map(({ value }) => readStop(value, Infinity).members);
   }
@@ -123,7 +124,7 @@ export class DecisionChecker {
     });
     this.#memberships.set(number, membership);
     this.#quorums.set(number, new Quorum(membership));
-    this.#stops = [];
+    this.#votedStops = [];
   }
 
   /** A snapshot must contain the configuration of the slot that follows it. */
@@ -134,7 +135,7 @@ export class DecisionChecker {
     });
   }
 
-  /** Only a store that is a voter in the ballot's configuration may promise or vote. */
+  /** A replica may promise or vote only if, with this store ID, it is a voter for the ballot. */
   checkVoter(member: number, store: string | undefined, { configuration }: Ballot): void {
     const membership = this.#memberships.get(configuration);
     const entry = membership && memberOf(membership, member, store ?? '');
@@ -157,7 +158,7 @@ export class DecisionChecker {
     const attempt = this.#recordAttempt(ballot, slot, checksum);
     attempt.voters.add(member);
     const isLatest = ballot.configuration === this.#memberships.size;
-    if (isLatest && valueKindOf(value) === 'stop') this.#stops.push({ slot, value });
+    if (isLatest && valueKindOf(value) === 'stop') this.#votedStops.push({ slot, value });
     if (this.#quorums.get(ballot.configuration)?.isMetBy(attempt.voters) !== true) return;
     if (slot > (this.#stopSlots.get(ballot.configuration) ?? Infinity)) return;
     const decided = this.#decided.get(slot);
@@ -174,8 +175,8 @@ export class DecisionChecker {
   }
 
   /**
-   * A configuration's slots after its stop are void, even if a quorum voted for them: they could
-   * not be counted as decided while the earlier slot of the stop was still open.
+   * Forgets the configuration's decisions in slots after its stop. A quorum may have voted in those
+   * slots before the stop was decided, but such votes have no effect.
    */
   #onStop(slot: Slot, configuration: number): void {
     this.#stopSlots.set(configuration, slot);

@@ -24,20 +24,21 @@ export interface ProcessDisks {
   readonly snapshotDisk: MemorySnapshotDisk;
 }
 
-type Voted = Extract<Phase1b['reports'][number], { readonly state: 'voted' }>;
+type ReportedVote = Extract<Phase1b['reports'][number], { readonly state: 'voted' }>;
 
-/** The highest 2b watermark that a member has sent in a ballot. */
-interface Watermark {
+/** A member's highest 2b in a ballot. A 2b acknowledges all of the ballot's slots to `through`. */
+interface Highest2b {
   ballot: Ballot;
   through: Slot;
 }
 
 export class DurabilityChecker {
   readonly #decisions: DecisionChecker;
-  readonly #bases = new Map<string, Slot>();
-  readonly #watermarks = new Map<number, Watermark>();
+  /** For each ballot, the first slot that its leader proposes (`base` in messages). */
+  readonly #firstProposedSlots = new Map<string, Slot>();
+  readonly #highest2bs = new Map<number, Highest2b>();
   /** The lease duration that each ballot's heartbeats request. */
-  readonly #leases = new Map<string, number>();
+  readonly #leaseDurationsMs = new Map<string, number>();
   #cachedKey = { ballot: zeroBallot, key: formatBallot(zeroBallot) };
 
   constructor(decisions: DecisionChecker) {
@@ -60,15 +61,16 @@ export class DurabilityChecker {
         this.#checkPromise(from, message.ballot, '1b');
         return this.#checkReports(from, disk, message);
       case '2a':
-        this.#bases.set(this.#keyOf(message.ballot), message.base);
+        this.#firstProposedSlots.set(this.#keyOf(message.ballot), message.base);
         return this.#decisions.onProposed(message.ballot, message.slot, message.value.checksum);
       case '2b':
         return this.#check2b(from, disks, message);
       case 'lease-grant':
         return this.#checkGrant(from, disk, message.ballot);
       case 'heartbeat':
-        if (message.leaseMs > 0) this.#leases.set(this.#keyOf(message.ballot), message.leaseMs);
-        this.#bases.set(this.#keyOf(message.ballot), message.base);
+        if (message.leaseMs > 0)
+          this.#leaseDurationsMs.set(this.#keyOf(message.ballot), message.leaseMs);
+        this.#firstProposedSlots.set(this.#keyOf(message.ballot), message.base);
         return;
       default:
     }
@@ -81,9 +83,9 @@ export class DurabilityChecker {
     return this.#cachedKey.key;
   }
 
-  /** The lease duration must be durable, so that the grantor waits it out after a restart. */
+  /** The lease duration must be durable, so that the sender still honors it after a restart. */
   #checkGrant(from: number, disk: MemoryDisk, ballot: Ballot): void {
-    const leaseMs = this.#leases.get(this.#keyOf(ballot)) ?? Infinity;
+    const leaseMs = this.#leaseDurationsMs.get(this.#keyOf(ballot)) ?? Infinity;
     check(disk.leaseMs >= leaseMs, () => {
       return `member ${from} granted ${leaseMs} ms, but only ${disk.leaseMs} is durable (Q2, P2)`;
     });
@@ -97,7 +99,7 @@ export class DurabilityChecker {
     });
   }
 
-  /** Every vote in a 1b must be on disk, or be superseded there. */
+  /** Every vote in a 1b must be on disk, unless a later vote or a decided value has replaced it. */
   #checkReports(from: number, disk: MemoryDisk, { reports }: Phase1b): void {
     for (const report of reports) {
       if (report.state !== 'voted' || this.#wasTruncated(from, disk, report)) continue;
@@ -114,21 +116,20 @@ export class DurabilityChecker {
   }
 
   /** The log may be truncated while a 1b waits for its promise to become durable. */
-  #wasTruncated(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: Voted): boolean {
+  #wasTruncated(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: ReportedVote): boolean {
     return slot < firstSlot && this.#decisions.hasVoted(from, slot, ballot);
   }
 
   /** Each slot that a 2b covers must have a vote in its ballot, be decided, or be in a snapshot. */
   #check2b(from: number, disks: ProcessDisks, { ballot, through }: Phase2b): void {
     const { disk, snapshotDisk } = disks;
-    const base = this.#bases.get(this.#keyOf(ballot));
+    const base = this.#firstProposedSlots.get(this.#keyOf(ballot));
     if (base === undefined) return;
-    const watermark = this.#watermarks.get(from) ?? { ballot, through: base - 1 };
-    if (!sameBallot(watermark.ballot, ballot))
-      Object.assign(watermark, { ballot, through: base - 1 });
-    if (through <= watermark.through) return void this.#watermarks.set(from, watermark);
-    const covered = Math.max(0, ...snapshotDisk.snapshots.keys());
-    for (let slot = Math.max(covered, watermark.through) + 1; slot <= through; slot += 1) {
+    const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
+    if (!sameBallot(highest.ballot, ballot)) Object.assign(highest, { ballot, through: base - 1 });
+    if (through <= highest.through) return void this.#highest2bs.set(from, highest);
+    const snapshotSlot = Math.max(0, ...snapshotDisk.snapshots.keys());
+    for (let slot = Math.max(snapshotSlot, highest.through) + 1; slot <= through; slot += 1) {
       const stored = disk.values.get(slot);
       const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
       const isLearned = stored !== undefined && stored.ballot === undefined;
@@ -138,7 +139,7 @@ export class DurabilityChecker {
         return `${action} through slot ${through}, but has no durable vote for ${slot} (P2, P6)`;
       });
     }
-    this.#watermarks.set(from, { ballot, through: Math.max(watermark.through, through) });
+    this.#highest2bs.set(from, { ballot, through: Math.max(highest.through, through) });
   }
 }
 

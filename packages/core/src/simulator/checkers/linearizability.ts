@@ -29,8 +29,8 @@ export interface SequentialModel<State, Input, Output> {
   /** Optimization: true if the operation is valid in any state and always yields the same state. */
   overwrites?(input: Input): boolean;
   /**
-   * Optimization: true if no order of the remaining operations, which are sorted by start time, is
-   * valid from `state`. Prunes misplaced operations of unknown outcome. Returning false is safe.
+   * Optimization: true if no order of the remaining operations (sorted by start time) is valid from
+   * `state`, so that the search can backtrack early. Returning false is safe.
    */
   isDeadEnd?(state: State, remaining: RemainingOperations<Input, Output>): boolean;
   /** States with equal keys are equivalent. By default, states are compared with `===`. */
@@ -113,14 +113,14 @@ function operationsByObject<Input, Output>(
   return byObject;
 }
 
-const shownMax = 12;
+const shownOperationsMax = 12;
 
 /** Formats the last operations of the longest valid order, and those that cannot follow it. */
 export function explainViolation<State, Input, Output>(
   violation: LinearizabilityViolation<State, Input, Output>,
 ): string {
   const { object, linearized, state, impossible } = violation;
-  const shown = linearized.slice(-shownMax);
+  const shown = linearized.slice(-shownOperationsMax);
   const omitted = linearized.length - shown.length;
   return [
     `${object === '' ? 'the history' : object} is not linearizable`,
@@ -143,7 +143,7 @@ interface Move<State> {
   readonly list: 'known' | 'unknown';
   readonly index: number;
   readonly state: State;
-  /** A read is the only move tried from its node. */
+  /** If true, no other move is tried from the same node. */
   readonly isRead?: boolean;
 }
 
@@ -162,7 +162,7 @@ class Search<State, Input, Output> {
   readonly #inputKeys: readonly unknown[];
   readonly #visited = new Map<string, Set<unknown>>();
   #furthest: Omit<LinearizabilityViolation<State, Input, Output>, 'verdict' | 'object'>;
-  #furthestKnown = -1;
+  #furthestKnownCount = -1;
   steps = 0;
 
   constructor(
@@ -214,8 +214,8 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Skips overwrites directly after an operation of unknown outcome: omitting that operation gives
-   * the same state and leaves it available for later.
+   * Skips overwrites directly after an operation of unknown outcome. Omitting the unknown operation
+   * gives the same state, and leaves that operation available for later.
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const possible: Move<State>[] = [];
@@ -241,7 +241,7 @@ class Search<State, Input, Output> {
     }
   }
 
-  /** Tried last, because most can be omitted. Those that enable a known operation come first. */
+  /** Yields moves of unknown outcome, starting with those that make a known operation valid. */
   *#unknownMovesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const known = [...this.#nextKnown()].map(([, operation]) => operation);
     const endMs = Math.min(...known.map((operation) => operation.endMs ?? Infinity));
@@ -250,7 +250,7 @@ class Search<State, Input, Output> {
     const others: Move<State>[] = [];
     for (const [index, operation] of this.#unknown.entries()) {
       if (operation.startMs > endMs) break;
-      // These never end, so the earliest of several equivalent inputs can represent them all.
+      // Unknown operations have no end time, so the earliest with a given input stands for all.
       if (inputs.has(this.#inputKeys[index])) continue;
       inputs.add(this.#inputKeys[index]);
       if (isAfterUnknown && this.#overwrites(operation)) continue;
@@ -289,7 +289,7 @@ class Search<State, Input, Output> {
     return this.#model.key === undefined ? state : this.#model.key(state);
   }
 
-  /** Marks this set of operations and state as visited. Returns true if it already was. */
+  /** Marks this state with the operations taken so far as visited. True if it already was. */
   #visit(state: State): boolean {
     const taken = `${this.#known.takenKey()} ${this.#unknown.takenKey()}`;
     const states = this.#visited.get(taken);
@@ -301,8 +301,8 @@ class Search<State, Input, Output> {
   }
 
   #recordFurthest(path: readonly SearchNode<State>[]): void {
-    if (this.#known.takenCount <= this.#furthestKnown) return;
-    this.#furthestKnown = this.#known.takenCount;
+    if (this.#known.takenCount <= this.#furthestKnownCount) return;
+    this.#furthestKnownCount = this.#known.takenCount;
     const moves = path.flatMap(({ lastMove }) => lastMove ?? []);
     this.#furthest = {
       linearized: moves.flatMap((move) => this.#listOf(move).all[move.index] ?? []),

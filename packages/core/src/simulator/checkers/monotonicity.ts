@@ -1,14 +1,14 @@
-/** Checks that a replica's slot pointers, time and ballot stay ordered and never decrease. */
+/** Checks that a replica's progress counters are consistent with each other and never decrease. */
 import type { ReplicaStatus } from '../../api.ts';
 import { compareBallots, zeroBallot } from '../../paxos/ballot.ts';
 import { check } from './check.ts';
 
-type Pointers = Pick<
+type Progress = Pick<
   ReplicaStatus,
   'firstSlot' | 'dispatchedThrough' | 'executedThrough' | 'timeMs' | 'ballot'
 >;
 
-const initial: Pointers = {
+const initial: Progress = {
   firstSlot: 0,
   dispatchedThrough: 0,
   executedThrough: 0,
@@ -16,9 +16,9 @@ const initial: Pointers = {
   ballot: zeroBallot,
 };
 
-/** Covers one incarnation of one replica. */
+/** Covers one replica from a start to the next exit. */
 export class MonotonicityChecker {
-  #previous: Pointers = initial;
+  #previous: Progress = initial;
 
   onStatus(status: ReplicaStatus): void {
     const { self } = status;
@@ -29,6 +29,7 @@ export class MonotonicityChecker {
     check(isAwaitingSnapshot || status.firstSlot <= status.executedThrough + 1, () => {
       return `replica ${self} truncated slots that it has not executed`;
     });
+    // A slot is dispatched once it is decided and handed to the state machine.
     check(status.executedThrough <= status.dispatchedThrough, () => {
       return `replica ${self} executed slots that were not dispatched`;
     });

@@ -8,11 +8,12 @@ export interface CommandPosition {
   readonly offset: number;
 }
 
-/** No command executes twice; acknowledged commands executed; `not-executed` ones never do. */
+/** No command runs twice. An acknowledged one has run, and a `not-executed` one never runs. */
 export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
   readonly #notExecuted = new Set<number>();
+  /** The number of failed commands that may or may not have executed. */
   unknown = 0;
 
   get acknowledged(): number {

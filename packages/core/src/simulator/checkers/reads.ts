@@ -3,8 +3,9 @@ import type { Slot } from '../../paxos/slot.ts';
 import { check } from './check.ts';
 
 export class ReadChecker {
+  /** The highest slot that any client has seen, in an acknowledgement or a read. */
   highestObservedSlot: Slot = 0;
-  /** Unlike the slot of a read, this slot always contains a batch. */
+  /** Always a slot that holds commands, whereas a read may also return a slot with a no-op. */
   highestAcknowledgedSlot: Slot = 0;
   count = 0;
 
@@ -13,7 +14,7 @@ export class ReadChecker {
     this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
   }
 
-  /** `minSlot` is what the read had to reflect, and `slot` is what it claims to reflect. */
+  /** The read had to reflect at least `minSlot`, and claims to reflect `slot`. */
   onRead(replica: number, minSlot: Slot, slot: Slot, executedThrough: Slot): void {
     check(slot >= minSlot, () => `stale read at ${replica}: slot ${slot}, expected ${minSlot}`);
     check(executedThrough >= slot, () => {

@@ -37,8 +37,8 @@ export class SnapshotChecker {
     quarantined: 0,
     faultHits: {} as Record<string, number>,
   };
-  /** The checksum of every saved state, by slot and digest. */
-  readonly #saved = new Map<string, number>();
+  /** The checksum of every saved state, by slot and digest of the executed history. */
+  readonly #savedChecksums = new Map<string, number>();
   readonly #checkMeta: CheckMeta;
 
   constructor(checkMeta: CheckMeta = () => {}) {
@@ -71,7 +71,7 @@ export class SnapshotChecker {
         if (event === 'saved') return this.#onSaved(process.id, summary);
         if (process.replica === undefined) this.counts.loads += 1;
         else this.counts.installs += 1;
-        check(this.#saved.get(keyOf(summary)) === summary.stateChecksum, () => {
+        check(this.#savedChecksums.get(keyOf(summary)) === summary.stateChecksum, () => {
           return `replica ${process.id} loaded a state never saved at slot ${summary.slot}`;
         });
       });
@@ -79,11 +79,11 @@ export class SnapshotChecker {
 
   /** Replicas that have executed the same history must save the same bytes. */
   #onSaved(id: number, summary: StateSummary): void {
-    const expected = this.#saved.get(keyOf(summary)) ?? summary.stateChecksum;
+    const expected = this.#savedChecksums.get(keyOf(summary)) ?? summary.stateChecksum;
     check(expected === summary.stateChecksum, () => {
       return `the state that replica ${id} saved at slot ${summary.slot} differs (P7)`;
     });
-    this.#saved.set(keyOf(summary), summary.stateChecksum);
+    this.#savedChecksums.set(keyOf(summary), summary.stateChecksum);
   }
 
   #onCommitted({ id, snapshotDisk }: SimProcess, operation: 'copy' | 'save'): void {
@@ -92,7 +92,7 @@ export class SnapshotChecker {
     snapshotDisk.isLost = false;
     for (const { meta } of snapshotDisk.snapshots.values()) this.#checkMeta(id, meta);
     const { size } = snapshotDisk.snapshots;
-    const max = snapshotDisk.snapshotsMax + snapshotDisk.missedDiscards + uncollectedMax;
+    const max = snapshotDisk.snapshotsMax + snapshotDisk.missedDiscards + extraSnapshotsMax;
     check(size <= max, () => `replica ${id} has ${size} snapshots, more than ${max}`);
   }
 
@@ -122,8 +122,8 @@ export class SnapshotChecker {
 }
 
 /**
- * Repairs the latest snapshot if undetected corruption would leave no usable one. Only the
- * `snapshotLoss` fault may do that, because it is charged to the loss budget.
+ * Repairs the latest snapshot if no intact one would cover the truncated part of the log. Only the
+ * `snapshotLoss` fault may cause that, because it first checks that the group can survive the loss.
  */
 function keepOneIntact(
   { snapshotDisk }: SimProcess,
@@ -134,7 +134,7 @@ function keepOneIntact(
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 
-/** A save and a copy may both commit before older snapshots are discarded. */
-const uncollectedMax = 2;
+/** Extra snapshots: a save and a fetch may both commit before older snapshots are discarded. */
+const extraSnapshotsMax = 2;
 
 const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

@@ -8,6 +8,7 @@ import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 import { SnapshotDiskFaults } from './snapshot-disk-faults.ts';
 
+/** The chance that a write is slow, by fault level. */
 const slowPercent = [0, 1, 4, 12] as const;
 
 export class DiskFaults {
@@ -74,7 +75,7 @@ export class DiskFaults {
     });
   }
 
-  /** Fills the disk for a while. A replica cannot start meanwhile, because starting appends. */
+  /** Fills the disk for a while. A replica cannot start meanwhile, as it must append a record. */
   #fill(victim: SimProcess): void {
     const { random, world } = this.#context;
     const { disk } = victim;
@@ -100,10 +101,10 @@ export class DiskFaults {
   #failReads(victim: SimProcess): void {
     const { random, world } = this.#context;
     const { disk } = victim;
-    const interval = random.pick([1, 7, 50]);
+    const slotStride = random.pick([1, 7, 50]);
     this.#context.recordFault('readError', victim.id);
     victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
-    disk.isUnreadable = (slot) => slot % interval === 0;
+    disk.isUnreadable = (slot) => slot % slotStride === 0;
     world.schedule(500 + random.nextInt(4_000), () => {
       disk.isUnreadable = () => false;
     });
@@ -154,7 +155,7 @@ export class DiskFaults {
 
   /**
    * Restores one replica's disks from a backup. Call it only after a fault-free period in which the
-   * peers have recorded the store's version; otherwise the rollback may be undetectable.
+   * peers have recorded the store's log position, which they need in order to detect the rollback.
    */
   rollBackStore(): SimProcess | undefined {
     const { lossBudget, processes, random } = this.#context;
@@ -190,10 +191,10 @@ export class DiskFaults {
 
 /** Returns the slots with a vote that the log does not mark as decided. */
 function undecidedSlotsOf(disk: MemoryDisk): number[] {
-  let through = 0;
+  let decidedThrough = 0;
   for (const record of disk.records) {
-    if (record.kind === 'decided-through') through = Math.max(through, record.slot);
+    if (record.kind === 'decided-through') decidedThrough = Math.max(decidedThrough, record.slot);
   }
   const voted = [...disk.values.values()].filter(({ ballot }) => ballot !== undefined);
-  return voted.map(({ slot }) => slot).filter((slot) => slot > through);
+  return voted.map(({ slot }) => slot).filter((slot) => slot > decidedThrough);
 }

@@ -20,9 +20,9 @@ export interface FaultContextOptions {
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
   readonly lossBudget: LossBudget;
-  /** The processes that currently take part. */
+  /** The processes that currently take part in the simulation, whether up or down. */
   readonly processes: readonly SimProcess[];
-  /** Includes spares. Indexed by replica ID minus one. */
+  /** Includes spare replicas that may join later. Indexed by replica ID minus one. */
   readonly allProcesses: readonly SimProcess[];
   readonly recordTrace: (line: string) => void;
 }
@@ -38,7 +38,7 @@ export class FaultContext {
   readonly allProcesses: readonly SimProcess[];
   readonly counts: Record<string, number> = {};
   readonly #recordTrace: (line: string) => void;
-  /** A separate stream, so that snapshot activity does not shift other random draws. */
+  /** Decides which snapshot writes survive a crash, without affecting other random draws. */
   readonly #snapshotNextInt: (limit: number) => number;
   /** New faults start only while this is true. */
   isFaultPhase = false;
@@ -79,14 +79,14 @@ export class FaultContext {
     return this.processes.filter((process) => process.isLeader);
   }
 
-  /** Kills a process and restarts it after `downMs`. */
+  /** Kills a process and restarts it after `downMs`. `appendsKept` pending log appends survive. */
   crash(process: SimProcess, downMs: number, appendsKept = this.random.nextInt(3)): void {
     if (!process.isUp) return;
     process.kill(appendsKept, this.#snapshotNextInt);
     this.scheduleRestart(process, downMs);
   }
 
-  /** Acts as a process supervisor. */
+  /** Restarts a process after a delay, as a supervisor would. */
   scheduleRestart(process: SimProcess, delayMs: number): void {
     this.world.schedule(delayMs, () => {
       if (!process.isUp && this.processes.includes(process)) process.start();

@@ -7,7 +7,7 @@ export const faultKinds = {
   duplicate: 'a frame is delivered twice',
   delay: 'a frame is delayed by up to 1.5 s, and so reordered',
   heavyTail: 'a few frames take hundreds of times longer than most',
-  slowLink: 'some links gain up to 0.4 s of latency for a while',
+  slowLink: 'some connections gain up to 0.4 s of latency for a while',
   isolate: 'a replica is cut off from most of its peers for a while',
   oneWayPartition: 'a replica cannot send, or cannot receive, for a while',
   partition: 'the network splits in two for a while',
@@ -16,7 +16,7 @@ export const faultKinds = {
   clientConnectionReset: "a replica's client connections are reset",
   crash: 'a process crashes and restarts',
   powerLoss: 'all processes crash at once',
-  crashMidTurn: 'a process crashes between two effects of one turn',
+  crashMidTurn: 'a process crashes between two actions in one pass of its event loop',
   crashAfterSend: 'a process crashes right after sending a 1a, 1b, 2b or lease grant',
   leaderChurn: 'a leader is isolated, its successor crashes, and the old leader returns',
   restart: 'a replica shuts down cleanly and restarts',
@@ -54,10 +54,10 @@ export type FaultLevel = 0 | 1 | 2 | 3;
 /** The level of every kind of fault in one simulation. */
 export type FaultProfile = Readonly<Record<FaultKind, FaultLevel>>;
 
-/** These destroy durable data, so the loss budget limits them. */
+/** These destroy durable data, so `LossBudget` limits how many replicas they affect. */
 const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRollback'];
 
-/** These need spare replicas and a layer that changes membership. */
+/** These need spare replicas and a protocol extension (layer) that changes membership. */
 const membershipKinds: readonly FaultKind[] = ['membershipChange', 'replicaLoss'];
 
 export const hasDataLossFaults = (profile: FaultProfile): boolean =>
@@ -66,7 +66,7 @@ export const hasDataLossFaults = (profile: FaultProfile): boolean =>
 /** The faults that affect individual frames. Every other kind is a discrete event. */
 export const frameFaultKinds: readonly FaultKind[] = ['loss', 'duplicate', 'delay', 'heavyTail'];
 
-/** These have an effect only if a layer saves snapshots. */
+/** These have an effect only if the replicas save snapshots. */
 export const snapshotFaultKinds: readonly FaultKind[] = [
   'snapshotCorruption',
   'snapshotLoss',
@@ -84,13 +84,13 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
   kinds.map((kind) => [kind, 0]),
 ) as FaultProfile;
 
-/** Swarm testing (Groce et al.): each seed disables many faults, so that the rest reach deeper. */
+/** Swarm testing (Groce et al.): each seed enables only some faults, to test them more deeply. */
 export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every seed needs a steady source of fault events, which these kinds do not guarantee.
+  // Every seed needs frequent fault events. If only these kinds are enabled, add crashes.
   const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
   const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));
   return hasEvents ? profile : { ...profile, crash: 2 };

@@ -1,6 +1,6 @@
 /**
- * Isolates a leader, first outbound and then inbound too. Soon after a successor is elected, the
- * successor crashes and the old leader returns, with votes that no other replica has.
+ * Blocks a leader's outbound traffic, then its inbound traffic too. Soon after a successor is
+ * elected, the successor crashes and the old leader returns with votes that no other replica has.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';
@@ -13,13 +13,14 @@ interface IsolatedLeader {
 }
 
 const isolationMs = 3_000;
+/** The chance per tick of isolating the leader, by fault level. */
 const churnPercent = [0, 5, 10, 30] as const;
 
 export class LeaderChurnFaults {
   readonly #context: FaultContext;
   readonly #network: NetworkFaults;
   #isolated: IsolatedLeader | undefined;
-  #nextAtMs = 0;
+  #nextIsolationAtMs = 0;
 
   constructor(context: FaultContext, network: NetworkFaults) {
     this.#context = context;
@@ -33,7 +34,7 @@ export class LeaderChurnFaults {
     const { nowMs } = world;
     if (this.#isolated === undefined) {
       const [leader] = this.#context.leaders();
-      if (leader === undefined || nowMs < this.#nextAtMs) return;
+      if (leader === undefined || nowMs < this.#nextIsolationAtMs) return;
       if (!random.chance(churnPercent[faultProfile.leaderChurn])) return;
       this.#context.recordFault('leaderChurn', leader.id);
       const blockInboundAfterMs = 20 + random.nextInt(100);
@@ -57,6 +58,6 @@ export class LeaderChurnFaults {
     if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000), random.nextInt(3));
     this.#network.healPartitions();
     this.#isolated = undefined;
-    this.#nextAtMs = nowMs + 300 + random.nextInt(1_500);
+    this.#nextIsolationAtMs = nowMs + 300 + random.nextInt(1_500);
   }
 }

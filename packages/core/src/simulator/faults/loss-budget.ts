@@ -22,18 +22,18 @@ export interface LossBudgetOptions {
   readonly isUnlimited: boolean;
 }
 
-/** How long a leader may still consider a lost replica alive. */
+/** How long the leader may take to notice that a replica is lost. */
 const detectionMs = 2_500;
 
 const storeKeyOf = ({ id, store }: Pick<Member, 'id' | 'store'>): string => `${id} ${store}`;
 
 export class LossBudget {
   readonly #options: LossBudgetOptions;
-  readonly #lost = new Set<string>();
+  readonly #lostStores = new Set<string>();
   readonly #wiped = new Set<ReplicaId>();
   #isEnabled = false;
   /** Configurations below this number are no longer needed. */
-  #settled = 0;
+  #oldestNeededConfiguration = 0;
   #lastLossMs = -Infinity;
   #pendingChange = { untilMs: -Infinity, configurationCount: 0 };
 
@@ -47,8 +47,8 @@ export class LossBudget {
   }
 
   /**
-   * Blocks losses while a membership change may complete, because the next configuration might not
-   * tolerate them. Returns false if a recent loss may not have been detected yet.
+   * Forbids new losses for the duration of a membership change, because the next configuration
+   * might not tolerate them. Returns false instead if a recent loss may still be undetected.
    */
   tryBeginChange(forMs: number): boolean {
     const { configurations, nowMs } = this.#options;
@@ -58,10 +58,10 @@ export class LossBudget {
     return true;
   }
 
-  /** Returns true if at most a minority of these future voters have lost data. */
+  /** Returns true if at most a minority of a proposed configuration's voters have lost data. */
   canTolerate(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
     const keys = [...retained.map(storeKeyOf), ...added.map((id) => this.#currentKeyOf(id))];
-    const lost = keys.filter((key) => this.#lost.has(key));
+    const lost = keys.filter((key) => this.#lostStores.has(key));
     return this.#options.isUnlimited || lost.length <= Math.floor((keys.length - 1) / 2);
   }
 
@@ -78,28 +78,30 @@ export class LossBudget {
     return nowMs() < untilMs && [...configurations()].length === configurationCount;
   }
 
-  /** Records that all members of this configuration have every slot decided before it. */
+  /** Records that every member of configuration `number` has all slots of the earlier ones. */
   markSettled(number: number): void {
-    this.#settled = Math.max(this.#settled, number);
+    this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);
   }
 
   canLose(id: ReplicaId): boolean {
     if (!this.#isEnabled || this.#isChanging) return false;
-    // Its new store may replace the lost one in the configuration at any time.
+    // A wiped replica's new store may become a voter at any time, so it must not be lost too.
     if (this.isWiped(id) && !this.#options.isUnlimited) return false;
     const key = this.#currentKeyOf(id);
     const { configurations, isUnlimited, possibleNextMembers } = this.#options;
-    const needed = [...configurations()].filter(({ number }) => number >= this.#settled);
+    const needed = [...configurations()].filter(
+      ({ number }) => number >= this.#oldestNeededConfiguration,
+    );
     return [...needed.map(({ members }) => members), ...possibleNextMembers()].every((members) => {
       const voters = members.filter(({ role }) => role === 'voter').map(storeKeyOf);
-      const otherLosses = voters.filter((voter) => voter !== key && this.#lost.has(voter));
+      const otherLosses = voters.filter((voter) => voter !== key && this.#lostStores.has(voter));
       const tolerated = isUnlimited ? voters.length : Math.floor((voters.length - 1) / 2);
       return !voters.includes(key) || otherLosses.length < tolerated;
     });
   }
 
   recordLoss(id: ReplicaId): void {
-    this.#lost.add(this.#currentKeyOf(id));
+    this.#lostStores.add(this.#currentKeyOf(id));
     this.#lastLossMs = this.#options.nowMs();
   }
 
@@ -108,6 +110,7 @@ export class LossBudget {
     this.#wiped.add(id);
   }
 
+  /** Returns true if the replica was wiped and its new store is not a member yet. */
   isWiped(id: ReplicaId): boolean {
     if (!this.#wiped.has(id)) return false;
     const latest = [...this.#options.configurations()].at(-1);

@@ -1,4 +1,7 @@
-/** Changes the membership at random, and takes replicas away permanently. */
+/**
+ * Changes the membership at random, and destroys replicas permanently. A removed replica "retires"
+ * (stops with a `RetiredError`) once no member needs its log.
+ */
 import type { RetiredError } from '../../errors/errors.ts';
 import {
   type Member,
@@ -27,12 +30,12 @@ export interface MembershipFaultsOptions {
 }
 
 /** Scales the gap between changes. Some gaps are zero, so that changes overlap. */
-const pauseMs = 400;
+const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/** Per level of `replicaLoss`: the chance of losing the first replica with a new configuration. */
+/** The chance that `onNewConfiguration` destroys a replica, multiplied by the fault level. */
 const immediateLossPercent = 20;
-/** Just long enough for that replica to announce the configuration. */
+/** Just long enough for a replica to announce a new configuration before it is lost. */
 const announceMs = 0.15;
 
 export class MembershipFaults {
@@ -62,7 +65,7 @@ export class MembershipFaults {
       this.#loseReplica(this.#random.pick(activeProcesses));
     if (nowMs < this.#nextChangeMs || !faultContext.shouldInject('membershipChange', this.#random))
       return;
-    this.#nextChangeMs = nowMs + this.#random.pick([0, pauseMs, 5 * pauseMs]);
+    this.#nextChangeMs = nowMs + this.#random.pick([0, changeGapMs, 5 * changeGapMs]);
     const candidates = activeProcesses.filter((p) => p.membershipChanger && p.replica);
     const membership = this.#options.configurations().at(-1);
     if (candidates.length === 0 || membership === undefined) return;
@@ -76,8 +79,8 @@ export class MembershipFaults {
   }
 
   /**
-   * Sometimes loses the first replica to persist a configuration, right after it has announced it.
-   * The decision then survives only in the votes of the others.
+   * Sometimes destroys the first replica that persists a configuration, right after it announces
+   * the configuration. The decision then survives only in the votes of the other replicas.
    */
   onNewConfiguration(process: SimProcess): void {
     const { faultContext, activeProcesses } = this.#options;
@@ -90,17 +93,17 @@ export class MembershipFaults {
   }
 
   /**
-   * Returns false if the replica retired without having been removed by the configuration it cites.
-   * A replica that has since been added again stays active, and is restarted like any member.
+   * Returns false if the retirement is a bug: the configuration in the error did not remove the
+   * replica. A replica that has since been added again stays active and is restarted as usual.
    */
   handleRetirement(process: SimProcess, { configuration }: RetiredError): boolean {
     const { disk, id } = process;
-    const isIn = (m: Membership): boolean => memberOf(m, id, disk.store ?? '') !== undefined;
+    const isMemberOf = (m: Membership): boolean => memberOf(m, id, disk.store ?? '') !== undefined;
     const configurations = this.#options.configurations();
-    const cited = configurations.find(({ number }) => number === configuration);
-    if (cited === undefined || isIn(cited)) return false;
+    const removingConfiguration = configurations.find(({ number }) => number === configuration);
+    if (removingConfiguration === undefined || isMemberOf(removingConfiguration)) return false;
     if (this.isMember(process))
-      return configurations.some((m) => m.number < configuration && isIn(m));
+      return configurations.some((m) => m.number < configuration && isMemberOf(m));
     this.#retire(process);
     return true;
   }
@@ -111,15 +114,15 @@ export class MembershipFaults {
     this.#retired.add(process);
   }
 
-  /** Returns true if every active process has executed this slot. Retires strays first. */
+  /** Returns true if every active process has executed this slot. Calls `#retireStrays` first. */
   haveAllExecuted(slot: Slot): boolean {
     this.#retireStrays();
     return this.#options.activeProcesses.every(({ recorder }) => (recorder?.slot ?? 0) >= slot);
   }
 
   /**
-   * Kills non-members that cannot discover the group, as an operator would. That happens when every
-   * replica they knew was replaced while they were down.
+   * Kills strays, as an operator would. A stray is a non-member that cannot find the group, because
+   * every replica that it knew was replaced while it was down.
    */
   #retireStrays(): void {
     const { activeProcesses } = this.#options;
@@ -162,16 +165,17 @@ export class MembershipFaults {
     const dead = members.filter((id) => !activeProcesses.some((process) => process.id === id));
     const spares = allProcesses.map(({ id }) => id).filter((id) => !members.includes(id));
     const voters = votersOf(membership).map(({ id }) => id);
-    const revivals = dead.filter(() => random.chance(30));
-    for (const id of revivals) this.#activate(id);
-    if (revivals.length > 0) return { renew: revivals };
-    const kind = random.nextInt(10);
-    if (kind === 0) return { ...this.#addEdit(spares), remove: members };
-    if (kind === 1) return { demote: [random.pick(voters)] };
-    if (kind === 2) return { promote: [random.pick(members)] };
-    if (kind < 5) return this.#addEdit(spares.slice(0, 1 + random.nextInt(2)));
+    // Bring back some destroyed members with empty disks, and add them under their new store IDs.
+    const revived = dead.filter(() => random.chance(30));
+    for (const id of revived) this.#activate(id);
+    if (revived.length > 0) return { renew: revived };
+    const roll = random.nextInt(10);
+    if (roll === 0) return { ...this.#addEdit(spares), remove: members };
+    if (roll === 1) return { demote: [random.pick(voters)] };
+    if (roll === 2) return { promote: [random.pick(members)] };
+    if (roll < 5) return this.#addEdit(spares.slice(0, 1 + random.nextInt(2)));
     const removed = dead.length > 0 ? dead : [random.pick(members)];
-    if (kind < 7) return { remove: removed };
+    if (roll < 7) return { remove: removed };
     return { ...this.#addEdit(spares.slice(0, removed.length)), remove: removed };
   }
 
@@ -194,7 +198,7 @@ export class MembershipFaults {
     if (!process.isUp) process.start();
   }
 
-  /** Permanently loses a replica's process and data. */
+  /** Kills a replica without restarting it, and erases its data. */
   #loseReplica(victim: SimProcess): void {
     const { faultContext } = this.#options;
     const { lossBudget } = faultContext;
@@ -225,14 +229,14 @@ function knownPeersOf({ peers, replica }: SimProcess): ReplicaId[] {
   return (members.length > 0 ? members : peers).map(({ id }) => id);
 }
 
-/** Returns the voters that keep their store, and the IDs of those joining with a new one. */
+/** Returns the voters that keep their store, and the IDs of voters that join with a new store. */
 function votersAfter(membership: Membership, edit: SimMembershipEdit): [Member[], ReplicaId[]] {
   const { add = [], demote = [], promote = [], remove = [], renew = [] } = edit;
   const voters = votersOf(membership);
-  const renewed = voters.map(({ id }) => id).filter((id) => renew.includes(id));
+  const withNewStore = voters.map(({ id }) => id).filter((id) => renew.includes(id));
   const promoted = membership.members.filter(({ id }) => promote.includes(id));
-  const removed = new Set([...remove, ...demote, ...renewed]);
+  const removed = new Set([...remove, ...demote, ...withNewStore]);
   const retained = new Set([...voters.filter(({ id }) => !removed.has(id)), ...promoted]);
   const added = add.filter(({ role }) => role === 'voter').map(({ id }) => id);
-  return [[...retained], [...added, ...renewed]];
+  return [[...retained], [...added, ...withNewStore]];
 }

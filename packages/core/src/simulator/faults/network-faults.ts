@@ -1,22 +1,23 @@
-/** Injects faults into frames, connections and links between replicas. */
+/** Injects faults into the frames and connections between replicas. */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';
 
-const percent = {
+/** The chance that a frame is affected, by fault level. */
+const frameFaultPercent = {
   loss: [0, 1, 5, 20],
   duplicate: [0, 1, 5, 15],
   delay: [0, 1, 4, 20],
 } as const;
 
-/** The wire codes of 1a, 1b, 2b and lease-grant, which may be sent only once durable. */
-const durableKinds = new Set([1, 2, 4, 12]);
+/** The wire codes of 1a, 1b, 2b and lease-grant. Each may be sent only after a durable write. */
+const kindsNeedingDurability = new Set([1, 2, 4, 12]);
 
-/** Returns a key for one direction of a link. */
-const linkKey = (from: ReplicaId, to: ReplicaId): number => from * 2 ** 16 + to;
+/** Returns a key for one direction between two replicas. */
+const directionKey = (from: ReplicaId, to: ReplicaId): number => from * 2 ** 16 + to;
 
 export class NetworkFaults {
   readonly #context: FaultContext;
-  /** Until when each direction is blocked. */
+  /** The time until which each direction is blocked. */
   readonly #blockedUntilMs = new Map<number, number>();
   readonly #slowLinks = new Map<number, { readonly untilMs: number; readonly byMs: number }>();
 
@@ -25,7 +26,7 @@ export class NetworkFaults {
     context.network.isReachable = (a, b) => !(this.isBlocked(a, b) && this.isBlocked(b, a));
   }
 
-  /** The network's `DeliveryPolicy`. */
+  /** Returns the delay of each delivery of a frame: none if it is lost, two if it is duplicated. */
   deliveryDelays(from: ReplicaId, to: ReplicaId, frame: Uint8Array): readonly number[] {
     const { random, isFaultPhase, faultProfile, allProcesses } = this.#context;
     const sender = allProcesses[from - 1];
@@ -33,12 +34,12 @@ export class NetworkFaults {
     if (!isFaultPhase) return [blockedMs + 0.1];
     this.#maybeCrashSender(from, frame);
     if (this.isBlocked(from, to)) return [];
-    if (random.chance(percent.loss[faultProfile.loss])) {
+    if (random.chance(frameFaultPercent.loss[faultProfile.loss])) {
       this.#context.recordFault('loss', from);
       return [];
     }
     const arrivals = [blockedMs + this.#delayMs(from, to)];
-    if (random.chance(percent.duplicate[faultProfile.duplicate])) {
+    if (random.chance(frameFaultPercent.duplicate[faultProfile.duplicate])) {
       this.#context.recordFault('duplicate', from);
       arrivals.push(blockedMs + this.#delayMs(from, to));
     }
@@ -46,7 +47,7 @@ export class NetworkFaults {
   }
 
   isBlocked(from: ReplicaId, to: ReplicaId): boolean {
-    return (this.#blockedUntilMs.get(linkKey(from, to)) ?? 0) > this.#context.world.nowMs;
+    return (this.#blockedUntilMs.get(directionKey(from, to)) ?? 0) > this.#context.world.nowMs;
   }
 
   /** Blocks a replica's inbound traffic, outbound traffic, or both. */
@@ -82,10 +83,10 @@ export class NetworkFaults {
 
   #delayMs(from: ReplicaId, to: ReplicaId): number {
     const { random, faultProfile, world } = this.#context;
-    const slow = this.#slowLinks.get(linkKey(from, to));
+    const slow = this.#slowLinks.get(directionKey(from, to));
     let delayMs = 0.1 + random.nextInt(20) / 10;
     if (slow !== undefined && slow.untilMs > world.nowMs) delayMs += slow.byMs;
-    if (random.chance(percent.delay[faultProfile.delay])) {
+    if (random.chance(frameFaultPercent.delay[faultProfile.delay])) {
       this.#context.recordFault('delay', from);
       delayMs += random.nextInt(1_500);
     }
@@ -99,7 +100,7 @@ export class NetworkFaults {
 
   #maybeCrashSender(from: ReplicaId, frame: Uint8Array): void {
     const { random, faultProfile, world, allProcesses } = this.#context;
-    const needsDurability = frame[2] === 0 && durableKinds.has(frame[3] ?? 0);
+    const needsDurability = frame[2] === 0 && kindsNeedingDurability.has(frame[3] ?? 0);
     if (faultProfile.crashAfterSend === 0 || !needsDurability) return;
     const sender = allProcesses[from - 1];
     if (sender === undefined || random.nextInt(1_000) >= 2 * faultProfile.crashAfterSend) return;
@@ -163,14 +164,14 @@ export class NetworkFaults {
     this.#context.recordFault('slowLink', id);
     for (const { id: other } of processes) {
       if (random.chance(50)) continue;
-      this.#slowLinks.set(linkKey(id, other), { untilMs, byMs: 5 + random.nextInt(400) });
+      this.#slowLinks.set(directionKey(id, other), { untilMs, byMs: 5 + random.nextInt(400) });
       if (random.chance(50))
-        this.#slowLinks.set(linkKey(other, id), { untilMs, byMs: random.nextInt(400) });
+        this.#slowLinks.set(directionKey(other, id), { untilMs, byMs: random.nextInt(400) });
     }
   }
 
   #block(from: ReplicaId, to: ReplicaId, forMs: number): void {
-    this.#blockedUntilMs.set(linkKey(from, to), this.#context.world.nowMs + forMs);
+    this.#blockedUntilMs.set(directionKey(from, to), this.#context.world.nowMs + forMs);
   }
 
   /** Drops blocked connections now, and reconnects after `forMs`. */

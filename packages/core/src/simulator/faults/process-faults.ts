@@ -31,7 +31,7 @@ export class ProcessFaults {
     if (context.shouldInject('clockJump')) this.#jumpClock(context.pickVictim());
   }
 
-  /** May crash or block the process in the middle of a turn. */
+  /** Called before a process appends, sends or executes. May crash or block it at that point. */
   beforeEffect(process: SimProcess, effect: CrashPoint): void {
     const { random, faultProfile, isFaultPhase } = this.#context;
     if (!isFaultPhase || !process.isUp) return;
@@ -64,8 +64,8 @@ export class ProcessFaults {
 
   /**
    * Leases assume that the monotonic clock does not jump, so with leases the machine is suspended
-   * instead. Setting the wall clock back could hide a suspend undetectably, so a process that has
-   * not run since it was paused or suspended is skipped.
+   * instead. Leases detect a suspension through the wall clock, and setting that clock back could
+   * hide one. With leases, a process that is still paused or suspended is therefore skipped.
    */
   #jumpClock(victim: SimProcess): void {
     const { clocks, random } = this.#context;

@@ -1,6 +1,6 @@
 /**
- * Injects faults into snapshot disks. It has a separate random stream and skips unused disks, so it
- * does not change simulations without snapshots.
+ * Injects faults into snapshot disks. This injector has its own random stream and skips unused
+ * disks, so it does not affect simulations without snapshots.
  */
 import { StorageError } from '../../errors/errors.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -10,6 +10,7 @@ import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
+/** The chances of a slow operation and of a crash during a commit, by fault level. */
 const slowPercent = [0, 2, 8, 25] as const;
 const midSavePercent = [0, 1, 2, 5] as const;
 
@@ -65,16 +66,16 @@ export class SnapshotDiskFaults {
   }
 
   #onCommit(process: SimProcess): void {
-    const { incarnation } = process;
+    const { incarnation: startCount } = process;
     if (!this.#random.chance(midSavePercent[this.#context.faultProfile.crashMidSave])) return;
     this.#schedule(this.#random.nextInt(100) / 100, () => {
-      if (process.incarnation !== incarnation || !process.isUp) return;
+      if (process.incarnation !== startCount || !process.isUp) return;
       this.#context.recordFault('crashMidSave', process.id);
       this.#context.crash(process, 1 + this.#random.nextInt(1_000));
     });
   }
 
-  /** Corrupts one snapshot, unless the truncated log needs it: that is `snapshotLoss`. */
+  /** Corrupts one snapshot, unless it is the only one that covers the log's truncated prefix. */
   #corruptOne(victim: SimProcess): void {
     const random = this.#random;
     const { disk, id, snapshotDisk } = victim;
@@ -129,8 +130,8 @@ export class SnapshotDiskFaults {
     const { expectedErrorCodes, id, snapshotDisk } = victim;
     this.#context.recordFault('snapshotReadError', id);
     expectedErrorCodes.add('RSL_STORAGE_FAILED').add('RSL_LOAD_FAILED');
-    // After a crash between an install and the truncation that follows it, the log marks slots as
-    // decided that only the snapshot has. The replica cannot start until it can read the snapshot.
+    // If a replica crashes after installing a snapshot but before truncating its log, some decided
+    // slots exist only in the snapshot. The log then looks corrupt until the snapshot is readable.
     expectedErrorCodes.add('RSL_LOG_CORRUPT');
     snapshotDisk.readFailure = new StorageError('RSL_STORAGE_FAILED', 'simulated read failure');
     this.#schedule(50 + this.#random.nextInt(3_000), () => {
