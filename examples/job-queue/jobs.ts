@@ -62,7 +62,7 @@ export function createJobQueue() {
       }
     },
 
-    // Replicated time advances only with slots, so ask the leader for one when the next claim expires.
+    // Replicated time advances only with slots, so request one when the next claim expires.
     wakeAtMs() {
       const expiries = jobs.flatMap(({ claimedUntilMs }) => claimedUntilMs ?? []);
       return expiries.length === 0 ? undefined : Math.min(...expiries);

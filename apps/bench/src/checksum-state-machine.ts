@@ -8,22 +8,22 @@ export const expectedResultOf = (commandId: number): number =>
   Math.imul(commandId ^ 0x5bd1_e995, 0x9e37_79b1) >>> 0;
 
 export class ChecksumStateMachine implements StateMachine {
-  count = 0;
-  sum = 0;
+  commandCount = 0;
+  checksum = 0;
   /** Reused for every result, since `results.push` copies it. */
   readonly #result = new Uint8Array(4);
 
   execute(batch: Batch, results: BatchResults): void {
     const { bytes, count } = batch;
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-    let { sum } = this;
+    let { checksum } = this;
     for (let i = 0; i < count; i += 1) {
       const commandId = view.getUint32(batch.start(i), true);
-      sum = (Math.imul(sum, 31) + commandId) >>> 0;
+      checksum = (Math.imul(checksum, 31) + commandId) >>> 0;
       results.push(this.#resultOf(commandId));
     }
-    this.sum = sum;
-    this.count += count;
+    this.checksum = checksum;
+    this.commandCount += count;
   }
 
   /** Returns the same result as a command with the same ID. */
@@ -52,14 +52,14 @@ export class ChecksumStateMachine implements StateMachine {
     const received: Uint8Array[] = [];
     for await (const chunk of chunks) received.push(chunk);
     const state = Buffer.concat(received);
-    this.count = state.readDoubleLE(0);
-    this.sum = state.readUInt32LE(8);
+    this.commandCount = state.readDoubleLE(0);
+    this.checksum = state.readUInt32LE(8);
   }
 
   get #encodedState(): Uint8Array {
     const state = Buffer.alloc(12);
-    state.writeDoubleLE(this.count, 0);
-    state.writeUInt32LE(this.sum, 8);
+    state.writeDoubleLE(this.commandCount, 0);
+    state.writeUInt32LE(this.checksum, 8);
     return new Uint8Array(state);
   }
 }

@@ -131,7 +131,9 @@ export class LocalGroup {
     try {
       let states: string[] = [];
       const haveConverged = async (): Promise<boolean> => {
-        states = (await this.#fetchStatuses()).map(({ count, sum }) => `${count} ${sum}`);
+        states = (await this.#fetchStatuses()).map(
+          ({ commandCount, checksum }) => `${commandCount} ${checksum}`,
+        );
         return new Set(states).size === 1;
       };
       const describe = (): string => `the replicas to reach the same state: ${states.join(', ')}`;

@@ -53,7 +53,7 @@ export function configChange({
 }
 
 /** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
-export const remoteConfigChange = (options: ChangeEngineOptions): Port<EngineLayer> => ({
+export const configChangeWorkerEntry = (options: ChangeEngineOptions): Port<EngineLayer> => ({
   open: async () => createChangeEngineLayer(options),
 });
 
@@ -71,8 +71,8 @@ class ConfigChangeLayer implements ConfigChange {
     const module = new URL(file, import.meta.url).href;
     this.#retireOptions = retireOptions;
     this.engine = {
-      ...remoteConfigChange(options),
-      remote: { module, name: 'remoteConfigChange', options },
+      ...configChangeWorkerEntry(options),
+      remote: { module, name: 'configChangeWorkerEntry', options },
     };
     this.application = { open: (context) => this.#open(context) };
   }

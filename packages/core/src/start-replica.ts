@@ -9,7 +9,7 @@ import { asRslError } from './errors/as-rsl-error.ts';
 import { ApplicationLayers } from './application/application-layers.ts';
 import { LocalApplication } from './application/local-application.ts';
 import { createInstrumentation } from './metrics/instrumentation.ts';
-import { createEngine, openPorts, startEngine } from './engine/open-engine.ts';
+import { createEngine, openEngineResources, startEngine } from './engine/open-engine.ts';
 import { restoreStateMachine } from './application/restore.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
@@ -74,7 +74,7 @@ async function startInline<C, R>(
   const { self, limits, clock, logger } = context;
   const { timings, skip } = resolved;
   const { layers = [], stateMachine, lease, peers = [] } = options;
-  const resources = await openPorts({ ...options, layers }, context);
+  const resources = await openEngineResources({ ...options, layers }, context);
   let applicationLayers: ApplicationLayers | undefined;
   const close = async (): Promise<void> => {
     await applicationLayers?.close();

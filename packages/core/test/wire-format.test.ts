@@ -92,7 +92,7 @@ test('a batch matches its golden bytes', () => {
     Buffer.from(bytes.subarray(reader.start(i), reader.end(i))).toString(),
   );
   expect(texts).toEqual(['one', '', 'three']);
-  expect(reader.stampMs).toBe(1_700_000_000_123);
+  expect(reader.timestampMs).toBe(1_700_000_000_123);
   expect(reader.ballot).toEqual({ configuration: 7, round: 257, proposer: 2 });
   expect(reader.segments).toEqual([checkSegment(segment)]);
 });

@@ -17,9 +17,9 @@ import type { LogComponents, TestOverrides } from './write/log-components.ts';
 import { closeLogComponents, openLogComponents, lockAndOpen } from './write/log-components.ts';
 import type { ResolvedOptions } from './options.ts';
 import { LogReader } from './read/log-reader.ts';
-import { planRenewal } from './write/renewal.ts';
-import { buildAppendGroup } from './format/record.ts';
-import { findIntactCopies } from './read/recover.ts';
+import { planStoreIdChange } from './write/store-id-change.ts';
+import { buildWriteGroup } from './format/record.ts';
+import { findReplacements } from './read/recover.ts';
 import { replayRecords } from './read/replay.ts';
 
 const modeDescriptions = {
@@ -31,7 +31,7 @@ const modeDescriptions = {
 const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
   afterRecovery: async (state: LogState) => {
-    if (state.lost.size > 0) await findIntactCopies(state);
+    if (state.lost.size > 0) await findReplacements(state);
   },
 };
 
@@ -70,7 +70,7 @@ export class FileLogStore implements LogStore {
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
     if (this.#closing === undefined)
-      this.#components.groupSync.append(buildAppendGroup(records), done);
+      this.#components.appender.append(buildWriteGroup(records), done);
     else queueMicrotask(() => done(closedError()));
   }
 
@@ -85,7 +85,7 @@ export class FileLogStore implements LogStore {
     requires(() => Number.isSafeInteger(before), 'file-9 a truncation point is an integer');
     if (before <= this.#state.firstSlot) return;
     this.#state.firstSlot = before;
-    this.#components.groupSync.onTruncate();
+    this.#components.appender.onTruncate();
   }
 
   /**
@@ -95,10 +95,10 @@ export class FileLogStore implements LogStore {
    */
   renew(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
-    const { directory, context, groupSync } = this.#components;
-    const plan = () => planRenewal(directory, context, this.#state);
+    const { directory, context, appender } = this.#components;
+    const plan = () => planStoreIdChange(directory, context, this.#state);
     return new Promise((resolve, reject) => {
-      groupSync.renew(plan, (error) => {
+      appender.changeStoreId(plan, (error) => {
         if (error !== undefined) return reject(error);
         this.#copyStatus = 'no';
         resolve(this.#state.store);
@@ -126,14 +126,14 @@ export class FileLogStore implements LogStore {
 
   /** Unused preallocated space, plus the new segments that the disk and `storeBytesMax` allow. */
   #bytesFree(): number {
-    const { options, pool, diskMonitor, groupSync } = this.#components;
+    const { options, pool, diskMonitor, appender } = this.#components;
     const { segmentBytes } = options;
     const { hasAllocationFailed, remainingQuotaBytes } = pool;
     const available = hasAllocationFailed
       ? 0
       : Math.min(diskMonitor.freeBytes, remainingQuotaBytes);
     const allocatable = Math.floor(available / segmentBytes) * segmentBytes;
-    return Math.max(0, groupSync.segmentFreeBytes + pool.bytesUsed + allocatable);
+    return Math.max(0, appender.segmentFreeBytes + pool.bytesUsed + allocatable);
   }
 
   close(): Promise<void> {
@@ -142,8 +142,8 @@ export class FileLogStore implements LogStore {
   }
 
   async #close(): Promise<void> {
-    const { groupSync, lock } = this.#components;
-    await groupSync.drain();
+    const { appender, lock } = this.#components;
+    await appender.drain();
     try {
       await closeLogComponents(this.#components);
     } finally {

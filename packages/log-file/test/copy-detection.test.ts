@@ -2,8 +2,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { compareOrigins, statOrigin } from '@rsl/storage';
-import { headerWithOrigin } from '../src/format/header-origin.ts';
+import { compareFileIds, statFileId } from '@rsl/storage';
+import { headerWithFileId } from '../src/format/header-file-id.ts';
 import { blockBytes } from '../src/format/record.ts';
 import { CrashFileSystem } from './crash-file-system.ts';
 import {
@@ -48,11 +48,11 @@ function copyDirectory(directory: string): string {
 }
 
 /** Overwrites the origin in a segment's header, as if it had been written to a different file. */
-function changeOrigin(file: string, overrides: Partial<ReturnType<typeof statOrigin>>): void {
+function changeOrigin(file: string, overrides: Partial<ReturnType<typeof statFileId>>): void {
   const fd = fs.openSync(file, 'r+');
   const block = new Uint8Array(blockBytes);
   fs.readSync(fd, block, 0, blockBytes, 0);
-  fs.writeSync(fd, headerWithOrigin(block, { ...statOrigin(fd), ...overrides }), 0, blockBytes, 0);
+  fs.writeSync(fd, headerWithFileId(block, { ...statFileId(fd), ...overrides }), 0, blockBytes, 0);
   fs.closeSync(fd);
 }
 
@@ -107,12 +107,12 @@ describe('copy detection (S2a)', () => {
 
   test('detects a reused inode by its birth time', () => {
     const origin = { device: 1n, inode: 2n, birthNs: 3n };
-    expect(compareOrigins(origin, origin)).toBe('no');
-    expect(compareOrigins(origin, { ...origin, birthNs: 4n })).toBe('files');
+    expect(compareFileIds(origin, origin)).toBe('no');
+    expect(compareFileIds(origin, { ...origin, birthNs: 4n })).toBe('files');
     // Zero means that the file system does not report the field, which is not evidence of a copy.
-    expect(compareOrigins(origin, { ...origin, birthNs: 0n })).toBe('no');
-    expect(compareOrigins({ ...origin, birthNs: 0n }, origin)).toBe('no');
-    expect(compareOrigins({ device: 0n, inode: 0n, birthNs: 0n }, origin)).toBe('no');
+    expect(compareFileIds(origin, { ...origin, birthNs: 0n })).toBe('no');
+    expect(compareFileIds({ ...origin, birthNs: 0n }, origin)).toBe('no');
+    expect(compareFileIds({ device: 0n, inode: 0n, birthNs: 0n }, origin)).toBe('no');
   });
 
   test('accepts a copy for good after one open with moved: true', async () => {

@@ -3,8 +3,8 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
-import { unknownOrigin } from '@rsl/storage';
-import { headerWithOrigin } from '../src/format/header-origin.ts';
+import { unknownFileId } from '@rsl/storage';
+import { headerWithFileId } from '../src/format/header-file-id.ts';
 import { blockBytes } from '../src/format/record.ts';
 import {
   append,
@@ -50,7 +50,7 @@ function readNormalized(file: string): Buffer {
   const bytes = fs.readFileSync(file);
   if (file.endsWith('.log')) {
     expect(bytes.readBigUInt64LE(64)).toBe(fs.statSync(file, { bigint: true }).ino);
-    bytes.set(headerWithOrigin(bytes.subarray(0, blockBytes), unknownOrigin));
+    bytes.set(headerWithFileId(bytes.subarray(0, blockBytes), unknownFileId));
   }
   return bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1);
 }

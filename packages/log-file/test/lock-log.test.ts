@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { expect, test } from 'vitest';
 import { lockLog } from '../src/index.ts';
-import { inspectLog, survivingLog } from '../src/inspect/index.ts';
+import { inspectLog, openSurvivorLog } from '../src/inspect/index.ts';
 import { append, openAndRecover, openFileLog, createTempDirectory, vote } from './fixture.ts';
 import { openGroup, createSharedLog } from './shared/fixture.ts';
 
@@ -23,7 +23,7 @@ test('never opens an abandoned store, and names its successor in the error', asy
   const withExtraField = { where, from: 'feedfacefeedface', slot, digest };
   locked.abandon(withExtraField);
   await locked.release();
-  for (const opening of [openFileLog(directory), survivingLog(directory)]) {
+  for (const opening of [openFileLog(directory), openSurvivorLog(directory)]) {
     await expect(opening).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
     await expect(opening).rejects.toThrow(/through slot 41 continues as a new group in \/new\/3/);
   }

@@ -37,7 +37,7 @@ async function openWithStalledPreallocation(writtenBytes: number) {
   const run = writer.run.bind(writer);
   let draft: string | undefined;
   writer.run = (task, done) => {
-    if (task.kind === 'prepare') draft = task.draft;
+    if (task.kind === 'preallocate') draft = task.temp;
     else run(task, done);
   };
   let nowMs = 0;

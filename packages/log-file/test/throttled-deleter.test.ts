@@ -184,10 +184,10 @@ describe('the writer thread', () => {
     // At the throttled rate, freeing this much would outlast the test.
     const bytes = 4_096 * MiB;
     const { directory, writer, run } = await retireFile(bytes);
-    const [draft, file] = [path.join(directory, 'draft'), path.join(directory, 'spare')];
+    const [temp, file] = [path.join(directory, 'draft'), path.join(directory, 'spare')];
     const startedMs = performance.now();
     const [before = 0] = deletedFileSizes(directory);
-    await run({ kind: 'prepare', draft, file, bytes: 32 * MiB });
+    await run({ kind: 'preallocate', temp, file, bytes: 32 * MiB });
     const [after = 0] = deletedFileSizes(directory);
     const stepsMax = 2 + (performance.now() - startedMs) / freeStepMs;
     expect(before - after).toBeGreaterThanOrEqual(32 * MiB);

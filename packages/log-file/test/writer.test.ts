@@ -33,7 +33,7 @@ async function openGatedLog(): Promise<GatedLog> {
   const writer = new ThreadWriter('durable', new URL('./gated-thread.ts', import.meta.url));
   const directory = createTempDirectory();
   const { log } = await openAndRecover(directory, options, undefined, undefined, writer);
-  // Wait for the spare segment, so that all further writes are append groups.
+  // Wait for the spare segment, so that all further writes are write groups.
   await append(log, [vote(1)]);
   await eventually(() => fs.readdirSync(directory).some((name) => name.startsWith('spare')));
   let arrivalsBefore = 0;

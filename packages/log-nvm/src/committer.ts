@@ -5,13 +5,13 @@
 import type { Clock, RslError } from '@rsl/core';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
 import {
-  retainedAreaFullError,
+  metadataAreaFullError,
   logFullError,
   commitFailedError,
   appendLimitError,
 } from './errors.ts';
 import type { NvmIdentity } from './identity.ts';
-import { encodeRetainedArea, retainedBytesMax } from './retained-area.ts';
+import { encodeMetadataArea, metadataBytesMax } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog, NativeStatus } from './native-log.ts';
 import { type PackedRecords, recordBytesOf, writePacked, writeValue } from './record.ts';
@@ -24,7 +24,7 @@ interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
   /** Set for a change of store ID. Called once all earlier appends are durable. */
-  readonly renewal?: () => NvmIdentity;
+  readonly newIdentity?: () => NvmIdentity;
 }
 
 /** A commit exceeds this size only if it consists of a single append. */
@@ -72,8 +72,8 @@ export class Committer {
     this.#schedule();
   }
 
-  renew(renewal: () => NvmIdentity, done: AppendCallback): void {
-    this.#pending.push({ packed: noRecords, done, renewal });
+  changeStoreId(newIdentity: () => NvmIdentity, done: AppendCallback): void {
+    this.#pending.push({ packed: noRecords, done, newIdentity });
     this.#schedule();
   }
 
@@ -108,9 +108,9 @@ export class Committer {
   #run(): void {
     if (this.#failure !== undefined) return this.#finish(this.#pending.length, this.#failure);
     const [first] = this.#pending;
-    if (first?.renewal !== undefined) return this.#changeStoreId(first.renewal);
+    if (first?.newIdentity !== undefined) return this.#changeStoreId(first.newIdentity);
     const count = this.#countFitting();
-    const newHead = this.#state.findCompactedHead();
+    const newHead = this.#state.findFurthestHead();
     if (count === 0 && first !== undefined) {
       // The ring is full. Free space in a separate commit: no commit can reuse the space it frees.
       if (newHead.from > this.#state.head && this.#commit(0, newHead)) return;
@@ -131,9 +131,9 @@ export class Committer {
     const { head, tail, ringBytes } = this.#state;
     let bytes = 0;
     let count = 0;
-    for (const { packed, renewal } of this.#pending) {
+    for (const { packed, newIdentity } of this.#pending) {
       bytes += packed.bytes;
-      if (renewal !== undefined || tail + this.#padToBlock(bytes) - head > ringBytes) break;
+      if (newIdentity !== undefined || tail + this.#padToBlock(bytes) - head > ringBytes) break;
       if (count > 0 && bytes > commitBytesMax) break;
       count += 1;
     }
@@ -167,20 +167,20 @@ export class Committer {
     const { from, metadata } = this.#state.currentHead();
     const newHead = { from, metadata: withoutPromise(metadata) };
     const isStarted = this.#commit(1, newHead, 0, identity);
-    if (!isStarted) this.#finish(1, retainedAreaFullError(this.#path, retainedBytesMax));
+    if (!isStarted) this.#finish(1, metadataAreaFullError(this.#path, metadataBytesMax));
   }
 
   /** Returns false, without committing, if the metadata does not fit in the metadata area. */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
-    const area = newHead && encodeRetainedArea(identity, newHead.metadata);
-    if (area !== undefined && area.length > retainedBytesMax) return false;
+    const area = newHead && encodeMetadataArea(identity, newHead.metadata);
+    if (area !== undefined && area.length > metadataBytesMax) return false;
     const head = newHead?.from ?? this.#state.head;
     const { firstSlot } = this.#state;
     const finish = (status: NativeStatus) => {
       if (status === 'ok') {
         this.#durableFirstSlot = firstSlot;
         this.#applyCommit(head, bytes);
-        if (identity !== this.#state.identity) this.#state.beginIncarnation(identity);
+        if (identity !== this.#state.identity) this.#state.applyIdentity(identity);
         this.#finish(count);
       } else {
         this.#failure = commitFailedError(this.#path, status);

@@ -2,10 +2,10 @@
 import fs from 'node:fs';
 import type { PortContext } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
-import { statFileOrigin, createViaDraft } from './draft.ts';
+import { fileIdOfPath, createViaTempFile } from './temp-file.ts';
 import { openFailedError } from './errors.ts';
 import { createIdentity } from './identity.ts';
-import { retainedBytesMax, writeRetainedArea } from './retained-area.ts';
+import { metadataBytesMax, writeMetadataArea } from './metadata-area.ts';
 import type { NativeLog } from './native-log.ts';
 
 /** Returns the new log, open and locked, or undefined if another process created it first. */
@@ -17,10 +17,10 @@ export async function createLog(
 ): Promise<NativeLog | undefined> {
   const { random } = context;
   try {
-    return await createViaDraft(file, ringBytes, openNative, (log, temp) => {
-      const identity = createIdentity(context, generateStoreId(random), statFileOrigin(temp));
+    return await createViaTempFile(file, ringBytes, openNative, (log, temp) => {
+      const identity = createIdentity(context, generateStoreId(random), fileIdOfPath(temp));
       initializeLog(log, temp, ringBytes, BigInt(`0x${generateStoreId(random)}`), 0);
-      writeRetainedArea(log, temp, { identity, records: [] }, { head: 0, firstSlot: 1 });
+      writeMetadataArea(log, temp, { identity, records: [] }, { head: 0, firstSlot: 1 });
       fs.linkSync(temp, file);
     });
   } catch (error) {
@@ -38,7 +38,7 @@ export function initializeLog(
   id: bigint,
   position: number,
 ): void {
-  const created = log.create(id, ringBytes, retainedBytesMax, position);
+  const created = log.create(id, ringBytes, metadataBytesMax, position);
   const status = created === 'ok' ? log.open() : created;
   if (status !== 'ok') throw openFailedError(file, status);
 }

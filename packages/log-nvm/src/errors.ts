@@ -19,7 +19,7 @@ export function logFullError(path: string, bytes: number): RslError {
   return new StorageError('RSL_STORAGE_FULL', `${path}: no space for ${bytes} bytes; ${advice}`);
 }
 
-export function retainedAreaFullError(path: string, bytesMax: number): RslError {
+export function metadataAreaFullError(path: string, bytesMax: number): RslError {
   const problem = `the membership and store versions exceed ${bytesMax} bytes`;
   return new StorageError('RSL_STORAGE_FULL', `${path}: ${problem}; use fewer members`);
 }

@@ -1,6 +1,6 @@
 /** The record that ties an NVM log to a group, a replica, a store ID and a physical file. */
 import type { PortContext, Slot, StoreId } from '@rsl/core/protocol';
-import type { FileOrigin } from '@rsl/storage';
+import type { FileId } from '@rsl/storage';
 
 /** Stored as JSON, so the property names are part of the format. */
 export interface NvmIdentity {
@@ -12,13 +12,13 @@ export interface NvmIdentity {
   /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
   readonly formerThrough: Slot;
   /** The file that the log was created in. If the actual file differs, the log was copied. */
-  readonly origin: FileOrigin;
+  readonly origin: FileId;
 }
 
 export const createIdentity = (
   { group, self }: PortContext,
   store: StoreId,
-  origin: FileOrigin,
+  origin: FileId,
 ): NvmIdentity => ({ group, replica: self, store, lifeFrom: 0, formerThrough: 0, origin });
 
 export function encodeIdentity({ origin, ...rest }: NvmIdentity): Uint8Array {

@@ -9,9 +9,9 @@ import type {
   StoredValue,
   StoreId,
 } from '@rsl/core/protocol';
-import { type CopyStatus, generateStoreId, trackPromise } from '@rsl/storage';
+import { type CopyStatus, generateStoreId, trackBallots } from '@rsl/storage';
 import { Committer } from './committer.ts';
-import { statFileOrigin } from './draft.ts';
+import { fileIdOfPath } from './temp-file.ts';
 import { openNativeLog, type NativeLog } from './native-log.ts';
 import { openLog, type OpenLogResult, type NativeLogFactory } from './open-log.ts';
 import type { ResolvedOptions } from './options.ts';
@@ -62,7 +62,7 @@ export class NvmLogStore implements LogStore {
   }
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
-    const tracker = trackPromise(visit);
+    const tracker = trackBallots(visit);
     for (const record of this.#state.currentHead().metadata) tracker.visit(record);
     this.#replayRing(tracker.visit);
     tracker.finish(this.#state.promise);
@@ -130,9 +130,9 @@ export class NvmLogStore implements LogStore {
   renew(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const store = generateStoreId(this.#context.random);
-    const newIdentity = () => this.#state.nextIncarnation(store, statFileOrigin(this.#path));
+    const newIdentity = () => this.#state.nextIdentity(store, fileIdOfPath(this.#path));
     return new Promise((resolve, reject) => {
-      this.#committer.renew(newIdentity, (error) => {
+      this.#committer.changeStoreId(newIdentity, (error) => {
         if (error !== undefined) return reject(error);
         this.#copyStatus = 'no';
         resolve(store);
@@ -142,7 +142,7 @@ export class NvmLogStore implements LogStore {
 
   info(): LogInfo {
     const { identity, firstSlot, lastSlot, tail, lost, ringBytes } = this.#state;
-    const bytesUsed = tail - this.#state.findCompactedHead().from;
+    const bytesUsed = tail - this.#state.findFurthestHead().from;
     return {
       store: identity.store,
       created: this.#created,

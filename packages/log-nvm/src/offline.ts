@@ -3,11 +3,11 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
-import { compareOrigins, type ByteView } from '@rsl/storage';
+import { compareFileIds, type ByteView } from '@rsl/storage';
 import { initializeLog } from './create.ts';
-import { statFileOrigin, createViaDraft } from './draft.ts';
+import { fileIdOfPath, createViaTempFile } from './temp-file.ts';
 import { openFailedError, toStorageError } from './errors.ts';
-import { readRetainedArea, type RetainedArea, writeRetainedArea } from './retained-area.ts';
+import { readMetadataArea, type MetadataArea, writeMetadataArea } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import { type CommittedState, type NativeLog, openNativeLog } from './native-log.ts';
 import { resolveOptions } from './options.ts';
@@ -67,13 +67,13 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
     if (bytes < state.ringBytes) {
       throw new InvalidOptionError('bytes', `expected at least ${state.ringBytes}, got ${bytes}`);
     }
-    const grown = await createViaDraft(path, bytes, openFile, (larger, temp) => {
+    const grown = await createViaTempFile(path, bytes, openFile, (larger, temp) => {
       initializeLog(larger, temp, bytes, randomBytes(8).readBigUInt64LE(), state.head);
       copyRecords(path, log, larger, state);
       // If the old file was a copy, keep it detectable as one: the original may still be voting.
-      const isCopy = compareOrigins(area.identity.origin, statFileOrigin(path)) === 'files';
-      const origin = isCopy ? area.identity.origin : statFileOrigin(temp);
-      writeRetainedArea(larger, temp, { ...area, identity: { ...area.identity, origin } }, state);
+      const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
+      const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
+      writeMetadataArea(larger, temp, { ...area, identity: { ...area.identity, origin } }, state);
       fs.renameSync(temp, path);
     });
     grown.close();
@@ -101,7 +101,7 @@ function copyRecords(
   }
 }
 
-type LogCallback<T> = (log: NativeLog, state: CommittedState, area: RetainedArea) => T;
+type LogCallback<T> = (log: NativeLog, state: CommittedState, area: MetadataArea) => T;
 
 /** Keeps the log open until `use` returns, or until the promise that it returns settles. */
 function withLog<T>(path: string, use: LogCallback<T>): T {
@@ -115,7 +115,7 @@ function withLog<T>(path: string, use: LogCallback<T>): T {
   try {
     const status = log.open();
     if (status !== 'ok') throw openFailedError(path, status);
-    const result = use(log, log.readState(), readRetainedArea(log, path));
+    const result = use(log, log.readState(), readMetadataArea(log, path));
     if (!(result instanceof Promise)) return result;
     isAsync = true;
     return result.finally(() => log.close()) as T;

@@ -2,12 +2,12 @@
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
 import type { PortContext } from '@rsl/core/protocol';
-import { compareOrigins, type CopyStatus } from '@rsl/storage';
+import { compareFileIds, type CopyStatus } from '@rsl/storage';
 import { createLog } from './create.ts';
-import { statFileOrigin, removeDrafts } from './draft.ts';
+import { fileIdOfPath, removeTempFiles } from './temp-file.ts';
 import { noPersistentMemoryError, openFailedError, toStorageError } from './errors.ts';
 import type { NvmIdentity } from './identity.ts';
-import { readRetainedArea, writeRetainedArea } from './retained-area.ts';
+import { readMetadataArea, writeMetadataArea } from './metadata-area.ts';
 import type { NativeLog } from './native-log.ts';
 import type { ResolvedOptions } from './options.ts';
 import { RingState } from './ring-state.ts';
@@ -44,7 +44,7 @@ export async function openLog(
       : await createLog(path, options.bytes, context, openFile);
     const native = newLog ?? openFile(path);
     try {
-      removeDrafts(path);
+      removeTempFiles(path);
       return {
         native,
         created: newLog !== undefined,
@@ -67,19 +67,19 @@ function recoverState(
 ): { readonly state: RingState; readonly copied: CopyStatus } {
   const status = native.open();
   if (status !== 'ok') throw openFailedError(path, status);
-  const metadata = readRetainedArea(native, path);
+  const metadata = readMetadataArea(native, path);
   checkIdentity(path, metadata.identity, context);
   const state = new RingState(metadata.identity, native.readState(), metadata.records);
   checkRingSize(state.ringBytes, context);
   scanRing(path, native, state.head, state.tail, (memory, stored, position) => {
     if (!state.applyRecord(memory, stored, position)) throw corruptRecordError(path, position);
   });
-  const origin = statFileOrigin(path);
-  const copied = compareOrigins(metadata.identity.origin, origin);
+  const origin = fileIdOfPath(path);
+  const copied = compareFileIds(metadata.identity.origin, origin);
   if (copied === 'no' || !moved) return { state, copied };
   // The `moved` option is set, so record this file as the original and stop reporting a copy.
   state.identity = { ...metadata.identity, origin };
-  writeRetainedArea(native, path, { ...metadata, identity: state.identity }, state);
+  writeMetadataArea(native, path, { ...metadata, identity: state.identity }, state);
   return { state, copied: 'no' };
 }
 

@@ -1,7 +1,7 @@
 /** The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit. */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
-import { LostValues, RetainedRecords, SlotIndex } from '@rsl/storage';
+import { LostValues, MetadataRecords, SlotIndex } from '@rsl/storage';
 import type { NvmIdentity } from './identity.ts';
 import type { CommittedState } from './native-log.ts';
 import { ballotOf, isSlotRecord, readRecord, type RecordHeader } from './record.ts';
@@ -32,7 +32,7 @@ export class RingState {
   readonly lost = new LostValues();
 
   readonly #index = new SlotIndex();
-  readonly #metadata = new RetainedRecords();
+  readonly #metadata = new MetadataRecords();
   #spans: Span[] = [];
   #lastVoteSlot: Slot = 0;
   #lastDecidedSlot: Slot = 0;
@@ -96,13 +96,13 @@ export class RingState {
       this.markLost(slot, ballot, position);
       return;
     }
-    this.lost.markPresent(slot, ballot);
+    this.lost.markIntact(slot, ballot);
     const indexed = this.#index.find(slot);
     // A vote never replaces a decided value.
     if (indexed !== undefined && indexed.ballot === undefined && ballot !== undefined) return;
     // The index has 32-bit fields, so split the position across `segment` and `offset`.
     const location = { segment: Math.floor(position / two32), offset: position % two32 };
-    this.#index.put({ slot, ballot, ...location, length, checksum, copied: false });
+    this.#index.put({ slot, ballot, ...location, length, checksum, relocated: false });
   }
 
   /** Records a corrupt value. The slot is not damaged if the index has an intact replacement. */
@@ -110,7 +110,7 @@ export class RingState {
     const indexed = this.find(slot);
     this.lost.markLost(slot, ballot);
     if (indexed !== undefined && indexed.position !== position)
-      this.lost.markPresent(slot, indexed.ballot);
+      this.lost.markIntact(slot, indexed.ballot);
   }
 
   #spanAt(position: number): Span {
@@ -133,7 +133,7 @@ export class RingState {
   }
 
   /** Returns how far the head can advance without losing any slot from `firstSlot` on. */
-  findCompactedHead(): RingHead {
+  findFurthestHead(): RingHead {
     const needed = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
     return needed ?? { from: this.tail, metadata: this.#metadata.records() };
   }
@@ -149,13 +149,13 @@ export class RingState {
   }
 
   /** Returns the identity to store for a change of store ID. */
-  nextIncarnation(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
+  nextIdentity(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
     const formerThrough = this.#metadata.decidedThrough;
     return { ...this.identity, store, origin, lifeFrom: this.tail, formerThrough };
   }
 
   /** Discards the promise and the undecided votes. Call once the new identity is durable. */
-  beginIncarnation(identity: NvmIdentity): void {
+  applyIdentity(identity: NvmIdentity): void {
     const { formerThrough } = identity;
     this.identity = identity;
     this.#lastVoteSlot = Math.min(this.#lastVoteSlot, formerThrough);

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { byteViewOf } from '@rsl/storage';
 import { afterAll } from 'vitest';
-import { retainedBytesMax } from '../src/retained-area.ts';
+import { metadataBytesMax } from '../src/metadata-area.ts';
 import { layout } from '../src/layout.ts';
 import type { NativeLog } from '../src/native-log.ts';
 import { isSlotRecord, recordBytesOf, readRecordHeader } from '../src/record.ts';
@@ -26,7 +26,7 @@ export function createTempFilePath(): string {
 }
 
 /** The file offset of the ring. */
-export const ringAt = layout.retainedAt + 2 * retainedBytesMax;
+export const ringAt = layout.retainedAt + 2 * metadataBytesMax;
 
 /** Returns the file offset of a slot's first value. The ring must not have wrapped around. */
 export function findValueOffset(file: string, slot: number): number {

@@ -15,7 +15,7 @@ export {
 export type { FileSnapshotsOptions } from './store/store-options.ts';
 export { type FrozenMap, SnapshotMap } from './snapshot-map.ts';
 export {
-  remoteSnapshots,
+  snapshotsWorkerEntry,
   type Snapshots,
   type SnapshotsOptions,
   snapshots,

@@ -79,7 +79,7 @@ const leaderDownloadOptions = ({
 });
 
 /** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
-export const remoteSnapshots = (options: SnapshotProtocolOptions): Port<EngineLayer> => ({
+export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Port<EngineLayer> => ({
   open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
 });
 
@@ -98,8 +98,8 @@ class SnapshotsImpl implements Snapshots {
     this.#store = store;
     this.#options = options;
     this.engine = {
-      ...remoteSnapshots(protocol),
-      remote: { module, name: 'remoteSnapshots', options: protocol },
+      ...snapshotsWorkerEntry(protocol),
+      remote: { module, name: 'snapshotsWorkerEntry', options: protocol },
     };
     this.application = { open: (context) => this.#open(context) };
   }

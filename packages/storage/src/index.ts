@@ -2,20 +2,20 @@
  * Building blocks for durable storage: in-memory log state, binary encoding and damage reports. The
  * directory lock and direct I/O are subpath exports. This private package is bundled into
  * @rsl/log-file, @rsl/log-nvm and @rsl/snapshot. Unlike this index, the subpaths `byte-view`,
- * `direct-io` and `file-origin` do not load @rsl/core, so a worker thread can import them cheaply.
+ * `direct-io` and `file-id` do not load @rsl/core, so a worker thread can import them cheaply.
  */
 export { DamageList } from './damage-list.ts';
-export { type LogRecordVisitor, trackPromise, valueBytesOf } from './log-records.ts';
+export { type LogRecordVisitor, trackBallots, valueBytesOf } from './log-records.ts';
 export { LostValues } from './lost-values.ts';
-export { RetainedRecords } from './retained-records.ts';
+export { MetadataRecords } from './metadata-records.ts';
 export { getUint53, type ByteView, byteViewOf, roundUp, setUint53 } from './byte-view.ts';
 export {
-  compareOrigins,
+  compareFileIds,
   type CopyStatus,
-  type FileOrigin,
-  statOrigin,
-  unknownOrigin,
-} from './file-origin.ts';
+  type FileId,
+  statFileId,
+  unknownFileId,
+} from './file-id.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';
 export { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
 export { generateStoreId } from './store-id.ts';

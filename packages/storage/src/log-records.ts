@@ -29,7 +29,7 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
  * that was truncated or is corrupt is not replayed. So `finish` takes the log's promised ballot,
  * and emits it as a promise record if it is higher than every ballot seen.
  */
-export function trackPromise(target: LogRecordVisitor) {
+export function trackBallots(target: LogRecordVisitor) {
   let highest: Ballot | undefined;
   const isHigher = (ballot: Ballot) => highest === undefined || compareBallots(ballot, highest) > 0;
   return {

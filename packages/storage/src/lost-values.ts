@@ -30,7 +30,7 @@ export class LostValues {
   }
 
   /** Records an intact value. Has no effect unless `markLost` was called for the slot first. */
-  markPresent(slot: Slot, ballot: Ballot | undefined): void {
+  markIntact(slot: Slot, ballot: Ballot | undefined): void {
     const state = this.#bySlot.get(slot);
     if (state === undefined) return;
     if (ballot === undefined) state.isDecidedIntact = true;

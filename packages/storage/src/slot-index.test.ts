@@ -10,7 +10,7 @@ const createEntry = (slot: number, round: number, offset: number): SlotIndexEntr
   offset,
   length: offset % 11,
   checksum: offset * 3,
-  copied: offset % 2 === 1,
+  relocated: offset % 2 === 1,
 });
 
 type Step =

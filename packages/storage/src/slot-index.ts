@@ -19,7 +19,7 @@ export interface SlotIndexEntry extends ValueLocation {
   /** The sequence number of the log segment file. */
   readonly segment: number;
   /** True if compaction moved the value here from an older segment. */
-  readonly copied: boolean;
+  readonly relocated: boolean;
 }
 
 const noBallot = 0x7fff_ffff;
@@ -106,13 +106,13 @@ export class SlotIndex {
       offset: this.#words[base + 1] as number,
       length: this.#words[base + 2] as number,
       checksum: this.#words[base + 3] as number,
-      copied: ballotWord >= relocatedBit,
+      relocated: ballotWord >= relocatedBit,
     };
   }
 
   #set(i: number, entry: SlotIndexEntry): void {
-    const { slot, ballot, segment, offset, length, checksum, copied } = entry;
-    const ballotWord = this.#internBallot(ballot) + (copied ? relocatedBit : 0);
+    const { slot, ballot, segment, offset, length, checksum, relocated } = entry;
+    const ballotWord = this.#internBallot(ballot) + (relocated ? relocatedBit : 0);
     this.#slots[i] = slot;
     this.#words[5 * i] = segment;
     this.#words[5 * i + 1] = offset;

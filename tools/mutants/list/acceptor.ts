@@ -138,8 +138,8 @@ const voting = inFile(
     {
       name: 'does not advance the voting window by the decided slots in a 2a',
       rule: 'L6',
-      find: 'return Math.max(known, next) + voteAheadSlotsMax;',
-      replace: 'return known + voteAheadSlotsMax;',
+      find: 'return Math.max(start, dispatchableThrough) + voteAheadSlotsMax;',
+      replace: 'return start + voteAheadSlotsMax;',
     },
     {
       name: 'restores votes from an earlier configuration',
@@ -165,16 +165,16 @@ const replies = inFile(
     {
       name: 'advances the watermark over a gap',
       rule: 'P6',
-      find: 'while (this.#holds(ballot, through + 1)) through += 1;',
+      find: 'while (this.#isDecidedOrVoted(ballot, through + 1)) through += 1;',
       replace: `for (const [slot, vote] of this.#votes)
       if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);`,
     },
     {
       name: 'reuses the cached watermark of an earlier ballot',
       rule: 'P6',
-      find: `const known =
+      find: `const isCached =
       sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;`,
-      replace: 'const known = this.#lastWatermark.base === base;',
+      replace: 'const isCached = this.#lastWatermark.base === base;',
     },
     {
       name: 'counts votes of any ballot towards the watermark',
@@ -220,20 +220,20 @@ const replies = inFile(
     {
       name: 'marks a partial 1b as complete',
       rule: 'P4',
-      find: 'nextSlot: known[reports.length]?.slot,',
+      find: 'nextSlot: allReports[reports.length]?.slot,',
       replace: 'nextSlot: undefined,',
     },
     {
       name: 'skips a slot between two parts of a 1b',
       rule: 'P4',
-      find: 'nextSlot: known[reports.length]?.slot,',
-      replace: 'nextSlot: known[reports.length + 1]?.slot,',
+      find: 'nextSlot: allReports[reports.length]?.slot,',
+      replace: 'nextSlot: allReports[reports.length + 1]?.slot,',
     },
     {
       name: 'does not limit the size of a 1b',
       rule: 'bounds',
-      find: 'const reports = known.slice(0, countWithin(known, bytesMax));',
-      replace: 'const reports = known;',
+      find: 'const reports = allReports.slice(0, countWithin(allReports, bytesMax));',
+      replace: 'const reports = allReports;',
       killers: [acceptorTest, 'packages/core/test/cluster.test.ts'],
     },
     {

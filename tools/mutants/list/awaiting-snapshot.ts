@@ -37,13 +37,13 @@ const protocol = inFile(
     {
       name: 'does not retry a failed log read after an awaited snapshot',
       rule: 'L6',
-      find: 'nowMs - this.#readMs < readRetryMs',
-      replace: 'this.#readMs > -Infinity',
+      find: 'nowMs - this.#lastReadAtMs < readRetryMs',
+      replace: 'this.#lastReadAtMs > -Infinity',
     },
     {
       name: 'drops the inputs buffered while awaiting a snapshot',
       rule: 'R8',
-      find: '[...installed, ...this.#buffered.drain()]',
+      find: '[...installed, ...this.#bufferedInputs.drain()]',
       replace: '[...installed]',
     },
   ],
@@ -137,7 +137,7 @@ const earlyTruncation: Mutant = {
   rule: 'S6',
   file: 'packages/snapshot/src/service/snapshot-service.ts',
   killers: ['packages/snapshot/test/service/disk-faults.test.ts'],
-  find: 'if (this.#hasLoaded) this.#respond(',
+  find: 'if (this.#isStartupLoadDone) this.#respond(',
   replace: 'this.#respond(',
 };
 

@@ -16,8 +16,9 @@ const bootstrapper = inFile(
     {
       name: 'bootstraps with a quorum instead of all members',
       rule: 'S10',
-      find: 'if (missing.length === 0) this.#adopt(membership);',
-      replace: 'if (2 * missing.length < membership.members.length) this.#adopt(membership);',
+      find: 'if (missing.length === 0) this.#enterConfiguration(membership);',
+      replace:
+        'if (2 * missing.length < membership.members.length) this.#enterConfiguration(membership);',
     },
     {
       name: 'accepts a bootstrap membership before persisting it',

@@ -15,14 +15,14 @@ const requestDispatcher = inFile(
     {
       name: 'does not resend commands after reconnecting',
       rule: 'P9',
-      find: 'this.#proposals.resendBelow(this.#ballot);',
+      find: 'this.#proposals.resendBelow(this.#connectionBallot);',
       replace: '',
     },
     {
       name: 'treats commands resent after reconnecting as never sent',
       rule: 'P9',
-      find: 'this.#proposals.resendBelow(this.#ballot);',
-      replace: 'this.#proposals.requeueBelow(this.#ballot);',
+      find: 'this.#proposals.resendBelow(this.#connectionBallot);',
+      replace: 'this.#proposals.requeueBelow(this.#connectionBallot);',
     },
     {
       name: 'acknowledges results that the client has not received',
@@ -39,7 +39,7 @@ const requestDispatcher = inFile(
     {
       name: 'sends no keep-alive from an idle client',
       rule: 'P9',
-      find: 'nowMs - this.#lastUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();',
+      find: 'nowMs - this.#sessionUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();',
       replace: 'nowMs < 0) this.#keepAlive();',
     },
     {

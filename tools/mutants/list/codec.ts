@@ -56,7 +56,7 @@ const frame = inFile(
     {
       name: 'does not verify the checksum of a frame head',
       rule: 'P12',
-      find: 'if (checksumOf(bytes, headBytes) !== checksum) throw',
+      find: 'if (headChecksumOf(bytes, headBytes) !== checksum) throw',
       replace: 'if (headBytes < 0) throw',
     },
     {

@@ -39,19 +39,19 @@ const configurationChain = inFile(
     {
       name: 'skips phase 1 after a stop',
       rule: 'R10',
-      find: "if (nextLeader === self && isTimely) this.#stepInner({ kind: 'campaign' }, nowMs);",
-      replace: 'if (nextLeader === self && isTimely) this.#isLeader = true;',
+      find: "reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);",
+      replace: 'reachedStopPromptly) this.#isLeader = true;',
     },
     {
       name: 'campaigns after a stop only if the next leader already led',
       rule: 'R10',
-      find: 'const isTimely = wasLeader || hasRecentLeader;',
-      replace: 'const isTimely = wasLeader;',
+      find: 'const reachedStopPromptly = wasLeader || hasRecentLeader;',
+      replace: 'const reachedStopPromptly = wasLeader;',
     },
     {
       name: 'campaigns as the next leader however late the stop is reached',
       rule: 'L1',
-      find: 'if (nextLeader === self && isTimely)',
+      find: 'if (nextLeader === self && reachedStopPromptly)',
       replace: 'if (nextLeader === self)',
     },
     {
@@ -64,7 +64,7 @@ const configurationChain = inFile(
     {
       name: 'drops pending reads at a stop',
       rule: 'R9',
-      find: 'for (const input of this.#carried.replay()) this.#stepInner(input, nowMs);',
+      find: 'for (const input of this.#carriedInputs.replay()) this.#stepInner(input, nowMs);',
       replace: '',
     },
     {
@@ -131,7 +131,8 @@ const configExchange = inFile(
     {
       name: 'does not inform a peer that is in another configuration',
       rule: 'L7',
-      find: 'if (this.#peers.shouldInform(from, nowMs)) this.#reconcile(from, configuration);',
+      find: `if (this.#peers.shouldReplyToMismatch(from, nowMs))
+      this.#reconcileConfiguration(from, configuration);`,
       replace: '',
     },
     {
@@ -248,7 +249,7 @@ const changes: readonly Mutant[] = [
         name: 'does not notify non-voters again after regaining leadership',
         rule: 'L1',
         killers: [announcementsTest],
-        find: 'this.#notifiedThrough = 0;',
+        find: 'this.#lastSeenDecided = 0;',
         replace: '',
       },
       {

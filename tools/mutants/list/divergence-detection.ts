@@ -67,7 +67,7 @@ const service: readonly Mutant[] = [
     rule: 'P7',
     file: 'packages/snapshot/src/service/save-policy.ts',
     killers: [savePolicyTest],
-    find: 'this.#isAtComparison = this.isComparisonSlot(slot);',
+    find: 'this.#isAtStateComparisonSlot = this.isStateComparisonSlot(slot);',
     replace: '',
   },
   {
@@ -75,8 +75,8 @@ const service: readonly Mutant[] = [
     rule: 'P7',
     file: 'packages/snapshot/src/service/save-policy.ts',
     killers: [savePolicyTest],
-    find: 'this.#isAtComparison = this.isComparisonSlot(slot);',
-    replace: 'this.#isAtComparison ||= this.isComparisonSlot(slot);',
+    find: 'this.#isAtStateComparisonSlot = this.isStateComparisonSlot(slot);',
+    replace: 'this.#isAtStateComparisonSlot ||= this.isStateComparisonSlot(slot);',
   },
   {
     name: 'reports an existing snapshot as saved by this replica',

@@ -19,7 +19,7 @@ const groupCommit = inFile(
       name: 'sends messages before their append is durable',
       rule: 'P2',
       find: 'this.#log.append(records, (error) => {',
-      replace: `for (const send of then.splice(0)) this.#deliver(send);
+      replace: `for (const send of sends.splice(0)) this.#deliver(send);
     this.#log.append(records, (error) => {`,
     },
     {
@@ -31,10 +31,10 @@ const groupCommit = inFile(
     {
       name: 'does not wait for earlier writes when a persist has no records',
       rule: 'P2',
-      find: `for (const send of then) this.#queueSend(send);
+      find: `for (const send of sends) this.#queueSend(send);
     this.#dirty = true;`,
-      replace: `if (records.length === 0) for (const send of then) this.#deliver(send);
-    else for (const send of then) this.#queueSend(send);
+      replace: `if (records.length === 0) for (const send of sends) this.#deliver(send);
+    else for (const send of sends) this.#queueSend(send);
     this.#dirty = true;`,
     },
     {
@@ -90,8 +90,8 @@ const stateMachineRunner = inFile(
     {
       name: 'lets replicated time decrease',
       rule: 'P10',
-      find: 'this.timeMs = Math.max(this.timeMs, reader.stampMs);',
-      replace: 'this.timeMs = reader.stampMs;',
+      find: 'this.timeMs = Math.max(this.timeMs, reader.timestampMs);',
+      replace: 'this.timeMs = reader.timestampMs;',
     },
     {
       name: 'executes slots that the state machine has already applied',
@@ -131,8 +131,8 @@ const proposalQueue = inFile(
     {
       name: 'also requeues commands that were sent in the current ballot',
       rule: 'P9',
-      find: 'const stale = this.#runs.filter((run) => compareBallots(run.ballot, ballot) < 0);',
-      replace: 'const stale = this.#runs;',
+      find: 'const stale = this.#sentRuns.filter((run) => compareBallots(run.ballot, ballot) < 0);',
+      replace: 'const stale = this.#sentRuns;',
     },
     {
       name: 'requeues commands that already have a result',

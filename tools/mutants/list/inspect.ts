@@ -30,15 +30,15 @@ export const inspectMutants: readonly Mutant[] = [
       {
         name: 'reports a torn tail as corruption during inspection',
         rule: 'S1',
-        find: 'if (synced.through <= scan.end) return undefined;',
-        replace: 'if (synced.through < 0) return undefined;',
+        find: 'if (synced.end <= scan.end) return undefined;',
+        replace: 'if (synced.end < 0) return undefined;',
         killers: [inspectMatchesRecoveryTest],
       },
       {
         name: 'reports corruption as a torn tail during inspection',
         rule: 'S1',
-        find: 'if (synced.through <= scan.end) return undefined;',
-        replace: 'if (synced.through >= 0) return undefined;',
+        find: 'if (synced.end <= scan.end) return undefined;',
+        replace: 'if (synced.end >= 0) return undefined;',
       },
       {
         name: 'stops inspecting a segment at the first corruption',
@@ -80,7 +80,7 @@ export const inspectMutants: readonly Mutant[] = [
       {
         name: 'reports the promise of a former incarnation during inspection',
         rule: 'S2',
-        find: 'this.#retained.clearPromise();',
+        find: 'this.#metadata.clearPromise();',
         replace: '',
       },
     ],

@@ -115,9 +115,9 @@ const stateMachines = [
       {
         name: 'ignores the time and ballot of a skipped slot',
         rule: 'P7, P9, P10',
-        find: "isValidBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);",
+        find: "isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);",
         replace:
-          "isValidBatch = valueKindOf(value) === 'batch' && !isSkipped && this.#openBatch(value);",
+          "isUsableBatch = valueKindOf(value) === 'batch' && !isSkipped && this.#openBatch(value);",
       },
     ],
   ),

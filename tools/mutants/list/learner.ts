@@ -201,7 +201,7 @@ const catchUpScheduler = inFile(
     {
       name: 'always requests missing slots from the same member',
       rule: 'L6',
-      find: 'if (this.#preferred === undefined) this.#nextIndex += 1;',
+      find: 'if (this.#preferred === undefined) this.#nextSourceIndex += 1;',
       replace: '',
     },
   ],

@@ -220,8 +220,9 @@ const grantEnforcement = inFile(
     {
       name: 'grants a lease to a ballot below the promised one',
       rule: 'Q2',
-      find: 'if (!this.#isCurrent(ballot)) {\n      if (!this.#mayVote()) return;',
-      replace: `if (!this.#isCurrent(ballot)) {
+      find: `if (!this.#isAtOrAbovePromise(ballot)) {
+      if (!this.#mayVote()) return;`,
+      replace: `if (!this.#isAtOrAbovePromise(ballot)) {
       this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
       if (!this.#mayVote()) return;`,
     },
@@ -236,22 +237,22 @@ const suspendDetection = [
       {
         name: 'misses short suspends that add up to a long one',
         rule: 'Q2',
-        find: 'this.#aheadMsMin = isAhead ? aheadMs : Math.min(aheadMsMin, aheadMs);',
-        replace: 'this.#aheadMsMin = aheadMs;',
+        find: 'this.#referenceOffsetMs = hasJumped ? offsetMs : Math.min(referenceMs, offsetMs);',
+        replace: 'this.#referenceOffsetMs = offsetMs;',
       },
       {
         name: 'reads the wall clock before the monotonic clock',
         rule: 'Q2',
         find: `const nowMs = this.#clock.nowMs();
-      const aheadMs = this.#clock.wallMs() - nowMs;`,
+      const offsetMs = this.#clock.wallMs() - nowMs;`,
         replace: `const wallMs = this.#clock.wallMs();
       const nowMs = this.#clock.nowMs();
-      const aheadMs = wallMs - nowMs;`,
+      const offsetMs = wallMs - nowMs;`,
       },
       {
         name: 'mistakes a preempted thread for a suspend',
         rule: 'L6',
-        find: 'if (isAhead && reading < readingsMax) continue;',
+        find: 'if (hasJumped && reading < readingsMax) continue;',
         replace: '',
       },
     ],
@@ -284,7 +285,7 @@ const persistence = [
     ],
   ),
   ...inFile(
-    'packages/storage/src/retained-records.ts',
+    'packages/storage/src/metadata-records.ts',
     ['packages/log-file/test/leases.test.ts'],
     [
       {

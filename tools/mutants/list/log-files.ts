@@ -21,14 +21,14 @@ const recover = inFile(
     {
       name: 'inverts the test for a torn tail',
       rule: 'S1',
-      find: 'if (synced.through > scan.end) {',
-      replace: 'if (synced.through <= scan.end) {',
+      find: 'if (synced.end > scan.end) {',
+      replace: 'if (synced.end <= scan.end) {',
     },
     {
       name: 'treats corruption as a torn tail',
       rule: 'S1',
-      find: 'if (synced.through > scan.end) {',
-      replace: 'if (synced.through < 0) {',
+      find: 'if (synced.end > scan.end) {',
+      replace: 'if (synced.end < 0) {',
     },
     {
       name: 'does not erase a torn tail',
@@ -75,8 +75,8 @@ const segmentReader = inFile(
     {
       name: 'treats any later group as proof of corruption',
       rule: 'S1',
-      find: 'synced = { through: header.syncedOffset, markerOffset: at };',
-      replace: 'synced = { through: at, markerOffset: at };',
+      find: 'synced = { end: header.syncedOffset, proofOffset: at };',
+      replace: 'synced = { end: at, proofOffset: at };',
       killers: [crashTest, damageTest],
     },
     {
@@ -159,8 +159,8 @@ const createStore = inFile(
     {
       name: 'prepares the first segment without yielding to the event loop',
       rule: 'L1',
-      find: 'for (const _ of taskSteps(files, prepare)) await nextTurn();',
-      replace: 'runTask(files, prepare);',
+      find: 'for (const _ of taskSteps(files, preallocate)) await yieldToEventLoop();',
+      replace: 'runTask(files, preallocate);',
     },
   ],
 );
@@ -263,7 +263,7 @@ const integrityChecks = [
     ],
   ),
   ...inFile(
-    'packages/storage/src/file-origin.ts',
+    'packages/storage/src/file-id.ts',
     [copyDetectionTest],
     [
       {

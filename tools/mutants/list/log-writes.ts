@@ -11,7 +11,7 @@ const diskSpaceTest = 'packages/log-file/test/disk-space.test.ts';
 const mutantScenariosTest = 'packages/log-file/test/mutant-scenarios.test.ts';
 
 const groupSync = inFile(
-  'packages/log-file/src/write/group-sync.ts',
+  'packages/log-file/src/write/appender.ts',
   [mutantScenariosTest],
   [
     {
@@ -46,7 +46,7 @@ const groupSync = inFile(
       name: 'writes no sync marker when idle',
       rule: 'S1',
       find: `if (this.#markers.isNeeded && this.#canWriteMarker())
-      this.#enqueue(buildAppendGroup([]), undefined);`,
+      this.#enqueue(buildWriteGroup([]), undefined);`,
       replace: '',
       killers: [syncMarkersTest],
     },
@@ -77,7 +77,7 @@ const writeBuffer = inFile(
 );
 
 const retainedRecords = inFile(
-  'packages/storage/src/retained-records.ts',
+  'packages/storage/src/metadata-records.ts',
   [mutantScenariosTest, modelTest],
   [
     {
@@ -121,7 +121,7 @@ const logState = inFile(
     {
       name: 'drops the promise implied by a deleted vote',
       rule: 'P1, P11',
-      find: 'this.#retained.raisePromise(ballot);',
+      find: 'this.#metadata.raisePromise(ballot);',
       replace: '',
       killers: [syncMarkersTest],
     },
@@ -134,10 +134,8 @@ const logState = inFile(
     {
       name: 'recovers undecided votes from a former incarnation',
       rule: 'S2',
-      find:
-        'return ballot === undefined || slot <= ' +
-        'this.formerThrough || !this.isFormerIncarnation(segment);',
-      replace: 'return true;',
+      find: 'slot <= this.oldVotesThrough || !this.hasOldStoreId(segment);',
+      replace: 'true;',
       killers: [renewalTest],
     },
   ],
@@ -224,7 +222,7 @@ const valueLookup = [
 
 const renewal = [
   ...inFile(
-    'packages/log-file/src/write/renewal.ts',
+    'packages/log-file/src/write/store-id-change.ts',
     [renewalTest],
     [
       {
@@ -237,8 +235,8 @@ const renewal = [
         name: 'completes a renewal before the new identity is durable',
         rule: 'S2',
         find: `writer.run(rename, (cause) =>
-        cause === undefined ? onRenewed() :`,
-        replace: `onRenewed();
+        cause === undefined ? onChanged() :`,
+        replace: `onChanged();
       writer.run(rename, (cause) =>
         cause === undefined ? {} :`,
       },
@@ -251,7 +249,7 @@ const renewal = [
       {
         name: 'recovers the promise of a former incarnation',
         rule: 'S2',
-        find: 'if (record !== undefined && !isFormerPromise) visit(record);',
+        find: 'if (record !== undefined && !isObsoletePromise) visit(record);',
         replace: 'if (record !== undefined) visit(record);',
       },
     ],

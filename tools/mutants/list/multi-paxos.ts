@@ -172,7 +172,7 @@ const participation = inFile(
       name: 'trusts the decided slots in a 2a from a deposed leader',
       rule: 'P8',
       find: `this.acceptor.on2a(from, message, this.#out);
-        if (!this.#isCurrent(message.ballot)) return;`,
+        if (!this.#isAtOrAbovePromise(message.ballot)) return;`,
       replace: 'this.acceptor.on2a(from, message, this.#out);',
       killers: [decidingTest, multiPaxosMessagesTest],
     },
@@ -180,14 +180,14 @@ const participation = inFile(
       name: 'accepts a decided message from a deposed leader',
       rule: 'P8',
       find: `case 'decided':
-        if (!this.#isCurrent(message.ballot)) return;`,
+        if (!this.#isAtOrAbovePromise(message.ballot)) return;`,
       replace: "case 'decided':",
       killers: [decidingTest, multiPaxosMessagesTest],
     },
     {
       name: 'confirms a heartbeat below the promised ballot',
       rule: 'Q1',
-      find: 'if (!this.#isCurrent(ballot)) {',
+      find: 'if (!this.#isAtOrAbovePromise(ballot)) {',
       replace: 'if (nowMs < 0) {',
       killers: [readIndexTest],
     },
@@ -251,7 +251,7 @@ const election = inFile(
     {
       name: 'waits for promises without backoff',
       rule: 'L6',
-      find: 'const factor = 2 ** Math.max(0, this.#failures - 1);',
+      find: 'const factor = 2 ** Math.max(0, this.#campaigns - 1);',
       replace: 'const factor = 1;',
     },
     {

@@ -18,7 +18,7 @@ const proposer = inFile(
       name: 'counts the leader’s own vote before it is durable',
       rule: 'P5',
       find: 'this.#proposed.set(slot, value);',
-      replace: 'this.#proposed.set(slot, value); this.#ownThrough = slot;',
+      replace: 'this.#proposed.set(slot, value); this.#ownWatermark = slot;',
       killers: [durabilityTest],
     },
     {
@@ -137,7 +137,7 @@ const proposer = inFile(
     {
       name: 'transfers leadership to a follower that lacks decided slots',
       rule: 'L3',
-      find: 'through >= learner.dispatchedThrough &&',
+      find: 'acceptedThrough >= learner.dispatchedThrough &&',
       replace: '',
       killers: [leadershipTransferTest, proposerTest, mutantScenariosTest],
     },
@@ -158,13 +158,13 @@ const followerProgress = inFile(
     {
       name: 'lets a follower’s watermark decrease',
       rule: 'P6',
-      find: 'if (through <= this.through) return;',
+      find: 'if (through <= this.acceptedThrough) return;',
       replace: '',
     },
     {
       name: 'never resends a 2a',
       rule: 'P6',
-      find: `this.next = this.through + 1;
+      find: `this.nextSlot = this.acceptedThrough + 1;
     this.#progressAtMs = nowMs;`,
       replace: 'this.#progressAtMs = nowMs;',
     },
@@ -177,8 +177,8 @@ const followerProgress = inFile(
     {
       name: 'resends 2a to a follower that has never replied',
       rule: 'L6',
-      find: 'if (this.next === this.through + 1 || !this.hasReplied) return false;',
-      replace: 'if (this.next === this.through + 1) return false;',
+      find: 'if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;',
+      replace: 'if (this.nextSlot === this.acceptedThrough + 1) return false;',
     },
   ],
 );
@@ -190,7 +190,7 @@ const leadershipTransfer = inFile(
     {
       name: 'does not transfer leadership when the leader’s log stalls',
       rule: 'L3',
-      find: 'const isStalled = this.#proposer.ownOutstandingMs(nowMs) > this.#stallMs;',
+      find: 'const isStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMs;',
       replace: 'const isStalled = false;',
     },
     {

@@ -14,19 +14,19 @@ const quiescence: readonly Mutant[] = inFile(
     {
       name: 'counts a quiesce acknowledgement from an earlier round',
       rule: 'L6',
-      find: 'if (this.#round?.round !== round || !sameBallot(this.#round.ballot, ballot)) return;',
-      replace: 'if (this.#round === undefined) return;',
+      find: 'this.#attempt?.round !== round || !sameBallot(this.#attempt.ballot, ballot)',
+      replace: 'this.#attempt === undefined',
     },
     {
       name: 'keeps sending heartbeats during a quiesce round',
       rule: 'L6',
-      find: 'if (nowMs < this.#round.untilMs) return false;',
-      replace: 'if (nowMs < this.#round.untilMs) return true;',
+      find: 'if (nowMs < this.#attempt.untilMs) return false;',
+      replace: 'if (nowMs < this.#attempt.untilMs) return true;',
     },
     {
       name: 'never times out a quiesce round',
       rule: 'L6',
-      find: 'if (nowMs < this.#round.untilMs) return false;',
+      find: 'if (nowMs < this.#attempt.untilMs) return false;',
       replace: 'return false;',
     },
     {
@@ -68,7 +68,7 @@ const quiescence: readonly Mutant[] = inFile(
     {
       name: 'stays quiescent as leader when a follower wakes',
       rule: 'L1',
-      find: 'if (this.#isQuiescent || this.#round !== undefined) this.wake();',
+      find: 'if (this.#isQuiescent || this.#attempt !== undefined) this.wake();',
       replace: '',
     },
     {

@@ -27,7 +27,7 @@ export const quorumLossMutants: readonly Mutant[] = [
       {
         name: 'lets a survivor’s vote replace a learned value',
         rule: 'P11, S9',
-        find: 'if (isLearned && ballot !== undefined) return;',
+        find: 'if (hasDecidedValue && ballot !== undefined) return;',
         replace: '',
       },
     ],
@@ -35,9 +35,9 @@ export const quorumLossMutants: readonly Mutant[] = [
   {
     name: 'drops a survivor’s last votes',
     rule: 'P4, S9',
-    file: 'packages/log-file/src/inspect/surviving-log.ts',
-    find: 'const through = votes.findLastContiguousSlot(knownThrough);',
-    replace: 'const through = knownThrough;',
+    file: 'packages/log-file/src/inspect/survivor-log.ts',
+    find: 'const assumedThrough = votes.findLastContiguousSlot(knownThrough);',
+    replace: 'const assumedThrough = knownThrough;',
     killers: [survivingLogTest],
   },
   {
@@ -51,7 +51,7 @@ export const quorumLossMutants: readonly Mutant[] = [
   {
     name: 'recovers a group from an abandoned store',
     rule: 'S9',
-    file: 'packages/log-file/src/inspect/surviving-log.ts',
+    file: 'packages/log-file/src/inspect/survivor-log.ts',
     find: 'if (identity?.successor !== undefined) throw',
     replace: 'if (identity === null) throw',
     killers: [lockLogTest],

@@ -13,8 +13,8 @@ const leaderReads = inFile(
       name: 'adds a late read to the running round',
       rule: 'Q1',
       find: 'this.#waiting.push(read);',
-      replace: `if (this.#running === undefined) this.#waiting.push(read);
-    else (this.#running.requests as ReadIndexRequest[]).push(read);`,
+      replace: `if (this.#runningRound === undefined) this.#waiting.push(read);
+    else (this.#runningRound.requests as ReadIndexRequest[]).push(read);`,
     },
     {
       name: 'confirms a read round with replies to an earlier heartbeat',
@@ -38,7 +38,7 @@ const leaderReads = inFile(
     {
       name: 'does not reject the reads of the running round when leadership ends',
       rule: 'Q1',
-      find: '...(this.#running?.requests ?? []),',
+      find: '...(this.#runningRound?.requests ?? []),',
       replace: '',
     },
   ],

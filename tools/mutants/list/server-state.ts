@@ -11,13 +11,13 @@ const keyspace = inFile(
     {
       name: 'modifies an entry in place while a view shares it',
       rule: 'P9',
-      find: 'if (entry.generation >= this.#newestView) return entry;',
+      find: 'if (entry.generation >= this.#newestOpenView) return entry;',
       replace: 'if (entry.generation >= 0) return entry;',
     },
     {
       name: 'overwrites the value of an entry that a view shares',
       rule: 'P9',
-      find: `current.generation >= this.#newestView
+      find: `current.generation >= this.#newestOpenView
           ? current`,
       replace: `current.generation >= 0
           ? current`,
@@ -57,8 +57,8 @@ const entryTable = inFile(
     {
       name: 'modifies a table shard that a view shares',
       rule: 'P9',
-      find: 'const own = shard?.slice() ?? [];',
-      replace: 'const own = shard ?? [];',
+      find: 'const copy = shard?.slice() ?? [];',
+      replace: 'const copy = shard ?? [];',
     },
   ],
 );

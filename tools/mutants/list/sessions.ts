@@ -40,7 +40,7 @@ const sessionState = inFile(
       killers: [slotPlanPropertyTest],
       name: 'treats the sequences after a new one as new without checking them',
       rule: 'P9',
-      find: 'sequence > this.#through ? Math.min(countMax, inWindow) : 1;',
+      find: 'sequence > this.#highestSequence ? Math.min(countMax, inWindow) : 1;',
       replace: 'Math.min(countMax, inWindow);',
     },
     {
@@ -305,7 +305,7 @@ const localSession = inFile(
     {
       name: 'acknowledges session commands that are still pending',
       rule: 'P9',
-      find: 'while (this.#done.delete(this.#ref.acknowledged + 1))',
+      find: 'while (this.#finished.delete(this.#ref.acknowledged + 1))',
       replace: 'while (this.#ref.acknowledged < sequence)',
     },
     {

@@ -1,7 +1,7 @@
 /** Mutants of the log that several groups share. */
 import { inFile, type Mutant } from '../mutant.ts';
 
-const copyForwardTest = 'packages/log-file/test/shared/copy-forward.test.ts';
+const copyForwardTest = 'packages/log-file/test/shared/compactor.test.ts';
 const segmentReclamationTest = 'packages/log-file/test/shared/segment-reclamation.test.ts';
 const sharedCrashTest = 'packages/log-file/test/integration/shared-crash.test.ts';
 const groupsTest = 'packages/log-file/test/shared/groups.test.ts';
@@ -54,40 +54,38 @@ export const sharedLogMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/log-file/src/shared/owner.ts',
+    'packages/log-file/src/shared/record-owner.ts',
     [segmentReclamationTest, historyTest],
     [
       {
         name: 'retains a renewed group’s undecided votes',
         rule: 'S2',
-        find:
-          'this.index.dropVotesAbove(this.formerThrough, ' +
-          '(value) => this.#subtractBytes(value));',
-        replace: '',
+        find: 'this.index.dropVotesAbove(this.oldVotesThrough,',
+        replace: 'this.index.dropVotesAbove(Infinity,',
       },
       {
         name: 'retains a renewed group’s promise',
         rule: 'S2',
-        find: 'this.retained.clearPromise();',
+        find: 'this.metadata.clearPromise();',
         replace: '',
       },
       {
         name: 'raises the promise for copied votes of a former incarnation',
         rule: 'S2',
-        find: 'if (!copied) this.retained.raisePromise(ballot);',
-        replace: 'this.retained.raisePromise(ballot);',
+        find: 'if (!relocated) this.metadata.raisePromise(ballot);',
+        replace: 'this.metadata.raisePromise(ballot);',
       },
       {
         name: 'lets a vote replace a decided value in a shared log',
         rule: 'P11',
         find: 'previous.ballot === undefined && ballot !== undefined) return;',
-        replace: 'previous.ballot === undefined && this.number < 0) return;',
+        replace: 'previous.ballot === undefined && this.id < 0) return;',
         killers: [historyTest, stateTest],
       },
     ],
   ),
   ...inFile(
-    'packages/log-file/src/shared/copy-forward.ts',
+    'packages/log-file/src/shared/compactor.ts',
     [copyForwardTest, segmentReclamationTest],
     [
       {
@@ -99,14 +97,14 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'copies a value forward past a newer vote in flight',
         rule: 'P11',
-        find: 'if (owner.isPending(slot) || owner.isRenewing) {',
-        replace: 'if (owner.isRenewing) {',
+        find: 'if (owner.hasPendingValue(slot) || owner.isChangingStoreId) {',
+        replace: 'if (owner.isChangingStoreId) {',
       },
       {
         name: 'copies values forward during a renewal',
         rule: 'S2',
-        find: 'if (owner.isPending(slot) || owner.isRenewing) {',
-        replace: 'if (owner.isPending(slot)) {',
+        find: 'if (owner.hasPendingValue(slot) || owner.isChangingStoreId) {',
+        replace: 'if (owner.hasPendingValue(slot)) {',
       },
       {
         name: 'lets an idle group pin the whole shared log',
@@ -164,16 +162,16 @@ export const sharedLogMutants: readonly Mutant[] = [
         name: 'persists a shared log’s truncation after later appends',
         rule: 'P11',
         killers: [sharedCrashTest],
-        find: `if (!this.#isTruncationPending || records.length === 0)
-      return`,
-        replace: 'if (number >= 0) return',
+        find: 'if (!this.#isTruncationPending || records.length === 0) return',
+        replace: 'if (id >= 0) return',
       },
       {
         name: 'stores appends that follow a rejected one',
         rule: 'P2',
-        find: `if (records.length > 0) this.#rejection ??= this.#storage.checkCapacity(group.bytes);
+        find: `
+    if (records.length > 0) this.#rejection ??= this.#storage.checkCapacity(writeGroup.bytes);
     const rejection = this.#rejection;`,
-        replace: 'const rejection = this.#storage.checkCapacity(group.bytes);',
+        replace: 'const rejection = this.#storage.checkCapacity(writeGroup.bytes);',
       },
       {
         name: 'returns an older vote for a lost value in a shared log',

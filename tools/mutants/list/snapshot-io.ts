@@ -93,7 +93,8 @@ const snapshotReader = inFile(
     {
       name: 'reuses the buffer of a chunk that was returned to the caller',
       rule: 'P12',
-      find: 'this.#content = undefined;\n    return content;',
+      find: `this.#lastContent = undefined;
+    return content;`,
       replace: 'return content;',
     },
   ],

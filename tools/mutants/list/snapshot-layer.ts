@@ -33,8 +33,8 @@ const snapshotLayer: readonly Mutant[] = inFile(
     {
       name: 'drops the inputs buffered during a snapshot install',
       rule: 'R8',
-      find: 'for (const input of this.#buffered.drain()) this.#deliver(input, nowMs);',
-      replace: 'this.#buffered.drain();',
+      find: 'for (const input of this.#bufferedInputs.drain()) this.#deliver(input, nowMs);',
+      replace: 'this.#bufferedInputs.drain();',
     },
     {
       name: 'does not deliver buffered inputs after a failed install',
@@ -59,7 +59,7 @@ const snapshotLayer: readonly Mutant[] = inFile(
       name: 'forwards the behind effect to the engine',
       rule: 'R8',
       killers: [farBehindTest],
-      find: "isBehind ? effects.filter(({ kind }) => kind !== 'behind') : effects",
+      find: "hasBehindEffect ? effects.filter(({ kind }) => kind !== 'behind') : effects",
       replace: 'effects',
     },
     {
@@ -78,7 +78,7 @@ const truncation: readonly Mutant[] = inFile(
     {
       name: 'truncates the log beyond the newest durable snapshot',
       rule: 'P11',
-      find: 'Math.min(Math.max(desired, floor, 0), newest + 1, executedThrough + 1)',
+      find: 'Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1)',
       replace: 'executedThrough + 1',
     },
     {
@@ -96,14 +96,14 @@ const truncation: readonly Mutant[] = inFile(
     {
       name: 'does not limit how much of the log can be pinned',
       rule: 'S5',
-      find: 'Math.max(desired, floor, 0)',
+      find: 'Math.max(desired, firstWithinCap, 0)',
       replace: 'Math.max(desired, 0)',
     },
     {
       name: 'truncates the log after a spare snapshot',
       rule: 'S6',
-      find: 'Math.min(retained, spare + 1,',
-      replace: 'Math.min(retained,',
+      find: 'Math.min(firstForFollowers, oldestSpare + 1,',
+      replace: 'Math.min(firstForFollowers,',
     },
   ],
 );

@@ -11,7 +11,7 @@ export const snapshotLimitMutants: readonly Mutant[] = [
     rule: 'S5',
     file: 'packages/snapshot/src/service/snapshot-saver.ts',
     killers: [saveTriggersTest],
-    find: 'if (this.#callers >= saveCallersMax) return Promise.reject(overloadedError());',
+    find: 'if (this.#callerCount >= saveCallersMax) return Promise.reject(overloadedError());',
     replace: '',
   },
   {
@@ -19,7 +19,7 @@ export const snapshotLimitMutants: readonly Mutant[] = [
     rule: 'S5',
     file: 'packages/snapshot/src/service/snapshot-saver.ts',
     killers: [saveTriggersTest],
-    find: 'this.#callers -= 1;',
+    find: 'this.#callerCount -= 1;',
     replace: '',
   },
   {

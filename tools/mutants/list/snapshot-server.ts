@@ -23,7 +23,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'does not limit concurrent chunk reads',
         rule: 'S5',
-        find: 'while (this.#reading.size < this.#options.readsMax) {',
+        find: 'while (this.#reads.size < this.#options.readsMax) {',
         replace: 'for (;;) {',
       },
       {

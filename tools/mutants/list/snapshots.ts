@@ -114,7 +114,7 @@ const savedImage = inFile(
       name: 'does not request the first chunk of a save immediately',
       rule: 'P9',
       killers: [generatorSaveTest],
-      find: 'this.#first = this.#nextChunk();',
+      find: 'this.#firstChunk = this.#nextChunk();',
       replace: '',
     },
     {
@@ -122,7 +122,7 @@ const savedImage = inFile(
       rule: 'P9',
       file: 'packages/snapshot/src/snapshot-map.ts',
       killers: [generatorSaveTest],
-      find: 'checkFreeze(this.#lastChange);',
+      find: 'checkFreeze(this.#lastChangeStamp);',
       replace: '',
     },
   ],
@@ -251,8 +251,8 @@ const snapshotCatalog = inFile(
     {
       name: 'retains one snapshot too few',
       rule: 'S6',
-      find: 'const oldest = this.snapshots[this.#keep - 1];',
-      replace: 'const oldest = this.snapshots[this.#keep - 2];',
+      find: 'const oldestRetained = this.snapshots[this.#keepCount - 1];',
+      replace: 'const oldestRetained = this.snapshots[this.#keepCount - 2];',
     },
   ],
 );
@@ -270,7 +270,7 @@ const snapshotSaver = inFile(
     {
       name: 'does not retry a failed save',
       rule: 'S5',
-      find: 'policy.markMissing();',
+      find: 'policy.markSnapshotMissing();',
       replace: '',
     },
     {
@@ -297,7 +297,7 @@ const savePolicy = inFile(
     {
       name: 'does not stagger saves across members',
       rule: 'L3',
-      find: 'this.#offset = Math.floor((this.#interval * index) / members);',
+      find: 'this.#offset = Math.floor((this.#interval * index) / memberCount);',
       replace: 'this.#offset = 0;',
     },
   ],
@@ -310,8 +310,8 @@ const membershipNotifier = inFile(
     {
       name: 'does not report the membership after a stop',
       rule: 'R8',
-      find: "this.#membership = valueKindOf(value) === 'stop' ? undefined : membership;",
-      replace: 'this.#membership = membership;',
+      find: "this.#notifiedMembership = valueKindOf(value) === 'stop' ? undefined : membership;",
+      replace: 'this.#notifiedMembership = membership;',
     },
   ],
 );
@@ -350,9 +350,9 @@ const snapshotWriter = inFile(
       name: 'reports a snapshot as committed before it is durable',
       rule: 'R8',
       find: `await withStorageErrors(name, async () => {
-      await this.#openFile.write([end]`,
+      await this.#openFile.write([footer]`,
       replace: `void withStorageErrors(name, async () => {
-      await this.#openFile.write([end]`,
+      await this.#openFile.write([footer]`,
     },
     {
       name: 'does not verify the size and digest of a copied snapshot',

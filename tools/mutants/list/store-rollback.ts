@@ -14,13 +14,13 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'misses a rollback to an earlier position',
       rule: 'S2a',
-      find: 'if (a.count > b.count || a.position > b.position) return true;',
-      replace: 'if (a.count > b.count) return true;',
+      find: 'known.count > atStartup.count || known.position > atStartup.position',
+      replace: 'known.count > atStartup.count',
     },
     {
       name: 'misses a rollback with the same start count and another nonce',
       rule: 'S2a',
-      find: 'return a.count === b.count && a.nonce !== b.nonce;',
+      find: 'return known.count === atStartup.count && known.nonce !== atStartup.nonce;',
       replace: 'return false;',
     },
     {
@@ -78,7 +78,7 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'does not record store versions on a clean shutdown',
       rule: 'S2a',
-      find: "if (this.#growth > 0 && this.#state === 'admitted') this.#record(Infinity);",
+      find: "if (this.#growth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);",
       replace: '',
     },
     {
@@ -103,7 +103,7 @@ const localEngine: readonly Mutant[] = inFile(
     {
       name: 'starts the protocol while a rolled-back store is being renewed',
       rule: 'S2a',
-      find: 'if (!this.#renewing) this.#startProtocol();',
+      find: 'if (!this.#isRolledBack) this.#startProtocol();',
       replace: 'this.#startProtocol();',
     },
     {

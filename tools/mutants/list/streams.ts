@@ -13,7 +13,7 @@ const stateMachineRunner = inFile(
     {
       name: 'streams the commands of void and skipped batches',
       rule: 'P9',
-      find: 'this.#retain(slot, isValidBatch && !isSkipped ? value : undefined);',
+      find: 'this.#retain(slot, isUsableBatch && !isSkipped ? value : undefined);',
       replace: "this.#retain(slot, valueKindOf(value) === 'batch' ? value : undefined);",
     },
     {
@@ -77,7 +77,7 @@ const executedStream = inFile(
     {
       name: 'never yields to the event loop while streaming',
       rule: 'L1',
-      find: 'bytes >= turnBytesMax',
+      find: 'bytes >= bytesPerYield',
       replace: 'bytes >= Infinity',
     },
     {

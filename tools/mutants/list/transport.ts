@@ -75,7 +75,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'accepts a reused channel number',
         rule: 'bounds',
-        find: '|| number <= this.#highestInbound) {',
+        find: '|| number <= this.#highestInboundChannel) {',
         replace: ') {',
       },
       {
@@ -126,8 +126,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'withdraws both joins when two replicas join each other',
         rule: 'L6',
-        find: 'this.#attempt !== undefined && this.#owner.local.id > this.id',
-        replace: 'this.#attempt !== undefined && this.#closed',
+        find: 'this.#outboundJoin !== undefined && this.#owner.local.id > this.id',
+        replace: 'this.#outboundJoin !== undefined && this.#closed',
         killers: [groupsTest],
       },
       {

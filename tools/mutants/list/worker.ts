@@ -29,13 +29,13 @@ const ring = inFile(
     {
       name: 'does not check the ring again before sleeping',
       rule: 'P7',
-      find: 'if (this.loadHead() === Atomics.load(this.control, word.tail)) return true;',
+      find: 'if (this.loadHead() === Atomics.load(this.control, wordIndex.tail)) return true;',
       replace: 'return true;',
     },
     {
       name: 'does not wake a sleeping ring reader',
       rule: 'P7',
-      find: 'if (Atomics.exchange(this.control, word.wantsWakeup, 0) === 1) this.#wake();',
+      find: 'if (Atomics.exchange(this.control, wordIndex.wantsWakeup, 0) === 1) this.#wake();',
       replace: '',
     },
   ],
@@ -87,7 +87,7 @@ const commands: readonly Mutant[] = [
       {
         name: 'checks the ballot of only the first staged segment',
         rule: 'P9',
-        find: '(!this.#isMixed && shouldRetain(first))',
+        find: '(!this.#hasMixedBallots && shouldRetain(first))',
         replace: 'shouldRetain(first)',
       },
       {
@@ -186,8 +186,8 @@ const signaling: readonly Mutant[] = [
     ],
   ),
   ...inFile(
-    'packages/core/src/worker/remote-engine.ts',
-    ['packages/core/src/worker/remote-engine.test.ts'],
+    'packages/core/src/worker/engine-proxy.ts',
+    ['packages/core/src/worker/engine-proxy.test.ts'],
     [
       {
         name: 'leaves the engine running after the application closes',

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Workload } from '../workload.ts';
 import { LogThread } from './log-thread.ts';
-import { encodeWatermark, onWatermark } from './watermark.ts';
+import { encodeAck, onAck } from './ack.ts';
 
 export interface BaselineReplicaOptions {
   readonly folder: string;
@@ -68,7 +68,7 @@ class BaselineReplica {
     await once(socket, 'connect');
     this.#followers.push(socket);
     const index = this.#durableBytes.push(0) - 1;
-    onWatermark(socket, (bytes) => {
+    onAck(socket, (bytes) => {
       this.#durableBytes[index] = bytes;
       this.#acknowledge();
     });
@@ -84,6 +84,6 @@ class BaselineReplica {
     const bytes = sorted[Math.floor(sorted.length / 2)] ?? 0;
     if (bytes <= this.#acknowledgedBytes) return;
     this.#acknowledgedBytes = bytes;
-    this.#upstream?.write(encodeWatermark(bytes));
+    this.#upstream?.write(encodeAck(bytes));
   }
 }

@@ -17,7 +17,7 @@ import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { rdma } from '@rsl/transport-rdma';
 import { tcp, tcpListener } from '@rsl/transport-tcp';
 import { ChecksumStateMachine } from '../checksum-state-machine.ts';
-import { traceLog, traceStateMachine, traceTransport } from '../tracing/traced-ports.ts';
+import { traceLog, traceStateMachine, traceTransport } from '../tracing/trace-wrappers.ts';
 import { samplingIntervalFor, Tracer } from '../tracing/tracer.ts';
 import { defaultGroupName, type Workload } from '../workload.ts';
 
@@ -34,8 +34,8 @@ export interface BenchReplicaOptions {
 export interface BenchReplicaStatus {
   readonly isLeader: boolean;
   /** `commandCount` and `checksum` are equal on replicas that have executed the same commands. */
-  readonly count: number;
-  readonly sum: number;
+  readonly commandCount: number;
+  readonly checksum: number;
 }
 
 export interface BenchReplica {
@@ -88,8 +88,8 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
     tracer,
     bootstrap: (members) => replica.bootstrap(members),
     status() {
-      const { count, sum } = machine;
-      return { isLeader: replica.status().state === 'leader', count, sum };
+      const { commandCount, checksum } = machine;
+      return { isLeader: replica.status().state === 'leader', commandCount, checksum };
     },
     metrics: (metricsOptions) => replica.metrics(metricsOptions),
   };

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import { decidedLog } from '@rsl/log-file/inspect';
+import { openDecidedLog } from '@rsl/log-file/inspect';
 import { replay, restoreBackup } from '@rsl/snapshot/offline';
 import { isEmptyDirectory } from '../cli-common/is-empty-directory.ts';
 import { printJson, stderrLogger } from '../cli-common/output.ts';
@@ -29,7 +29,7 @@ export const backupActions: BackupActions = {
   },
 
   async replay({ data, skipSlot: skip, through, to }) {
-    const log = await decidedLog(join(data, 'log'));
+    const log = await openDecidedLog(join(data, 'log'));
     const snapshots = join(data, 'snapshots');
     const stateMachine = new KeyValueMachine(0);
     const { baseSnapshot, saved, slot, timeMs } = await replay({

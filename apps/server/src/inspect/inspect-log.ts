@@ -2,7 +2,7 @@
 import path from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import {
-  type InspectedGroup,
+  type InspectedWriteGroup,
   type InspectedRecord,
   inspectLog,
   type LogReport,
@@ -16,7 +16,8 @@ const listedGroupsMax = 10;
 
 export async function printLog(options: InspectLogOptions, output: TextWriter): Promise<LogReport> {
   const { directory, group, json } = options;
-  const visit = (records: InspectedGroup): Promise<void> => printRecords(records, options, output);
+  const visit = (records: InspectedWriteGroup): Promise<void> =>
+    printRecords(records, options, output);
   const fullReport = await inspectLog(directory, { visit });
   const report = group === undefined ? fullReport : filterByGroup(fullReport, group);
   if (json) await output.writeLine(JSON.stringify({ kind: 'log', ...report }));
@@ -35,7 +36,7 @@ function filterByGroup(report: LogReport, group: string): LogReport {
 
 /** Prints the records that were written with one fsync. */
 async function printRecords(
-  { file, records }: InspectedGroup,
+  { file, records }: InspectedWriteGroup,
   options: InspectLogOptions,
   output: TextWriter,
 ): Promise<void> {

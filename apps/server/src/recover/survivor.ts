@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import type { Membership } from '@rsl/core/protocol';
-import { type SurvivingLog, survivingLog } from '@rsl/log-file/inspect';
+import { type SurvivorLog, openSurvivorLog } from '@rsl/log-file/inspect';
 import { inspectSnapshots } from '@rsl/snapshot/inspect';
 import { type ReplayResult, replay } from '@rsl/snapshot/offline';
 import { stderrLogger } from '../cli-common/output.ts';
@@ -11,7 +11,7 @@ import { KeyValueMachine } from '../key-value-machine.ts';
 import type { RecoverOptions } from './recover-command.ts';
 
 export interface Survivor {
-  readonly log: SurvivingLog;
+  readonly log: SurvivorLog;
   /** The newest membership in the survivor's log or snapshot. */
   readonly membership: Membership;
   readonly replayResult: ReplayResult;
@@ -23,7 +23,7 @@ export async function loadSurvivor({ data, skipSlot: skip }: RecoverOptions): Pr
   const snapshots = existsSync(directory) ? directory : undefined;
   const inspected = snapshots === undefined ? [] : (await inspectSnapshots(snapshots)).snapshots;
   const snapshot = inspected.find(({ meta }) => meta !== undefined)?.meta;
-  const log = await survivingLog(join(data, 'log'), { snapshot });
+  const log = await openSurvivorLog(join(data, 'log'), { snapshot });
   const stateMachine = new KeyValueMachine(0);
   const options = { log, stateMachine, skip, logger: stderrLogger };
   const memberships = [log.membership, snapshot?.membership].filter(

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { decidedLog } from '@rsl/log-file/inspect';
+import { openDecidedLog } from '@rsl/log-file/inspect';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { freePort } from '../free-port.ts';
 import { RedisClient } from '../redis-client.ts';
@@ -110,7 +110,7 @@ test('replays a stopped replica to a chosen slot without modifying its files', a
   client.close();
   const data = join(folder, 'one', '1');
   // The replica writes its decided-through slot to the log only periodically.
-  while ((await decidedLog(join(data, 'log'))).decidedThrough < (slots[49] as number));
+  while ((await openDecidedLog(join(data, 'log'))).decidedThrough < (slots[49] as number));
   await stopServers(servers);
   const readFiles = () =>
     (fs.readdirSync(data, { recursive: true }) as string[])

@@ -75,7 +75,7 @@ export class ChangeCoordinator {
   }
 
   /** Returns true if more was decided since the last call, or on the first call as leader. */
-  advanceDecided(decidedThrough: Slot): boolean {
+  checkForNewDecisions(decidedThrough: Slot): boolean {
     const hasAdvanced = decidedThrough > this.#lastSeenDecided;
     this.#lastSeenDecided = decidedThrough;
     return hasAdvanced;

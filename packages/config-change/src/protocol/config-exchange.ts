@@ -115,7 +115,8 @@ export class ConfigExchange {
 
   /** Handles a frame from an earlier or later configuration. */
   onConfigurationMismatch(from: ReplicaId, configuration: number, nowMs: number): void {
-    if (this.#peers.shouldInform(from, nowMs)) this.#reconcileConfiguration(from, configuration);
+    if (this.#peers.shouldReplyToMismatch(from, nowMs))
+      this.#reconcileConfiguration(from, configuration);
   }
 
   onConfigurationStarted(next: Membership, nowMs: number): void {
@@ -236,7 +237,7 @@ export class ConfigExchange {
     const due = leader === undefined ? [] : this.#pending.takeDueRequests(leader.ballot, nowMs);
     for (const request of due) this.#send(leader?.id ?? 0, request, nowMs);
     this.#coordinator.onTick(view, isQuorumCaughtUp, nowMs);
-    this.#pending.settle(this.#membership, waitingFor, nowMs);
+    this.#pending.finishCalls(this.#membership, waitingFor, nowMs);
     if (this.#isRetiring && waitingFor.length === 0) {
       this.#isRetiring = false;
       this.#isRetired = true;
@@ -256,7 +257,7 @@ export class ConfigExchange {
   /** Runs after each event loop pass. A leader notifies non-members of new decisions at once. */
   onTurnEnd(nowMs: number): void {
     const { dispatchedThrough, role } = this.#context.view();
-    if (role !== 'phase2' || !this.#coordinator.advanceDecided(dispatchedThrough)) return;
+    if (role !== 'phase2' || !this.#coordinator.checkForNewDecisions(dispatchedThrough)) return;
     for (const id of this.#peers.nonMembers) {
       if (this.#peers.isUp(id, nowMs)) this.#sendLeaderInfo(id);
     }

@@ -13,7 +13,7 @@ export interface PeerState {
   /** The peer has not reported since it disconnected, and may return with a different store. */
   isStale: boolean;
   /** When this replica last responded to a frame from another configuration. */
-  lastInformedMs: number;
+  lastMismatchReplyMs: number;
 }
 
 /** Includes non-members. Beyond this limit, the peer with the oldest contact is evicted. */
@@ -41,7 +41,7 @@ export class PeerTracker {
       return existing;
     }
     if (this.#peers.size >= peersMax) this.#evictOldest();
-    const times = { reportedAtMs: nowMs, lastContactMs: nowMs, lastInformedMs: -Infinity };
+    const times = { reportedAtMs: nowMs, lastContactMs: nowMs, lastMismatchReplyMs: -Infinity };
     const peer: PeerState = { store: undefined, through: 0, isStale: false, ...times };
     this.#peers.set(id, peer);
     return peer;
@@ -84,10 +84,10 @@ export class PeerTracker {
   }
 
   /** Whether to respond to a frame from another configuration. Rate-limited for each peer. */
-  shouldInform(id: ReplicaId, nowMs: number): boolean {
+  shouldReplyToMismatch(id: ReplicaId, nowMs: number): boolean {
     const peer = this.recordContact(id, nowMs);
-    if (nowMs - peer.lastInformedMs < mismatchReplyIntervalMs) return false;
-    peer.lastInformedMs = nowMs;
+    if (nowMs - peer.lastMismatchReplyMs < mismatchReplyIntervalMs) return false;
+    peer.lastMismatchReplyMs = nowMs;
     return true;
   }
 

@@ -125,7 +125,7 @@ export class PendingChanges {
   }
 
   /** Ends the calls that have completed or timed out. */
-  settle(membership: Membership, waitingFor: readonly ReplicaId[], nowMs: number): void {
+  finishCalls(membership: Membership, waitingFor: readonly ReplicaId[], nowMs: number): void {
     for (const { deadlineMs, isApplied, lagging, requestId } of this.#changes.values()) {
       const isTimedOut = nowMs >= deadlineMs;
       if (!isTimedOut && !(isApplied && waitingFor.length === 0)) continue;

@@ -5,7 +5,7 @@ import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors
 import type { Clock } from '../ports/clock.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { type SessionId, type SessionKey, parseSessionId } from '../sessions/session-key.ts';
-import type { ProposalApi, ProposalOrigin } from '../proposals/proposal-api.ts';
+import type { ProposalApi, SessionTag } from '../proposals/proposal-api.ts';
 import type { SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionWindowMax } = sessionLimits;
@@ -48,7 +48,7 @@ export class LocalSession<C, R> implements Session<C, R> {
 
   async propose(command: C, options: CallOptions = {}): Promise<R> {
     let sequence = 0;
-    const reserve = (): ProposalOrigin => {
+    const reserve = (): SessionTag => {
       sequence = this.#reserve(1);
       return { session: this.#ref, firstSessionSequence: sequence };
     };

@@ -17,7 +17,7 @@ import {
   type SessionKey,
   parseSessionId,
 } from '../sessions/session-key.ts';
-import type { ProposalApi, ProposalOrigin } from '../proposals/proposal-api.ts';
+import type { ProposalApi, SessionTag } from '../proposals/proposal-api.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { controlMarker } from '../proposals/proposal-ring.ts';
 
@@ -77,7 +77,7 @@ export class LocalSessionRelay implements SessionRelay {
     decode: (result: Uint8Array) => T,
     options: CallOptions,
   ): Promise<T> {
-    const tag = (): ProposalOrigin => ({ session: controlMarker });
+    const tag = (): SessionTag => ({ session: controlMarker });
     return this.#api.proposeEncoded(() => encodeControl(control), decode, options, tag);
   }
 }

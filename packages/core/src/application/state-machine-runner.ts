@@ -179,7 +179,7 @@ export class StateMachineRunner {
       return false;
     }
     this.highestBatchBallot = reader.ballot;
-    this.timeMs = Math.max(this.timeMs, reader.stampMs);
+    this.timeMs = Math.max(this.timeMs, reader.timestampMs);
     this.sessions.advanceTime(reader.leaderTimeMs);
     return true;
   }

@@ -55,7 +55,7 @@ export function sealBatch(
 export class BatchReader {
   segments: SegmentHeader[] = [];
   count = 0;
-  stampMs = 0;
+  timestampMs = 0;
   leaderTimeMs = 0;
   ballot: Ballot = zeroBallot;
   bytes: Uint8Array = new Uint8Array(0);
@@ -69,7 +69,7 @@ export class BatchReader {
     if (reader.u8() !== batchByte || reader.u8() !== format) throw new FrameError('not a batch');
     const segments = reader.u16();
     const count = reader.u32();
-    this.stampMs = reader.u64();
+    this.timestampMs = reader.u64();
     this.ballot = reader.ballot();
     reader.u16();
     this.leaderTimeMs = reader.u32();

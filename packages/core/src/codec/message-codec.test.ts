@@ -268,7 +268,7 @@ test('round-trips commands from several origins through segments and a batch', (
         reader.bytes.subarray(reader.start(i), reader.end(i)),
       );
       expect(decoded).toEqual(lists.flat());
-      expect(reader.stampMs).toBe(stampMs);
+      expect(reader.timestampMs).toBe(stampMs);
       expect(reader.ballot).toEqual(sealedIn);
       expect(reader.segments.map(({ count }) => count)).toEqual(lists.map((list) => list.length));
     }),

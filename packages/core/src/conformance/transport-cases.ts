@@ -20,7 +20,7 @@ import {
   TransportFixture,
   storeOf,
   textOf,
-  nextTurn,
+  yieldToEventLoop,
   until,
 } from './transport-fixture.ts';
 
@@ -62,7 +62,7 @@ const frameCases: readonly TransportCase[] = [
       assert.equal(one.endpoint.send(2, 'bulk', [frame]), true);
     }
     await until(() => framesOf(two).length >= sent.length, 'all frames arrive');
-    await nextTurn();
+    await yieldToEventLoop();
     // A transport may lose or duplicate frames, so check only that each received frame was sent.
     for (const frame of framesOf(two)) {
       const original = sent.find((candidate) => candidate.length === frame.length);
@@ -333,7 +333,7 @@ const lifecycleCases: readonly TransportCase[] = [
     const eventCount = one.events.length;
     await closing;
     await until(() => !isUp(two, 1), 'the other side notices');
-    for (let i = 0; i < 50; i++) await nextTurn();
+    for (let i = 0; i < 50; i++) await yieldToEventLoop();
     assert.equal(one.events.length, eventCount);
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('x')]), false);
     assert.equal(one.endpoint.queuedBytes(2), 0);

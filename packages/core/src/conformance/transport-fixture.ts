@@ -47,14 +47,15 @@ export interface TestPeerOptions {
 
 const timeoutMs = 20_000;
 
-export const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+export const yieldToEventLoop = (): Promise<void> =>
+  new Promise((resolve) => setImmediate(resolve));
 
 /** Polls until `condition` holds. The deadline is long enough that only a bug exceeds it. */
 export async function until(condition: () => boolean, description: string): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
   while (!condition()) {
     assert.ok(performance.now() < deadlineMs, `timed out after ${timeoutMs} ms: ${description}`);
-    await nextTurn();
+    await yieldToEventLoop();
   }
 }
 

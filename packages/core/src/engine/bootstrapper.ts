@@ -32,7 +32,7 @@ type BootstrapperContext = Pick<
   | 'connect'
   | 'connectedPeers'
   | 'groupName'
-  | 'isAdmitted'
+  | 'hasPassedRollbackCheck'
   | 'onBootstrapped'
   | 'onRollbackDetected'
   | 'persist'
@@ -136,7 +136,8 @@ export class Bootstrapper {
   onTick(nowMs: number, intervalMs: number): void {
     const context = this.#context;
     const attempt = this.#attempt;
-    if (attempt === undefined && this.#membership !== undefined && context.isAdmitted()) return;
+    if (attempt === undefined && this.#membership !== undefined && context.hasPassedRollbackCheck())
+      return;
     if (attempt !== undefined && nowMs >= attempt.deadlineMs) this.#onTimeout(attempt);
     if (nowMs - this.#lastDiscoverMs < intervalMs) return;
     this.#lastDiscoverMs = nowMs;
@@ -274,7 +275,11 @@ export class Bootstrapper {
    */
   #skipAheadIfSafe(later: Membership, stepsMin: number): void {
     const current = this.#membership;
-    if (current === undefined || this.#context.isAdmitted() || later.group !== current.group)
+    if (
+      current === undefined ||
+      this.#context.hasPassedRollbackCheck() ||
+      later.group !== current.group
+    )
       return;
     if (later.number >= current.number + stepsMin) this.#enterConfiguration(later);
   }

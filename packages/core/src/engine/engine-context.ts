@@ -46,11 +46,11 @@ export interface EngineContext extends Instrumentation {
   /** True if no caller, input, write or forwarded command is pending. */
   isIdle(): boolean;
   /** True once the rollback check has passed and this start is recorded in the log. */
-  isAdmitted(): boolean;
+  hasPassedRollbackCheck(): boolean;
   /** Called when the rollback check passes. Records this start, then joins the group. */
   admit(): void;
   /** Sends and persists store versions immediately, instead of at a later tick. */
-  flushStoreVersions(): void;
+  flushRollbackDetector(): void;
   /** Called once the replica's configuration is known and durable. */
   onBootstrapped(membership: Membership): void;
   /** Called if the log has lost writes. `position` is the log position a peer last saw, if any. */

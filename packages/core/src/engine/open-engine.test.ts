@@ -4,7 +4,7 @@ import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { silentLogger } from '../ports/logger.ts';
 import type { PortContext } from '../ports/port.ts';
 import type { Transport } from '../ports/transport.ts';
-import { openPorts } from './open-engine.ts';
+import { openEngineResources } from './open-engine.ts';
 
 test('closes the log even if the transport fails to close', async () => {
   const events: string[] = [];
@@ -15,7 +15,7 @@ test('closes the log even if the transport fails to close', async () => {
   };
   const transport: Pick<Transport, 'close'> = { close: () => Promise.reject(new Error('EIO')) };
   const logger = { ...silentLogger, warn: (_: object, line: string) => void events.push(line) };
-  const opened = await openPorts(
+  const opened = await openEngineResources(
     {
       log: { open: async () => log as LogStore },
       transport: { open: async () => transport as Transport },

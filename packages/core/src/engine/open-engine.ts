@@ -14,7 +14,7 @@ import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
 
 /** A `Port<T>` is a factory that opens a `T`. */
-export interface EnginePorts {
+export interface EngineFactories {
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
   /** Each layer wraps the ones after it, and the last wraps Multi-Paxos. */
@@ -32,8 +32,8 @@ export interface EngineResources {
 }
 
 /** Opens and recovers the log, then opens layers and transport. Closes the log on failure. */
-export async function openPorts(
-  ports: EnginePorts,
+export async function openEngineResources(
+  ports: EngineFactories,
   context: PortContext,
 ): Promise<EngineResources> {
   const { log, recovered } = await openLog(ports.log, context);

@@ -29,7 +29,7 @@ export type QuiescenceContext = Pick<
   EngineContext,
   | 'clock'
   | 'connectedPeers'
-  | 'flushStoreVersions'
+  | 'flushRollbackDetector'
   | 'isIdle'
   | 'onQuiesce'
   | 'onWake'
@@ -154,7 +154,7 @@ export class Quiescence {
     const { ballot, membership, dispatchedThrough, role } = protocol.view;
     if (role !== 'phase2' || !protocol.isIdle) return;
     // The rollback detector does its periodic work on ticks, which are about to stop.
-    this.#context.flushStoreVersions();
+    this.#context.flushRollbackDetector();
     if (!this.#canQuiesce(protocol)) return;
     const unacked = this.#connectedMembers(membership);
     unacked.delete(this.#context.self.id);
@@ -195,7 +195,7 @@ export class Quiescence {
     if (leader === undefined || !sameBallot(leader.ballot, ballot)) return;
     if (executedThrough !== decidedThrough || !this.#canQuiesce(protocol)) return;
     this.#pending = undefined;
-    this.#context.flushStoreVersions();
+    this.#context.flushRollbackDetector();
     this.#context.send(leader.id, { kind: 'quiesce-ack', ballot, round });
     if (!this.#isQuiescent) this.#quiesce(protocol);
   }

@@ -1,14 +1,14 @@
 /** Recreates the transport factory that `lanes` returns on a worker thread; see `Port.remote`. */
 import type { Port, ProcessContext } from '../ports/port.ts';
-import { remotePort, type RemotePortSpec } from '../ports/remote-port.ts';
+import { portFromSpec, type PortSpec } from '../ports/port-spec.ts';
 import type { Lane, Transport } from '../ports/transport.ts';
 import { lanes, type LanesTransport } from './lanes.ts';
 
 export function remoteLanes(
-  specs: Readonly<Record<Lane, RemotePortSpec>>,
+  specs: Readonly<Record<Lane, PortSpec>>,
 ): Port<LanesTransport, ProcessContext> {
   return lanes({
-    votes: remotePort<Transport, ProcessContext>(specs.votes),
-    bulk: remotePort<Transport, ProcessContext>(specs.bulk),
+    votes: portFromSpec<Transport, ProcessContext>(specs.votes),
+    bulk: portFromSpec<Transport, ProcessContext>(specs.bulk),
   });
 }

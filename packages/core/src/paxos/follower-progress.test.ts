@@ -21,7 +21,7 @@ test('does not resend to a follower that has never replied', () => {
 test('starts the watermark one slot below the base', () => {
   // Slots below the base are decided, so they are learned rather than proposed (P6).
   const progress = new FollowerProgress(2, 5, 200, 0);
-  expect([progress.id, progress.through, progress.next]).toEqual([2, 4, 5]);
+  expect([progress.id, progress.acceptedThrough, progress.nextSlot]).toEqual([2, 4, 5]);
 });
 
 test('only raises the watermark, and advances the next slot with it', () => {
@@ -29,9 +29,9 @@ test('only raises the watermark, and advances the next slot with it', () => {
   const progress = new FollowerProgress(2, 1, 200, 0);
   progress.markSent(1, 0);
   progress.on2b(3, 0);
-  expect([progress.through, progress.next]).toEqual([3, 4]);
+  expect([progress.acceptedThrough, progress.nextSlot]).toEqual([3, 4]);
   progress.on2b(2, 0);
-  expect([progress.through, progress.next]).toEqual([3, 4]);
+  expect([progress.acceptedThrough, progress.nextSlot]).toEqual([3, 4]);
 });
 
 test('resends unacknowledged slots with exponential backoff', () => {
@@ -41,11 +41,11 @@ test('resends unacknowledged slots with exponential backoff', () => {
   let nowMs = 10_000;
   const intervals: number[] = [];
   for (let i = 0; i < 6; i += 1) {
-    progress.markSent(progress.next, nowMs);
+    progress.markSent(progress.nextSlot, nowMs);
     const sinceMs = nowMs;
     while (nowMs - sinceMs < 9_000 && !progress.shouldResend(nowMs)) nowMs += 10;
     intervals.push(nowMs - sinceMs);
-    expect(progress.next).toBe(1);
+    expect(progress.nextSlot).toBe(1);
   }
   expect(intervals).toEqual([200, 400, 800, 1600, 2000, 2000]);
 });
@@ -59,7 +59,7 @@ test('resets the backoff when the follower makes progress', () => {
   progress.on2b(1, 300);
   expect(progress.shouldResend(499)).toBe(false);
   expect(progress.shouldResend(500)).toBe(true);
-  expect(progress.next).toBe(2);
+  expect(progress.nextSlot).toBe(2);
 });
 
 test('measures the resend timeout from the first unacknowledged 2a', () => {
@@ -78,12 +78,12 @@ test.runIf(CONTRACTS)('slots are sent in order', () => {
 
 test('measures outstanding time from the first send, despite retransmissions', () => {
   const progress = createResponsive();
-  expect(progress.outstandingMs(100)).toBe(0);
+  expect(progress.ackStalledMs(100)).toBe(0);
   progress.markSent(1, 100);
-  expect(progress.outstandingMs(400)).toBe(300);
+  expect(progress.ackStalledMs(400)).toBe(300);
   progress.shouldResend(9_000);
   progress.markSent(1, 9_000);
-  expect(progress.outstandingMs(9_100)).toBe(9_000);
+  expect(progress.ackStalledMs(9_100)).toBe(9_000);
   progress.on2b(1, 9_200);
-  expect(progress.outstandingMs(9_300)).toBe(0);
+  expect(progress.ackStalledMs(9_300)).toBe(0);
 });

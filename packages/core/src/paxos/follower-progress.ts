@@ -8,9 +8,9 @@ const resendMsMax = 2_000;
 export class FollowerProgress {
   readonly id: ReplicaId;
   /** The follower's watermark: it has durably accepted this ballot's slots up to this one. */
-  through: Slot;
+  acceptedThrough: Slot;
   /** The next slot to send. */
-  next: Slot;
+  nextSlot: Slot;
   executedThrough: Slot = 0;
   isDiskFull = false;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
@@ -25,8 +25,8 @@ export class FollowerProgress {
 
   constructor(id: ReplicaId, base: Slot, resendMsMin: number, nowMs: number) {
     this.id = id;
-    this.through = base - 1;
-    this.next = base;
+    this.acceptedThrough = base - 1;
+    this.nextSlot = base;
     this.#resendMsMin = resendMsMin;
     this.#resendMs = resendMsMin;
     this.#progressAtMs = nowMs;
@@ -34,26 +34,29 @@ export class FollowerProgress {
 
   on2b(through: Slot, nowMs: number): void {
     this.hasReplied = true;
-    if (through <= this.through) return;
-    const before = old(() => this.through);
-    this.through = through;
-    ensures(() => this.through > before, 'progress-5 the watermark only increases (P6)');
-    this.next = Math.max(this.next, through + 1);
+    if (through <= this.acceptedThrough) return;
+    const before = old(() => this.acceptedThrough);
+    this.acceptedThrough = through;
+    ensures(() => this.acceptedThrough > before, 'progress-5 the watermark only increases (P6)');
+    this.nextSlot = Math.max(this.nextSlot, through + 1);
     this.#resendMs = this.#resendMsMin;
     this.#progressAtMs = nowMs;
-    this.#outstandingSinceMs = this.next === through + 1 ? undefined : nowMs;
-    ensures(() => this.next > this.through, 'progress-1 acknowledged slots are not sent again');
+    this.#outstandingSinceMs = this.nextSlot === through + 1 ? undefined : nowMs;
+    ensures(
+      () => this.nextSlot > this.acceptedThrough,
+      'progress-1 acknowledged slots are not sent again',
+    );
   }
 
   markSent(slot: Slot, nowMs: number): void {
-    requires(() => slot === this.next, 'progress-2 slots are sent in order (P6)');
-    if (this.next === this.through + 1) this.#progressAtMs = nowMs;
+    requires(() => slot === this.nextSlot, 'progress-2 slots are sent in order (P6)');
+    if (this.nextSlot === this.acceptedThrough + 1) this.#progressAtMs = nowMs;
     this.#outstandingSinceMs ??= nowMs;
-    this.next = slot + 1;
+    this.nextSlot = slot + 1;
   }
 
   /** How long the follower has had unacknowledged slots without progress; 0 if it has none. */
-  outstandingMs(nowMs: number): number {
+  ackStalledMs(nowMs: number): number {
     return this.#outstandingSinceMs === undefined ? 0 : nowMs - this.#outstandingSinceMs;
   }
 
@@ -62,10 +65,10 @@ export class FollowerProgress {
    * missing slot, doubles the timeout up to a limit, and returns true.
    */
   shouldResend(nowMs: number): boolean {
-    if (this.next === this.through + 1 || !this.hasReplied) return false;
+    if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
     if (nowMs - this.#progressAtMs < this.#resendMs) return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
-    this.next = this.through + 1;
+    this.nextSlot = this.acceptedThrough + 1;
     this.#progressAtMs = nowMs;
     this.#resendMs = Math.min(resendMsMax, 2 * this.#resendMs);
     ensures(() => this.#resendMs <= resendMsMax, 'progress-4 the backoff is bounded (L6)');

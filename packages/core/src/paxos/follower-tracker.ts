@@ -77,9 +77,9 @@ export class FollowerTracker {
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
     const { ballot, base, cookie, proposedThrough } = this.#leader;
     const { slotsInFlightMax } = this.#settings.limits;
-    const last = Math.min(proposedThrough, progress.through + 2 * slotsInFlightMax);
-    while (progress.next <= last) {
-      const slot = progress.next;
+    const last = Math.min(proposedThrough, progress.acceptedThrough + 2 * slotsInFlightMax);
+    while (progress.nextSlot <= last) {
+      const slot = progress.nextSlot;
       const value = this.#leader.valueAt(slot);
       if (value === undefined) return;
       progress.markSent(slot, nowMs);

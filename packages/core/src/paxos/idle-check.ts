@@ -27,7 +27,7 @@ export class IdleCheck {
     if (learner.knownThrough > dispatchedThrough || !decidedThroughWriter.isUpToDate) return false;
     if (!this.#context.readIndex.isIdle) return false;
     if (!proposer.isLeading) return true;
-    const areOwnVotesDurable = proposer.ownOutstandingMs(Infinity) === 0;
+    const areOwnVotesDurable = proposer.localLogStalledMs(Infinity) === 0;
     return (
       dispatchedThrough >= proposer.proposedThrough && areOwnVotesDurable && proposer.freeSlots > 0
     );

@@ -207,7 +207,7 @@ export class MultiPaxos implements Protocol {
     if (!this.election.isDue(nowMs) || this.proposer.isPersistingPromise) return;
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
-    this.election.onPromised(nowMs);
+    this.election.extendCampaignDeadline(nowMs);
   }
 
   #onLeaderTick(nowMs: number): void {
@@ -344,7 +344,7 @@ export class MultiPaxos implements Protocol {
 
   #on1b(from: ReplicaId, message: Message & { kind: '1b' }, nowMs: number): void {
     if (!this.#mayVote()) return;
-    if (this.proposer.isCandidate) this.election.onPromised(nowMs);
+    if (this.proposer.isCandidate) this.election.extendCampaignDeadline(nowMs);
     if (!this.proposer.on1b(from, message, nowMs, this.#out)) return;
     this.election.onElected();
     const { ballot } = this.proposer;

@@ -228,7 +228,7 @@ test('decides a slot when a quorum of watermarks has reached it', () => {
   expect(decideAndDispatch(fixture)).toEqual(['a']);
   fixture.proposer.on2b(3, create2b(3), 0, fixture.out);
   expect(decideAndDispatch(fixture)).toEqual(['b']);
-  expect(fixture.proposer.progressOf(3)).toMatchObject({ through: 3, payload: 7n });
+  expect(fixture.proposer.progressOf(3)).toMatchObject({ acceptedThrough: 3, payload: 7n });
 });
 
 test('a 2b counts only in its ballot and from a member', () => {

@@ -232,7 +232,7 @@ export class Proposer implements LeaderState {
 
   #watermarkOf(id: ReplicaId): Slot {
     const { self } = this.#options.settings;
-    return id === self ? this.#ownWatermark : (this.#followers.get(id)?.through ?? 0);
+    return id === self ? this.#ownWatermark : (this.#followers.get(id)?.acceptedThrough ?? 0);
   }
 
   #countVotersAt(through: Slot): number {
@@ -277,7 +277,7 @@ export class Proposer implements LeaderState {
   }
 
   /** How long the leader's own log has had pending votes without progress; 0 if it has none. */
-  ownOutstandingMs(nowMs: number): number {
+  localLogStalledMs(nowMs: number): number {
     if (!this.isLeading || this.#ownWatermark >= this.#nextSlot - 1) return 0;
     return nowMs - this.#ownProgressAtMs;
   }
@@ -292,10 +292,10 @@ export class Proposer implements LeaderState {
     const { learner, quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
     return this.#followers.all.filter(
-      ({ id, hasReplied, through }) =>
+      ({ id, hasReplied, acceptedThrough }) =>
         quorum.voters.includes(id) &&
         hasReplied &&
-        through >= learner.dispatchedThrough &&
+        acceptedThrough >= learner.dispatchedThrough &&
         nowMs - (this.#reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin,
     );
   }
@@ -385,7 +385,7 @@ export class Proposer implements LeaderState {
       barrier: this.#barrier,
       inFlight: this.#proposed.size,
       stopProposed: this.#stopProposed,
-      followerWatermarks: this.#followers.all.map(({ through }) => through),
+      followerWatermarks: this.#followers.all.map(({ acceptedThrough }) => acceptedThrough),
     };
   }
 }

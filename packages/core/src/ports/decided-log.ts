@@ -3,7 +3,7 @@ import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 
-/** A read-only view of a log's decided slots. See `decidedLog` in `@rsl/log-file/inspect`. */
+/** A read-only view of a log's decided slots. See `openDecidedLog` in `@rsl/log-file/inspect`. */
 export interface DecidedLog {
   /** A human-readable location, such as a directory path. */
   readonly location: string;

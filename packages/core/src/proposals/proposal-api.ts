@@ -13,7 +13,7 @@ const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2 ** 31 - 1;
 
 /** Marks commands as belonging to a session, or as session control commands. */
-export interface ProposalOrigin {
+export interface SessionTag {
   readonly session: SessionRef | typeof controlMarker;
   readonly firstSessionSequence?: number;
 }
@@ -55,7 +55,7 @@ export class ProposalApi<C, R> {
     this.#sample = sample ?? (() => undefined);
   }
 
-  propose(command: C, options: CallOptions, tag?: () => ProposalOrigin): Promise<R> {
+  propose(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
     const encode = (): Uint8Array => this.#codec.encodeCommand(command);
     return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, tag);
   }
@@ -65,7 +65,7 @@ export class ProposalApi<C, R> {
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,
     { signal, timeoutMs }: CallOptions,
-    tag?: () => ProposalOrigin,
+    tag?: () => SessionTag,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw new AbortedError(signal.reason);
@@ -97,7 +97,7 @@ export class ProposalApi<C, R> {
     commands: CommandList,
     results: ResultListener,
     { timeoutMs }: { readonly timeoutMs?: number },
-    tag?: ProposalOrigin,
+    tag?: SessionTag,
   ): void {
     const deadlineMs = this.computeDeadline(timeoutMs);
     const listener = new GuardedResults(
@@ -117,7 +117,7 @@ export class ProposalApi<C, R> {
     commands: CommandList,
     listener: ResultListener,
     deadlineMs: number,
-    tag?: ProposalOrigin,
+    tag?: SessionTag,
   ): number {
     const sequence = tag?.firstSessionSequence;
     return this.#target.propose(commands, listener, deadlineMs, tag?.session, sequence);

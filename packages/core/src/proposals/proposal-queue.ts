@@ -126,7 +126,7 @@ export class ProposalQueue {
     for (let i = 0; i < count; i += 1) {
       const index = this.#ring.indexOf(first + i);
       this.#ring.put(index, commands, i);
-      this.#ring.sinks[index] = listener;
+      this.#ring.listeners[index] = listener;
       this.#ring.callIndexes[index] = i;
       this.#ring.deadlines[index] = deadlineMs;
       this.#ring.states[index] = stateQueued;
@@ -255,7 +255,7 @@ export class ProposalQueue {
       'proposals-2 only a sent command has a result',
     );
     if (isQueued(this.#ring.states[index])) this.#queuedCount -= 1;
-    const listener = this.#ring.sinks[index];
+    const listener = this.#ring.listeners[index];
     const callIndex = this.#ring.callIndexes[index] as number;
     this.#finish(sequence);
     if (listener?.resultRange !== undefined) listener.resultRange(callIndex, bytes, start, end);
@@ -375,7 +375,7 @@ export class ProposalQueue {
     const index = this.#ring.indexOf(sequence);
     const state = this.#ring.states[index] as number;
     if (isQueued(state)) this.#queuedCount -= 1;
-    const listener = this.#ring.sinks[index];
+    const listener = this.#ring.listeners[index];
     const callIndex = this.#ring.callIndexes[index] as number;
     this.#finish(sequence);
     listener?.error(callIndex, error(state));
@@ -386,7 +386,7 @@ export class ProposalQueue {
     this.#pendingBytes -= this.#ring.bytesAt(index);
     this.#pendingCount -= 1;
     this.#ring.commands[index] = undefined;
-    this.#ring.sinks[index] = undefined;
+    this.#ring.listeners[index] = undefined;
     this.#ring.sessions[index] = undefined;
     this.#ring.states[index] = stateDone;
     while (

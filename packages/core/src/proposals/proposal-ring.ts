@@ -20,7 +20,7 @@ export class ProposalRing {
   commands: (Uint8Array | undefined)[] = [];
   starts = new Uint32Array(0);
   ends = new Uint32Array(0);
-  sinks: (ResultListener | undefined)[] = [];
+  listeners: (ResultListener | undefined)[] = [];
   /** Each command's index in the list that its caller passed. */
   callIndexes = new Uint32Array(0);
   deadlines = new Float64Array(0);
@@ -42,7 +42,7 @@ export class ProposalRing {
     const count = tail - head + more;
     const oldCapacity = this.#capacity;
     if (count <= oldCapacity) return;
-    const { commands, starts, ends, sinks, callIndexes } = this;
+    const { commands, starts, ends, listeners, callIndexes } = this;
     const { deadlines, states, sessions, sessionSequences } = this;
     let capacity = oldCapacity;
     while (capacity < count) capacity *= 2;
@@ -53,7 +53,7 @@ export class ProposalRing {
       this.commands[to] = commands[from];
       this.starts[to] = starts[from] as number;
       this.ends[to] = ends[from] as number;
-      this.sinks[to] = sinks[from];
+      this.listeners[to] = listeners[from];
       this.callIndexes[to] = callIndexes[from] as number;
       this.deadlines[to] = deadlines[from] as number;
       this.states[to] = states[from] as number;
@@ -106,7 +106,7 @@ export class ProposalRing {
     this.commands = new Array<undefined>(capacity).fill(undefined);
     this.starts = new Uint32Array(capacity);
     this.ends = new Uint32Array(capacity);
-    this.sinks = new Array<undefined>(capacity).fill(undefined);
+    this.listeners = new Array<undefined>(capacity).fill(undefined);
     this.callIndexes = new Uint32Array(capacity);
     this.deadlines = new Float64Array(capacity);
     this.states = new Uint8Array(capacity);

@@ -50,7 +50,7 @@ export class ClientTurn {
     this.#options = options;
     this.client = options.client;
     this.random = options.random;
-    this.#initialStartCount = options.process.incarnation;
+    this.#initialStartCount = options.process.startCount;
   }
 
   /** The ID of the replica that this turn calls. */
@@ -149,11 +149,15 @@ export class ClientTurn {
   async #sendInSession(id: SessionId, pending: UnansweredCommand): Promise<void> {
     const { session } = this.#options;
     const timeoutMs = defaultTimeoutMs;
-    const { acknowledged } = session;
+    const { acknowledgedThrough } = session;
     pending.attempts += 1;
     await this.#call(`command ${pending.commandId} of session ${id}`, timeoutMs, async () => {
       const replica = this.#runningReplica;
-      const sessionHeader = { session: id, firstSequence: pending.sequence, acknowledged };
+      const sessionHeader = {
+        session: id,
+        firstSequence: pending.sequence,
+        acknowledged: acknowledgedThrough,
+      };
       await new Promise<void>((resolve) => {
         const result = (_: number, bytes: Uint8Array): void => {
           this.#options.checkers.runGuarded(() => this.#onSessionResult(id, pending, bytes));
@@ -214,7 +218,7 @@ export class ClientTurn {
   /** False if the process has exited or restarted since this turn began. */
   get #isReplicaAlive(): boolean {
     const { process } = this.#options;
-    return process.isUp && process.incarnation === this.#initialStartCount;
+    return process.isUp && process.startCount === this.#initialStartCount;
   }
 
   /** Tracks a call for the liveness check, and rejects it if the process exits first. */

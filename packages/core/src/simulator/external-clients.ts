@@ -21,7 +21,7 @@ export interface ExternalClientsOptions {
   /** How long the group must be idle before it suspends its heartbeats. 0 if it never does. */
   readonly quiesceAfterMs: number;
   /** True for soak runs, which use longer session TTLs and a coarser timer tick. */
-  readonly isLong: boolean;
+  readonly isSoak: boolean;
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
 }
@@ -56,7 +56,7 @@ export class ExternalClients {
 
   /** Serves clients on a replica that has just started, until its process exits. */
   serve(process: SimProcess): void {
-    const { clock, replica, incarnation: startCount, stateMachine } = process;
+    const { clock, replica, startCount, stateMachine } = process;
     if (replica === undefined || clock === undefined) return;
     const address = clientAddress(process.id);
     const onExit = (): void => {
@@ -69,7 +69,7 @@ export class ExternalClients {
     const options = { listen, clock, ...(stateMachine === undefined ? {} : { stateMachine }) };
     serveClients(replica, options).then(
       (server) => {
-        if (process.isUp && process.incarnation === startCount)
+        if (process.isUp && process.startCount === startCount)
           this.#servers.set(process.id, server);
         else void server.close();
       },
@@ -78,13 +78,7 @@ export class ExternalClients {
   }
 
   start(index: number): void {
-    const {
-      allProcesses,
-      isLong: isSoak,
-      random: parentRandom,
-      quiesceAfterMs,
-      world,
-    } = this.#options;
+    const { allProcesses, isSoak, random: parentRandom, quiesceAfterMs, world } = this.#options;
     const random = parentRandom.fork(`client ${index}`);
     const clock = new ProcessClock(world);
     const client = connectClient({
@@ -116,7 +110,7 @@ export class ExternalClients {
   }
 
   /** The number of acknowledged commands, per client. */
-  get acknowledged(): readonly number[] {
+  get acknowledgedCounts(): readonly number[] {
     return [...this.#acknowledgedCounts.values()];
   }
 

@@ -38,7 +38,7 @@ export interface SimProcessEvents {
   /** The process has exited other than by `kill`, and may be restarted. */
   readonly exited: (process: SimProcess) => void;
   /** The replica logged an error that no injected fault explains. */
-  readonly alarm: (process: SimProcess, message: string) => void;
+  readonly unexpectedError: (process: SimProcess, message: string) => void;
 }
 
 /** Options for a `SimProcess`. */
@@ -118,7 +118,7 @@ export class SimProcess {
   recorder: RecordingStateMachine | undefined;
   monotonicity = new MonotonicityChecker();
   isUp = false;
-  incarnation = 0;
+  startCount = 0;
   isLeader = false;
   membershipChanger: MembershipChanger | undefined;
   /** Called for every state that is saved or loaded. */
@@ -163,9 +163,9 @@ export class SimProcess {
     this.#clock = clock;
     this.#applicationClock = applicationClock;
     this.isUp = true;
-    this.incarnation += 1;
+    this.startCount += 1;
     this.monotonicity = new MonotonicityChecker();
-    const startCount = this.incarnation;
+    const startCount = this.startCount;
     this.stateMachine = this.#options.stateMachine();
     const executed: OnExecuted = (batch, commands) => {
       on.beforeEffect(this, 'execute');
@@ -174,7 +174,7 @@ export class SimProcess {
         applicationClock.pause(stallRandom.nextInt(stallMsMax));
     };
     const onState: OnState = (event, state) =>
-      this.incarnation === startCount && this.onState(event, state);
+      this.startCount === startCount && this.onState(event, state);
     this.recorder = new RecordingStateMachine(this.stateMachine, executed, onState);
     const log = memoryLog({
       disk: this.disk,
@@ -200,7 +200,7 @@ export class SimProcess {
     }).then(
       (replica) => this.#onStarted(startCount, replica),
       (error: unknown) => {
-        if (this.incarnation !== startCount || !this.isUp) return;
+        if (this.startCount !== startCount || !this.isUp) return;
         this.#markDown();
         on.stopped(this, error);
         on.exited(this);
@@ -228,8 +228,8 @@ export class SimProcess {
   #createLayers(): readonly Layer[] {
     const { layers, scheduleWrite } = this.#options;
     const { id, snapshotDisk } = this;
-    const startCount = this.incarnation;
-    const isAlive = (): boolean => this.incarnation === startCount && this.isUp;
+    const startCount = this.startCount;
+    const isAlive = (): boolean => this.startCount === startCount && this.isUp;
     const ioDelay: IoDelay = () =>
       new Promise((resolve) => {
         const complete = (): void => void (isAlive() && resolve());
@@ -267,23 +267,23 @@ export class SimProcess {
 
   /** Shuts down cleanly: all calls end and all writes become durable. */
   async close(): Promise<void> {
-    const { replica, incarnation: startCount } = this;
+    const { replica, startCount } = this;
     if (replica === undefined) return;
     await replica.close();
-    if (this.incarnation !== startCount || !this.isUp) return;
+    if (this.startCount !== startCount || !this.isUp) return;
     this.#markDown();
     this.#options.on.exited(this);
   }
 
   #onStarted(startCount: number, replica: Replica): void {
-    if (this.incarnation !== startCount || !this.isUp) return;
+    if (this.startCount !== startCount || !this.isUp) return;
     this.replica = replica;
     this.#options.on.started?.(this);
     replica.on('leading', () => {
-      if (this.incarnation === startCount) this.isLeader = this.isUp;
+      if (this.startCount === startCount) this.isLeader = this.isUp;
     });
     replica.on('following', () => {
-      if (this.incarnation === startCount) this.isLeader = false;
+      if (this.startCount === startCount) this.isLeader = false;
     });
   }
 
@@ -308,12 +308,12 @@ export class SimProcess {
       ...silentLogger,
       error: (fields, message) => {
         const { err, what } = fields as { readonly err?: unknown; readonly what?: string };
-        if (this.incarnation !== startCount || !this.isUp) return;
+        if (this.startCount !== startCount || !this.isUp) return;
         if (message === 'replica failed') {
           on.stopped(this, err);
           void this.close();
         } else if (!this.#isExpected(err))
-          on.alarm(this, `${message}: ${what ?? inspect(err ?? fields)}`);
+          on.unexpectedError(this, `${message}: ${what ?? inspect(err ?? fields)}`);
       },
     };
   }

@@ -23,7 +23,7 @@ export class SimSession {
   }
 
   /** Every command up to this sequence number has a result. */
-  get acknowledged(): number {
+  get acknowledgedThrough(): number {
     return this.#acknowledgedThrough;
   }
 

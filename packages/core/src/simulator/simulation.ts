@@ -210,7 +210,7 @@ export class Simulation {
       ...shared,
       allProcesses,
       quiesceAfterMs,
-      isLong: isSoak,
+      isSoak,
       nextCommandId: this.#localClients.nextCommandId,
       random: this.#random.fork('outsiders'),
     });
@@ -303,9 +303,9 @@ export class Simulation {
     const { calls, outcomes } = this.checkers;
     const goal = outcomes.acknowledged + 10;
     await this.#until('commands to be acknowledged', () => outcomes.acknowledged >= goal);
-    const countsBefore = this.#externalClients.acknowledged;
+    const countsBefore = this.#externalClients.acknowledgedCounts;
     await this.#until('every external client to make progress', () =>
-      this.#externalClients.acknowledged.every((count, i) => count > (countsBefore[i] ?? 0)),
+      this.#externalClients.acknowledgedCounts.every((count, i) => count > (countsBefore[i] ?? 0)),
     );
     await this.#awaitCatchUp();
     await this.#testRollback();
@@ -397,7 +397,7 @@ export class Simulation {
           stopped: (_, error) => this.#onStopped(process, error),
           exited: () =>
             this.#faultContext.scheduleRestart(process, 20 + this.#random.nextInt(1_000)),
-          alarm: (_, message) =>
+          unexpectedError: (_, message) =>
             this.#fail(new CheckFailedError('safety', `replica ${id}: ${message}`)),
         },
       });
@@ -462,8 +462,8 @@ export class Simulation {
       const status = replica.status();
       monotonicity.onStatus(status);
       const unwrittenBytes = disk.pendingBytes;
-      const longestQueueBytes = this.network.queuedBytesMax(id);
-      checkBounds({ status, limits, unwrittenBytes, queuedBytesMax: longestQueueBytes });
+      const longestQueueBytes = this.network.longestQueueBytes(id);
+      checkBounds({ status, limits, unwrittenBytes, longestQueueBytes });
     }
   }
 

@@ -7,7 +7,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { PortContext } from '../ports/port.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { startReplicaWith } from '../start-replica.ts';
-import { startRemoteEngine } from '../worker/start-remote-engine.ts';
+import { startWorkerEngine } from '../worker/start-worker-engine.ts';
 import { WorkerHandle } from '../worker/worker-handle.ts';
 import { EngineWorker } from '../worker/engine-worker.ts';
 import { transferListOf } from '../worker/transfer-list.ts';
@@ -31,7 +31,7 @@ function startEngineAndApplication<C, R>(
   events: ReplicaEventEmitter,
 ): Promise<ReplicaSides> {
   const { clock, random, logger } = context;
-  return startRemoteEngine(options, resolved, context, events, (data) => {
+  return startWorkerEngine(options, resolved, context, events, (data) => {
     const handle: WorkerHandle = new WorkerHandle(
       {
         post: (message) => {
@@ -44,7 +44,7 @@ function startEngineAndApplication<C, R>(
     );
     const worker = new EngineWorker({
       data,
-      ports: { ...options, layers: options.layers ?? [] },
+      factories: { ...options, layers: options.layers ?? [] },
       clock: engineClock,
       random,
       send: (message) => {

@@ -29,7 +29,7 @@ interface Scheduler {
 type Task = () => void;
 
 /** The clock and limits of the process that owns one side of a connection. */
-export interface ConnectionOwner {
+export interface ConnectionProcess {
   readonly clock: Clock | undefined;
   readonly limits: ClientTransportLimits;
 }
@@ -48,7 +48,7 @@ export class MemoryClientConnection implements ClientConnection {
   onClosed: () => void = () => {};
   readonly #scheduler: Scheduler;
   readonly #direction: ClientDirection;
-  readonly #process: ConnectionOwner;
+  readonly #process: ConnectionProcess;
   #frameBytesMax: number;
   #other: MemoryClientConnection | undefined;
   #on: ClientConnectionEvents | undefined;
@@ -62,7 +62,7 @@ export class MemoryClientConnection implements ClientConnection {
   #isClosed = false;
   #isDelivering = false;
 
-  constructor(scheduler: Scheduler, direction: ClientDirection, process: ConnectionOwner) {
+  constructor(scheduler: Scheduler, direction: ClientDirection, process: ConnectionProcess) {
     this.#scheduler = scheduler;
     this.#direction = direction;
     this.#process = process;

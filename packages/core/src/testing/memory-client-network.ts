@@ -12,7 +12,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Port } from '../ports/port.ts';
 import {
   type ClientDirection,
-  type ConnectionOwner,
+  type ConnectionProcess,
   MemoryClientConnection,
 } from './memory-client-connection.ts';
 
@@ -100,7 +100,7 @@ export class MemoryClientNetwork {
   #connect(
     address: string,
     on: ClientConnectionEvents & { open(): void },
-    process: ConnectionOwner,
+    process: ConnectionProcess,
   ): ClientConnection {
     const client = new MemoryClientConnection(this, { address, toward: 'replica' }, process);
     client.setEventHandlers(on);
@@ -117,11 +117,11 @@ class MemoryClientListener implements ClientListener {
   readonly address: string;
   readonly connections = new Set<MemoryClientConnection>();
   readonly #network: MemoryClientNetwork;
-  readonly #process: ConnectionOwner;
+  readonly #process: ConnectionProcess;
   #accept: Accept | undefined;
   #acceptedCount = 0;
 
-  constructor(network: MemoryClientNetwork, address: string, process: ConnectionOwner) {
+  constructor(network: MemoryClientNetwork, address: string, process: ConnectionProcess) {
     this.#network = network;
     this.address = address;
     this.#process = process;

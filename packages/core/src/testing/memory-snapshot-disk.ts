@@ -67,7 +67,7 @@ export class MemorySnapshotDisk {
   /** True if any snapshot on this disk was ever corrupted. */
   wasDamaged = false;
   /** Test hook: all snapshots were corrupted on purpose, so checkers accept that none is intact. */
-  isLost = false;
+  isLossExpected = false;
 
   /** Makes every durable snapshot visible. Returns the current generation. */
   open(): number {
@@ -162,7 +162,7 @@ export class MemorySnapshotDisk {
     copy.snapshotsMax = this.snapshotsMax;
     copy.missedDiscards = this.missedDiscards;
     copy.wasDamaged = this.wasDamaged;
-    copy.isLost = this.isLost;
+    copy.isLossExpected = this.isLossExpected;
     return copy;
   }
 

@@ -84,7 +84,7 @@ export class MemoryNetwork {
   }
 
   /** Returns the size in bytes of the replica's longest send queue. */
-  queuedBytesMax(id: ReplicaId): number {
+  longestQueueBytes(id: ReplicaId): number {
     let max = 0;
     for (const { endpoints } of this.transports.values()) {
       for (const endpoint of endpoints.values()) {

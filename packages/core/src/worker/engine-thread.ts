@@ -4,7 +4,7 @@ import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
 import type { EngineLayer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
-import { remotePort } from '../ports/remote-port.ts';
+import { portFromSpec } from '../ports/port-spec.ts';
 import type { Transport } from '../ports/transport.ts';
 import { EngineWorker } from './engine-worker.ts';
 import { transferListOf } from './transfer-list.ts';
@@ -12,15 +12,15 @@ import type { EngineThreadData, WorkerRequest } from './messages.ts';
 
 const { port: messagePort, log, transport, layers, ...data } = workerData as EngineThreadData;
 
-// `remotePort` rebuilds the factory of a log, transport or plug-in layer from its description.
+// `portFromSpec` rebuilds the factory of a log, transport or plug-in layer from its description.
 const worker = new EngineWorker({
   data,
-  ports: {
-    log: remotePort<LogStore>(log),
-    transport: remotePort<Transport>(transport),
+  factories: {
+    log: portFromSpec<LogStore>(log),
+    transport: portFromSpec<Transport>(transport),
     layers: layers.map(({ channel, engine }) => ({
       channel,
-      engine: remotePort<EngineLayer>(engine),
+      engine: portFromSpec<EngineLayer>(engine),
     })),
   },
   clock: systemClock,

@@ -4,9 +4,9 @@ import type { LocalEngine } from '../engine/local-engine.ts';
 import { type Instrumentation, createInstrumentation } from '../metrics/instrumentation.ts';
 import {
   createEngine,
-  type EnginePorts,
+  type EngineFactories,
   type EngineResources,
-  openPorts,
+  openEngineResources,
   startEngine,
 } from '../engine/open-engine.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
@@ -19,16 +19,16 @@ import { unreachable } from '../unreachable.ts';
 import { emptyMetrics, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
 import { EngineEventQueue } from './engine-event-queue.ts';
 import { serializeError } from './serialized-error.ts';
-import { createRemoteLogger } from './remote-logger.ts';
-import { RemoteApplication } from './remote-application.ts';
+import { createForwardingLogger } from './forwarding-logger.ts';
+import { ApplicationProxy } from './application-proxy.ts';
 import { RingReader, RingWriter } from './ring.ts';
 import { SlotFeed } from './slot-feed.ts';
 import { wakeMessage, type WorkerRequest, type WorkerResponse } from './messages.ts';
-import type { RemoteEngineData } from './start-remote-engine.ts';
+import type { EngineStartupData } from './start-worker-engine.ts';
 
 export interface EngineWorkerOptions {
-  readonly data: RemoteEngineData;
-  readonly ports: EnginePorts;
+  readonly data: EngineStartupData;
+  readonly factories: EngineFactories;
   readonly clock: Clock;
   readonly random: Random;
   readonly send: (response: WorkerResponse) => void;
@@ -44,7 +44,7 @@ export class EngineWorker {
   readonly #instrumentation: Instrumentation;
   readonly #events: EngineEventQueue;
   /** Stands in for the state machine and its callers, which are on the main thread. */
-  readonly #application: RemoteApplication;
+  readonly #application: ApplicationProxy;
   readonly #sharedStatus: SharedStatusWriter;
   readonly #stopTicks: () => void;
   #opening: Promise<EngineResources> | undefined;
@@ -64,14 +64,14 @@ export class EngineWorker {
 
   constructor(options: EngineWorkerOptions) {
     this.#options = options;
-    const { data, ports: factories, clock, random, send } = options;
+    const { data, factories, clock, random, send } = options;
     const { group, self, limits, timings, shared } = data;
     this.#events = new EngineEventQueue((events) => send({ kind: 'events', events }));
-    const logger = createRemoteLogger((event) => this.#events.add(event));
+    const logger = createForwardingLogger((event) => this.#events.add(event));
     this.#context = { group, self, limits, clock, random, logger };
     this.#instrumentation = createInstrumentation(data, clock, logger);
     this.#sharedStatus = new SharedStatusWriter(shared.status);
-    this.#application = new RemoteApplication({
+    this.#application = new ApplicationProxy({
       epoch: data.epoch,
       commands: new RingReader(shared.commands),
       staged: shared.staged,
@@ -92,9 +92,9 @@ export class EngineWorker {
 
   /** Opens the log and transport and sends `opened`. On failure, reports the error and closes. */
   async open(): Promise<void> {
-    const { data, ports: factories, send } = this.#options;
+    const { data, factories, send } = this.#options;
     try {
-      this.#opening = openPorts(factories, this.#context);
+      this.#opening = openEngineResources(factories, this.#context);
       const resources = await this.#opening;
       this.#resources = resources;
       const { restored, info, membership } = resources.recovered;

@@ -9,7 +9,7 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
-import type { RemotePortSpec } from '../ports/remote-port.ts';
+import type { PortSpec } from '../ports/port-spec.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
@@ -34,9 +34,9 @@ export interface SharedBuffers {
 export interface EngineThreadData {
   readonly port: MessagePort;
   readonly shared: SharedBuffers;
-  readonly log: RemotePortSpec;
-  readonly transport: RemotePortSpec;
-  readonly layers: readonly { readonly channel: number; readonly engine: RemotePortSpec }[];
+  readonly log: PortSpec;
+  readonly transport: PortSpec;
+  readonly layers: readonly { readonly channel: number; readonly engine: PortSpec }[];
   readonly group: string;
   readonly self: ReplicaId;
   readonly limits: Limits;

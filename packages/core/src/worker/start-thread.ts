@@ -6,9 +6,9 @@ import type { ReplicaEventEmitter } from '../events.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Port, PortContext } from '../ports/port.ts';
-import type { RemotePortSpec } from '../ports/remote-port.ts';
+import type { PortSpec } from '../ports/port-spec.ts';
 import type { ReplicaSides } from '../running-replica.ts';
-import { type RemoteEngineData, startRemoteEngine } from './start-remote-engine.ts';
+import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
 import type { EngineThreadData, WorkerResponse } from './messages.ts';
@@ -30,13 +30,13 @@ export async function startThread<C, R>(
     channel,
     engine: requireRemote(`layers: ${name}`, engine),
   }));
-  return startRemoteEngine(options, resolved, context, events, (data) =>
+  return startWorkerEngine(options, resolved, context, events, (data) =>
     launchWorker({ ...data, log, transport, layers }, context.logger),
   );
 }
 
 /** Returns the description from which a worker thread can rebuild this factory (`Port`). */
-function requireRemote(option: string, { remote }: Port<unknown>): RemotePortSpec {
+function requireRemote(option: string, { remote }: Port<unknown>): PortSpec {
   if (remote !== undefined) return remote;
   const reason = 'cannot be opened on a worker thread because it has no `remote`';
   throw new InvalidOptionError(
@@ -46,7 +46,7 @@ function requireRemote(option: string, { remote }: Port<unknown>): RemotePortSpe
 }
 
 function launchWorker(
-  data: RemoteEngineData & Pick<EngineThreadData, 'layers' | 'log' | 'transport'>,
+  data: EngineStartupData & Pick<EngineThreadData, 'layers' | 'log' | 'transport'>,
   logger: Logger,
 ): WorkerHandle {
   const { port1: port, port2 } = new MessageChannel();

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { silentLogger } from '../ports/logger.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { serializeError } from './serialized-error.ts';
-import type { RemoteEngine } from './remote-engine.ts';
+import type { EngineProxy } from './engine-proxy.ts';
 import type { WorkerRequest } from './messages.ts';
 
 function createFixture() {
@@ -18,7 +18,7 @@ function createFixture() {
   const engine = {
     hasEnded: false,
     end: (error: unknown) => stopErrors.push(error),
-  } as unknown as RemoteEngine;
+  } as unknown as EngineProxy;
   return { stopErrors, engine, lines, handle, requests };
 }
 

@@ -3,8 +3,8 @@ import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Logger } from '../ports/logger.ts';
 import { deserializeError } from './serialized-error.ts';
-import type { RemoteEngine } from './remote-engine.ts';
-import { writeLogEvent } from './remote-logger.ts';
+import type { EngineProxy } from './engine-proxy.ts';
+import { writeLogEvent } from './forwarding-logger.ts';
 import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
 export type OpenedResponse = Extract<WorkerResponse, { kind: 'opened' }>;
@@ -28,7 +28,7 @@ export class WorkerHandle {
   #onRunning!: () => void;
   #onFailed!: (error: RslError) => void;
   #onExited!: () => void;
-  #engine: RemoteEngine | undefined;
+  #engine: EngineProxy | undefined;
   #failure: RslError | undefined;
   #isClosing = false;
   #hasExited = false;
@@ -47,7 +47,7 @@ export class WorkerHandle {
   }
 
   /** Forwards all further messages to `engine`. */
-  attachEngine(engine: RemoteEngine): void {
+  attachEngine(engine: EngineProxy): void {
     this.#engine = engine;
     if (this.#failure !== undefined) engine.end(this.#failure);
   }

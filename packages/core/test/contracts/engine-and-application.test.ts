@@ -174,7 +174,7 @@ testViolation(
         connectedPeers: () => [],
         send: () => undefined,
         isIdle: () => (idleChecks += 1) < 4,
-        flushStoreVersions: () => undefined,
+        flushRollbackDetector: () => undefined,
         onQuiesce: () => undefined,
         onWake: () => undefined,
       },

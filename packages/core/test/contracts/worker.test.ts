@@ -5,7 +5,7 @@ import {
   type StatusUpdate,
 } from '../../src/worker/shared-status.ts';
 import { writeProgress } from '../../src/worker/ring-records.ts';
-import { RemoteApplication } from '../../src/worker/remote-application.ts';
+import { ApplicationProxy } from '../../src/worker/application-proxy.ts';
 import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
 import { SlotFeed } from '../../src/worker/slot-feed.ts';
 import { StagedSegments } from '../../src/worker/staged-segments.ts';
@@ -79,13 +79,13 @@ testViolation('feed-2 no slot is omitted or sent twice (P7)', () => {
   createFeed().start(0, 3);
 });
 
-/** Reports each `executedThrough` to a `RemoteApplication` whose feed has sent slots up to 5. */
+/** Reports each `executedThrough` to a `ApplicationProxy` whose feed has sent slots up to 5. */
 function reportProgress(...executedThrough: readonly number[]): void {
   const memory = allocateRing(4_096);
   const ring = new RingWriter(memory, noop);
   const feed = createFeed();
   feed.start(5, 5);
-  const application = new RemoteApplication({
+  const application = new ApplicationProxy({
     epoch: 7,
     commands: new RingReader(memory),
     staged: new SharedArrayBuffer(4),

@@ -141,7 +141,7 @@ test(
         expect(parseReference(bytes)).toEqual(expected);
         expect(parseWithReader(bytes)).toEqual(expected);
         expect(Number(bytes.readBigUInt64LE(8))).toBe(input.stampMs);
-        expect(reader.stampMs).toBe(input.stampMs);
+        expect(reader.timestampMs).toBe(input.stampMs);
         expect(reader.ballot).toEqual(input.ballot);
         expect([bytes.readUInt16LE(26), bytes.readUInt32LE(28)]).toEqual([0, input.leaderTimeMs]);
         expect(reader.leaderTimeMs).toBe(input.leaderTimeMs);

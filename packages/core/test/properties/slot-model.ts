@@ -1,4 +1,4 @@
-/** A reference model of slot execution: void batches, replicated time, sessions and deduplication. */
+/** A reference model of slot execution: void batches, replicated time and sessions. */
 import { type Ballot, compareBallots, zeroBallot } from '../../src/paxos/ballot.ts';
 import { type SessionLimits, SessionsModel } from './sessions-model.ts';
 

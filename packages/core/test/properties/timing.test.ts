@@ -66,7 +66,7 @@ test(
             grants = new Set([1]);
           }
           if (kind === 'campaign') election.onCampaignStarted(nowMs);
-          if (kind === 'promised') election.onPromised(nowMs);
+          if (kind === 'promised') election.extendCampaignDeadline(nowMs);
           if (kind === 'elected') election.onElected();
           if (kind === 'granted') {
             election.onPreVoteGranted(from);
@@ -124,8 +124,8 @@ test(
         for (const step of sequence) {
           nowMs += step.ms;
           if (step.kind === 'send') {
-            if (progress.next === through + 1) changedAtMs = nowMs;
-            progress.markSent(progress.next, nowMs);
+            if (progress.nextSlot === through + 1) changedAtMs = nowMs;
+            progress.markSent(progress.nextSlot, nowMs);
           }
           if (step.kind === '2b') {
             const reported = through + step.ahead;
@@ -134,19 +134,23 @@ test(
             through = Math.max(through, reported);
           }
           if (step.kind === 'poll') {
-            const hasUnacknowledged = progress.next > through + 1;
+            const hasUnacknowledged = progress.nextSlot > through + 1;
             const shouldResend = progress.shouldResend(nowMs);
             if (nowMs - changedAtMs < resendMsMin || !hasUnacknowledged)
               assert.equal(shouldResend, false);
             if (hasUnacknowledged && nowMs - changedAtMs >= resendMsMax)
               assert.equal(shouldResend, true);
             if (shouldResend) {
-              assert.equal(progress.next, through + 1, 'must resend from the first missing slot');
+              assert.equal(
+                progress.nextSlot,
+                through + 1,
+                'must resend from the first missing slot',
+              );
               changedAtMs = nowMs;
             }
           }
-          assert.equal(progress.through, through);
-          expect(progress.next).toBeGreaterThan(through);
+          assert.equal(progress.acceptedThrough, through);
+          expect(progress.nextSlot).toBeGreaterThan(through);
         }
       }),
       propertyRuns(152, 1_000),

@@ -102,10 +102,10 @@ export class ScriptFixture {
     const command = withCommandId(commandId, Buffer.from(text));
     this.#commands.set(text, command);
     const process = this.process(id);
-    const { incarnation } = process;
+    const { startCount } = process;
     const { outcomes } = this.#checkers;
     const onOutcome = (outcome: string, run: () => void): void => {
-      if (!process.isUp || process.incarnation !== incarnation) return;
+      if (!process.isUp || process.startCount !== startCount) return;
       this.outcomes.set(text, outcome);
       this.#checkers.runGuarded(run);
     };
@@ -205,16 +205,16 @@ export class ScriptFixture {
             this.#fail(error);
         },
         exited: () => {},
-        alarm: (_, reason) => this.#fail(new Error(`replica ${id}: ${reason}`)),
+        unexpectedError: (_, reason) => this.#fail(new Error(`replica ${id}: ${reason}`)),
       },
     });
     return process;
   }
 
   #scheduleWrite(process: SimProcess, run: () => void): void {
-    const { id, incarnation } = process;
+    const { id, startCount } = process;
     const done = (): void => {
-      if (!process.isUp || process.incarnation !== incarnation) return;
+      if (!process.isUp || process.startCount !== startCount) return;
       if (!this.stalled.has(id)) return run();
       this.#stalledWrites.set(id, [...(this.#stalledWrites.get(id) ?? []), run]);
     };

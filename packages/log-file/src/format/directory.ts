@@ -25,7 +25,7 @@ export const segmentFile = (directory: string, sequence: number): string =>
   path.join(directory, `${String(sequence).padStart(10, '0')}.log`);
 export const spareFile = (directory: string, n: number): string =>
   path.join(directory, `spare-${n}`);
-export const draftFile = (directory: string, n: number): string =>
+export const tempFile = (directory: string, n: number): string =>
   path.join(directory, `draft-${n}`);
 export const identityFile = (directory: string): string => path.join(directory, 'identity');
 
@@ -36,7 +36,7 @@ export interface DirectoryListing {
   /** Sequence numbers in ascending order. */
   readonly segments: readonly number[];
   readonly spares: readonly string[];
-  readonly drafts: readonly string[];
+  readonly tempFiles: readonly string[];
   readonly hasIdentity: boolean;
 }
 
@@ -50,7 +50,7 @@ export function listDirectory(directory: string): DirectoryListing {
   return {
     segments,
     spares: names.filter((name) => spareName.test(name)).map(toPath),
-    drafts: names.filter((name) => tempName.test(name)).map(toPath),
+    tempFiles: names.filter((name) => tempName.test(name)).map(toPath),
     hasIdentity: names.includes('identity'),
   };
 }
@@ -62,7 +62,7 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
     // The lock is not held yet, so the probe file gets a random number, far above those of other
     // temporary files. If a crash leaves it behind, it is deleted at the next start.
-    const probe = draftFile(directory, randomInt(probeNumberMin, probeNumberEnd));
+    const probe = tempFile(directory, randomInt(probeNumberMin, probeNumberEnd));
     files.close(files.open(probe, 'create'));
     files.remove(probe);
   } catch (cause) {
@@ -92,7 +92,7 @@ const isDirectory = (file: string): boolean =>
 
 /** Creates or replaces a small file atomically and durably, by renaming a temporary file. */
 export function replaceFile(files: FileSystem, file: string, bytes: Uint8Array): void {
-  const temp = draftFile(path.dirname(file), 0);
+  const temp = tempFile(path.dirname(file), 0);
   runTask(files, { kind: 'write', file: temp, bytes });
   runTask(files, { kind: 'rename', from: temp, to: file });
 }

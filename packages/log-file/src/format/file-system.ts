@@ -5,8 +5,8 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { allocateAlignedBytes, directFlag } from '@rsl/storage/direct-io';
-import { statOrigin } from '@rsl/storage/file-origin';
-import { headerWithOrigin } from './header-origin.ts';
+import { statFileId } from '@rsl/storage/file-id';
+import { headerWithFileId } from './header-file-id.ts';
 
 export interface FileSystem {
   /**
@@ -78,8 +78,8 @@ export function* zeroFillSteps(
 
 /** Fills the file `temp` with `bytes` zeros, then renames it to `file`. */
 interface PreallocateTask {
-  readonly kind: 'prepare';
-  readonly draft: string;
+  readonly kind: 'preallocate';
+  readonly temp: string;
   readonly file: string;
   readonly bytes: number;
   readonly isDirect?: boolean;
@@ -105,13 +105,13 @@ export type FileTask =
 /** Runs a task in steps. The caller may write appends between two steps. */
 export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
   switch (task.kind) {
-    case 'prepare':
+    case 'preallocate':
       yield* preallocate(files, task);
       return;
     case 'activate': {
       const fd = files.open(task.spare, 'existing');
       try {
-        files.write(fd, headerWithOrigin(task.header, statOrigin(fd)), 0);
+        files.write(fd, headerWithFileId(task.header, statFileId(fd)), 0);
       } finally {
         files.close(fd);
       }
@@ -135,21 +135,21 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
 
 function* preallocate(
   files: FileSystem,
-  { bytes, draft, file, isDirect }: PreallocateTask,
+  { bytes, temp, file, isDirect }: PreallocateTask,
 ): Generator<void> {
   checkFreeSpace(path.dirname(file), bytes);
-  files.remove(draft);
-  const fd = files.open(draft, 'create', isDirect);
+  files.remove(temp);
+  const fd = files.open(temp, 'create', isDirect);
   try {
     try {
       yield* zeroFillSteps(files, fd, 0, bytes);
     } finally {
       files.close(fd);
     }
-    files.rename(draft, file);
+    files.rename(temp, file);
   } catch (error) {
     // Release the space, because the disk may be full.
-    files.remove(draft);
+    files.remove(temp);
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-/** Tests the encoding and checksums of append groups. */
+/** Tests the encoding and checksums of write groups. */
 import type { LogRecord } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { byteViewOf } from '@rsl/storage';
@@ -7,11 +7,11 @@ import {
   blockBytes,
   decodeRecord,
   forEachRecord,
-  encodeGroup,
-  buildAppendGroup,
+  encodeWriteGroup,
+  buildWriteGroup,
   readGroupHeader,
-  sealGroup,
-  type StoredGroupHeader,
+  sealWriteGroup,
+  type WriteGroupHeader,
 } from './record.ts';
 
 const seed = 0x1234_5678;
@@ -27,15 +27,15 @@ const headerFields = {
 
 function encode(records: readonly LogRecord[]) {
   const memory = byteViewOf(new Uint8Array(2 * blockBytes).fill(255));
-  const group = buildAppendGroup(records);
-  encodeGroup(memory, 64, group, headerFields);
-  sealGroup(memory, 64, group.bytes, seed);
+  const group = buildWriteGroup(records);
+  encodeWriteGroup(memory, 64, group, headerFields);
+  sealWriteGroup(memory, 64, group.bytes, seed);
   return { memory, group };
 }
 
-test('round-trips an append group', () => {
+test('round-trips a write group', () => {
   const { memory, group } = encode([vote(7), { kind: 'decided-through', slot: 6 }]);
-  const header = readGroupHeader(memory, 64, headerFields.offset, seed) as StoredGroupHeader;
+  const header = readGroupHeader(memory, 64, headerFields.offset, seed) as WriteGroupHeader;
   expect(header).toMatchObject({ ...headerFields, count: 2, length: group.bytes });
   const decoded: unknown[] = [];
   expect(forEachRecord(memory, 64, header, (r) => decoded.push(decodeRecord(memory, r)) > 0)).toBe(
@@ -53,7 +53,7 @@ test('rejects a group in another segment or at another offset', () => {
 
 test('allows padding a group to a whole block', () => {
   const { memory } = encode([vote(7)]);
-  sealGroup(memory, 64, blockBytes, seed);
+  sealWriteGroup(memory, 64, blockBytes, seed);
   expect(readGroupHeader(memory, 64, headerFields.offset, seed)).toMatchObject({
     length: blockBytes,
   });

@@ -66,9 +66,9 @@ export const promiseKind = 1;
 export const voteKind = 2;
 export const decidedKind = 3;
 /** The highest LogRecord kind. Higher kinds are internal to shared logs. */
-export const leaseKind = 9;
+export const logRecordKindMax = 9;
 
-export interface GroupHeader {
+export interface WriteGroupFields {
   readonly number: number;
   /** Everything before this segment and offset was synced before this write group was written. */
   readonly syncedSegment: number;
@@ -82,33 +82,33 @@ export interface GroupHeader {
   readonly offset: number;
 }
 
-export interface StoredGroupHeader extends GroupHeader {
+export interface WriteGroupHeader extends WriteGroupFields {
   readonly count: number;
   readonly recordsChecksum: number;
   readonly length: number;
 }
 
 /** A write group with serialized values and a known size, ready for `encodeWriteGroup`. */
-export interface EncodedGroup {
+export interface WriteGroup {
   readonly records: readonly FileRecord[];
   /** In a shared log, the replica that each record belongs to. A single number applies to all. */
-  readonly owners: number | readonly number[];
+  readonly ownerIds: number | readonly number[];
   /** True if compaction is moving these records out of an older segment. */
-  readonly copied: boolean;
+  readonly relocated: boolean;
   /** One per record; empty for kinds without a value. */
   readonly values: readonly Uint8Array[];
   readonly bytes: number;
 }
 
-export function buildAppendGroup(
+export function buildWriteGroup(
   records: readonly FileRecord[],
-  owners: number | readonly number[] = 0,
-  copied = false,
-): EncodedGroup {
+  ownerIds: number | readonly number[] = 0,
+  relocated = false,
+): WriteGroup {
   const values = records.map(serializeValue);
   let bytes = groupHeaderBytes + records.length * recordHeaderBytes;
   for (const value of values) bytes += value.length;
-  return { records, owners, copied, values, bytes: roundUp(bytes, groupAlignment) };
+  return { records, ownerIds, relocated, values, bytes: roundUp(bytes, groupAlignment) };
 }
 
 /** `valueBytesOf` returns an empty array for the other shared-log kinds, which have no value. */
@@ -116,11 +116,11 @@ const serializeValue = (record: FileRecord): Uint8Array =>
   record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
 
 /** Encodes at offset `at`, except for the length and checksum, which `sealWriteGroup` adds. */
-export function encodeGroup(
+export function encodeWriteGroup(
   target: ByteView,
   at: number,
-  writeGroup: EncodedGroup,
-  header: GroupHeader,
+  writeGroup: WriteGroup,
+  header: WriteGroupFields,
 ): void {
   const { view, bytes } = target;
   const headersEnd = at + groupHeaderBytes + writeGroup.records.length * recordHeaderBytes;
@@ -129,9 +129,11 @@ export function encodeGroup(
   writeGroup.records.forEach((record, i) => {
     const value = writeGroup.values[i] as Uint8Array;
     encodeRecord(view, recordAt, record, value);
-    if (writeGroup.copied) bytes[recordAt + 1] = relocatedFlag;
+    if (writeGroup.relocated) bytes[recordAt + 1] = relocatedFlag;
     const owner =
-      typeof writeGroup.owners === 'number' ? writeGroup.owners : (writeGroup.owners[i] as number);
+      typeof writeGroup.ownerIds === 'number'
+        ? writeGroup.ownerIds
+        : (writeGroup.ownerIds[i] as number);
     view.setUint32(recordAt + 20, owner, true);
     bytes.set(value, valueAt);
     recordAt += recordHeaderBytes;
@@ -153,7 +155,7 @@ export function encodeGroup(
 }
 
 /** Sets the length and header checksum. `length` may include padding to the end of a block. */
-export function sealGroup(target: ByteView, at: number, length: number, seed: number): void {
+export function sealWriteGroup(target: ByteView, at: number, length: number, seed: number): void {
   target.view.setUint32(at + 40, length, true);
   target.view.setUint32(
     at + 4,
@@ -223,11 +225,11 @@ export function readGroupHeader(
   at: number,
   offset: number,
   seed: number,
-): StoredGroupHeader | undefined {
+): WriteGroupHeader | undefined {
   if (view.getUint32(at, true) !== writeGroupMagic) return undefined;
   const checksum = crc32(bytes.subarray(at + 8, at + groupHeaderBytes), seed);
   if (view.getUint32(at + 4, true) !== checksum) return undefined;
-  const header: StoredGroupHeader = {
+  const header: WriteGroupHeader = {
     number: getUint53(view, at + 8),
     syncedSegment: view.getUint32(at + 16, true),
     syncedOffset: view.getUint32(at + 20, true),
@@ -245,7 +247,7 @@ export function readGroupHeader(
 }
 
 /** A cheap filter for use before `readGroupHeader`. */
-export const hasGroupMagic = (view: DataView, at: number): boolean =>
+export const hasWriteGroupMagic = (view: DataView, at: number): boolean =>
   view.getUint32(at, true) === writeGroupMagic;
 
 /** A parsed record header. */
@@ -257,8 +259,8 @@ export interface StoredRecord {
   valueAt: number;
   length: number;
   checksum: number;
-  owner: number;
-  copied: boolean;
+  ownerId: number;
+  relocated: boolean;
 }
 
 /**
@@ -268,7 +270,7 @@ export interface StoredRecord {
 export function forEachRecord(
   { bytes, view }: ByteView,
   at: number,
-  header: StoredGroupHeader,
+  header: WriteGroupHeader,
   visit: (record: StoredRecord) => boolean,
 ): boolean {
   const headersAt = at + groupHeaderBytes;
@@ -281,8 +283,8 @@ export function forEachRecord(
     valueAt: headersEnd,
     length: 0,
     checksum: 0,
-    owner: 0,
-    copied: false,
+    ownerId: 0,
+    relocated: false,
   };
   for (let recordAt = headersAt; recordAt < headersEnd; recordAt += recordHeaderBytes) {
     record.at = recordAt;
@@ -291,8 +293,8 @@ export function forEachRecord(
     record.valueAt += record.length;
     record.length = view.getUint32(recordAt + 12, true);
     record.checksum = view.getUint32(recordAt + 16, true);
-    record.owner = view.getUint32(recordAt + 20, true);
-    record.copied = bytes[recordAt + 1] === relocatedFlag;
+    record.ownerId = view.getUint32(recordAt + 20, true);
+    record.relocated = bytes[recordAt + 1] === relocatedFlag;
     if (record.kind < 1 || record.kind > kinds.length || record.slot < 0) return false;
     if (record.valueAt + record.length > at + header.length) return false;
     if (!visit(record)) return false;

@@ -14,8 +14,8 @@
  */
 import { crc32 } from 'node:zlib';
 import type { StoreId } from '@rsl/core/protocol';
-import { getUint53, byteViewOf, type FileOrigin, setUint53 } from '@rsl/storage';
-import { readOrigin, writeOrigin } from './header-origin.ts';
+import { getUint53, byteViewOf, type FileId, setUint53 } from '@rsl/storage';
+import { readFileId, writeFileId } from './header-file-id.ts';
 import { blockBytes } from './record.ts';
 
 export const formatVersion = 1;
@@ -32,7 +32,7 @@ export interface SegmentHeader {
   readonly firstGroupNumber: number;
   readonly previousEnd: number;
   /** Identifies the physical file, to detect a copy. Filled in when the header is written. */
-  readonly origin: FileOrigin;
+  readonly fileId: FileId;
 }
 
 export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
@@ -47,7 +47,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   setUint53(view, 32, header.size);
   setUint53(view, 40, header.firstGroupNumber);
   setUint53(view, 48, header.previousEnd);
-  writeOrigin(memory, header.origin);
+  writeFileId(memory, header.fileId);
   view.setUint32(4, crc32(bytes.subarray(8)), true);
   return bytes;
 }
@@ -71,7 +71,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
     size: getUint53(view, 32),
     firstGroupNumber: getUint53(view, 40),
     previousEnd: getUint53(view, 48),
-    origin: readOrigin(memory),
+    fileId: readFileId(memory),
   };
 }
 

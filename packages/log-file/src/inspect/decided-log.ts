@@ -4,10 +4,10 @@
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
 import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
-import { DecidedLocations } from './decided-locations.ts';
+import { SlotLocations } from './slot-locations.ts';
 import { inspectLog } from './inspect-log.ts';
 import type {
-  InspectedGroup,
+  InspectedWriteGroup,
   InspectedRecord,
   InspectedValue,
   InspectedStore,
@@ -17,7 +17,7 @@ import type {
 /** Limits the values that are buffered while waiting for a lower slot stored later in the log. */
 const waitingBytesMax = 256 * 1024 * 1024;
 
-/** Options for `decidedLog`. */
+/** Options for `openDecidedLog`. */
 export interface DecidedLogOptions {
   /** The group to read. If omitted and the log holds several, fails with `RSL_INVALID_OPTION`. */
   readonly group?: string;
@@ -30,7 +30,7 @@ type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
  * Rejects like `inspectLog`, and with `RSL_LOG_CORRUPT` if there is any damage, because an
  * unreadable record might supersede an earlier vote.
  */
-export async function decidedLog(
+export async function openDecidedLog(
   directory: string,
   { group }: DecidedLogOptions = {},
 ): Promise<DecidedLog> {
@@ -41,7 +41,7 @@ export async function decidedLog(
 export interface ValueScanResult {
   readonly identity: LogReport['identity'];
   readonly store: InspectedStore;
-  readonly locations: DecidedLocations;
+  readonly locations: SlotLocations;
   /** Every slot up to this one is known to be decided. */
   readonly knownThrough: Slot;
 }
@@ -51,7 +51,7 @@ export async function scanValues(
   group: string | undefined,
   visit: (record: InspectedRecord['record']) => void = () => {},
 ): Promise<ValueScanResult> {
-  const locations = new DecidedLocations();
+  const locations = new SlotLocations();
   const { damage, identity, stores } = await inspectLog(directory, {
     visit: (writeGroup) => {
       forEachSlotValue(writeGroup, group, ({ kind, slot }, offset) =>
@@ -68,7 +68,7 @@ export async function scanValues(
   }
   const store = selectStore(directory, stores, group);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
-  while (locations.isLearned(knownThrough + 1)) knownThrough += 1;
+  while (locations.hasDecidedRecord(knownThrough + 1)) knownThrough += 1;
   return { identity, store, locations, knownThrough };
 }
 
@@ -85,7 +85,7 @@ function selectStore(
 
 /** Visits the votes and decided values of `replicaGroup`, or of all groups if it is undefined. */
 function forEachSlotValue(
-  { records }: InspectedGroup,
+  { records }: InspectedWriteGroup,
   replicaGroup: string | undefined,
   visit: (value: InspectedValue, offset: number) => void,
 ): void {
@@ -101,12 +101,12 @@ export class FileDecidedLog implements DecidedLog {
   readonly location: string;
   readonly decidedThrough: Slot;
   readonly #store: InspectedStore;
-  readonly #locations: DecidedLocations;
+  readonly #locations: SlotLocations;
 
   constructor(
     directory: string,
     store: InspectedStore,
-    locations: DecidedLocations,
+    locations: SlotLocations,
     decidedThrough: Slot,
   ) {
     this.location = directory;

@@ -9,12 +9,12 @@
  *
  * @module @rsl/log-file/inspect
  */
-export { type DecidedLogOptions, decidedLog } from './decided-log.ts';
+export { type DecidedLogOptions, openDecidedLog } from './decided-log.ts';
 export { inspectLog } from './inspect-log.ts';
-export { type SurvivingLog, type SurvivingLogOptions, survivingLog } from './surviving-log.ts';
+export { type SurvivorLog, type SurvivorLogOptions, openSurvivorLog } from './survivor-log.ts';
 export type {
   Damage,
-  InspectedGroup,
+  InspectedWriteGroup,
   InspectedRecord,
   InspectedValue,
   InspectedSegment,

@@ -11,8 +11,8 @@ import {
   decodeRecord,
   forEachRecord,
   isSlotRecord,
-  leaseKind,
-  type StoredGroupHeader,
+  logRecordKindMax,
+  type WriteGroupHeader,
   type StoredRecord,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
@@ -27,7 +27,7 @@ import {
   type SharedRecord,
 } from '../format/shared-record.ts';
 import { StoreSummary, type LostSlots } from './store-summary.ts';
-import type { InspectedGroup, InspectedRecord, InspectedStore } from './report.ts';
+import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from './report.ts';
 
 /** By owner ID, the slots in which an earlier scan found corrupt values. Empty if none has run. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
@@ -65,24 +65,25 @@ export class RecordCollector {
   /** In a log that is not shared, the segment header is what records a change of store ID. */
   beginSegment({ header: { store } }: Segment): void {
     const existing = this.#summaries.get(soleOwnerId);
-    if (existing !== undefined) existing.renew(store);
+    if (existing !== undefined) existing.applyStoreId(store);
     else if (this.#identity !== undefined && !this.isShared)
       this.#addSoleOwner(this.#identity, store);
   }
 
   /** Applies the identity file's store ID, which may be newer than any segment's. Call last. */
   finish(): void {
-    if (this.#identity !== undefined) this.#summaries.get(soleOwnerId)?.renew(this.#identity.store);
+    if (this.#identity !== undefined)
+      this.#summaries.get(soleOwnerId)?.applyStoreId(this.#identity.store);
   }
 
   /** `lost` holds the offsets in `memory` of the records whose values fail their checksum. */
-  applyGroup(
+  applyWriteGroup(
     segment: Segment,
     memory: ByteView,
     at: number,
-    header: StoredGroupHeader,
+    header: WriteGroupHeader,
     lost: ReadonlySet<number>,
-  ): InspectedGroup {
+  ): InspectedWriteGroup {
     const { file } = segment;
     const records: InspectedRecord[] = [];
     this.oldestNeededSegment = header.oldestNeededSegment;
@@ -94,10 +95,10 @@ export class RecordCollector {
         this.#damage.add(file, header.offset + stored.valueAt - at, problem);
       }
       const record = this.#applyRecord(segment, stored, memory, header, isLost);
-      const summary = this.#summaries.get(stored.owner);
+      const summary = this.#summaries.get(stored.ownerId);
       if (record === undefined || summary === undefined) {
         this.#damage.add(file, offset, 'malformed record');
-      } else records.push({ record, group: summary.group, offset, copied: stored.copied });
+      } else records.push({ record, group: summary.group, offset, copied: stored.relocated });
       return true;
     });
     this.#applyHeader(header);
@@ -123,7 +124,7 @@ export class RecordCollector {
    * Only new records advance the position. An empty write group has none, and a carry-over (the
    * first write group of a segment) only repeats earlier metadata.
    */
-  #applyHeader({ isCarryOver, count, firstSlot, number }: StoredGroupHeader): void {
+  #applyHeader({ isCarryOver, count, firstSlot, number }: WriteGroupHeader): void {
     const summary = this.#summaries.get(soleOwnerId);
     if (summary === undefined) return;
     summary.applyTruncation(firstSlot);
@@ -136,34 +137,36 @@ export class RecordCollector {
     segment: Segment,
     stored: StoredRecord,
     memory: ByteView,
-    header: StoredGroupHeader,
+    header: WriteGroupHeader,
     isLost: boolean,
   ): InspectedRecord['record'] | undefined {
     if (stored.kind === ownerKind) return this.#applyOwnerRecord(stored, memory);
     if (
       this.#identity === undefined &&
       this.#summaries.size === 0 &&
-      stored.owner === soleOwnerId
+      stored.ownerId === soleOwnerId
     ) {
       // Without the identity file the group name and replica ID are unknown, so use placeholders.
       this.#addSoleOwner({ group: '', replica: 0 }, segment.header.store);
     }
-    const summary = this.#summaries.get(stored.owner);
+    const summary = this.#summaries.get(stored.ownerId);
     if (summary === undefined) return undefined;
-    if (stored.kind <= leaseKind && !header.isCarryOver && !stored.copied) {
+    if (stored.kind <= logRecordKindMax && !header.isCarryOver && !stored.relocated) {
       summary.position = header.number;
     }
     if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isLost);
-    if (stored.kind > leaseKind) {
-      return stored.owner === soleOwnerId ? undefined : applySharedRecord(summary, stored, memory);
+    if (stored.kind > logRecordKindMax) {
+      return stored.ownerId === soleOwnerId
+        ? undefined
+        : applySharedRecord(summary, stored, memory);
     }
     const record = decodeRecord(memory, stored) as MetadataRecord | undefined;
-    if (record !== undefined) summary.applyControlRecord(record);
+    if (record !== undefined) summary.applyMetadataRecord(record);
     return record;
   }
 
   #applyOwnerRecord(
-    { owner: ownerId, valueAt, length }: StoredRecord,
+    { ownerId, valueAt, length }: StoredRecord,
     memory: ByteView,
   ): SharedRecord | undefined {
     const entry = decodeOwner(memory.bytes.subarray(valueAt, valueAt + length));
@@ -197,7 +200,7 @@ function applySlotRecord(
 ): InspectedRecord['record'] {
   const { slot, valueAt, length: bytes, checksum } = stored;
   const ballot = ballotOf(stored, memory);
-  summary.applyValue(slot, ballot, stored.copied, isLost);
+  summary.applyValue(slot, ballot, stored.relocated, isLost);
   const value = isLost ? undefined : memory.bytes.subarray(valueAt, valueAt + bytes);
   return { kind: ballot === undefined ? 'decided' : 'vote', slot, ballot, bytes, checksum, value };
 }

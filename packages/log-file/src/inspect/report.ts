@@ -134,7 +134,7 @@ export interface InspectedRecord {
 }
 
 /** A write group: the records of one atomic append. */
-export interface InspectedGroup {
+export interface InspectedWriteGroup {
   readonly file: string;
   readonly offset: number;
   readonly number: number;
@@ -147,5 +147,5 @@ export interface InspectLogOptions {
    * Called for each valid write group in log order. Each segment starts with one that repeats
    * earlier metadata; only the oldest segment's is visited. A returned promise is awaited.
    */
-  readonly visit?: (group: InspectedGroup) => void | Promise<void>;
+  readonly visit?: (group: InspectedWriteGroup) => void | Promise<void>;
 }

@@ -1,13 +1,13 @@
 /** Scans all segments of a log for inspection, and summarizes each replica's stored state. */
 import fs from 'node:fs';
 import type { StoreId } from '@rsl/core/protocol';
-import { compareOrigins, type CopyStatus, type DamageList } from '@rsl/storage';
+import { compareFileIds, type CopyStatus, type DamageList } from '@rsl/storage';
 import { type StoreIdentity, segmentFile } from '../format/directory.ts';
 import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
 import { blockBytes } from '../format/record.ts';
 import { Segment } from '../read/segment.ts';
 import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
-import type { GroupVisitor } from '../read/segment-reader.ts';
+import type { WriteGroupVisitor } from '../read/segment-reader.ts';
 import type { InspectedSegment, InspectedStore, InspectLogOptions, LogTail } from './report.ts';
 import { RecordCollector, type LostSlotsByOwner } from './record-collector.ts';
 import { recordReadError, walkSegment } from './walk-segment.ts';
@@ -117,7 +117,7 @@ class ScanPass {
     if (firstBlock === 'gone') return [];
     if (firstBlock === undefined)
       return [{ sequence, file, bytes: 0, copied: 'no', segment: firstBlock }];
-    const { block, size: bytes, origin } = firstBlock;
+    const { block, size: bytes, fileId } = firstBlock;
     const header = readSegmentHeader(block);
     if (typeof header === 'string') {
       this.#damage.add(file, 0, header);
@@ -126,7 +126,7 @@ class ScanPass {
     const mismatch = findSegmentMismatch(header, sequence, bytes, identity);
     if (mismatch !== undefined) this.#damage.add(file, mismatch.offset, mismatch.problem);
     const copied = hasCurrentStoreId(header, identity?.store)
-      ? compareOrigins(header.origin, origin)
+      ? compareFileIds(header.fileId, fileId)
       : 'no';
     // If the file is shorter than its header says, read the part that exists.
     const size = Math.min(header.size, bytes);
@@ -160,7 +160,7 @@ class ScanPass {
     const next = nextFile?.sequence === sequence + 1 ? nextFile.segment?.header : undefined;
     let groups = 0;
     const collect = this.#createVisitor(segment, i === 0);
-    const visit: GroupVisitor = (memory, at, header, lost) => {
+    const visit: WriteGroupVisitor = (memory, at, header, lost) => {
       groups += 1;
       return collect(memory, at, header, lost);
     };
@@ -172,14 +172,14 @@ class ScanPass {
     return { ...summary, wasRemoved, store: segment.header.store, usedBytes: end, groups };
   }
 
-  #createVisitor(segment: Segment, isOldest: boolean): GroupVisitor {
+  #createVisitor(segment: Segment, isOldest: boolean): WriteGroupVisitor {
     const { visit } = this.#options;
     return (memory, at, header, lost) => {
       // Only the first write group of a segment is a carry-over, which repeats earlier metadata.
       if (header.isCarryOver !== (header.offset === blockBytes)) {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }
-      const writeGroup = this.#collector.applyGroup(segment, memory, at, header, lost);
+      const writeGroup = this.#collector.applyWriteGroup(segment, memory, at, header, lost);
       if (header.isCarryOver && !isOldest) return undefined;
       return visit?.(writeGroup);
     };

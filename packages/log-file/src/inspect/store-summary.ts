@@ -1,6 +1,6 @@
 /** Summarizes one replica's stored state for inspection, like LogState but without an index. */
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
-import { RetainedRecords, LostValues } from '@rsl/storage';
+import { MetadataRecords, LostValues } from '@rsl/storage';
 import type { OwnerEntry } from '../format/shared-record.ts';
 import type { InspectedStore } from './report.ts';
 
@@ -15,7 +15,7 @@ export class StoreSummary {
   /** The number of the replica's last atomic append in the log. */
   position: number;
   #wereFilesCopied: boolean;
-  readonly #metadata = new RetainedRecords();
+  readonly #metadata = new MetadataRecords();
   readonly #lost = new LostValues();
   readonly #watchedSlots: LostSlots;
   /** For each watched slot, the ballots of its intact records; undefined for a decided value. */
@@ -53,7 +53,7 @@ export class StoreSummary {
   }
 
   #recordIntact(slot: Slot, ballot: Ballot | undefined): void {
-    this.#lost.markPresent(slot, ballot);
+    this.#lost.markIntact(slot, ballot);
     if (!this.#watchedSlots.has(slot)) return;
     this.#intact.set(slot, [...(this.#intact.get(slot) ?? []), ballot]);
   }
@@ -65,13 +65,13 @@ export class StoreSummary {
     this.#lost.markLost(slot, ballot);
   }
 
-  applyControlRecord(record: LogRecord): void {
+  applyMetadataRecord(record: LogRecord): void {
     this.#metadata.apply(record);
   }
 
   /** Applies an `owner` record, which describes this replica in a shared log. */
   applyEntry({ store, copied, position, firstSlot }: OwnerEntry): void {
-    this.renew(store);
+    this.applyStoreId(store);
     this.#wereFilesCopied = copied;
     this.position = Math.max(this.position, position);
     this.applyTruncation(firstSlot);
@@ -82,7 +82,7 @@ export class StoreSummary {
   }
 
   /** A change of store ID discards the promised ballot and the votes not known to be decided. */
-  renew(store: StoreId): void {
+  applyStoreId(store: StoreId): void {
     if (store === this.store) return;
     this.store = store;
     const { decidedThrough } = this.#metadata;
@@ -101,7 +101,7 @@ export class StoreSummary {
 
   toReport(): InspectedStore {
     for (const [slot, ballots] of this.#intact) {
-      for (const ballot of ballots) this.#lost.markPresent(slot, ballot);
+      for (const ballot of ballots) this.#lost.markIntact(slot, ballot);
     }
     const { group, replica, store, firstSlot, position } = this;
     const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);

@@ -4,11 +4,15 @@
  */
 import { CorruptionError } from '@rsl/core';
 import type { DamageList } from '@rsl/storage';
-import { blockBytes, type StoredGroupHeader } from '../format/record.ts';
+import { blockBytes, type WriteGroupHeader } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import type { SegmentHeader } from '../format/segment-header.ts';
-import { type GroupScanResult, SegmentReader, type GroupVisitor } from '../read/segment-reader.ts';
-import { AppendReader, type LoadedGroup } from '../read/append-reader.ts';
+import {
+  type WriteGroupScan,
+  SegmentReader,
+  type WriteGroupVisitor,
+} from '../read/segment-reader.ts';
+import { AppendReader, type LoadedWriteGroup } from '../read/append-reader.ts';
 
 export interface WalkResult {
   /** The end offset of the last valid write group (the records of one atomic append). */
@@ -21,7 +25,7 @@ export interface WalkResult {
 export async function walkSegment(
   segment: Segment,
   next: SegmentHeader | undefined,
-  visit: GroupVisitor,
+  visit: WriteGroupVisitor,
   damage: DamageList,
 ): Promise<WalkResult> {
   const walker = new SegmentWalker(segment, next, visit, damage);
@@ -51,7 +55,7 @@ export function recordReadError(
 class SegmentWalker {
   readonly #segment: Segment;
   readonly #nextHeader: SegmentHeader | undefined;
-  readonly #visit: GroupVisitor;
+  readonly #visit: WriteGroupVisitor;
   readonly #damage: DamageList;
   #groupNumber: number;
   /** Where the scan continues. */
@@ -60,7 +64,7 @@ class SegmentWalker {
   constructor(
     segment: Segment,
     next: SegmentHeader | undefined,
-    visit: GroupVisitor,
+    visit: WriteGroupVisitor,
     damage: DamageList,
   ) {
     this.#segment = segment;
@@ -90,14 +94,14 @@ class SegmentWalker {
     }
   }
 
-  async #scan(reader: SegmentReader): Promise<GroupScanResult> {
-    const visit: GroupVisitor = (memory, at, header, lost) => {
+  async #scan(reader: SegmentReader): Promise<WriteGroupScan> {
+    const visit: WriteGroupVisitor = (memory, at, header, lost) => {
       this.offset = header.offset + header.length;
       if (lost.size === 0 || this.#damage.isFull) return this.#visit(memory, at, header, lost);
       const reread = this.#readAgain(header);
       return this.#visit(reread.memory, reread.at, reread.header, reread.lost);
     };
-    const scan = await reader.scanGroups(
+    const scan = await reader.scan(
       this.offset,
       this.#groupNumber,
       visit,
@@ -107,22 +111,22 @@ class SegmentWalker {
     return scan;
   }
 
-  #readAgain({ offset }: StoredGroupHeader): LoadedGroup {
+  #readAgain({ offset }: WriteGroupHeader): LoadedWriteGroup {
     const reader = new AppendReader(this.#segment);
     try {
-      return reader.readGroupAt(offset);
+      return reader.loadWriteGroup(offset);
     } finally {
       reader.close();
     }
   }
 
   /** Describes the damage where the scan stopped. Returns undefined if the data ends there. */
-  async #findProblem(reader: SegmentReader, scan: GroupScanResult): Promise<string | undefined> {
+  async #findProblem(reader: SegmentReader, scan: WriteGroupScan): Promise<string | undefined> {
     const next = this.#nextHeader;
     if (next === undefined) {
       const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
-      if (synced.through <= scan.end) return undefined;
-      const proof = `the group at byte ${synced.markerOffset} shows that it was synced`;
+      if (synced.end <= scan.end) return undefined;
+      const proof = `the group at byte ${synced.proofOffset} shows that it was synced`;
       return `${scan.problem}, but ${proof}`;
     }
     const { previousEnd, firstGroupNumber } = next;
@@ -132,16 +136,16 @@ class SegmentWalker {
   }
 
   /** Moves to the next valid write group after the damage. Returns false if there is none. */
-  async #skipDamage(reader: SegmentReader, scan: GroupScanResult): Promise<boolean> {
-    const header = await reader.findNextGroup(scan.end, scan.nextGroupNumber + 1);
+  async #skipDamage(reader: SegmentReader, scan: WriteGroupScan): Promise<boolean> {
+    const header = await reader.findNextHeader(scan.end, scan.nextGroupNumber + 1);
     if (header === undefined) return false;
     this.offset = header.offset;
     this.#groupNumber = header.number;
     return true;
   }
 
-  async #isTorn(reader: SegmentReader, scan: GroupScanResult): Promise<boolean> {
+  async #isTorn(reader: SegmentReader, scan: WriteGroupScan): Promise<boolean> {
     if (this.#nextHeader !== undefined) return false;
-    return (await reader.findNextGroup(scan.end, scan.nextGroupNumber)) !== undefined;
+    return (await reader.findNextHeader(scan.end, scan.nextGroupNumber)) !== undefined;
   }
 }

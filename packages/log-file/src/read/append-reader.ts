@@ -5,18 +5,18 @@
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
-import { groupHeaderBytes, readGroupHeader, type StoredGroupHeader } from '../format/record.ts';
+import { groupHeaderBytes, readGroupHeader, type WriteGroupHeader } from '../format/record.ts';
 import type { Segment } from './segment.ts';
-import { findGroupDamage, noLostValues, shiftOffsets } from './segment-reader.ts';
+import { findDamage, noLostValues, shiftOffsets } from './segment-reader.ts';
 
 /** Read-ahead, so that nearby write groups share one read. */
 const readBytesMin = 16 * 1024;
 
 /** A write group at offset `at` of `memory`. Valid until the next call of `loadWriteGroup`. */
-export interface LoadedGroup {
+export interface LoadedWriteGroup {
   readonly memory: ByteView;
   readonly at: number;
-  readonly header: StoredGroupHeader;
+  readonly header: WriteGroupHeader;
   /** Offsets in `memory` of the records whose values fail their checksum. */
   readonly lost: ReadonlySet<number>;
 }
@@ -37,14 +37,14 @@ export class AppendReader {
   }
 
   /** `offset` must come from an earlier scan. Throws on any damage except corrupt slot values. */
-  readGroupAt(offset: number): LoadedGroup {
+  loadWriteGroup(offset: number): LoadedWriteGroup {
     this.#load(offset, groupHeaderBytes);
     const { seed, file } = this.segment;
     const header = readGroupHeader(this.#memory, offset - this.#from, offset, seed);
-    if (header === undefined) throw new CorruptionError(file, offset, 'no valid append group');
+    if (header === undefined) throw new CorruptionError(file, offset, 'no valid write group');
     this.#load(offset, header.length);
     const at = offset - this.#from;
-    const damage = findGroupDamage(this.#memory, at, header);
+    const damage = findDamage(this.#memory, at, header);
     if (damage === undefined) return { memory: this.#memory, at, header, lost: noLostValues };
     if (!damage.lost) throw new CorruptionError(file, offset + damage.offset, damage.problem);
     return { memory: this.#memory, at, header, lost: shiftOffsets(damage.lost, at) };

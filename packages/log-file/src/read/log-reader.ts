@@ -7,7 +7,7 @@ import type { ValueLocation } from '@rsl/storage';
 import { forEachValue, type LogState } from './log-state.ts';
 import { blockBytes } from '../format/record.ts';
 import { type Segment, withPinnedSegments } from './segment.ts';
-import { SegmentReader, type GroupVisitor } from './segment-reader.ts';
+import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 import { SlotTable } from './slot-table.ts';
 
 /** Values at most this far apart share one read. */
@@ -118,9 +118,9 @@ async function loadSlotTable(segment: Segment): Promise<void> {
   const reader = await SegmentReader.open(segment);
   try {
     const { firstGroupNumber } = segment.header;
-    const visit: GroupVisitor = (memory, at, header, lost) =>
+    const visit: WriteGroupVisitor = (memory, at, header, lost) =>
       forEachValue(memory, at, header, lost, (value) => table.add(value));
-    const scan = await reader.scanGroups(blockBytes, firstGroupNumber, visit, segment.end);
+    const scan = await reader.scan(blockBytes, firstGroupNumber, visit, segment.end);
     if (scan.end < segment.end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
   } finally {
     await reader.close();

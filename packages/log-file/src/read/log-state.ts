@@ -3,16 +3,16 @@
  * group (the records of one atomic append) becomes durable.
  */
 import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
-import { RetainedRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
+import { MetadataRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
 import { SegmentCatalog } from './segment-catalog.ts';
 import {
   ballotAt,
   decodeRecord,
   forEachRecord,
-  type EncodedGroup,
-  buildAppendGroup,
+  type WriteGroup,
+  buildWriteGroup,
   isSlotRecord,
-  type StoredGroupHeader,
+  type WriteGroupHeader,
   type StoredRecord,
   voteKind,
 } from '../format/record.ts';
@@ -26,12 +26,12 @@ export class LogState extends SegmentCatalog {
   /** The number of the last durable write group with new records. Used to detect a rollback. */
   position = 0;
   /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
-  formerThrough: Slot = 0;
+  oldVotesThrough: Slot = 0;
   readonly lost = new LostValues();
 
   #lastVoteSlot: Slot = 0;
   #lastDecidedSlot: Slot = 0;
-  readonly #metadata = new RetainedRecords();
+  readonly #metadata = new MetadataRecords();
 
   /** The segments with a cached table, least recently used first. */
   readonly #cachedSegments: Segment[] = [];
@@ -67,10 +67,10 @@ export class LogState extends SegmentCatalog {
 
   /** False for a vote that was not known to be decided when the store ID changed. */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
-    return ballot === undefined || slot <= this.formerThrough || !this.isFormerIncarnation(segment);
+    return ballot === undefined || slot <= this.oldVotesThrough || !this.hasOldStoreId(segment);
   }
 
-  override beginIncarnation(store: StoreId): void {
+  override changeStoreId(store: StoreId): void {
     if (this.current.header.store === store) return;
     this.store = store;
     this.#discardAcceptorState();
@@ -78,10 +78,10 @@ export class LogState extends SegmentCatalog {
 
   /** Discards the promised ballot and the votes that are not known to be decided. */
   #discardAcceptorState(): void {
-    this.formerThrough = this.#metadata.decidedThrough;
-    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.formerThrough);
+    this.oldVotesThrough = this.#metadata.decidedThrough;
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesThrough);
     this.#metadata.clearPromise();
-    this.lost.dropVotesAbove(this.formerThrough);
+    this.lost.dropVotesAbove(this.oldVotesThrough);
   }
 
   oldestNeededSegment(): number {
@@ -89,12 +89,12 @@ export class LogState extends SegmentCatalog {
     return Math.min(oldest?.sequence ?? Number.POSITIVE_INFINITY, this.current.sequence);
   }
 
-  buildCarryOver(): EncodedGroup {
-    return buildAppendGroup(this.#metadata.records());
+  buildCarryOver(): WriteGroup {
+    return buildWriteGroup(this.#metadata.records());
   }
 
   /** A truncation needs no record here, because every write group's header includes `firstSlot`. */
-  buildTruncationGroup(): undefined {
+  buildTruncations(): undefined {
     return undefined;
   }
 
@@ -102,15 +102,15 @@ export class LogState extends SegmentCatalog {
     return firstSlot < this.firstSlot;
   }
 
-  applyGroup(
+  applyWriteGroup(
     segment: Segment,
     memory: ByteView,
     at: number,
-    header: StoredGroupHeader,
+    header: WriteGroupHeader,
     lost?: ReadonlySet<number>,
   ): boolean {
     const isValid = forEachRecord(memory, at, header, (record) => {
-      if (record.owner !== 0) return false;
+      if (record.ownerId !== 0) return false;
       if (isSlotRecord(record)) {
         const isLost = lost?.has(record.at) ?? false;
         this.#applyValue(segment, valueLocationOf(record, memory, at, header), isLost);
@@ -132,7 +132,7 @@ export class LogState extends SegmentCatalog {
    * Empty write groups, and the metadata repeated at the start of a segment, do not advance the
    * position. Otherwise a log restored from a backup could appear up to date just by being opened.
    */
-  #advancePosition({ number, count, isCarryOver }: StoredGroupHeader): void {
+  #advancePosition({ number, count, isCarryOver }: WriteGroupHeader): void {
     if (isCarryOver) this.position = Math.max(this.position, number - 1);
     else if (count > 0) this.position = number;
   }
@@ -142,7 +142,7 @@ export class LogState extends SegmentCatalog {
     const { slot, ballot } = value;
     if (isLost) this.lost.markLost(slot, ballot);
     else {
-      this.lost.markPresent(slot, ballot);
+      this.lost.markIntact(slot, ballot);
       segment.table?.add(value);
     }
     if (slot < segment.minSlot) segment.minSlot = slot;
@@ -163,7 +163,7 @@ export function valueLocationOf(
   record: StoredRecord,
   memory: ByteView,
   at: number,
-  header: StoredGroupHeader,
+  header: WriteGroupHeader,
 ): ValueLocation {
   const { slot, valueAt, length, checksum } = record;
   const ballot = ballotOf(record, memory);
@@ -174,7 +174,7 @@ export function valueLocationOf(
 export function forEachValue(
   memory: ByteView,
   at: number,
-  header: StoredGroupHeader,
+  header: WriteGroupHeader,
   lost: ReadonlySet<number>,
   visit: (value: ValueLocation) => void,
 ): void {

@@ -11,17 +11,17 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { CorruptionError } from '@rsl/core';
-import type { CopyStatus, FileOrigin } from '@rsl/storage';
-import { byteViewOf, compareOrigins, roundUp, statOrigin } from '@rsl/storage';
+import type { CopyStatus, FileId } from '@rsl/storage';
+import { byteViewOf, compareFileIds, roundUp, statFileId } from '@rsl/storage';
 import { type StoreIdentity, segmentFile } from '../format/directory.ts';
 import { type FileSystem, zeroFillSteps } from '../format/file-system.ts';
 import type { SegmentCatalog } from './segment-catalog.ts';
 import { forEachValue, type LogState } from './log-state.ts';
-import { blockBytes, readGroupHeader, sealGroup } from '../format/record.ts';
-import { headerWithOrigin } from '../format/header-origin.ts';
+import { blockBytes, readGroupHeader, sealWriteGroup } from '../format/record.ts';
+import { headerWithFileId } from '../format/header-file-id.ts';
 import { Segment } from './segment.ts';
 import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
-import { type GroupScanResult, SegmentReader, type GroupVisitor } from './segment-reader.ts';
+import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
 export interface SegmentRecoveryResult {
   /** True unless the log ends with a sync marker: an empty write group that confirms the rest. */
@@ -61,20 +61,20 @@ export async function recoverSegments(
     state.add(segment);
     await readSegment(state, segment, segments[i + 1]?.header, last, files);
   }
-  state.beginIncarnation(identity.store);
+  state.changeStoreId(identity.store);
   return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments };
 }
 
 /** Scans the log again, because an intact replacement may precede a corrupt value. */
-export async function findIntactCopies(state: LogState): Promise<void> {
+export async function findReplacements(state: LogState): Promise<void> {
   for (const segment of state.segments) {
     const reader = await SegmentReader.open(segment);
     try {
-      const markIntact: GroupVisitor = (memory, at, header, lost) =>
+      const markIntact: WriteGroupVisitor = (memory, at, header, lost) =>
         forEachValue(memory, at, header, lost, ({ slot, ballot }) => {
-          if (state.isValueValid(segment, slot, ballot)) state.lost.markPresent(slot, ballot);
+          if (state.isValueValid(segment, slot, ballot)) state.lost.markIntact(slot, ballot);
         });
-      await reader.scanGroups(blockBytes, segment.header.firstGroupNumber, markIntact, segment.end);
+      await reader.scan(blockBytes, segment.header.firstGroupNumber, markIntact, segment.end);
     } finally {
       await reader.close();
     }
@@ -88,13 +88,13 @@ function openSegment(
   copied: Map<Segment, CopyStatus>,
 ): Segment {
   const file = segmentFile(directory, sequence);
-  const { block, size, origin } = readFirstBlock(file);
+  const { block, size, fileId } = readFirstBlock(file);
   const header = readSegmentHeader(block);
   if (typeof header === 'string') throw new CorruptionError(file, 0, header);
   const segment = new Segment(file, header);
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
-  const status = compareOrigins(header.origin, origin);
+  const status = compareFileIds(header.fileId, fileId);
   // A copy is resolved by changing the store ID, so segments with an earlier ID are not reported.
   if (status !== 'no' && header.store === identity.store) copied.set(segment, status);
   return segment;
@@ -132,13 +132,13 @@ export function findSegmentMismatch(
 }
 
 /** For the `moved` option: updates the headers so that the files count as the originals. */
-export function recordOrigins(segments: Iterable<Segment>, files: FileSystem): void {
+export function recordFileIds(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
     const { block } = readFirstBlock(file);
     const fd = files.open(file, 'existing');
     try {
       // Only the first sector changes, so a crash leaves either the old header or the new one.
-      files.write(fd, headerWithOrigin(block, statOrigin(fd)), 0);
+      files.write(fd, headerWithFileId(block, statFileId(fd)), 0);
     } finally {
       files.close(fd);
     }
@@ -148,14 +148,14 @@ export function recordOrigins(segments: Iterable<Segment>, files: FileSystem): v
 export function readFirstBlock(file: string): {
   block: Uint8Array;
   size: number;
-  origin: FileOrigin;
+  fileId: FileId;
 } {
   const fd = fs.openSync(file, 'r');
   try {
     const block = new Uint8Array(blockBytes);
     const length = fs.readSync(fd, block, 0, blockBytes, 0);
-    const origin = statOrigin(fd);
-    return { block: block.subarray(0, length), size: fs.fstatSync(fd).size, origin };
+    const fileId = statFileId(fd);
+    return { block: block.subarray(0, length), size: fs.fstatSync(fd).size, fileId };
   } finally {
     fs.closeSync(fd);
   }
@@ -177,19 +177,19 @@ async function readSegment(
   const reader = await SegmentReader.open(segment);
   try {
     Object.assign(last, { offset: 0, syncedOffset: blockBytes, needsSyncMarker: false });
-    const apply: GroupVisitor = (memory, at, writeGroup, lost) => {
+    const apply: WriteGroupVisitor = (memory, at, writeGroup, lost) => {
       // Only the first write group of a segment is a carry-over, which repeats earlier metadata.
       if (writeGroup.isCarryOver !== (writeGroup.offset === blockBytes)) {
         throw new CorruptionError(file, writeGroup.offset, 'missing or misplaced carry-over group');
       }
-      if (!state.applyGroup(segment, memory, at, writeGroup, lost)) {
+      if (!state.applyWriteGroup(segment, memory, at, writeGroup, lost)) {
         throw new CorruptionError(file, writeGroup.offset, 'malformed record');
       }
       const { offset, syncedOffset, oldestNeededSegment, count } = writeGroup;
       const needsSyncMarker = count > 0 || writeGroup.isCarryOver;
       Object.assign(last, { offset, syncedOffset, oldestNeededSegment, needsSyncMarker });
     };
-    const scan = await reader.scanGroups(blockBytes, firstGroupNumber, apply, next?.previousEnd);
+    const scan = await reader.scan(blockBytes, firstGroupNumber, apply, next?.previousEnd);
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
@@ -205,7 +205,7 @@ async function readSegment(
 }
 
 /** A segment is fully synced before the next one starts, so it must end exactly as recorded. */
-function checkSegmentEnd({ file }: Segment, scan: GroupScanResult, next: SegmentHeader): void {
+function checkSegmentEnd({ file }: Segment, scan: WriteGroupScan, next: SegmentHeader): void {
   if (scan.end < next.previousEnd) throw new CorruptionError(file, scan.offset, scan.problem);
   if (scan.end > next.previousEnd || scan.nextGroupNumber !== next.firstGroupNumber) {
     throw new CorruptionError(
@@ -219,12 +219,12 @@ function checkSegmentEnd({ file }: Segment, scan: GroupScanResult, next: Segment
 /** Throws if a later header shows that the invalid data was synced, and so is not a torn tail. */
 async function checkTailIsTorn(
   segment: Segment,
-  scan: GroupScanResult,
+  scan: WriteGroupScan,
   reader: SegmentReader,
 ): Promise<void> {
   const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
-  if (synced.through > scan.end) {
-    const proof = `the group at byte ${synced.markerOffset} shows that it was synced`;
+  if (synced.end > scan.end) {
+    const proof = `the group at byte ${synced.proofOffset} shows that it was synced`;
     throw new CorruptionError(segment.file, scan.offset, `${scan.problem}, but ${proof}`);
   }
 }
@@ -255,7 +255,7 @@ function rewriteTail(
   readInto(segment.file, memory.bytes.subarray(0, end - from), from);
   const at = last.offset - from;
   if (last.offset > 0 && end < segment.end) {
-    sealGroup(memory, at, segment.end - last.offset, segment.seed);
+    sealWriteGroup(memory, at, segment.end - last.offset, segment.seed);
   }
   if (last.offset > 0 && !readGroupHeader(memory, at, last.offset, segment.seed)) {
     throw new CorruptionError(segment.file, last.offset, 'the data changed between two reads');

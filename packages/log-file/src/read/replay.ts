@@ -1,12 +1,12 @@
 /** Replays a single replica's log record by record, without loading it all into memory. */
 import { CorruptionError } from '@rsl/core';
-import { type ByteView, type LogRecordVisitor, trackPromise } from '@rsl/storage';
+import { type ByteView, type LogRecordVisitor, trackBallots } from '@rsl/storage';
 import { ballotOf, type LogState } from './log-state.ts';
 import type { StoredRecord } from '../format/record.ts';
 import { blockBytes, decodeRecord, forEachRecord, isSlotRecord } from '../format/record.ts';
-import { findIntactCopies } from './recover.ts';
+import { findReplacements } from './recover.ts';
 import { withPinnedSegments, type Segment } from './segment.ts';
-import { SegmentReader, type GroupVisitor } from './segment-reader.ts';
+import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
 /** Keeps the segments from being deleted, which a background write could otherwise trigger. */
 export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise<void> =>
@@ -14,11 +14,11 @@ export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise
 
 async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise<void> {
   const lostCountBefore = state.lost.size;
-  const tracker = trackPromise(visit);
+  const tracker = trackBallots(visit);
   for (const [i, segment] of [...state.segments].entries()) {
     // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
-    const visitor: GroupVisitor = (memory, at, header, lost) => {
+    const visitor: WriteGroupVisitor = (memory, at, header, lost) => {
       // A carry-over repeats earlier metadata at the start of a segment. Replay only the first.
       if (i > 0 && header.isCarryOver) return;
       forEachRecord(memory, at, header, (stored) => {
@@ -29,13 +29,13 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     const reader = await SegmentReader.open(segment);
     try {
       const { firstGroupNumber } = segment.header;
-      const scan = await reader.scanGroups(blockBytes, firstGroupNumber, visitor, end);
+      const scan = await reader.scan(blockBytes, firstGroupNumber, visitor, end);
       if (scan.end < end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
     } finally {
       await reader.close();
     }
   }
-  if (state.lost.size > lostCountBefore) await findIntactCopies(state);
+  if (state.lost.size > lostCountBefore) await findReplacements(state);
   tracker.finish(state.promise);
 }
 
@@ -54,6 +54,6 @@ function replayRecord(
     if (isLost) return state.lost.markLost(stored.slot, ballot);
   }
   const record = decodeRecord(memory, stored);
-  const isObsoletePromise = record?.kind === 'promise' && state.isFormerIncarnation(segment);
+  const isObsoletePromise = record?.kind === 'promise' && state.hasOldStoreId(segment);
   if (record !== undefined && !isObsoletePromise) visit(record);
 }

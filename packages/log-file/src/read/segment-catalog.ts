@@ -4,7 +4,7 @@
  */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
-import type { EncodedGroup, StoredGroupHeader } from '../format/record.ts';
+import type { WriteGroup, WriteGroupHeader } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
 export abstract class SegmentCatalog {
@@ -30,7 +30,7 @@ export abstract class SegmentCatalog {
   }
 
   /** True if the store ID has changed since the segment was created. It accepts no more appends. */
-  isFormerIncarnation(segment: Segment): boolean {
+  hasOldStoreId(segment: Segment): boolean {
     return segment.header.store !== this.store;
   }
 
@@ -40,7 +40,7 @@ export abstract class SegmentCatalog {
   }
 
   /** Switches to a new store ID. The next append starts a new segment. */
-  beginIncarnation(store: StoreId): void {
+  changeStoreId(store: StoreId): void {
     this.store = store;
   }
 
@@ -48,10 +48,10 @@ export abstract class SegmentCatalog {
   abstract oldestNeededSegment(): number;
 
   /** Builds a new segment's first write group, which repeats the metadata of older segments. */
-  abstract buildCarryOver(): EncodedGroup;
+  abstract buildCarryOver(): WriteGroup;
 
   /** Builds a write group of at most one disk block that records the pending truncations. */
-  abstract buildTruncationGroup(): EncodedGroup | undefined;
+  abstract buildTruncations(): WriteGroup | undefined;
 
   /** True if a truncation is still unrecorded, given the `firstSlot` in the last durable header. */
   abstract hasPendingTruncation(firstSlot: Slot): boolean;
@@ -60,11 +60,11 @@ export abstract class SegmentCatalog {
    * Applies the durable write group at offset `at` of `memory`. `lost` holds the offsets of the
    * records whose values are corrupt. Returns false if a record is malformed.
    */
-  abstract applyGroup(
+  abstract applyWriteGroup(
     segment: Segment,
     memory: ByteView,
     at: number,
-    header: StoredGroupHeader,
+    header: WriteGroupHeader,
     lost?: ReadonlySet<number>,
   ): boolean;
 }

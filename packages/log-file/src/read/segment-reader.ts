@@ -7,9 +7,9 @@ import {
   groupAlignment,
   groupHeaderBytes,
   isSlotRecord,
-  hasGroupMagic,
+  hasWriteGroupMagic,
   readGroupHeader,
-  type StoredGroupHeader,
+  type WriteGroupHeader,
   isValueIntact,
 } from '../format/record.ts';
 import type { Segment } from './segment.ts';
@@ -17,10 +17,10 @@ import type { Segment } from './segment.ts';
 const chunkBytes = 1024 * 1024;
 
 /** Receives the write group at offset `at`. `memory` is valid until the visitor finishes. */
-export type GroupVisitor = (
+export type WriteGroupVisitor = (
   memory: ByteView,
   at: number,
-  header: StoredGroupHeader,
+  header: WriteGroupHeader,
   /** Offsets in `memory` of the records whose values are lost, that is, fail their checksum. */
   lost: ReadonlySet<number>,
 ) => void | Promise<void>;
@@ -29,12 +29,12 @@ export const noLostValues: ReadonlySet<number> = new Set();
 
 /** A segment is synced up to offset `end`, as the write group at `proofOffset` shows. */
 export interface SyncedExtent {
-  readonly through: number;
-  readonly markerOffset: number | undefined;
+  readonly end: number;
+  readonly proofOffset: number | undefined;
 }
 
 /** Where the valid write groups end, and why the scan stopped there. */
-export interface GroupScanResult {
+export interface WriteGroupScan {
   readonly end: number;
   readonly nextGroupNumber: number;
   readonly problem: string;
@@ -70,12 +70,12 @@ export class SegmentReader {
    * corrupt and the write group was synced, it is still visited, with those values marked as lost.
    * Data before `durableEnd` counts as synced; by default that offset is read from later headers.
    */
-  async scanGroups(
+  async scan(
     start: number,
     firstNumber: number,
-    visit: GroupVisitor,
+    visit: WriteGroupVisitor,
     durableEnd?: number,
-  ): Promise<GroupScanResult> {
+  ): Promise<WriteGroupScan> {
     const { size, seed } = this.#segment;
     let end = start;
     let nextGroupNumber = firstNumber;
@@ -84,15 +84,15 @@ export class SegmentReader {
       if (end + groupHeaderBytes > size) return stop('the segment is full');
       if (!this.#isLoaded(end, groupHeaderBytes)) await this.#load(end, groupHeaderBytes);
       const header = readGroupHeader(this.#memory, end - this.#from, end, seed);
-      if (header === undefined) return stop('no valid append group');
+      if (header === undefined) return stop('no valid write group');
       const { number } = header;
       if (number !== nextGroupNumber)
         return stop(`expected group ${nextGroupNumber}, got ${number}`);
       if (end + header.length > size) return stop('the group extends past the end of the segment');
       if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
-      const damage = findGroupDamage(this.#memory, end - this.#from, header);
+      const damage = findDamage(this.#memory, end - this.#from, header);
       if (damage !== undefined) {
-        const durable = durableEnd ?? (await this.findSyncedExtent(end, number)).through;
+        const durable = durableEnd ?? (await this.findSyncedExtent(end, number)).end;
         if (damage.lost === undefined || durable <= end)
           return stop(damage.problem, end + damage.offset);
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
@@ -117,25 +117,25 @@ export class SegmentReader {
 
   async #findSynced(end: number, numberMin: number): Promise<SyncedExtent> {
     const { size, seed, sequence } = this.#segment;
-    let synced: SyncedExtent = { through: 0, markerOffset: undefined };
+    let synced: SyncedExtent = { end: 0, proofOffset: undefined };
     for (let at = end; at + groupHeaderBytes <= size; at += groupAlignment) {
       if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
-      if (!hasGroupMagic(this.#memory.view, at - this.#from)) continue;
+      if (!hasWriteGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
       if (header === undefined || header.number < numberMin) continue;
-      if (header.syncedSegment === sequence && header.syncedOffset > synced.through) {
-        synced = { through: header.syncedOffset, markerOffset: at };
+      if (header.syncedSegment === sequence && header.syncedOffset > synced.end) {
+        synced = { end: header.syncedOffset, proofOffset: at };
       }
     }
     return synced;
   }
 
   /** Finds the first valid header at or after offset `from` numbered `numberMin` or higher. */
-  async findNextGroup(from: number, numberMin: number): Promise<StoredGroupHeader | undefined> {
+  async findNextHeader(from: number, numberMin: number): Promise<WriteGroupHeader | undefined> {
     const { size, seed } = this.#segment;
     for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
       if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
-      if (!hasGroupMagic(this.#memory.view, at - this.#from)) continue;
+      if (!hasWriteGroupMagic(this.#memory.view, at - this.#from)) continue;
       const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
       if (header !== undefined && header.number >= numberMin) return header;
     }
@@ -167,7 +167,7 @@ export class SegmentReader {
   }
 }
 
-export interface GroupDamage {
+export interface WriteGroupDamage {
   readonly problem: string;
   /** Relative to the start of the write group, like the offsets in `lost`. */
   readonly offset: number;
@@ -176,11 +176,11 @@ export interface GroupDamage {
 }
 
 /** Returns undefined if the write group is intact. */
-export function findGroupDamage(
+export function findDamage(
   memory: ByteView,
   at: number,
-  header: StoredGroupHeader,
-): GroupDamage | undefined {
+  header: WriteGroupHeader,
+): WriteGroupDamage | undefined {
   let first: { problem: string; offset: number } | undefined;
   let isFatal = false;
   const lost = new Set<number>();

@@ -12,8 +12,8 @@ import type {
 } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
 import { type LocatedValue, readValues } from '../read/log-reader.ts';
-import { type EncodedGroup, buildAppendGroup } from '../format/record.ts';
-import type { Owner } from './owner.ts';
+import { type WriteGroup, buildWriteGroup } from '../format/record.ts';
+import type { RecordOwner } from './record-owner.ts';
 import type { SharedStorage } from './shared-storage.ts';
 import { withPinnedSegments } from '../read/segment.ts';
 import { replayOwnerRecords } from './replay-owner.ts';
@@ -27,12 +27,12 @@ const modeDescriptions = {
 } as const;
 
 /** Stores nothing, and completes once all earlier appends have. */
-const emptyAppend = buildAppendGroup([]);
+const emptyAppend = buildWriteGroup([]);
 
 export interface GroupLogContext {
   readonly storage: SharedStorage;
   /** This replica's state within the shared log. */
-  readonly owner: Owner;
+  readonly owner: RecordOwner;
   readonly created: boolean;
   readonly context: PortContext;
   /** Drops this log's reference to the shared storage. */
@@ -42,7 +42,7 @@ export interface GroupLogContext {
 export class GroupLog implements LogStore {
   readonly #context: GroupLogContext;
   readonly #storage: SharedStorage;
-  readonly #owner: Owner;
+  readonly #owner: RecordOwner;
   readonly #positionAtOpen: number;
   /** Set from a rejection until its callback runs. Appends made in between are rejected too. */
   #rejection: RslError | undefined;
@@ -76,10 +76,10 @@ export class GroupLog implements LogStore {
       return;
     }
     if (records.length > 0) this.#isTruncationPending = false;
-    const { pending } = this.#owner;
-    pending.push(records);
+    const { pendingAppends } = this.#owner;
+    pendingAppends.push(records);
     this.#storage.append(writeGroup, (error) => {
-      const completed = pending.shift();
+      const completed = pendingAppends.shift();
       requires(() => completed === records, "file-13 a replica's appends complete in call order");
       done(error);
     });
@@ -89,11 +89,10 @@ export class GroupLog implements LogStore {
    * Stores a pending truncation atomically with `records`. They may include a `decided-through`
    * record that is valid only if the truncated slots are gone.
    */
-  #buildAppend(records: readonly LogRecord[]): EncodedGroup {
-    const { requestedFirstSlot: slot, number } = this.#owner;
-    if (!this.#isTruncationPending || records.length === 0)
-      return buildAppendGroup(records, number);
-    return buildAppendGroup([{ kind: 'first-slot', slot }, ...records], number);
+  #buildAppend(records: readonly LogRecord[]): WriteGroup {
+    const { requestedFirstSlot: slot, id } = this.#owner;
+    if (!this.#isTruncationPending || records.length === 0) return buildWriteGroup(records, id);
+    return buildWriteGroup([{ kind: 'first-slot', slot }, ...records], id);
   }
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
@@ -140,27 +139,25 @@ export class GroupLog implements LogStore {
     const owner = this.#owner;
     const store = generateStoreId(this.#context.context.random);
     const entry = { ...owner.entry, store, copied: false };
-    owner.isRenewing = true;
+    owner.isChangingStoreId = true;
     try {
-      await this.#storage.appendAsync(
-        buildAppendGroup([{ kind: 'owner', owner: entry }], owner.number),
-      );
+      await this.#storage.appendAsync(buildWriteGroup([{ kind: 'owner', owner: entry }], owner.id));
     } finally {
-      owner.isRenewing = false;
+      owner.isChangingStoreId = false;
     }
     return owner.store;
   }
 
   info(): LogInfo {
     const { created } = this.#context;
-    const { store, requestedFirstSlot, lastSlot, bytes, position, copied, lost } = this.#owner;
+    const { store, requestedFirstSlot, lastSlot, liveBytes, position, copied, lost } = this.#owner;
     const { bytesFree, options, isOnOtherDevice } = this.#storage;
     return {
       store,
       created,
       firstSlot: requestedFirstSlot,
       lastSlot,
-      bytesUsed: bytes,
+      bytesUsed: liveBytes,
       bytesFree,
       damaged: lost.damagedSlots(requestedFirstSlot),
       position,
@@ -181,9 +178,7 @@ export class GroupLog implements LogStore {
       await this.#storage.appendAsync(emptyAppend);
       const slot = owner.requestedFirstSlot;
       if (slot > owner.firstSlot) {
-        await this.#storage.appendAsync(
-          buildAppendGroup([{ kind: 'first-slot', slot }], owner.number),
-        );
+        await this.#storage.appendAsync(buildWriteGroup([{ kind: 'first-slot', slot }], owner.id));
       }
     } catch {
       // A failed or full log is reported through `append`, not through `close`.

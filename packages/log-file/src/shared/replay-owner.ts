@@ -1,13 +1,13 @@
 /** Replays the records of one replica, their owner, from a shared log. Reads only its appends. */
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
-import { type LogRecordVisitor, type SlotIndexEntry, trackPromise } from '@rsl/storage';
+import { type LogRecordVisitor, type SlotIndexEntry, trackBallots } from '@rsl/storage';
 import { ballotOf } from '../read/log-state.ts';
 import { type LocatedValue, coalesceReads, readChunk } from '../read/log-reader.ts';
-import { decodeRecord, forEachRecord, isSlotRecord, leaseKind } from '../format/record.ts';
+import { decodeRecord, forEachRecord, isSlotRecord, logRecordKindMax } from '../format/record.ts';
 import { withPinnedSegments, type Segment } from '../read/segment.ts';
-import { AppendReader, type LoadedGroup } from '../read/append-reader.ts';
-import type { Owner } from './owner.ts';
+import { AppendReader, type LoadedWriteGroup } from '../read/append-reader.ts';
+import type { RecordOwner } from './record-owner.ts';
 import type { LogLocation } from './append-locations.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
@@ -16,25 +16,25 @@ const readsPerYieldMax = 16;
 
 export async function replayOwnerRecords(
   state: SharedLogState,
-  owner: Owner,
+  owner: RecordOwner,
   target: LogRecordVisitor,
 ): Promise<void> {
-  const { visit, finish } = trackPromise(target);
+  const { visit, finish } = trackBallots(target);
   const segments = [...state.segments];
   const oldest = (segments[0] as Segment).sequence;
   owner.appendLocations.dropBefore(oldest);
   const locations = owner.appendLocations.toArray();
   const relocatedValues = [...owner.index.values()].filter(
-    ({ copied, slot }) => copied && slot >= owner.requestedFirstSlot,
+    ({ relocated, slot }) => relocated && slot >= owner.requestedFirstSlot,
   );
   await withPinnedSegments(segments, async () => {
     // Replay the metadata from deleted segments first, so that the remaining records override it.
-    if (owner.hasRecordsBefore(oldest))
-      for (const record of owner.retained.records()) visit(record);
+    if (owner.hasAppendsBefore(oldest))
+      for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
   });
-  finish(owner.retained.promise);
+  finish(owner.metadata.promise);
 }
 
 /** Replays the values that compaction moved out of older segments. */
@@ -57,7 +57,7 @@ async function replayRelocated(
 /** Yields regularly, so that one starting replica does not stall the others in the process. */
 async function replayAppends(
   segments: readonly Segment[],
-  owner: Owner,
+  owner: RecordOwner,
   locations: readonly LogLocation[],
   visit: LogRecordVisitor,
 ): Promise<void> {
@@ -69,7 +69,7 @@ async function replayAppends(
         reader?.close();
         reader = new AppendReader(segments[sequence - oldest] as Segment);
       }
-      replayAppend(reader.segment, owner, offset, reader.readGroupAt(offset), visit);
+      replayAppend(reader.segment, owner, offset, reader.loadWriteGroup(offset), visit);
       if (reader.readCount >= readsPerYieldMax) {
         reader.readCount = 0;
         await yieldToEventLoop();
@@ -82,19 +82,19 @@ async function replayAppends(
 
 function replayAppend(
   { sequence, file }: Segment,
-  owner: Owner,
+  owner: RecordOwner,
   offset: number,
-  { memory, at, header, lost }: LoadedGroup,
+  { memory, at, header, lost }: LoadedWriteGroup,
   visit: LogRecordVisitor,
 ): void {
-  const hasOldStoreId = owner.isFormerIncarnation({ segment: sequence, offset });
+  const hasOldStoreId = owner.hadOldStoreIdAt({ segment: sequence, offset });
   forEachRecord(memory, at, header, (stored) => {
-    if (stored.owner !== owner.number || stored.kind > leaseKind) return true;
+    if (stored.ownerId !== owner.id || stored.kind > logRecordKindMax) return true;
     if (isSlotRecord(stored)) {
       const { slot } = stored;
       const ballot = ballotOf(stored, memory);
       if (slot < owner.requestedFirstSlot) return true;
-      if (hasOldStoreId && ballot !== undefined && slot > owner.formerThrough) return true;
+      if (hasOldStoreId && ballot !== undefined && slot > owner.oldVotesThrough) return true;
       if (lost.has(stored.at)) {
         // The value fails its checksum. It may have become corrupt since the log was opened.
         const valueAt = header.offset + stored.valueAt - at;

@@ -6,23 +6,18 @@ import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { SegmentCatalog } from '../read/segment-catalog.ts';
 import { ballotOf } from '../read/log-state.ts';
-import type {
-  EncodedGroup,
-  FileRecord,
-  StoredGroupHeader,
-  StoredRecord,
-} from '../format/record.ts';
+import type { WriteGroup, FileRecord, WriteGroupHeader, StoredRecord } from '../format/record.ts';
 import {
   ballotAt,
-  buildAppendGroup,
+  buildWriteGroup,
   decodeRecord,
   forEachRecord,
   isSlotRecord,
-  leaseKind,
+  logRecordKindMax,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { LiveBytes } from './live-bytes.ts';
-import { Owner } from './owner.ts';
+import { RecordOwner } from './record-owner.ts';
 import {
   decodeOwner,
   firstSlotKind,
@@ -37,21 +32,21 @@ const truncationsPerWriteMax = 120;
 export class SharedLogState extends SegmentCatalog {
   /** Unused and always 1, because each owner has its own truncation point. */
   readonly firstSlot: Slot = 1;
-  readonly owners = new Map<number, Owner>();
+  readonly owners = new Map<number, RecordOwner>();
   readonly live = new LiveBytes();
   /** Segments with corrupt values, kept until compaction records the loss in a newer segment. */
   readonly segmentsWithLostValues = new Set<number>();
   /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
   carryOverBytes = 0;
   /** The owners whose latest truncation is not yet durable. */
-  readonly #pendingTruncations = new Set<Owner>();
+  readonly #pendingTruncations = new Set<RecordOwner>();
 
-  ownerOf(group: string): Owner | undefined {
+  ownerOf(group: string): RecordOwner | undefined {
     for (const owner of this.owners.values()) if (owner.group === group) return owner;
     return undefined;
   }
 
-  get nextOwnerNumber(): number {
+  get nextOwnerId(): number {
     return Math.max(0, ...this.owners.keys()) + 1;
   }
 
@@ -61,7 +56,7 @@ export class SharedLogState extends SegmentCatalog {
     return this.segments[sequence - (oldest as Segment).sequence] as Segment;
   }
 
-  truncate(owner: Owner, before: Slot): void {
+  truncate(owner: RecordOwner, before: Slot): void {
     owner.requestedFirstSlot = before;
     this.#pendingTruncations.add(owner);
   }
@@ -74,37 +69,37 @@ export class SharedLogState extends SegmentCatalog {
     return this.current.sequence;
   }
 
-  buildCarryOver(): EncodedGroup {
+  buildCarryOver(): WriteGroup {
     const records: FileRecord[] = [];
     const owners: number[] = [];
     for (const owner of this.owners.values()) {
-      records.push({ kind: 'owner', owner: owner.entry }, ...owner.retained.records());
-      while (owners.length < records.length) owners.push(owner.number);
+      records.push({ kind: 'owner', owner: owner.entry }, ...owner.metadata.records());
+      while (owners.length < records.length) owners.push(owner.id);
     }
-    const writeGroup = buildAppendGroup(records, owners);
+    const writeGroup = buildWriteGroup(records, owners);
     this.carryOverBytes = writeGroup.bytes;
     return writeGroup;
   }
 
-  buildTruncationGroup(): EncodedGroup | undefined {
+  buildTruncations(): WriteGroup | undefined {
     if (this.#pendingTruncations.size === 0) return undefined;
     const owners = [...this.#pendingTruncations].slice(0, truncationsPerWriteMax);
     const records = owners.map(
       ({ requestedFirstSlot: slot }): FileRecord => ({ kind: 'first-slot', slot }),
     );
-    const ids = owners.map(({ number }) => number);
-    return buildAppendGroup(records, ids);
+    const ids = owners.map(({ id }) => id);
+    return buildWriteGroup(records, ids);
   }
 
   hasPendingTruncation(): boolean {
     return this.#pendingTruncations.size > 0;
   }
 
-  applyGroup(
+  applyWriteGroup(
     segment: Segment,
     memory: ByteView,
     at: number,
-    header: StoredGroupHeader,
+    header: WriteGroupHeader,
     lost?: ReadonlySet<number>,
   ): boolean {
     // Only the oldest segment's carry-over is needed. Later ones repeat records already applied.
@@ -126,24 +121,24 @@ export class SharedLogState extends SegmentCatalog {
     record: StoredRecord,
     memory: ByteView,
     at: number,
-    header: StoredGroupHeader,
+    header: WriteGroupHeader,
     isLost: boolean,
   ): boolean {
-    const { kind, slot, copied } = record;
+    const { kind, slot, relocated } = record;
     if (kind === ownerKind) return this.#applyOwnerRecord(segment, record, memory, header);
-    const owner = this.owners.get(record.owner);
+    const owner = this.owners.get(record.ownerId);
     if (owner === undefined) return false;
-    if (kind <= leaseKind && !header.isCarryOver && !copied) {
+    if (kind <= logRecordKindMax && !header.isCarryOver && !relocated) {
       owner.applyAppend({ segment: segment.sequence, offset: header.offset }, header.number);
     }
     if (isSlotRecord(record)) {
       const ballot = ballotOf(record, memory);
-      if (isLost) this.#applyLostValue(segment, owner, slot, ballot, copied);
+      if (isLost) this.#applyLostValue(segment, owner, slot, ballot, relocated);
       else {
         const { length, checksum } = record;
         const offset = header.offset + record.valueAt - at;
         const { sequence } = segment;
-        owner.applyValue({ slot, ballot, segment: sequence, offset, length, checksum, copied });
+        owner.applyValue({ slot, ballot, segment: sequence, offset, length, checksum, relocated });
       }
     } else if (kind === firstSlotKind) {
       owner.applyTruncation(slot);
@@ -158,9 +153,9 @@ export class SharedLogState extends SegmentCatalog {
 
   #applyOwnerRecord(
     { sequence }: Segment,
-    { owner: ownerId, valueAt, length }: StoredRecord,
+    { ownerId, valueAt, length }: StoredRecord,
     memory: ByteView,
-    { offset }: StoredGroupHeader,
+    { offset }: WriteGroupHeader,
   ): boolean {
     const entry = decodeOwner(memory.bytes.subarray(valueAt, valueAt + length));
     if (entry === undefined) return false;
@@ -168,13 +163,13 @@ export class SharedLogState extends SegmentCatalog {
     if (existing !== undefined) {
       if (existing.group !== entry.group || existing.replica !== entry.replica) return false;
       existing.applyEntry(entry, { segment: sequence, offset });
-    } else this.owners.set(ownerId, new Owner(ownerId, entry, this.live));
+    } else this.owners.set(ownerId, new RecordOwner(ownerId, entry, this.live));
     return true;
   }
 
   #applyLostValue(
     { sequence }: Segment,
-    owner: Owner,
+    owner: RecordOwner,
     slot: Slot,
     ballot: Ballot | undefined,
     relocated: boolean,
@@ -184,7 +179,7 @@ export class SharedLogState extends SegmentCatalog {
   }
 }
 
-function applyMetadataRecord(owner: Owner, record: LogRecord | undefined): boolean {
-  if (record !== undefined) owner.retained.apply(record);
+function applyMetadataRecord(owner: RecordOwner, record: LogRecord | undefined): boolean {
+  if (record !== undefined) owner.metadata.apply(record);
   return record !== undefined;
 }

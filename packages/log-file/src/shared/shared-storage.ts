@@ -5,15 +5,15 @@
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type RslError, StorageError } from '@rsl/core';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
-import { diskFullAdvice, groupBytesMax } from '../write/errors.ts';
+import { diskFullAdvice, appendBytesMax } from '../write/errors.ts';
 import { generateStoreId } from '@rsl/storage';
 import type { LogComponents, TestOverrides } from '../write/log-components.ts';
 import { closeLogComponents, lockAndOpen, openLogComponents } from '../write/log-components.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { type EncodedGroup, type FileRecord, buildAppendGroup } from '../format/record.ts';
-import { planRenewal } from '../write/renewal.ts';
-import { CopyForward } from './copy-forward.ts';
-import type { Owner } from './owner.ts';
+import { type WriteGroup, type FileRecord, buildWriteGroup } from '../format/record.ts';
+import { planStoreIdChange } from '../write/store-id-change.ts';
+import { Compactor } from './compactor.ts';
+import type { RecordOwner } from './record-owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
 
@@ -25,21 +25,21 @@ export class SharedStorage {
   readonly options: ResolvedOptions;
   readonly state: SharedLogState;
   readonly #components: LogComponents<SharedLogState>;
-  readonly #compactor: CopyForward;
+  readonly #compactor: Compactor;
   readonly #openGroups = new Set<string>();
   #nextOwnerId: number;
   #pendingOwnerCount = 0;
 
   private constructor(components: LogComponents<SharedLogState>, options: ResolvedOptions) {
-    const { state, groupSync, context } = components;
+    const { state, appender, context } = components;
     this.directory = components.directory;
     this.options = options;
     this.state = state;
     this.#components = components;
-    this.#nextOwnerId = state.nextOwnerNumber;
-    this.#compactor = new CopyForward({
+    this.#nextOwnerId = state.nextOwnerId;
+    this.#compactor = new Compactor({
       state,
-      groupSync,
+      appender,
       logger: context.logger,
       segmentBytes: options.segmentBytes,
       isLowOnSpace: () => this.#freeBytes() < 2 * options.segmentBytes,
@@ -79,7 +79,7 @@ export class SharedStorage {
   }
 
   /** Marks the group's log as open and returns its state, creating it durably on first use. */
-  async acquireOwner(context: PortContext): Promise<{ owner: Owner; created: boolean }> {
+  async acquireOwner(context: PortContext): Promise<{ owner: RecordOwner; created: boolean }> {
     const { group, self } = context;
     if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
     this.#openGroups.add(group);
@@ -94,16 +94,16 @@ export class SharedStorage {
     }
   }
 
-  releaseOwner({ group }: Owner): void {
+  releaseOwner({ group }: RecordOwner): void {
     this.#openGroups.delete(group);
   }
 
-  append(group: EncodedGroup, done: (error?: RslError) => void): void {
+  append(group: WriteGroup, done: (error?: RslError) => void): void {
     this.#compactor.noteActivity();
-    this.#components.groupSync.append(group, done);
+    this.#components.appender.append(group, done);
   }
 
-  appendAsync(group: EncodedGroup): Promise<void> {
+  appendAsync(group: WriteGroup): Promise<void> {
     return new Promise((resolve, reject) => {
       this.append(group, (error) => (error === undefined ? resolve() : reject(error)));
     });
@@ -112,27 +112,27 @@ export class SharedStorage {
   /** Returns an error if an append of this size must be rejected. Reserves space for compaction. */
   checkCapacity(bytes: number): RslError | undefined {
     const { segmentBytes, waitingBytesMax } = this.options;
-    const { groupSync, pool } = this.#components;
-    const { waitingBytes, failure } = groupSync;
+    const { appender, pool } = this.#components;
+    const { waitingBytes, failure } = appender;
     if (failure !== undefined) return undefined;
-    if (bytes > groupBytesMax) {
-      return this.#fullError(`an append of ${bytes} bytes exceeds the limit of ${groupBytesMax}`);
+    if (bytes > appendBytesMax) {
+      return this.#fullError(`an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`);
     }
     if (waitingBytes + bytes > waitingBytesMax) {
       return this.#fullError(`${waitingBytes} pending bytes plus ${bytes} exceed waitingBytesMax`);
     }
     // Fast path: a spare (preallocated) segment provides the space that compaction needs.
-    if (pool.hasSpare && groupSync.segmentFreeBytes >= bytes) return undefined;
+    if (pool.hasSpare && appender.segmentFreeBytes >= bytes) return undefined;
     const freeBytes = this.#freeBytes();
     if (freeBytes - bytes >= segmentBytes) return undefined;
     this.#compactor.startIfDue();
     return this.#fullError(`only ${freeBytes} bytes are free, and compaction needs one segment`);
   }
 
-  truncate(owner: Owner, before: number): void {
+  truncate(owner: RecordOwner, before: number): void {
     this.state.truncate(owner, before);
     this.#compactor.noteActivity();
-    this.#components.groupSync.onTruncate();
+    this.#components.appender.onTruncate();
   }
 
   /** The space available for appends, shared by all groups. */
@@ -142,13 +142,13 @@ export class SharedStorage {
     this.#compactor.startIfDue();
     // Each replica limits only its own pending bytes. Report no free space so that all replicas
     // back off before their total reaches the limit, because a rejected append stops a replica.
-    if (this.#components.groupSync.waitingBytes > this.options.waitingBytesMax / 2) return 0;
+    if (this.#components.appender.waitingBytes > this.options.waitingBytesMax / 2) return 0;
     return Math.max(0, this.#freeBytes() - this.options.segmentBytes);
   }
 
   async close(): Promise<void> {
     await this.#compactor.stop();
-    await this.#components.groupSync.drain();
+    await this.#components.appender.drain();
     try {
       await closeLogComponents(this.#components);
     } finally {
@@ -158,13 +158,13 @@ export class SharedStorage {
 
   /** Unused preallocated space, plus the new segments that the disk and `storeBytesMax` allow. */
   #freeBytes(): number {
-    const { options, pool, diskMonitor, groupSync } = this.#components;
+    const { options, pool, diskMonitor, appender } = this.#components;
     const available = Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
     const allocatable = available - (available % options.segmentBytes);
-    return groupSync.segmentFreeBytes + pool.bytesUsed + allocatable;
+    return appender.segmentFreeBytes + pool.bytesUsed + allocatable;
   }
 
-  async #createOwner({ group, self, random }: PortContext): Promise<Owner> {
+  async #createOwner({ group, self, random }: PortContext): Promise<RecordOwner> {
     if (this.state.owners.size + this.#pendingOwnerCount >= groupsMax)
       throw tooManyGroupsError(this.directory);
     const id = this.#nextOwnerId++;
@@ -184,7 +184,7 @@ export class SharedStorage {
     }
     const owner = this.state.owners.get(id);
     ensures(() => owner !== undefined, 'file-12 a created owner is registered');
-    return owner as Owner;
+    return owner as RecordOwner;
   }
 
   /**
@@ -193,17 +193,17 @@ export class SharedStorage {
    * headers, so that the same copy is not detected again. The `moved` option clears the flags.
    */
   async #recordCopyStatus(): Promise<void> {
-    const { copied, options, groupSync, directory, context, state } = this.#components;
+    const { copied, options, appender, directory, context, state } = this.#components;
     if (copied !== 'files' && !options.moved) return;
     const isCopied = copied === 'files';
     const owners = [...state.owners.values()].filter((owner) => owner.copied !== isCopied);
     await this.#appendOwners(
-      owners.map(({ number, entry }) => ({ id: number, entry: { ...entry, copied: isCopied } })),
+      owners.map(({ id, entry }) => ({ id, entry: { ...entry, copied: isCopied } })),
     );
     if (!isCopied) return;
     await new Promise<void>((resolve, reject) => {
-      groupSync.renew(
-        () => planRenewal(directory, context, state),
+      appender.changeStoreId(
+        () => planStoreIdChange(directory, context, state),
         (error) => (error === undefined ? resolve() : reject(error)),
       );
     });
@@ -215,7 +215,7 @@ export class SharedStorage {
   ): Promise<void> {
     const records = entries.map(({ entry }): FileRecord => ({ kind: 'owner', owner: entry }));
     const ids = entries.map(({ id }) => id);
-    return this.appendAsync(buildAppendGroup(records, ids));
+    return this.appendAsync(buildWriteGroup(records, ids));
   }
 
   #fullError(reason: string): RslError {
@@ -235,7 +235,11 @@ function alreadyOpenError(directory: string, group: string): RslError {
   return new StorageError('RSL_STORAGE_LOCKED', `${directory}: ${problem}; ${advice}`);
 }
 
-function wrongReplicaError(directory: string, { group, replica }: Owner, self: number): RslError {
+function wrongReplicaError(
+  directory: string,
+  { group, replica }: RecordOwner,
+  self: number,
+): RslError {
   const problem = `the log of ${JSON.stringify(group)} belongs to replica ${replica}, not ${self}`;
   const advice = 'give each replica its own directory';
   return new StorageError('RSL_WRONG_STORE', `${directory}: ${problem}; ${advice}`);

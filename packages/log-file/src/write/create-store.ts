@@ -3,11 +3,11 @@ import fs from 'node:fs';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
 import type { PortContext, StoreId } from '@rsl/core/protocol';
-import { generateStoreId, unknownOrigin } from '@rsl/storage';
+import { generateStoreId, unknownFileId } from '@rsl/storage';
 import {
   type DirectoryListing,
   createIdentity,
-  draftFile,
+  tempFile,
   encodeIdentity,
   identityFile,
   replaceFile,
@@ -36,8 +36,8 @@ export async function createStore(
   const store = generateStoreId(context.random);
   const spare = spareFile(directory, 1);
   const { segmentBytes, writeBytesMax } = sizes;
-  const temp = draftFile(directory, 1);
-  const preallocate: FileTask = { kind: 'prepare', draft: temp, file: spare, bytes: segmentBytes };
+  const temp = tempFile(directory, 1);
+  const preallocate: FileTask = { kind: 'preallocate', temp, file: spare, bytes: segmentBytes };
   // Yield between steps, or other replica groups on this thread could hit their election timeouts.
   for (const _ of taskSteps(files, preallocate)) await yieldToEventLoop();
   const header = encodeSegmentHeader({
@@ -48,7 +48,7 @@ export async function createStore(
     size: segmentBytes,
     firstGroupNumber: 1,
     previousEnd: 0,
-    origin: unknownOrigin,
+    fileId: unknownFileId,
   });
   runTask(files, { kind: 'activate', spare, file: segmentFile(directory, 1), header });
   replaceFile(files, identityFile(directory), encodeIdentity(createIdentity(context, store)));

@@ -26,7 +26,7 @@ test('ignores a missing file that is no longer the active segment', async () => 
     directory,
     clock: testClock,
     activeFile: () => files.shift() ?? { file: current, inode: fs.statSync(current).ino },
-    drafts: () => [],
+    tempFiles: () => [],
     onPolled: () => (polls += 1),
     onFileMissing: (cause) => problems.push(cause),
   });

@@ -14,7 +14,7 @@ export interface DiskMonitorOptions {
   readonly clock: Clock;
   activeFile(this: void): ActiveFile;
   /** The files being preallocated. Their space is deducted only later, by `recordAllocation`. */
-  drafts(this: void): readonly string[];
+  tempFiles(this: void): readonly string[];
   onPolled(this: void): void;
   /** The active file was deleted or replaced, so further appends would be lost. */
   onFileMissing(this: void, cause: NodeJS.ErrnoException): void;
@@ -61,12 +61,12 @@ export class DiskMonitor {
   async #refresh(): Promise<void> {
     const allocatedBefore = this.#allocatedBytes;
     try {
-      const tempFiles = this.#options.drafts();
+      const tempFiles = this.#options.tempFiles();
       // Their space is added back below. They grow, so measure them before calling statfs.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const freeBytes = freeBytesOf(await fs.promises.statfs(this.#options.directory));
       // If a preallocation failed in the meantime, its file is gone and must not be added back.
-      const tempFilesExist = tempFiles.every((file) => this.#options.drafts().includes(file));
+      const tempFilesExist = tempFiles.every((file) => this.#options.tempFiles().includes(file));
       // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
       if (this.#allocatedBytes === allocatedBefore) {
         this.#freeBytes = freeBytes + (tempFilesExist ? tempBytes : 0);

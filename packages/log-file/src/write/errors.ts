@@ -3,7 +3,7 @@ import { ClosedError, OverloadedError, type RslError, StorageError } from '@rsl/
 import type { WriteBuffer } from './write-buffer.ts';
 
 /** The size limit for a single append. */
-export const groupBytesMax = 128 * 1024 * 1024;
+export const appendBytesMax = 128 * 1024 * 1024;
 
 export const diskFullAdvice = 'free up disk space, raise storeBytesMax, or truncate the log';
 
@@ -28,11 +28,11 @@ export function diskFullError(directory: string, cause: Error): RslError {
 }
 
 export function appendLimitError(bytes: number, waiting: number, waitingMax: number): RslError {
-  const isTooLarge = bytes > groupBytesMax;
+  const isTooLarge = bytes > appendBytesMax;
   const problem = isTooLarge
-    ? `an append of ${bytes} bytes exceeds the limit of ${groupBytesMax}`
+    ? `an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`
     : `${waiting} pending bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
-  const cause = new OverloadedError(isTooLarge ? 'groupBytesMax' : 'waitingBytesMax', problem);
+  const cause = new OverloadedError(isTooLarge ? 'appendBytesMax' : 'waitingBytesMax', problem);
   const advice = 'append less at a time or raise the limit, then restart';
   return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }

@@ -11,14 +11,14 @@ import {
 } from '../format/directory.ts';
 import { fileMissingError } from './errors.ts';
 import { createFileSystem, type FileSystem } from '../format/file-system.ts';
-import { GroupSync } from './group-sync.ts';
+import { Appender } from './appender.ts';
 import { supportsDirectIo } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import type { CopyStatus } from '@rsl/storage';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import type { ResolvedOptions } from '../options.ts';
-import { type SegmentRecoveryResult, recordOrigins, recoverSegments } from '../read/recover.ts';
+import { type SegmentRecoveryResult, recordFileIds, recoverSegments } from '../read/recover.ts';
 import { SegmentPool } from './segment-pool.ts';
 import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.ts';
 import { InlineWriter, ThreadWriter, type Writer } from './writer.ts';
@@ -54,7 +54,7 @@ export interface LogComponents<S extends SegmentCatalog> extends OpenLogContext<
   readonly pool: SegmentPool;
   readonly diskMonitor: DiskMonitor;
   readonly writer: Writer;
-  readonly groupSync: GroupSync;
+  readonly appender: Appender;
 }
 
 /** Creates and locks the directory, then calls `open`. Releases the lock if that fails. */
@@ -80,7 +80,7 @@ export async function openLogComponents<S extends SegmentCatalog>(
 ): Promise<LogComponents<S>> {
   const { directory, options, context, files } = setup;
   const listing = listDirectory(directory);
-  for (const file of listing.drafts) files.remove(file);
+  for (const file of listing.tempFiles) files.remove(file);
   const created = !listing.hasIdentity;
   // Check the identity file first, to avoid modifying another replica's log.
   const existing = created ? undefined : readIdentity(directory, context);
@@ -101,11 +101,11 @@ export async function openLogComponents<S extends SegmentCatalog>(
 export async function closeLogComponents<S extends SegmentCatalog>(
   components: LogComponents<S>,
 ): Promise<void> {
-  const { directory, diskMonitor, options, groupSync, writer } = components;
-  const hasFailed = groupSync.failure !== undefined;
+  const { directory, diskMonitor, options, appender, writer } = components;
+  const hasFailed = appender.failure !== undefined;
   diskMonitor.close();
   await writer.close();
-  groupSync.close();
+  appender.close();
   if (options.sync === 'none' && !hasFailed) await syncAndClearUnsyncedFlag(directory);
 }
 
@@ -129,7 +129,7 @@ function resolveCopyStatus(
   files: FileSystem,
 ): CopyStatus {
   if (moved) {
-    recordOrigins(copiedSegments.keys(), files);
+    recordFileIds(copiedSegments.keys(), files);
     return 'no';
   }
   const statuses = [...copiedSegments.values()];
@@ -147,10 +147,10 @@ function createComponents<S extends SegmentCatalog>(
   const diskMonitor = new DiskMonitor({
     directory,
     clock,
-    activeFile: () => groupSync.activeFile,
-    drafts: () => pool.drafts,
-    onPolled: () => groupSync.onSpaceAvailable(),
-    onFileMissing: (cause) => groupSync.fail(fileMissingError(groupSync.activeFile.file, cause)),
+    activeFile: () => appender.activeFile,
+    tempFiles: () => pool.tempFiles,
+    onPolled: () => appender.onSpaceAvailable(),
+    onFileMissing: (cause) => appender.fail(fileMissingError(appender.activeFile.file, cause)),
   });
   const isThread = options.sync === 'thread';
   const writer =
@@ -176,10 +176,10 @@ function createComponents<S extends SegmentCatalog>(
     else diskMonitor.pollIfDue();
     setup.onWritten?.();
   };
-  const groupSync: GroupSync = new GroupSync(
+  const appender: Appender = new Appender(
     { ...options, directory, isDirect, writeImmediately: isThread },
     { state, files, writer, pool, clock, random, onProgress },
     isSyncMarkerNeeded,
   );
-  return { ...setup, state, pool, diskMonitor, writer, groupSync };
+  return { ...setup, state, pool, diskMonitor, writer, appender };
 }

@@ -3,7 +3,7 @@
  * is allocated up front, a full disk is detected before any part of an append is written.
  */
 import type { Logger } from '@rsl/core';
-import { draftFile, spareFile } from '../format/directory.ts';
+import { tempFile, spareFile } from '../format/directory.ts';
 import type { Segment } from '../read/segment.ts';
 import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
 import type { IoCallback, Writer } from './writer.ts';
@@ -31,7 +31,7 @@ export interface SegmentPoolOptions {
 }
 
 /** Receives either an error or the path of a spare. */
-export type ReserveCallback = (error: NodeJS.ErrnoException | undefined, spare?: string) => void;
+export type AcquireCallback = (error: NodeJS.ErrnoException | undefined, spare?: string) => void;
 
 export class SegmentPool {
   readonly #options: SegmentPoolOptions;
@@ -59,7 +59,7 @@ export class SegmentPool {
   }
 
   /** The files being preallocated. */
-  get drafts(): readonly string[] {
+  get tempFiles(): readonly string[] {
     return [...this.#tempFiles];
   }
 
@@ -96,7 +96,7 @@ export class SegmentPool {
   }
 
   /** Hands the caller a file of this size, allocating one if necessary. */
-  reserve(bytes: number, done: ReserveCallback): void {
+  acquire(bytes: number, done: AcquireCallback): void {
     if (bytes !== this.#options.segmentBytes) {
       this.#allocate(bytes, done);
       return;
@@ -109,7 +109,7 @@ export class SegmentPool {
     }
     this.#waiter = (error) => {
       if (error !== undefined && !this.hasSpare) done(error);
-      else this.reserve(bytes, done);
+      else this.acquire(bytes, done);
     };
     this.preallocate();
   }
@@ -133,7 +133,7 @@ export class SegmentPool {
     });
   }
 
-  #allocate(bytes: number, done: ReserveCallback): void {
+  #allocate(bytes: number, done: AcquireCallback): void {
     if (bytes > this.remainingQuotaBytes - this.#allocatingBytes) {
       const text = `another ${bytes} bytes exceed storeBytesMax, ${this.#options.storeBytesMax}`;
       queueMicrotask(() => done(Object.assign(new Error(text), { code: 'ENOSPC' })));
@@ -142,10 +142,10 @@ export class SegmentPool {
     const n = this.#nextFileNumber++;
     const { directory, isDirect } = this.#options;
     const file = spareFile(directory, n);
-    const temp = draftFile(directory, n);
+    const temp = tempFile(directory, n);
     this.#allocatingBytes += bytes;
     this.#tempFiles.add(temp);
-    this.#writer.run({ kind: 'prepare', draft: temp, file, bytes, isDirect }, (error) => {
+    this.#writer.run({ kind: 'preallocate', temp, file, bytes, isDirect }, (error) => {
       this.#allocatingBytes -= bytes;
       this.#tempFiles.delete(temp);
       if (error === undefined) this.#options.onAllocated(bytes);

@@ -2,13 +2,13 @@
 import fs from 'node:fs';
 import type { RslError } from '@rsl/core';
 import type { Random } from '@rsl/core/protocol';
-import { roundUp, unknownOrigin } from '@rsl/storage';
+import { roundUp, unknownFileId } from '@rsl/storage';
 import { isDiskFullCode, segmentFile } from '../format/directory.ts';
 import { fileOperationError, diskFullError } from './errors.ts';
 import type { FileSystem } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import type { ActiveFile } from './disk-monitor.ts';
-import { blockBytes, type EncodedGroup } from '../format/record.ts';
+import { blockBytes, type WriteGroup } from '../format/record.ts';
 import { Segment } from '../read/segment.ts';
 import type { SegmentHeader } from '../format/segment-header.ts';
 import type { SegmentPool } from './segment-pool.ts';
@@ -30,9 +30,9 @@ export interface SegmentRotatorContext {
 
 /** Exactly one of these is called, possibly synchronously. */
 export interface RotationCallbacks {
-  onRotated(this: void, segment: Segment, carryOver: EncodedGroup): void;
+  onRotated(this: void, segment: Segment, carryOver: WriteGroup): void;
   /** The log is unchanged, and remains usable. */
-  onRefused(this: void, error: RslError): void;
+  onDiskFull(this: void, error: RslError): void;
   onFailed(this: void, error: RslError): void;
 }
 
@@ -77,12 +77,12 @@ export class SegmentRotator {
       size: Math.max(segmentBytes, neededBytes + reservedBytes),
       firstGroupNumber: state.nextGroupNumber,
       previousEnd: previous.end,
-      origin: unknownOrigin,
+      fileId: unknownFileId,
     };
-    pool.reserve(header.size, (error, spare) => {
+    pool.acquire(header.size, (error, spare) => {
       if (spare !== undefined) return this.#activate(spare, header, carryOver, callbacks);
       const cause: NodeJS.ErrnoException = error ?? new Error('no spare file is available');
-      if (isDiskFullCode(cause.code)) callbacks.onRefused(diskFullError(directory, cause));
+      if (isDiskFullCode(cause.code)) callbacks.onDiskFull(diskFullError(directory, cause));
       else callbacks.onFailed(fileOperationError(directory, cause));
     });
   }
@@ -90,7 +90,7 @@ export class SegmentRotator {
   #activate(
     spare: string,
     header: SegmentHeader,
-    carryOver: EncodedGroup,
+    carryOver: WriteGroup,
     callbacks: RotationCallbacks,
   ): void {
     const { files, pool } = this.#context;

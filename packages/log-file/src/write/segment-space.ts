@@ -24,13 +24,13 @@ export class SegmentSpace {
   }
 
   fits(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
-    if (this.#state.isFormerIncarnation(buffer.segment)) return false;
+    if (this.#state.hasOldStoreId(buffer.segment)) return false;
     return buffer.fits(bytes, this.reservedBytes(isMarker));
   }
 
   /** Like `fits`, but for an empty buffer and ignoring the buffer's size. */
   fitsInSegment(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
-    if (this.#state.isFormerIncarnation(buffer.segment)) return false;
+    if (this.#state.hasOldStoreId(buffer.segment)) return false;
     return buffer.start + bytes + this.reservedBytes(isMarker) <= buffer.segment.size;
   }
 
@@ -49,7 +49,7 @@ export class SegmentSpace {
 
   /** The space left after all pending appends; negative if they need another segment. */
   remainingBytes({ segment, start, usedBytes }: WriteBuffer, queuedBytes: number): number {
-    if (this.#state.isFormerIncarnation(segment)) return -queuedBytes;
+    if (this.#state.hasOldStoreId(segment)) return -queuedBytes;
     return segment.size - this.reservedBytes(false) - start - usedBytes - queuedBytes;
   }
 }

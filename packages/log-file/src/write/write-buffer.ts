@@ -3,8 +3,8 @@ import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
-import type { EncodedGroup, GroupHeader, StoredGroupHeader } from '../format/record.ts';
-import { blockBytes, encodeGroup, readGroupHeader, sealGroup } from '../format/record.ts';
+import type { WriteGroup, WriteGroupFields, WriteGroupHeader } from '../format/record.ts';
+import { blockBytes, encodeWriteGroup, readGroupHeader, sealWriteGroup } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 
 export type AppendCallback = (error?: RslError) => void;
@@ -19,7 +19,7 @@ export class WriteBuffer {
   usedBytes = 0;
   /** Called once this write is durable. */
   callbacks: AppendCallback[] = [];
-  /** This write's share of `GroupSync.waitingBytes`. */
+  /** This write's share of `Appender.waitingBytes`. */
   waitingBytes = 0;
   /** True if the write holds data, so that a later write must confirm that it was synced. */
   needsSyncMarker = false;
@@ -67,12 +67,12 @@ export class WriteBuffer {
   }
 
   add(
-    writeGroup: EncodedGroup,
-    fields: Omit<GroupHeader, 'offset' | 'syncedSegment' | 'syncedOffset'>,
+    writeGroup: WriteGroup,
+    fields: Omit<WriteGroupFields, 'offset' | 'syncedSegment' | 'syncedOffset'>,
   ): void {
     requires(() => this.fits(writeGroup.bytes), 'file-7 an added group fits the buffer');
     this.#sealLast(this.usedBytes);
-    encodeGroup(this.memory, this.usedBytes, writeGroup, {
+    encodeWriteGroup(this.memory, this.usedBytes, writeGroup, {
       ...fields,
       offset: this.start + this.usedBytes,
       // Writes never overlap, so everything before `start` is synced by the time this one begins.
@@ -97,14 +97,14 @@ export class WriteBuffer {
 
   #sealLast(end: number): void {
     if (this.#lastGroupAt < 0) return;
-    sealGroup(this.memory, this.#lastGroupAt, end - this.#lastGroupAt, this.segment.seed);
+    sealWriteGroup(this.memory, this.#lastGroupAt, end - this.#lastGroupAt, this.segment.seed);
   }
 
   /** Parses the write groups in a sealed buffer, as recovery would. */
-  *groups(): Generator<{ readonly at: number; readonly header: StoredGroupHeader }> {
+  *writeGroups(): Generator<{ readonly at: number; readonly header: WriteGroupHeader }> {
     for (let at = 0; at < this.usedBytes; ) {
       const { seed } = this.segment;
-      const header = readGroupHeader(this.memory, at, this.start + at, seed) as StoredGroupHeader;
+      const header = readGroupHeader(this.memory, at, this.start + at, seed) as WriteGroupHeader;
       yield { at, header };
       at += header.length;
     }

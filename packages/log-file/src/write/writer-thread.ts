@@ -30,7 +30,7 @@ for (;;) {
   const nextDeleteMs = deleter.runDueStep();
   const [task] = tasks;
   isIdle &&= writtenBytes === 0;
-  if (task !== undefined && task.kind !== 'prepare') stepTask();
+  if (task !== undefined && task.kind !== 'preallocate') stepTask();
   else if (writtenBytes > 0) {
     preallocationDueBytes = task === undefined ? 0 : preallocationDueBytes + 2 * writtenBytes;
     for (
@@ -86,7 +86,7 @@ function stepTask(): void {
 
 function* stepsOf(task: FileTask): Generator<void> {
   // Free deleted files' space first, so that throttling does not increase the log's disk usage.
-  if (task.kind === 'prepare') deleter.freeNow(task.bytes);
+  if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
   if (task.kind !== 'retire' || task.spare !== undefined) yield* taskSteps(files, task);
   else deleter.deleteFile(task.file, () => runTask(files, task));
 }

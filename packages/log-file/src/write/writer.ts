@@ -42,7 +42,7 @@ export class InlineWriter implements Writer {
   }
 
   run(task: FileTask, done: IoCallback): void {
-    if (task.kind !== 'prepare')
+    if (task.kind !== 'preallocate')
       return attempt(() => runTask(this.#files, task), deferCallback(done));
     // One step per event loop iteration: zero-filling 64 MiB at once would block for too long.
     this.#finishPreallocation();

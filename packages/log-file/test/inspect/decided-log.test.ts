@@ -1,9 +1,9 @@
-/** Tests `decidedLog`, which reads the decided values of a log without opening it. */
+/** Tests `openDecidedLog`, which reads the decided values of a log without opening it. */
 import fs from 'node:fs';
 import type { LogRecord, Value } from '@rsl/core/protocol';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { decidedLog } from '../../src/inspect/index.ts';
+import { openDecidedLog } from '../../src/inspect/index.ts';
 import { CrashFileSystem } from '../crash-file-system.ts';
 import { historyArbitrary, HistoryRunner } from '../properties/history.ts';
 import { propertyTimeoutMs, runParameters } from '../properties/runs.ts';
@@ -23,7 +23,7 @@ const decidedThroughRecord = (slot: number): LogRecord => ({ kind: 'decided-thro
 /** Returns the values as `slot: hex` strings, and checks that the directory is unchanged. */
 async function readDecided(directory: string, from = 1, to?: number): Promise<string[]> {
   const before = fingerprintDirectory(directory);
-  const log = await decidedLog(directory);
+  const log = await openDecidedLog(directory);
   const lines: string[] = [];
   await log.read(from, to ?? log.decidedThrough, async (slot, value) => {
     await Promise.resolve();
@@ -45,12 +45,12 @@ const formatLine = (slot: number, { bytes }: Value): string =>
 const lineOf = (record: LogRecord): string =>
   formatLine((record as { slot: number }).slot, valueOf(record));
 
-describe('decidedLog', () => {
+describe('openDecidedLog', () => {
   test('ends at the last slot known to be decided', async () => {
     const votes = range(1, 6).map((slot) => vote(slot));
     const directory = await createClosedLog(votes, [decidedThroughRecord(4)]);
     expect(await readDecided(directory)).toEqual(votes.slice(0, 4).map(lineOf));
-    const log = await decidedLog(directory);
+    const log = await openDecidedLog(directory);
     expect(log).toMatchObject({ name: 'test', replica: 1, firstSlot: 1, decidedThrough: 4 });
     await expect(log.read(1, 5, () => {})).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   });
@@ -93,12 +93,12 @@ describe('decidedLog', () => {
       const offset = bytes.indexOf(valueOf(corrupted).bytes);
       bytes[offset] = (bytes[offset] as number) ^ 1;
     });
-    await expect(decidedLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+    await expect(openDecidedLog(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
   });
 
   test('rejects a read of slots that disappeared after the scan', async () => {
     const directory = await createClosedLog([vote(1), vote(2), decidedThroughRecord(2)]);
-    const log = await decidedLog(directory);
+    const log = await openDecidedLog(directory);
     const other = await createClosedLog([vote(3), decidedThroughRecord(2)]);
     fs.copyFileSync(segmentPath(other), segmentPath(directory));
     fs.copyFileSync(`${other}/identity`, `${directory}/identity`);
@@ -114,8 +114,8 @@ describe('decidedLog', () => {
       await append(log, [vote(1), vote(2), decidedThroughRecord(2)]);
       await log.close();
     }
-    await expect(decidedLog(directory)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
-    const log = await decidedLog(directory, { group: 'b' });
+    await expect(openDecidedLog(directory)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+    const log = await openDecidedLog(directory, { group: 'b' });
     const slots: number[] = [];
     await log.read(1, log.decidedThrough, (slot) => void slots.push(slot));
     expect(slots).toEqual([1, 2]);
@@ -133,7 +133,7 @@ test(
         await runner.open();
         for (const action of actions) await runner.run(action);
         await runner.close();
-        const inspected = await decidedLog(directory).catch(() => undefined);
+        const inspected = await openDecidedLog(directory).catch(() => undefined);
         if (inspected === undefined) return;
         const lines: string[] = [];
         const { firstSlot, decidedThrough } = inspected;

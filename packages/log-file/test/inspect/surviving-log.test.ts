@@ -1,7 +1,7 @@
-/** Tests `survivingLog`, which salvages a replica's log after a permanent loss of quorum. */
+/** Tests `openSurvivorLog`, which salvages a replica's log after a permanent loss of quorum. */
 import { type LogRecord, type Membership, type Slot, sealStop } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
-import { survivingLog } from '../../src/inspect/index.ts';
+import { openSurvivorLog } from '../../src/inspect/index.ts';
 import { openAndRecover, append, decidedRecord, range, vote } from '../fixture.ts';
 import { createClosedLog, fingerprintDirectory } from './fixture.ts';
 
@@ -37,21 +37,21 @@ const votes = (from: Slot, to: Slot): LogRecord[] => range(from, to).map((slot) 
 /** Returns `[knownThrough, decidedThrough, omittedSlots]` for a log with these records. */
 async function salvage(
   records: readonly LogRecord[],
-  options?: Parameters<typeof survivingLog>[1],
+  options?: Parameters<typeof openSurvivorLog>[1],
 ): Promise<readonly number[]> {
-  const { decidedThrough, knownThrough, omittedSlots } = await survivingLog(
+  const { decidedThrough, knownThrough, omittedSlots } = await openSurvivorLog(
     await createClosedLog(records),
     options,
   );
   return [knownThrough, decidedThrough, omittedSlots];
 }
 
-describe('survivingLog', () => {
+describe('openSurvivorLog', () => {
   test('includes the newest vote of each slot after the last known decision', async () => {
     const late = vote(6, 9);
     const directory = await createClosedLog([...votes(1, 6), decidedThroughRecord(4)], [late]);
     const before = fingerprintDirectory(directory);
-    const log = await survivingLog(directory);
+    const log = await openSurvivorLog(directory);
     expect(log).toMatchObject({ knownThrough: 4, decidedThrough: 6, omittedSlots: 0 });
     const checksums: number[] = [];
     await log.read(5, 6, (_, { checksum }) => void checksums.push(checksum));
@@ -98,7 +98,7 @@ describe('survivingLog', () => {
     const log = [...votes(1, 3), decidedThroughRecord(3), ...votes(8, 9)];
     const snapshot = { slot: 7, membership: membership(1, 1) };
     expect(await salvage(log, { snapshot })).toEqual([7, 9, 0]);
-    const surviving = await survivingLog(await createClosedLog(log), { snapshot });
+    const surviving = await openSurvivorLog(await createClosedLog(log), { snapshot });
     await expect(surviving.read(3, 9, () => {})).rejects.toMatchObject({
       code: 'RSL_LOG_TRUNCATED',
     });
@@ -113,6 +113,6 @@ describe('survivingLog', () => {
     await log.renew();
     await append(log, [{ kind: 'start', count: 2, nonce: 7 }]);
     await log.close();
-    expect(await survivingLog(directory)).toMatchObject({ knownThrough: 3, decidedThrough: 5 });
+    expect(await openSurvivorLog(directory)).toMatchObject({ knownThrough: 3, decidedThrough: 5 });
   });
 });

@@ -2,9 +2,9 @@
 import { expect, test } from 'vitest';
 import { byteViewOf } from '@rsl/storage';
 import {
-  encodeGroup,
+  encodeWriteGroup,
   groupHeaderBytes,
-  buildAppendGroup,
+  buildWriteGroup,
   recordHeaderBytes,
 } from '../../src/format/record.ts';
 import { decodeOwner, encodeOwner, type OwnerEntry } from '../../src/format/shared-record.ts';
@@ -21,7 +21,7 @@ const entry: OwnerEntry = {
 const ballot = { configuration: 1, round: 5, proposer: 2 };
 
 test('encodes shared-log records as the golden bytes', () => {
-  const group = buildAppendGroup(
+  const group = buildWriteGroup(
     [
       vote(4, 3, 2),
       { kind: 'owner', owner: entry },
@@ -40,7 +40,7 @@ test('encodes shared-log records as the golden bytes', () => {
     firstSlot: 1,
     oldestNeededSegment: 1,
   };
-  encodeGroup(memory, 0, group, { ...header, isCarryOver: false, offset: 0 });
+  encodeWriteGroup(memory, 0, group, { ...header, isCarryOver: false, offset: 0 });
   const headers = Array.from({ length: 5 }, (_, i) => {
     const offset = groupHeaderBytes + i * recordHeaderBytes;
     return Buffer.from(memory.bytes.subarray(offset, offset + recordHeaderBytes)).toString('hex');

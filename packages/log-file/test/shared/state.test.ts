@@ -8,7 +8,7 @@ import { createFileSystem } from '../../src/format/file-system.ts';
 import { lockDirectory } from '@rsl/storage/directory-lock';
 import { openLogComponents } from '../../src/write/log-components.ts';
 import { resolveOptions } from '../../src/options.ts';
-import { type EncodedGroup, buildAppendGroup } from '../../src/format/record.ts';
+import { type WriteGroup, buildWriteGroup } from '../../src/format/record.ts';
 import { SharedLogState } from '../../src/shared/shared-log-state.ts';
 import { createContext, KiB, range, smallOptions, createTempDirectory, vote } from '../fixture.ts';
 
@@ -28,16 +28,16 @@ async function openComponents(directory: string) {
     await lock.release();
     throw error;
   });
-  const { groupSync, state } = components;
-  const append = (group: EncodedGroup) =>
+  const { appender, state } = components;
+  const append = (group: WriteGroup) =>
     new Promise<void>((resolve, reject) => {
-      groupSync.append(group, (error) => (error === undefined ? resolve() : reject(error)));
+      appender.append(group, (error) => (error === undefined ? resolve() : reject(error)));
     });
   const close = async () => {
-    await groupSync.drain();
+    await appender.drain();
     components.diskMonitor.close();
     await components.writer.close();
-    groupSync.close();
+    appender.close();
     await lock.release();
   };
   return { state, append, close };
@@ -64,13 +64,13 @@ function corruptValue(directory: string, record: LogRecord): void {
 test('retains a segment with a lost value until the loss is copied forward (S3)', async () => {
   const directory = createTempDirectory();
   const first = await openComponents(directory);
-  await first.append(buildAppendGroup([{ kind: 'owner', owner: entry }], 1));
-  await first.append(buildAppendGroup([vote(1, 1, 300)], 1));
+  await first.append(buildWriteGroup([{ kind: 'owner', owner: entry }], 1));
+  await first.append(buildWriteGroup([vote(1, 1, 300)], 1));
   for (const slot of range(10, 20))
-    await first.append(buildAppendGroup([vote(slot, 1, 9 * KiB)], 1));
+    await first.append(buildWriteGroup([vote(slot, 1, 9 * KiB)], 1));
   // Supersede all other votes in the first segment.
   for (const slot of range(10, 20))
-    await first.append(buildAppendGroup([vote(slot, 2, 9 * KiB)], 1));
+    await first.append(buildWriteGroup([vote(slot, 2, 9 * KiB)], 1));
   await first.close();
   corruptValue(directory, vote(1, 1, 300));
   const reopened = await openComponents(directory);
@@ -85,8 +85,8 @@ test('retains a segment with a lost value until the loss is copied forward (S3)'
 test('treats a record with an unknown owner as corruption (S6)', async () => {
   const directory = createTempDirectory();
   const first = await openComponents(directory);
-  await first.append(buildAppendGroup([{ kind: 'owner', owner: entry }], 1));
-  await first.append(buildAppendGroup([vote(1)], 9));
+  await first.append(buildWriteGroup([{ kind: 'owner', owner: entry }], 1));
+  await first.append(buildWriteGroup([vote(1)], 9));
   await first.close();
   await expect(openComponents(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });
@@ -94,8 +94,8 @@ test('treats a record with an unknown owner as corruption (S6)', async () => {
 test('treats an owner number reused by another group as corruption (S8)', async () => {
   const directory = createTempDirectory();
   const first = await openComponents(directory);
-  await first.append(buildAppendGroup([{ kind: 'owner', owner: entry }], 1));
-  await first.append(buildAppendGroup([{ kind: 'owner', owner: { ...entry, group: 'b' } }], 1));
+  await first.append(buildWriteGroup([{ kind: 'owner', owner: entry }], 1));
+  await first.append(buildWriteGroup([{ kind: 'owner', owner: { ...entry, group: 'b' } }], 1));
   await first.close();
   await expect(openComponents(directory)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
 });

@@ -2,10 +2,10 @@
  * Offline tools for the snapshots and log of a stopped replica: replay and restore from backup.
  *
  * ```ts
- * import { decidedLog } from '@rsl/log-file/inspect';
+ * import { openDecidedLog } from '@rsl/log-file/inspect';
  * import { replay } from '@rsl/snapshot/offline';
  *
- * const log = await decidedLog('data/1/log');
+ * const log = await openDecidedLog('data/1/log');
  * const snapshots = 'data/1/snapshots';
  * const { slot } = await replay({ log, snapshots, stateMachine, through: 4_711 });
  * ```

@@ -27,7 +27,7 @@ import { writeSnapshot } from './write-snapshot.ts';
 export interface ReplayOptions {
   /** A new state machine that has executed nothing. It holds the replayed state afterwards. */
   readonly stateMachine: StateMachine;
-  /** The result of `decidedLog(directory)` from `@rsl/log-file/inspect`. */
+  /** The result of `openDecidedLog(directory)` from `@rsl/log-file/inspect`. */
   readonly log: DecidedLog;
   /** The replica's snapshot directory. If omitted, the log must start at slot 1. */
   readonly snapshots?: string;

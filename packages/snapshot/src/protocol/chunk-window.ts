@@ -21,7 +21,7 @@ interface PendingRequest {
 }
 
 export class ChunkWindow {
-  readonly bytes: number;
+  readonly totalBytes: number;
   readonly #chunkBytes: number;
   readonly #windowBytes: number;
   readonly #pending = new Map<number, PendingRequest>();
@@ -36,7 +36,7 @@ export class ChunkWindow {
   /** The download resumes at `offset`: the bytes before it are already written. */
   constructor(bytes: number, offset: number, sizes: { chunkBytes: number; windowChunks: number }) {
     requires(() => offset <= bytes, 'fetch-1 a copy resumes within the snapshot');
-    this.bytes = bytes;
+    this.totalBytes = bytes;
     this.#chunkBytes = sizes.chunkBytes;
     this.#windowBytes = sizes.chunkBytes * sizes.windowChunks;
     this.#requested = offset;
@@ -54,7 +54,7 @@ export class ChunkWindow {
   }
 
   get isComplete(): boolean {
-    return this.#written === this.bytes;
+    return this.#written === this.totalBytes;
   }
 
   get hasPendingRequests(): boolean {
@@ -70,7 +70,7 @@ export class ChunkWindow {
   requestNext(nowMs: number): ChunkRange[] {
     const ranges: ChunkRange[] = [];
     for (;;) {
-      const bytes = Math.min(this.#chunkBytes, this.bytes - this.#requested);
+      const bytes = Math.min(this.#chunkBytes, this.totalBytes - this.#requested);
       if (bytes === 0 || this.inFlightBytes + bytes > this.#windowBytes) break;
       ranges.push(this.#request(this.#requested, bytes, nowMs));
       this.#requested += bytes;

@@ -44,7 +44,7 @@ export class LogSizeIndex {
   }
 
   /** The lowest slot such that slots from it to `through` fit in `bytesMax`. 0 if all slots fit. */
-  firstWithin(bytesMax: number, through: Slot): Slot {
+  firstSlotWithin(bytesMax: number, through: Slot): Slot {
     const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;
     if (endBytes <= bytesMax) return 0;
     const startSample = this.#samples.find(({ bytes }) => endBytes - bytes <= bytesMax);

@@ -85,7 +85,7 @@ export class SnapshotFetcher {
   }
 
   /** Copies a snapshot that covers `neededSlot` without installing it. Undefined cancels. */
-  fetchForStore(neededSlot: Slot | undefined, nowMs: number, out: SnapshotOutbox): void {
+  fetchWithoutInstalling(neededSlot: Slot | undefined, nowMs: number, out: SnapshotOutbox): void {
     if (neededSlot !== undefined) {
       if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
     } else if (this.#target.goal?.purpose === 'store') this.#cancel(nowMs, out);

@@ -256,10 +256,11 @@ export class SnapshotLayer implements Protocol {
     const { copyAfterBytes, copyAfterSlots } = this.#options;
     const { executedThrough: through, role } = this.#inner.view;
     const bySlots = copyAfterSlots > 0 ? through - copyAfterSlots + 1 : 0;
-    const byBytes = copyAfterBytes > 0 ? this.#logSizes.firstWithin(copyAfterBytes, through) : 0;
+    const byBytes =
+      copyAfterBytes > 0 ? this.#logSizes.firstSlotWithin(copyAfterBytes, through) : 0;
     const neededSlot = Math.max(bySlots, byBytes);
     const isStale = newest < neededSlot && role === 'phase2';
-    this.#fetcher.fetchForStore(isStale ? neededSlot : undefined, nowMs, this.#out);
+    this.#fetcher.fetchWithoutInstalling(isStale ? neededSlot : undefined, nowMs, this.#out);
   }
 
   #peers(): Set<ReplicaId> {

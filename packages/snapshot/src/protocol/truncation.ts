@@ -10,7 +10,7 @@ export interface RetentionState {
   /** The slots of snapshots that peers are copying or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
-  readonly logSizes: Pick<LogSizeIndex, 'firstWithin'>;
+  readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
 }
 
 type Options = Pick<
@@ -35,7 +35,7 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
   const newest = snapshots[0];
   if (newest === undefined) return 0;
   const firstSlotUnderLimits = (slotsMax: number, bytesMax: number): Slot =>
-    Math.max(newest + 1 - slotsMax, logSizes.firstWithin(bytesMax, newest));
+    Math.max(newest + 1 - slotsMax, logSizes.firstSlotWithin(bytesMax, newest));
   const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
   const desired = Math.min(firstForFollowers, oldestSpare + 1, ...pinned.map((slot) => slot + 1));

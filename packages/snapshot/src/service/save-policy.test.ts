@@ -48,9 +48,9 @@ describe('save triggers', () => {
     }
     const late = createPolicy(options);
     late.onExecuted(40, 10, 1_040);
-    expect([late.isComparisonSlot(40), late.isDue]).toEqual([true, true]);
+    expect([late.isStateComparisonSlot(40), late.isDue]).toEqual([true, true]);
     late.onExecuted(41, 10, 1_041);
-    expect([late.isComparisonSlot(41), late.isDue]).toEqual([false, false]);
+    expect([late.isStateComparisonSlot(41), late.isDue]).toEqual([false, false]);
     late.setPaused(true);
     late.onExecuted(80, 10, 1_080);
     expect(late.isDue).toBe(false);
@@ -85,7 +85,7 @@ describe('save triggers', () => {
 
   test('a missing snapshot makes a save due immediately, unless saving is paused', () => {
     const policy = createPolicy({});
-    policy.markMissing();
+    policy.markSnapshotMissing();
     expect(policy.isDue).toBe(true);
     policy.setPaused(true);
     expect(policy.isDue).toBe(false);

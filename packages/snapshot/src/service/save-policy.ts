@@ -97,14 +97,14 @@ export class SavePolicy {
     this.#slotTrigger.advance(slot);
     this.#timeTrigger.advance(timeMs);
     this.#bytesSinceSave += bytes;
-    this.#isAtStateComparisonSlot = this.isComparisonSlot(slot);
+    this.#isAtStateComparisonSlot = this.isStateComparisonSlot(slot);
   }
 
   /**
    * Whether members save at this slot in order to compare their states. A member skips the slot if
    * it is already saving, has paused saving, or is a `followersOnly` leader.
    */
-  isComparisonSlot(slot: Slot): boolean {
+  isStateComparisonSlot(slot: Slot): boolean {
     const { compareEverySlots: interval } = this.#options;
     return interval > 0 && slot % interval === 0;
   }
@@ -124,7 +124,7 @@ export class SavePolicy {
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
   }
 
-  markMissing(): void {
+  markSnapshotMissing(): void {
     this.#isSnapshotMissing = true;
   }
 

@@ -37,7 +37,7 @@ export interface SnapshotSaverContext {
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
   /** Called after a save at a multiple of `compareEverySlots`, where members compare digests. */
-  readonly onComparisonSnapshot: (meta: SnapshotMeta) => void;
+  readonly onSavedForComparison: (meta: SnapshotMeta) => void;
   /** Stops the replica after an unexpected error. */
   readonly fail: (error: Error) => void;
 }
@@ -123,7 +123,7 @@ export class SnapshotSaver {
     const { clock, catalog, policy, state } = this.#context;
     const { executedThrough: slot, timeMs } = state;
     const existing = catalog.findBySlot(slot);
-    const shouldCompare = policy.isComparisonSlot(slot) && state.isComparable;
+    const shouldCompare = policy.isStateComparisonSlot(slot) && state.isComparable;
     policy.onSaved(slot, timeMs);
     this.#isAborted = false;
     this.#isRequestedSave = waiters.length > 0;
@@ -134,7 +134,7 @@ export class SnapshotSaver {
       if (existing === undefined) {
         this.#reportSaved(meta, location, clock.nowMs() - startMs);
         // Only a new save is compared: an existing snapshot may have been downloaded from a peer.
-        if (shouldCompare) this.#context.onComparisonSnapshot(meta);
+        if (shouldCompare) this.#context.onSavedForComparison(meta);
       }
       for (const { resolve } of waiters) resolve({ meta, location });
     } catch (cause) {
@@ -181,7 +181,7 @@ export class SnapshotSaver {
   /** A failed save is not fatal: the older snapshots and the log after them remain. */
   #onFailure(slot: number, error: Error, waiters: readonly Waiter[]): void {
     const { clock, logger, policy, saveRetryMs, reporter } = this.#context;
-    policy.markMissing();
+    policy.markSnapshotMissing();
     if (error === saveAbortedError) {
       this.#waiters.unshift(...waiters);
       return;

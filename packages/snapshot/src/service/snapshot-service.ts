@@ -187,7 +187,7 @@ export class SnapshotService implements ApplicationLayer {
       clock,
       logger,
       reporter,
-      onComparisonSnapshot: ({ digest, layout, slot }) =>
+      onSavedForComparison: ({ digest, layout, slot }) =>
         this.#respond({ kind: 'state-digest', slot, layout, digest }),
       fail: (error) => replica.fail(error),
     });
@@ -238,7 +238,7 @@ export class SnapshotService implements ApplicationLayer {
     const { group: from } = membership;
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
     // A restored backup has no membership and cannot be served, so save a regular snapshot.
-    this.#policy.markMissing();
+    this.#policy.markSnapshotMissing();
   }
 
   async #handleQueued(request: Exclude<SnapshotRequest, ImmediateRequest>): Promise<void> {
@@ -311,7 +311,7 @@ export class SnapshotService implements ApplicationLayer {
     // An older snapshot may be gone because retention just deleted it. The newest never is.
     else if (isNewest) await catalog.onLost(meta);
     if (!isNewest) return;
-    this.#policy.markMissing();
+    this.#policy.markSnapshotMissing();
     this.#startedComponents.saver.saveIfDue();
   }
 

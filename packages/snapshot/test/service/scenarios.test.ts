@@ -237,7 +237,7 @@ describe('operator control', () => {
     ]);
   });
 
-  test('everyBytes and everyMs trigger saves by executed bytes and by replicated time', async () => {
+  test('everyBytes and everyMs trigger saves by bytes and by replicated time', async () => {
     const byBytes = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
       everyBytes: 1_000,
       keep: 9,

@@ -75,7 +75,7 @@ test('backs off after each failed campaign, up to a limit', () => {
   expect(measureWait(election)).toBe(300);
   election.onElected();
   expect(measureWait(election)).toBe(300);
-  election.onPromised(1_000);
+  election.extendCampaignDeadline(1_000);
   expect([1_299, 1_300].map((ms) => election.isDue(ms))).toEqual([false, true]);
 });
 

@@ -72,13 +72,13 @@ export class Election {
   /** Backs off exponentially, because promises on slow disks can take longer than the timeout. */
   onCampaignStarted(nowMs: number): void {
     this.#campaigns = Math.min(campaignsMax, this.#campaigns + 1);
-    this.onPromised(nowMs);
+    this.extendCampaignDeadline(nowMs);
     const waitMsMax = 2 ** campaignsMax * this.#options.timings.electionTimeoutMsMin;
     ensures(() => this.#deadlineMs - nowMs <= waitMsMax, 'elect-3 the backoff is bounded (L6)');
   }
 
   /** Restarts the wait for promises, for example because a 1b has arrived. */
-  onPromised(nowMs: number): void {
+  extendCampaignDeadline(nowMs: number): void {
     const factor = 2 ** Math.max(0, this.#campaigns - 1);
     this.#deadlineMs =
       nowMs + factor * this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);

@@ -28,7 +28,7 @@ function createFixture(
     ballot: ownBallot,
     base: 6,
     learnStalledMs: (nowMs: number) => nowMs - learnedAtMs,
-    ownOutstandingMs: (nowMs: number) => nowMs - ownSinceMs,
+    localLogStalledMs: (nowMs: number) => nowMs - ownSinceMs,
     transferCandidates: () => [...followers],
   };
   const transfer = new LeadershipTransfer(leader as unknown as Proposer, stallMs);

@@ -31,7 +31,7 @@ export class LeadershipTransfer {
 
   /** Called on the leader only. */
   onTick(isDiskFull: boolean, nowMs: number, out: Outbox): void {
-    const isStalled = this.#proposer.ownOutstandingMs(nowMs) > this.#stallMs;
+    const isStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMs;
     const isBehind = this.#proposer.learnStalledMs(nowMs) > this.#stallMs;
     if ((!isStalled && !isDiskFull && !isBehind) || this.isInProgress(nowMs)) return;
     const nextLeader = this.#chooseNextLeader(isBehind ? this.#proposer.base - 1 : 0, nowMs);
@@ -50,9 +50,9 @@ export class LeadershipTransfer {
     const eligible = this.#proposer
       .transferCandidates(nowMs)
       .filter(({ executedThrough }) => executedThrough >= executedThroughMin)
-      .map((progress) => ({ progress, ms: progress.outstandingMs(nowMs) }))
+      .map((progress) => ({ progress, ms: progress.ackStalledMs(nowMs) }))
       .filter(({ progress, ms }) => !progress.isDiskFull && ms < this.#stallMs / 2);
-    eligible.sort((a, b) => a.ms - b.ms || b.progress.through - a.progress.through);
+    eligible.sort((a, b) => a.ms - b.ms || b.progress.acceptedThrough - a.progress.acceptedThrough);
     return eligible[0]?.progress.id;
   }
 }

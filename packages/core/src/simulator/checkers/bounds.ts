@@ -9,11 +9,11 @@ export interface ResourceUsage {
   /** The size of the values that were appended to the log but are not durable yet. */
   readonly unwrittenBytes: number;
   /** The size of the longest send queue. */
-  readonly queuedBytesMax: number;
+  readonly longestQueueBytes: number;
 }
 
 export function checkBounds(usage: ResourceUsage): void {
-  const { status, limits, unwrittenBytes, queuedBytesMax: longestQueueBytes } = usage;
+  const { status, limits, unwrittenBytes, longestQueueBytes } = usage;
   const bounds: readonly (readonly [string, number, number])[] = [
     ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
     ['pendingBytesMax', status.pendingBytes, limits.pendingBytesMax],

@@ -58,7 +58,9 @@ export class DecisionChecker {
   /** The members of each stop that may still be decided: any later leader may adopt it. */
   get possibleNextMembers(): readonly (readonly Member[])[] {
     return this.#votedStops
-      .filter(({ slot, value }) => (this.checksumOf(slot) ?? value.checksum) === value.checksum)
+      .filter(
+        ({ slot, value }) => (this.decidedChecksumOf(slot) ?? value.checksum) === value.checksum,
+      )
       .map(({ value }) => readStop(value, Infinity).members);
   }
 
@@ -73,7 +75,7 @@ export class DecisionChecker {
     return attempt?.voters.has(member) ?? false;
   }
 
-  checksumOf(slot: Slot): number | undefined {
+  decidedChecksumOf(slot: Slot): number | undefined {
     return this.#decided.get(slot)?.checksum;
   }
 

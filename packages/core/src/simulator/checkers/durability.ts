@@ -133,7 +133,7 @@ export class DurabilityChecker {
       const stored = disk.values.get(slot);
       const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
       const isLearned = stored !== undefined && stored.ballot === undefined;
-      const isDecided = this.#decisions.checksumOf(slot) !== undefined;
+      const isDecided = this.#decisions.decidedChecksumOf(slot) !== undefined;
       check(hasVoted || isLearned || (isDecided && stored !== undefined), () => {
         const action = `member ${from} sent a 2b for ballot ${formatBallot(ballot)}`;
         return `${action} through slot ${through}, but has no durable vote for ${slot} (P2, P6)`;

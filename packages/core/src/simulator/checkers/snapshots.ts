@@ -89,7 +89,7 @@ export class SnapshotChecker {
   #onCommitted({ id, snapshotDisk }: SimProcess, operation: 'copy' | 'save'): void {
     if (operation === 'copy') this.counts.fetches += 1;
     else this.counts.saves += 1;
-    snapshotDisk.isLost = false;
+    snapshotDisk.isLossExpected = false;
     for (const { meta } of snapshotDisk.snapshots.values()) this.#checkMeta(id, meta);
     const { size } = snapshotDisk.snapshots;
     const max = snapshotDisk.snapshotsMax + snapshotDisk.missedDiscards + extraSnapshotsMax;
@@ -111,7 +111,7 @@ export class SnapshotChecker {
     const { disk, id, snapshotDisk } = process;
     if (reason === 'quarantined') this.counts.quarantined += 1;
     const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
-    const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLost;
+    const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
     check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
       const log = `its log starts at ${disk.firstSlot}`;
       return `replica ${id} ${reason} the snapshots at ${slots.join()}, but ${log} (S6)`;
@@ -130,7 +130,7 @@ function keepOneIntact(
   intact: readonly Slot[],
   firstSlot: Slot,
 ): void {
-  if (snapshotDisk.isLost || coversLogPrefix(intact, firstSlot)) return;
+  if (snapshotDisk.isLossExpected || coversLogPrefix(intact, firstSlot)) return;
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 

@@ -79,7 +79,7 @@ export class LossBudget {
   }
 
   /** Records that every member of configuration `number` has all slots of the earlier ones. */
-  markSettled(number: number): void {
+  markCaughtUp(number: number): void {
     this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);
   }
 

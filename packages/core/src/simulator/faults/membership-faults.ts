@@ -151,7 +151,7 @@ export class MembershipFaults {
     changer.change(edit, timeoutMs).then(
       ({ waitingFor, number }) => {
         this.completedChanges += 1;
-        if (waitingFor.length === 0) lossBudget.markSettled(number);
+        if (waitingFor.length === 0) lossBudget.markCaughtUp(number);
       },
       // Rejected changes are expected.
       () => undefined,

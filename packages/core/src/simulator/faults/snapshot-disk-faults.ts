@@ -66,10 +66,10 @@ export class SnapshotDiskFaults {
   }
 
   #onCommit(process: SimProcess): void {
-    const { incarnation: startCount } = process;
+    const { startCount } = process;
     if (!this.#random.chance(midSavePercent[this.#context.faultProfile.crashMidSave])) return;
     this.#schedule(this.#random.nextInt(100) / 100, () => {
-      if (process.incarnation !== startCount || !process.isUp) return;
+      if (process.startCount !== startCount || !process.isUp) return;
       this.#context.recordFault('crashMidSave', process.id);
       this.#context.crash(process, 1 + this.#random.nextInt(1_000));
     });
@@ -101,7 +101,7 @@ export class SnapshotDiskFaults {
     lossBudget.recordLoss(id);
     this.#context.recordFault('snapshotLoss', id);
     victim.expectedErrorCodes.add('RSL_LOAD_FAILED');
-    snapshotDisk.isLost = true;
+    snapshotDisk.isLossExpected = true;
     for (const slot of snapshotDisk.intactSlots)
       snapshotDisk.damage(slot, this.#random.nextInt(2 ** 20));
     this.#context.crash(victim, 20 + this.#random.nextInt(1_000));

@@ -7,7 +7,7 @@ import type { PortContext, StoreId } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
 import {
   createIdentity,
-  draftFile,
+  tempFile,
   encodeIdentity,
   identityFile,
   isDiskFullCode,
@@ -17,7 +17,7 @@ import type { FileTask } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import type { Writer } from './writer.ts';
 
-export interface RenewalPlan {
+export interface StoreIdChange {
   readonly directory: string;
   readonly store: StoreId;
   /** Writes the new identity to a temporary file. If this fails, the log is unchanged. */
@@ -25,14 +25,14 @@ export interface RenewalPlan {
   readonly rename: FileTask;
 }
 
-export function planRenewal(
+export function planStoreIdChange(
   directory: string,
   context: PortContext,
   state: SegmentCatalog,
-): RenewalPlan {
+): StoreIdChange {
   const store = generateStoreId(context.random);
   const formerly = [...new Set(state.segments.map(({ header }) => header.store))];
-  const temp = draftFile(directory, 0);
+  const temp = tempFile(directory, 0);
   const bytes = encodeIdentity(createIdentity(context, store, formerly));
   return {
     directory,
@@ -42,25 +42,25 @@ export function planRenewal(
   };
 }
 
-export interface RenewalCallbacks {
-  onRenewed(this: void): void;
+export interface StoreIdChangeCallbacks {
+  onChanged(this: void): void;
   /** The log is unchanged, and remains usable. */
-  onRefused(this: void, error: RslError): void;
+  onDiskFull(this: void, error: RslError): void;
   /** The log may have either the old or the new store ID. */
   onFailed(this: void, error: RslError): void;
 }
 
-export function performRenewal(
-  { directory, write, rename }: RenewalPlan,
+export function runStoreIdChange(
+  { directory, write, rename }: StoreIdChange,
   writer: Writer,
-  { onRenewed, onRefused, onFailed }: RenewalCallbacks,
+  { onChanged, onDiskFull, onFailed }: StoreIdChangeCallbacks,
 ): void {
   writer.run(write, (error) => {
     if (error === undefined) {
       writer.run(rename, (cause) =>
-        cause === undefined ? onRenewed() : onFailed(fileOperationError(directory, cause)),
+        cause === undefined ? onChanged() : onFailed(fileOperationError(directory, cause)),
       );
-    } else if (isDiskFullCode(error.code)) onRefused(diskFullError(directory, error));
+    } else if (isDiskFullCode(error.code)) onDiskFull(diskFullError(directory, error));
     else onFailed(fileOperationError(directory, error));
   });
 }

@@ -1,4 +1,4 @@
-/** Tests RemoteEngine on a simulated clock, with the test acting as the engine thread. */
+/** Tests EngineProxy on a simulated clock, with the test acting as the engine thread. */
 import { expect, test } from 'vitest';
 import type { RslError } from '../errors/errors.ts';
 import type { EngineStatus } from '../boundary.ts';
@@ -12,7 +12,7 @@ import { DigestMachine } from '../testing/digest-machine.ts';
 import { MachineClock, ProcessClock, SimWorld } from '../simulator/world.ts';
 import { allocateSharedStatus, type StatusUpdate } from './shared-status.ts';
 import { writeSlot } from './ring-records.ts';
-import { RemoteEngine } from './remote-engine.ts';
+import { EngineProxy } from './engine-proxy.ts';
 import { allocateRing, RingWriter } from './ring.ts';
 import { type WorkerRequest, type WorkerResponse, slotRecordKind } from './messages.ts';
 
@@ -55,7 +55,7 @@ function createFixture() {
     staged: new SharedArrayBuffer(4),
   };
   const slots = new RingWriter(shared.slots, () => engine.onMessage({ kind: 'wake' }));
-  const engine: RemoteEngine = new RemoteEngine(
+  const engine: EngineProxy = new EngineProxy(
     {
       self: 1,
       application,

@@ -5,7 +5,7 @@
 import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import { sameBallot } from '@rsl/core/protocol';
-import { type SlotIndexEntry, RetainedRecords, LostValues, SlotIndex } from '@rsl/storage';
+import { type SlotIndexEntry, MetadataRecords, LostValues, SlotIndex } from '@rsl/storage';
 import { recordHeaderBytes } from '../format/record.ts';
 import type { LiveBytes } from './live-bytes.ts';
 import { isBefore, type LogLocation, AppendLocations } from './append-locations.ts';
@@ -15,9 +15,9 @@ import type { OwnerEntry } from '../format/shared-record.ts';
 export const recordBytesOf = ({ length }: { readonly length: number }): number =>
   recordHeaderBytes + length;
 
-export class Owner {
+export class RecordOwner {
   /** Stored in the header of each of this replica's records. */
-  readonly number: number;
+  readonly id: number;
   readonly group: string;
   readonly replica: ReplicaId;
   store: StoreId;
@@ -28,21 +28,21 @@ export class Owner {
   /** The durable truncation point, which lags behind `requestedFirstSlot`. */
   firstSlot: Slot;
   requestedFirstSlot: Slot;
-  readonly retained = new RetainedRecords();
+  readonly metadata = new MetadataRecords();
   /** The slots with a lost value, that is, one that fails its checksum. */
   readonly lost = new LostValues();
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
   /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
-  formerThrough: Slot = 0;
+  oldVotesThrough: Slot = 0;
   /** The segment of the first append: Infinity before that append, 0 if the segment is unknown. */
   #firstSegment: number;
   /** The space that the values in `index` take in the log. */
-  bytes = 0;
+  liveBytes = 0;
   /** The appends that are not yet durable, oldest first. */
-  readonly pending: (readonly LogRecord[])[] = [];
+  readonly pendingAppends: (readonly LogRecord[])[] = [];
   /** True while a change of store ID is being written. */
-  isRenewing = false;
+  isChangingStoreId = false;
 
   readonly #bytesBySegment: LiveBytes;
   /** Records before this location were written under an earlier store ID. */
@@ -51,7 +51,7 @@ export class Owner {
   #lastDecidedSlot: Slot = 0;
 
   constructor(id: number, entry: OwnerEntry, bytesBySegment: LiveBytes) {
-    this.number = id;
+    this.id = id;
     this.group = entry.group;
     this.replica = entry.replica;
     this.store = entry.store;
@@ -75,7 +75,7 @@ export class Owner {
   }
 
   /** True if some of the replica's appends were in segments numbered below `oldest`. */
-  hasRecordsBefore(oldest: number): boolean {
+  hasAppendsBefore(oldest: number): boolean {
     return this.#firstSegment < oldest;
   }
 
@@ -86,7 +86,7 @@ export class Owner {
     this.appendLocations.push(segment, offset);
   }
 
-  isFormerIncarnation(location: LogLocation): boolean {
+  hadOldStoreIdAt(location: LogLocation): boolean {
     return isBefore(location, this.#storeIdChangedAt);
   }
 
@@ -95,8 +95,10 @@ export class Owner {
   }
 
   /** True while an append with a value for this slot is not yet durable. */
-  isPending(slot: Slot): boolean {
-    return this.pending.some((records) => records.some((r) => isValue(r) && r.slot === slot));
+  hasPendingValue(slot: Slot): boolean {
+    return this.pendingAppends.some((records) =>
+      records.some((r) => isValue(r) && r.slot === slot),
+    );
   }
 
   /** Applies an `owner` record, which may change the store ID. */
@@ -112,20 +114,20 @@ export class Owner {
   }
 
   applyValue(value: SlotIndexEntry): void {
-    const { slot, ballot, copied } = value;
-    this.lost.markPresent(slot, ballot);
-    this.#trackSlotAndBallot(slot, ballot, copied);
+    const { slot, ballot, relocated } = value;
+    this.lost.markIntact(slot, ballot);
+    this.#trackSlotAndBallot(slot, ballot, relocated);
     // Truncated slots are not indexed.
     if (slot < this.firstSlot) return;
     const previous = this.index.find(slot);
     requires(
-      () => !copied || mayReplace(previous?.ballot, ballot) || previous === undefined,
+      () => !relocated || mayReplace(previous?.ballot, ballot) || previous === undefined,
       'file-10 only the live value of a slot is copied forward',
     );
     if (previous !== undefined && previous.ballot === undefined && ballot !== undefined) return;
     if (previous !== undefined) this.#subtractBytes(previous);
     this.index.put(value);
-    this.bytes += recordBytesOf(value);
+    this.liveBytes += recordBytesOf(value);
     this.#bytesBySegment.add(value.segment, recordBytesOf(value));
   }
 
@@ -134,7 +136,7 @@ export class Owner {
     this.#trackSlotAndBallot(slot, ballot, relocated);
     this.lost.markLost(slot, ballot);
     const indexed = this.index.find(slot);
-    if (indexed !== undefined) this.lost.markPresent(slot, indexed.ballot);
+    if (indexed !== undefined) this.lost.markIntact(slot, indexed.ballot);
   }
 
   /** Like `applyLostValue`, for a value that became corrupt after the log was opened. */
@@ -142,7 +144,7 @@ export class Owner {
     this.lost.markLost(slot, ballot);
     const indexed = this.index.find(slot);
     if (indexed === undefined || (indexed.segment === segment && indexed.offset === offset)) return;
-    this.lost.markPresent(slot, indexed.ballot);
+    this.lost.markIntact(slot, indexed.ballot);
   }
 
   /** Applies a durable truncation. */
@@ -154,7 +156,7 @@ export class Owner {
   }
 
   #subtractBytes(value: SlotIndexEntry): void {
-    this.bytes -= recordBytesOf(value);
+    this.liveBytes -= recordBytesOf(value);
     this.#bytesBySegment.subtract(value.segment, recordBytesOf(value));
   }
 
@@ -166,17 +168,17 @@ export class Owner {
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
-      if (!relocated) this.retained.raisePromise(ballot);
+      if (!relocated) this.metadata.raisePromise(ballot);
     }
   }
 
   /** On a change of store ID, discards the promise and the votes not known to be decided. */
   #discardAcceptorState(): void {
-    this.formerThrough = this.retained.decidedThrough;
-    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.formerThrough);
-    this.retained.clearPromise();
-    this.lost.dropVotesAbove(this.formerThrough);
-    this.index.dropVotesAbove(this.formerThrough, (value) => this.#subtractBytes(value));
+    this.oldVotesThrough = this.metadata.decidedThrough;
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesThrough);
+    this.metadata.clearPromise();
+    this.lost.dropVotesAbove(this.oldVotesThrough);
+    this.index.dropVotesAbove(this.oldVotesThrough, (value) => this.#subtractBytes(value));
   }
 }
 

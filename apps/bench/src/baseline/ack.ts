@@ -3,14 +3,14 @@ import type { Socket } from 'node:net';
 
 const ackBytes = 8;
 
-export function encodeWatermark(bytes: number): Uint8Array {
+export function encodeAck(bytes: number): Uint8Array {
   const ack = Buffer.allocUnsafe(ackBytes);
   ack.writeDoubleLE(bytes);
   return ack;
 }
 
 /** Acknowledgements are cumulative, so only the last one in each received chunk is reported. */
-export function onWatermark(socket: Socket, listener: (bytes: number) => void): void {
+export function onAck(socket: Socket, listener: (bytes: number) => void): void {
   let remainder = Buffer.alloc(0);
   socket.on('data', (bytes) => {
     const buffered = remainder.length === 0 ? bytes : Buffer.concat([remainder, bytes]);

@@ -4,7 +4,7 @@ import type { Logger } from '../ports/logger.ts';
 import { serializeError, type SerializedError, deserializeError } from './serialized-error.ts';
 import type { EngineEvent, LogLevel } from './messages.ts';
 
-export function createRemoteLogger(emit: (event: EngineEvent) => void): Logger {
+export function createForwardingLogger(emit: (event: EngineEvent) => void): Logger {
   const logAt =
     (level: LogLevel) =>
     (fields: object, message: string): void =>

@@ -7,9 +7,9 @@ import { createFileSystem } from '../../src/format/file-system.ts';
 import { lockDirectory } from '@rsl/storage/directory-lock';
 import { openLogComponents } from '../../src/write/log-components.ts';
 import { resolveOptions } from '../../src/options.ts';
-import { type EncodedGroup, type FileRecord, buildAppendGroup } from '../../src/format/record.ts';
-import { CopyForward } from '../../src/shared/copy-forward.ts';
-import type { Owner } from '../../src/shared/owner.ts';
+import { type WriteGroup, type FileRecord, buildWriteGroup } from '../../src/format/record.ts';
+import { Compactor } from '../../src/shared/compactor.ts';
+import type { RecordOwner } from '../../src/shared/record-owner.ts';
 import { SharedLogState } from '../../src/shared/shared-log-state.ts';
 import {
   createContext,
@@ -35,25 +35,25 @@ async function openLogWith(records: readonly LogRecord[]) {
     lock: await lockDirectory(directory),
     createState: (store) => new SharedLogState(store),
   });
-  const { groupSync, state } = components;
-  const append = (group: EncodedGroup) =>
+  const { appender, state } = components;
+  const append = (group: WriteGroup) =>
     new Promise<void>((resolve, reject) => {
-      groupSync.append(group, (error) => (error === undefined ? resolve() : reject(error)));
+      appender.append(group, (error) => (error === undefined ? resolve() : reject(error)));
     });
   const entry = { group: 'a', replica: 1, store: '00000000000000a1', position: 0, copied: false };
-  await append(buildAppendGroup([{ kind: 'owner', owner: { ...entry, firstSlot: 1 } }], 1));
-  await append(buildAppendGroup(records, 1));
-  for (const slot of range(100, 112)) await append(buildAppendGroup([vote(slot, 1, 9 * KiB)], 1));
-  const owner = state.owners.get(1) as Owner;
+  await append(buildWriteGroup([{ kind: 'owner', owner: { ...entry, firstSlot: 1 } }], 1));
+  await append(buildWriteGroup(records, 1));
+  for (const slot of range(100, 112)) await append(buildWriteGroup([vote(slot, 1, 9 * KiB)], 1));
+  const owner = state.owners.get(1) as RecordOwner;
   const copied: FileRecord[] = [];
-  const copyForward = new CopyForward({
+  const copyForward = new Compactor({
     state,
-    groupSync: {
+    appender: {
       append(group, done) {
         copied.push(...group.records.filter((r) => !('slot' in r) || r.slot < 100));
-        groupSync.append(group, done);
+        appender.append(group, done);
       },
-      onTruncate: () => groupSync.onTruncate(),
+      onTruncate: () => appender.onTruncate(),
     },
     logger: silentLogger,
     segmentBytes: 64,
@@ -66,11 +66,11 @@ async function openLogWith(records: readonly LogRecord[]) {
     return formatRecords(copied as LogRecord[]);
   }
   const close = async () => {
-    owner.pending.length = 0;
-    await groupSync.drain();
+    owner.pendingAppends.length = 0;
+    await appender.drain();
     components.diskMonitor.close();
     await components.writer.close();
-    groupSync.close();
+    appender.close();
     await components.lock.release();
   };
   return { owner, copy, close };
@@ -93,14 +93,14 @@ test('copies only live values', async () => {
 
 test('skips a slot with a pending vote, which the copy would override', async () => {
   const { owner, copy, close } = await openLogWith([vote(1, 1), vote(2, 1)]);
-  owner.pending.push([{ kind: 'start', count: 1, nonce: 1 }, vote(1, 5)]);
+  owner.pendingAppends.push([{ kind: 'start', count: 1, nonce: 1 }, vote(1, 5)]);
   expect(await copy()).toEqual(formatRecords([vote(2, 1)]));
   await close();
 });
 
 test("skips a group's votes while it is being renewed (S2)", async () => {
   const { owner, copy, close } = await openLogWith([vote(1, 1), vote(2, 1)]);
-  owner.isRenewing = true;
+  owner.isChangingStoreId = true;
   expect(await copy()).toEqual([]);
   await close();
 });

@@ -9,19 +9,19 @@ import { requires } from '@rsl/contracts';
 import { CorruptionError, type Logger, type RslError } from '@rsl/core';
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
-import type { GroupSync } from '../write/group-sync.ts';
+import type { Appender } from '../write/appender.ts';
 import { ballotOf } from '../read/log-state.ts';
-import type { FileRecord, StoredGroupHeader, StoredRecord } from '../format/record.ts';
+import type { FileRecord, WriteGroupHeader, StoredRecord } from '../format/record.ts';
 import {
   ballotAt,
   blockBytes,
-  buildAppendGroup,
+  buildWriteGroup,
   forEachRecord,
   isSlotRecord,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { SegmentReader } from '../read/segment-reader.ts';
-import { recordBytesOf, type Owner } from './owner.ts';
+import { recordBytesOf, type RecordOwner } from './record-owner.ts';
 import { lostDecidedKind, lostVoteKind } from '../format/shared-record.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
@@ -30,9 +30,9 @@ const deadSegmentsMax = 4;
 /** The target size of one append of copied records. Never more than an eighth of a segment. */
 export const copyBytesMax = 1024 * 1024;
 
-export interface CopyForwardContext {
+export interface CompactorContext {
   readonly state: SharedLogState;
-  readonly groupSync: Pick<GroupSync, 'append' | 'onTruncate'>;
+  readonly appender: Pick<Appender, 'append' | 'onTruncate'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
   /** True if the log is about to run out of segments. */
@@ -41,7 +41,7 @@ export interface CopyForwardContext {
 
 interface RecordCopy {
   /** The replica that the record belongs to. */
-  readonly owner: Owner;
+  readonly owner: RecordOwner;
   readonly record: Extract<FileRecord, { slot: number }>;
   /** The original's location. Undefined if `record` only stands in for a corrupt value. */
   readonly from: SourceLocation | undefined;
@@ -54,8 +54,8 @@ interface SourceLocation {
   readonly ballot: Ballot | undefined;
 }
 
-export class CopyForward {
-  readonly #context: CopyForwardContext;
+export class Compactor {
+  readonly #context: CompactorContext;
   #copies: RecordCopy[] = [];
   #bytes = 0;
   /** True if a record in the current segment could not be copied yet. */
@@ -65,7 +65,7 @@ export class CopyForward {
   #hasActivity = false;
   #isStopped = false;
 
-  constructor(context: CopyForwardContext) {
+  constructor(context: CompactorContext) {
     this.#context = context;
   }
 
@@ -106,7 +106,7 @@ export class CopyForward {
   }
 
   async #compactSegment(segment: Segment): Promise<void> {
-    const { state, groupSync, logger } = this.#context;
+    const { state, appender, logger } = this.#context;
     this.#hasSkipped = false;
     segment.readers += 1;
     try {
@@ -114,7 +114,7 @@ export class CopyForward {
       await this.#appendCopies();
       if (!this.#hasSkipped) state.segmentsWithLostValues.delete(segment.sequence);
       // Make sure that a write follows, to record that the segment can be reclaimed.
-      groupSync.onTruncate();
+      appender.onTruncate();
     } catch (error) {
       const { code } = error as RslError;
       if (code === 'RSL_STORAGE_FULL') return;
@@ -134,7 +134,7 @@ export class CopyForward {
     const bytesMax = Math.min(copyBytesMax, this.#context.segmentBytes / 8);
     try {
       const { firstGroupNumber } = segment.header;
-      const { end, offset, problem } = await reader.scanGroups(
+      const { end, offset, problem } = await reader.scan(
         blockBytes,
         firstGroupNumber,
         (memory, at, header, lost) => {
@@ -157,11 +157,11 @@ export class CopyForward {
     stored: StoredRecord,
     memory: ByteView,
     at: number,
-    header: StoredGroupHeader,
+    header: WriteGroupHeader,
     isLost: boolean,
   ): void {
     const { kind, slot, valueAt, length, checksum } = stored;
-    const owner = this.#context.state.owners.get(stored.owner);
+    const owner = this.#context.state.owners.get(stored.ownerId);
     if (owner === undefined) return;
     const offset = header.offset + valueAt - at;
     const ballot = ballotOf(stored, memory);
@@ -202,14 +202,14 @@ export class CopyForward {
     this.#bytes = 0;
     const copies = collected.filter((copy) => this.#mayCopy(copy));
     if (copies.length === 0) return;
-    copies.sort((a, b) => a.owner.number - b.owner.number || a.record.slot - b.record.slot);
-    const writeGroup = buildAppendGroup(
+    copies.sort((a, b) => a.owner.id - b.owner.id || a.record.slot - b.record.slot);
+    const writeGroup = buildWriteGroup(
       copies.map(({ record }) => record),
-      copies.map(({ owner }) => owner.number),
+      copies.map(({ owner }) => owner.id),
       true,
     );
     await new Promise<void>((resolve, reject) => {
-      this.#context.groupSync.append(writeGroup, (error) => (error ? reject(error) : resolve()));
+      this.#context.appender.append(writeGroup, (error) => (error ? reject(error) : resolve()));
     });
     requires(
       () => copies.every(({ owner, record, from }) => !from || !isLiveAt(owner, record.slot, from)),
@@ -218,7 +218,7 @@ export class CopyForward {
   }
 
   #mayCopy({ owner, record: { slot }, from }: RecordCopy): boolean {
-    if (owner.isPending(slot) || owner.isRenewing) {
+    if (owner.hasPendingValue(slot) || owner.isChangingStoreId) {
       this.#hasSkipped = true;
       return false;
     }
@@ -226,7 +226,11 @@ export class CopyForward {
   }
 }
 
-function isLiveAt(owner: Owner, slot: Slot, { segment, offset, ballot }: SourceLocation): boolean {
+function isLiveAt(
+  owner: RecordOwner,
+  slot: Slot,
+  { segment, offset, ballot }: SourceLocation,
+): boolean {
   const entry = owner.index.find(slot);
   if (entry?.segment !== segment || entry.offset !== offset) return false;
   return ballot && entry.ballot ? sameBallot(ballot, entry.ballot) : ballot === entry.ballot;

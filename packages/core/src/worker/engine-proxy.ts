@@ -16,7 +16,7 @@ import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-st
 import { CommandFeed } from './command-feed.ts';
 import { deserializeError } from './serialized-error.ts';
 import { readSlot } from './ring-records.ts';
-import { writeLogEvent } from './remote-logger.ts';
+import { writeLogEvent } from './forwarding-logger.ts';
 import { RingReader, RingWriter } from './ring.ts';
 import { StagingCredit } from './staged-segments.ts';
 import {
@@ -27,7 +27,7 @@ import {
   type SharedBuffers,
 } from './messages.ts';
 
-export interface RemoteEngineOptions {
+export interface EngineProxyOptions {
   readonly self: ReplicaId;
   readonly application: LocalApplication;
   readonly shared: SharedBuffers;
@@ -49,8 +49,8 @@ interface PendingBootstrap {
   readonly reject: (error: Error) => void;
 }
 
-export class RemoteEngine implements Engine {
-  readonly #options: RemoteEngineOptions;
+export class EngineProxy implements Engine {
+  readonly #options: EngineProxyOptions;
   readonly #slots: RingReader;
   readonly #sharedStatus: SharedStatusReader;
   readonly #feed: CommandFeed;
@@ -63,7 +63,7 @@ export class RemoteEngine implements Engine {
   #stopped: { readonly failure: RslError | undefined } | undefined;
 
   /** The engine resumes sending slots after `executedThrough`. */
-  constructor(options: RemoteEngineOptions, executedThrough: Slot) {
+  constructor(options: EngineProxyOptions, executedThrough: Slot) {
     this.#options = options;
     const { application, clock, limits, send, shared, timings } = options;
     this.#slots = new RingReader(shared.slots);

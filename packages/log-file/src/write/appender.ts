@@ -12,15 +12,15 @@ import {
   appendLimitError,
   closedError,
   fileOperationError,
-  groupBytesMax,
+  appendBytesMax,
   writeFailedError,
 } from './errors.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { SyncMarkers } from './sync-markers.ts';
 import type { ActiveFile } from './disk-monitor.ts';
-import type { EncodedGroup } from '../format/record.ts';
-import { blockBytes, buildAppendGroup, groupHeaderBytes } from '../format/record.ts';
-import { performRenewal, type RenewalPlan } from './renewal.ts';
+import type { WriteGroup } from '../format/record.ts';
+import { blockBytes, buildWriteGroup, groupHeaderBytes } from '../format/record.ts';
+import { runStoreIdChange, type StoreIdChange } from './store-id-change.ts';
 import { SegmentReclaimer } from './segment-reclaimer.ts';
 import { syncMarkerReserveBytes, SegmentSpace } from './segment-space.ts';
 import type { Segment } from '../read/segment.ts';
@@ -29,14 +29,14 @@ import { SegmentRotator } from './segment-rotator.ts';
 import { type AppendCallback, WriteBuffer } from './write-buffer.ts';
 import type { Writer } from './writer.ts';
 
-export interface GroupSyncOptions extends SegmentRotatorOptions {
+export interface AppenderOptions extends SegmentRotatorOptions {
   readonly waitingBytesMax: number;
   readonly syncMarkerDelayMs: number;
   /** If false, writing waits for a microtask, so that appends made together share a write. */
   readonly writeImmediately: boolean;
 }
 
-export interface GroupSyncContext extends SegmentRotatorContext {
+export interface AppenderContext extends SegmentRotatorContext {
   readonly writer: Writer;
   readonly clock: Clock;
   /** Called after each durable write and each rotation. */
@@ -45,14 +45,14 @@ export interface GroupSyncContext extends SegmentRotatorContext {
 
 /** A sync marker has no `done`. An entry with only `done` just waits for the earlier entries. */
 interface QueueEntry {
-  readonly group?: EncodedGroup | undefined;
+  readonly writeGroup?: WriteGroup | undefined;
   readonly done?: AppendCallback | undefined;
-  readonly renewal?: (() => RenewalPlan) | undefined;
+  readonly planIdChange?: (() => StoreIdChange) | undefined;
 }
 
-export class GroupSync {
-  readonly #options: GroupSyncOptions;
-  readonly #context: GroupSyncContext;
+export class Appender {
+  readonly #options: AppenderOptions;
+  readonly #context: AppenderContext;
   readonly #state: SegmentCatalog;
   #filling: WriteBuffer;
   #standby: WriteBuffer;
@@ -71,7 +71,7 @@ export class GroupSync {
   readonly #reclaimer: SegmentReclaimer;
   readonly #space: SegmentSpace;
 
-  constructor(options: GroupSyncOptions, context: GroupSyncContext, isMarkerNeeded: boolean) {
+  constructor(options: AppenderOptions, context: AppenderContext, isMarkerNeeded: boolean) {
     this.#options = options;
     this.#context = context;
     this.#state = context.state;
@@ -89,7 +89,7 @@ export class GroupSync {
       context.writer.setBuffer(buffer.index, buffer.sharedBuffer);
     }
     const { current } = this.#state;
-    if (current.end === blockBytes && !this.#state.isFormerIncarnation(current)) {
+    if (current.end === blockBytes && !this.#state.hasOldStoreId(current)) {
       this.#addCarryOver(this.#state.buildCarryOver());
     }
     this.#reclaimer = new SegmentReclaimer(context.state, context.pool, (error) => {
@@ -121,7 +121,7 @@ export class GroupSync {
     return this.#space.remainingBytes(this.#filling, queuedBytes);
   }
 
-  append(group: EncodedGroup, done: AppendCallback): void {
+  append(group: WriteGroup, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) queueMicrotask(() => done(failure));
     else if (group.records.length === 0) this.#afterEarlierAppends(done);
@@ -135,10 +135,10 @@ export class GroupSync {
   }
 
   /** Queues a change of store ID, in order with appends. Later appends use the new ID. */
-  renew(renewal: () => RenewalPlan, done: AppendCallback): void {
+  changeStoreId(planIdChange: () => StoreIdChange, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) return queueMicrotask(() => done(failure));
-    this.#queue.push({ renewal, done });
+    this.#queue.push({ planIdChange, done });
     this.#schedule();
   }
 
@@ -154,7 +154,7 @@ export class GroupSync {
     await this.#waitUntilIdle();
     // Loop, because a marker that starts a new segment writes a carry-over, which needs a marker.
     while (this.#markers.isNeeded && this.#failure === undefined && this.#canWriteMarker()) {
-      this.#enqueue(buildAppendGroup([]), undefined);
+      this.#enqueue(buildWriteGroup([]), undefined);
       await this.#waitUntilIdle();
     }
     this.#markers.cancel();
@@ -176,10 +176,10 @@ export class GroupSync {
     else queueMicrotask(() => done());
   }
 
-  #enqueue(group: EncodedGroup, done: AppendCallback | undefined): void {
-    const { bytes } = group;
+  #enqueue(writeGroup: WriteGroup, done: AppendCallback | undefined): void {
+    const { bytes } = writeGroup;
     const { waitingBytesMax } = this.#options;
-    if (bytes > groupBytesMax || this.#waitingBytes + bytes > waitingBytesMax) {
+    if (bytes > appendBytesMax || this.#waitingBytes + bytes > waitingBytesMax) {
       this.#queue.push({ done });
       this.fail(appendLimitError(bytes, this.#waitingBytes, waitingBytesMax));
       return;
@@ -187,8 +187,8 @@ export class GroupSync {
     this.#waitingBytes += bytes;
     const isMarker = done === undefined;
     const isNext = this.#queue.length === 0 && !this.#isSwitching;
-    if (isNext && this.#space.fits(this.#filling, bytes, isMarker)) this.#fill(group, done);
-    else this.#queue.push({ group, done });
+    if (isNext && this.#space.fits(this.#filling, bytes, isMarker)) this.#fill(writeGroup, done);
+    else this.#queue.push({ writeGroup, done });
     this.#schedule();
   }
 
@@ -217,14 +217,15 @@ export class GroupSync {
     for (;;) {
       const next = this.#queue[0];
       if (next === undefined) return;
-      const { group, done, renewal } = next;
-      if (renewal !== undefined) {
-        if (this.#filling.usedBytes === 0) this.#changeStoreId(renewal());
+      const { writeGroup, done, planIdChange } = next;
+      if (planIdChange !== undefined) {
+        if (this.#filling.usedBytes === 0) this.#changeStoreId(planIdChange());
         return;
       }
-      if (group !== undefined && !this.#ensureSpace(group.bytes, done === undefined)) return;
+      if (writeGroup !== undefined && !this.#ensureSpace(writeGroup.bytes, done === undefined))
+        return;
       this.#queue.shift();
-      if (group !== undefined) this.#fill(group, done);
+      if (writeGroup !== undefined) this.#fill(writeGroup, done);
       else if (this.#filling.usedBytes > 0 && done !== undefined)
         this.#filling.callbacks.push(done);
       else if (done !== undefined) queueMicrotask(() => done());
@@ -245,13 +246,13 @@ export class GroupSync {
     return true;
   }
 
-  #fill(group: EncodedGroup, done: AppendCallback | undefined): void {
+  #fill(group: WriteGroup, done: AppendCallback | undefined): void {
     this.#addToBuffer(group, false);
     this.#filling.waitingBytes += group.bytes;
     if (done !== undefined) this.#filling.callbacks.push(done);
   }
 
-  #addToBuffer(group: EncodedGroup, isCarryOver: boolean): void {
+  #addToBuffer(group: WriteGroup, isCarryOver: boolean): void {
     const { firstSlot, nextGroupNumber } = this.#state;
     this.#filling.add(group, {
       number: nextGroupNumber,
@@ -264,7 +265,7 @@ export class GroupSync {
 
   #write(): void {
     const batch = this.#filling;
-    const truncations = this.#state.buildTruncationGroup();
+    const truncations = this.#state.buildTruncations();
     if (truncations && this.#space.fits(batch, truncations.bytes, true))
       this.#addToBuffer(truncations, false);
     const length = batch.seal();
@@ -281,8 +282,8 @@ export class GroupSync {
   #onWritten(batch: WriteBuffer): void {
     if (this.#failure !== undefined) return;
     const { nextGroupNumber } = this.#state;
-    for (const { at, header } of batch.groups()) {
-      this.#state.applyGroup(batch.segment, batch.memory, at, header);
+    for (const { at, header } of batch.writeGroups()) {
+      this.#state.applyWriteGroup(batch.segment, batch.memory, at, header);
     }
     this.#state.nextGroupNumber = nextGroupNumber;
     this.#waitingBytes -= batch.waitingBytes;
@@ -310,7 +311,7 @@ export class GroupSync {
   #writeMarker(): void {
     if (this.#inFlight !== undefined || this.#isSwitching || this.#failure !== undefined) return;
     if (this.#markers.isNeeded && this.#canWriteMarker())
-      this.#enqueue(buildAppendGroup([]), undefined);
+      this.#enqueue(buildWriteGroup([]), undefined);
   }
 
   /** False if a sync marker would need a new segment and no preallocated file is ready. */
@@ -327,19 +328,19 @@ export class GroupSync {
       if (this.#reclaimer.isDue) return;
       const canFreeSegments = this.#space.wouldFreeSegments();
       if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
-        this.#addToBuffer(buildAppendGroup([]), false);
+        this.#addToBuffer(buildWriteGroup([]), false);
         return;
       }
     }
     this.#isSwitching = true;
     this.#rotator.rotate(bytes, syncMarkerReserveBytes, {
       onRotated: (segment, carryOver) => this.#onRotated(segment, carryOver),
-      onRefused: (error) => this.#rejectQueue(error),
+      onDiskFull: (error) => this.#rejectQueue(error),
       onFailed: (error) => this.fail(error),
     });
   }
 
-  #onRotated(segment: Segment, carryOver: EncodedGroup): void {
+  #onRotated(segment: Segment, carryOver: WriteGroup): void {
     if (this.#failure !== undefined) return;
     this.#state.add(segment);
     this.#isSwitching = false;
@@ -351,7 +352,7 @@ export class GroupSync {
   }
 
   /** The carry-over of a shared log can be larger than the buffer. */
-  #addCarryOver(carryOver: EncodedGroup): void {
+  #addCarryOver(carryOver: WriteGroup): void {
     if (this.#filling.size < carryOver.bytes + blockBytes) {
       this.#filling.grow(carryOver.bytes + blockBytes);
       this.#context.writer.setBuffer(this.#filling.index, this.#filling.sharedBuffer);
@@ -369,20 +370,20 @@ export class GroupSync {
     queueMicrotask(() => {
       this.#isRejecting = false;
       const rejected = this.#queue.splice(0);
-      for (const { group } of rejected) this.#waitingBytes -= group?.bytes ?? 0;
+      for (const { writeGroup } of rejected) this.#waitingBytes -= writeGroup?.bytes ?? 0;
       for (const { done } of rejected) if (done !== undefined) invoke(done, error);
       this.#advance();
     });
   }
 
-  #changeStoreId(plan: RenewalPlan): void {
+  #changeStoreId(plan: StoreIdChange): void {
     this.#isSwitching = true;
-    performRenewal(plan, this.#context.writer, {
-      onRefused: (error) => this.#rejectQueue(error),
+    runStoreIdChange(plan, this.#context.writer, {
+      onDiskFull: (error) => this.#rejectQueue(error),
       onFailed: (error) => this.fail(error),
-      onRenewed: () => {
+      onChanged: () => {
         if (this.#failure !== undefined) return;
-        this.#state.beginIncarnation(plan.store);
+        this.#state.changeStoreId(plan.store);
         const done = this.#queue.shift()?.done;
         this.#isSwitching = false;
         this.#advance();

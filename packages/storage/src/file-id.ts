@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 
 /** Identifies a physical file. A field is 0 if it is unknown. */
-export interface FileOrigin {
+export interface FileId {
   readonly device: bigint;
   readonly inode: bigint;
   readonly birthNs: bigint;
@@ -14,16 +14,16 @@ export interface FileOrigin {
  */
 export type CopyStatus = 'no' | 'device' | 'files';
 
-export const unknownOrigin: FileOrigin = { device: 0n, inode: 0n, birthNs: 0n };
+export const unknownFileId: FileId = { device: 0n, inode: 0n, birthNs: 0n };
 
 /** On a file system without birth times, Node reports the change time. Treat that as unknown. */
-export function statOrigin(fd: number): FileOrigin {
+export function statFileId(fd: number): FileId {
   const { dev, ino, birthtimeNs, ctimeNs } = fs.fstatSync(fd, { bigint: true });
   return { device: dev, inode: ino, birthNs: birthtimeNs === ctimeNs ? 0n : birthtimeNs };
 }
 
 /** Fields that are unknown on either side are ignored. */
-export function compareOrigins(recorded: FileOrigin, actual: FileOrigin): CopyStatus {
+export function compareFileIds(recorded: FileId, actual: FileId): CopyStatus {
   if (differ(recorded.inode, actual.inode) || differ(recorded.birthNs, actual.birthNs))
     return 'files';
   return differ(recorded.device, actual.device) ? 'device' : 'no';

@@ -12,19 +12,19 @@ import type { PortContext } from '../ports/port.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { allocateSharedStatus } from './shared-status.ts';
 import type { WorkerHandle } from './worker-handle.ts';
-import { RemoteEngine } from './remote-engine.ts';
+import { EngineProxy } from './engine-proxy.ts';
 import { allocateRing } from './ring.ts';
 import type { EngineThreadData, WorkerRequest } from './messages.ts';
 
 /** An engine thread's startup data, without its MessagePort and its component factories. */
-export type RemoteEngineData = Omit<EngineThreadData, 'layers' | 'log' | 'port' | 'transport'>;
+export type EngineStartupData = Omit<EngineThreadData, 'layers' | 'log' | 'port' | 'transport'>;
 
-export async function startRemoteEngine<C, R>(
+export async function startWorkerEngine<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: PortContext,
   events: ReplicaEventEmitter,
-  launch: (data: RemoteEngineData) => WorkerHandle,
+  launch: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
   const { timings, skip } = resolved;
@@ -33,7 +33,7 @@ export async function startRemoteEngine<C, R>(
   const { epoch, shared } = data;
   const handle = launch(data);
   let applicationLayers: ApplicationLayers | undefined;
-  let startedEngine: RemoteEngine | undefined;
+  let startedEngine: EngineProxy | undefined;
   const close = async (): Promise<void> => {
     await applicationLayers?.close();
     await handle.close();
@@ -69,7 +69,7 @@ export async function startRemoteEngine<C, R>(
     await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, source);
     const deps = { self, application, shared, limits, timings, clock, logger, counters };
     const send = (request: WorkerRequest): void => handle.send(request);
-    const engine = new RemoteEngine({ ...deps, send, onFailure }, progress.executedThrough);
+    const engine = new EngineProxy({ ...deps, send, onFailure }, progress.executedThrough);
     startedEngine = engine;
     handle.attachEngine(engine);
     await handle.running;
@@ -84,7 +84,7 @@ function createEngineData<C, R>(
   { peers = [], lease }: ReplicaOptions<C, R>,
   { limits, slow, timings }: ResolvedOptions,
   { group, self, random }: PortContext,
-): RemoteEngineData {
+): EngineStartupData {
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
     // Twice the limit on buffered commands, so that progress and read records always fit too.

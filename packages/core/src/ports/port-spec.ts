@@ -1,11 +1,11 @@
 /** Recreates a `Port` (a factory for a store, transport or middleware) on a worker thread. */
 import type { Port, PortContext, ProcessContext } from './port.ts';
 
-export type RemotePortSpec = NonNullable<Port<unknown>['remote']>;
+export type PortSpec = NonNullable<Port<unknown>['remote']>;
 
 /** The module is imported lazily, so that an error in it is reported like any failure to open. */
-export function remotePort<T, Context extends ProcessContext = PortContext>(
-  spec: RemotePortSpec,
+export function portFromSpec<T, Context extends ProcessContext = PortContext>(
+  spec: PortSpec,
 ): Port<T, Context> {
   const { module, name, options } = spec;
   type Factory = (options: unknown) => Port<T, Context>;

@@ -5,7 +5,7 @@ import { type DecidedLogOptions, FileDecidedLog, scanValues } from './decided-lo
 import { TailVotes } from './tail-votes.ts';
 
 /** The log of a surviving member of a group that has permanently lost its majority. */
-export interface SurvivingLog extends DecidedLog {
+export interface SurvivorLog extends DecidedLog {
   /**
    * The last slot known to be decided. The slots after it, up to `decidedThrough`, are only assumed
    * to be decided: this member's votes are the only evidence left of what a majority accepted.
@@ -15,21 +15,21 @@ export interface SurvivingLog extends DecidedLog {
   readonly omittedSlots: number;
 }
 
-/** Options for `survivingLog`. */
-export interface SurvivingLogOptions extends DecidedLogOptions {
+/** Options for `openSurvivorLog`. */
+export interface SurvivorLogOptions extends DecidedLogOptions {
   /** The member's newest snapshot, which may be ahead of the log. */
   readonly snapshot?: Pick<SnapshotMeta, 'membership' | 'slot'> | undefined;
 }
 
 /**
- * Like `decidedLog`, but treats the last votes in the log as decided. This is safe only if
+ * Like `openDecidedLog`, but treats the last votes in the log as decided. This is safe only if
  * the group will never have a majority again. Decisions that this member has no record of are lost.
  * Rejects with `RSL_WRONG_STORE` if an earlier recovery has marked this log as abandoned.
  */
-export async function survivingLog(
+export async function openSurvivorLog(
   directory: string,
-  { group, snapshot }: SurvivingLogOptions = {},
-): Promise<SurvivingLog> {
+  { group, snapshot }: SurvivorLogOptions = {},
+): Promise<SurvivorLog> {
   const votes = new TailVotes();
   const scan = await scanValues(directory, group, (record) => votes.apply(record));
   const { identity, knownThrough: logThrough, locations, store } = scan;

@@ -3,8 +3,8 @@ import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { open } from 'node:fs/promises';
 import path from 'node:path';
-import { type FileOrigin, statOrigin } from '@rsl/storage';
-import { retainedBytesMax } from './retained-area.ts';
+import { type FileId, statFileId } from '@rsl/storage';
+import { metadataBytesMax } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
 
@@ -12,7 +12,7 @@ const chunkBytes = 4 * 1024 * 1024;
 const tempSuffix = /^\.[0-9a-f-]{36}\.new$/;
 
 /** `finish` must format the temporary file and move it into place. Returns the open, locked log. */
-export async function createViaDraft(
+export async function createViaTempFile(
   file: string,
   ringBytes: number,
   openNative: (path: string) => NativeLog,
@@ -20,7 +20,7 @@ export async function createViaDraft(
 ): Promise<NativeLog> {
   const temp = `${file}.${randomUUID()}.new`;
   try {
-    await writeZeros(temp, layout.retainedAt + 2 * retainedBytesMax + ringBytes);
+    await writeZeros(temp, layout.retainedAt + 2 * metadataBytesMax + ringBytes);
     const log = openNative(temp);
     try {
       finish(log, temp);
@@ -56,7 +56,7 @@ async function writeZeros(file: string, bytes: number): Promise<void> {
 }
 
 /** Deletes the temporary files left by crashes. The caller must hold the log's lock. */
-export function removeDrafts(file: string): void {
+export function removeTempFiles(file: string): void {
   const [directory, name] = [path.dirname(file), path.basename(file)];
   for (const entry of fs.readdirSync(directory)) {
     if (!entry.startsWith(name) || !tempSuffix.test(entry.slice(name.length))) continue;
@@ -64,10 +64,10 @@ export function removeDrafts(file: string): void {
   }
 }
 
-export function statFileOrigin(file: string): FileOrigin {
+export function fileIdOfPath(file: string): FileId {
   const fd = fs.openSync(file, 'r');
   try {
-    return statOrigin(fd);
+    return statFileId(fd);
   } finally {
     fs.closeSync(fd);
   }

@@ -6,14 +6,14 @@ const slotsPerChunk = 4_096;
 /** Exceeds any segment's size, so a file number and an offset pack into one number. */
 const offsetsMax = 2 ** 40;
 
-export class DecidedLocations {
+export class SlotLocations {
   readonly #fileIds = new Map<string, number>();
   /** Packed locations by slot: negative for a decided record, 0 if there is no record. */
   readonly #chunks = new Map<number, Float64Array>();
 
   /** A later record replaces an earlier one, except that a vote never replaces a decided record. */
   add(slot: Slot, file: string, offset: number, isDecidedRecord: boolean): void {
-    if (!isDecidedRecord && this.isLearned(slot)) return;
+    if (!isDecidedRecord && this.hasDecidedRecord(slot)) return;
     const index = Math.floor(slot / slotsPerChunk);
     let chunk = this.#chunks.get(index);
     if (chunk === undefined) this.#chunks.set(index, (chunk = new Float64Array(slotsPerChunk)));
@@ -26,7 +26,7 @@ export class DecidedLocations {
   }
 
   /** True if the slot has a `decided` record, rather than only a vote. */
-  isLearned(slot: Slot): boolean {
+  hasDecidedRecord(slot: Slot): boolean {
     return this.#get(slot) < 0;
   }
 

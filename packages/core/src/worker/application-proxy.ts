@@ -21,7 +21,7 @@ import {
   segmentRecordKind,
 } from './messages.ts';
 
-export interface RemoteApplicationOptions {
+export interface ApplicationProxyOptions {
   /** A random number that identifies this run of the replica. */
   readonly epoch: number;
   readonly commands: RingReader;
@@ -37,8 +37,8 @@ export interface RemoteApplicationOptions {
   readonly onStopped: (failure: RslError | undefined) => void;
 }
 
-export class RemoteApplication implements Application {
-  readonly #options: RemoteApplicationOptions;
+export class ApplicationProxy implements Application {
+  readonly #options: ApplicationProxyOptions;
   readonly commands: StagedSegments;
   readonly progress: Mutable<ExecutionProgress> = {
     executedThrough: 0,
@@ -55,7 +55,7 @@ export class RemoteApplication implements Application {
   readonly #inFlightReads = new Map<ReadId, ReadId[]>();
   #lastReadId: ReadId = 0;
 
-  constructor(options: RemoteApplicationOptions) {
+  constructor(options: ApplicationProxyOptions) {
     this.#options = options;
     this.commands = new StagedSegments(options.epoch, options.staged);
   }

@@ -3,7 +3,7 @@ import { type Ballot, compareBallots, type LogRecord, type Slot } from '@rsl/cor
 
 type RecordOf<K extends LogRecord['kind']> = Extract<LogRecord, { kind: K }>;
 
-export class RetainedRecords {
+export class MetadataRecords {
   #promise: Ballot | undefined;
   #configuration: RecordOf<'configuration'> | undefined;
   #bootstrap: RecordOf<'bootstrap'> | undefined;

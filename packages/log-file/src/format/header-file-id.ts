@@ -2,28 +2,28 @@
 import { crc32 } from 'node:zlib';
 // Import subpaths: the writer thread loads this file, and @rsl/storage itself loads @rsl/core.
 import { type ByteView, byteViewOf } from '@rsl/storage/byte-view';
-import type { FileOrigin } from '@rsl/storage/file-origin';
+import type { FileId } from '@rsl/storage/file-id';
 
 /** Byte offsets in the segment header. */
 const deviceAt = 56;
 const inodeAt = 64;
 const birthAt = 72;
 
-export function writeOrigin({ view }: ByteView, { device, inode, birthNs }: FileOrigin): void {
+export function writeFileId({ view }: ByteView, { device, inode, birthNs }: FileId): void {
   view.setBigUint64(deviceAt, device, true);
   view.setBigUint64(inodeAt, inode, true);
   view.setBigUint64(birthAt, birthNs, true);
 }
 
 /** Returns a copy of a segment header with the file ID set and the checksum updated. */
-export function headerWithOrigin(block: Uint8Array, fileId: FileOrigin): Uint8Array {
+export function headerWithFileId(block: Uint8Array, fileId: FileId): Uint8Array {
   const memory = byteViewOf(Uint8Array.from(block));
-  writeOrigin(memory, fileId);
+  writeFileId(memory, fileId);
   memory.view.setUint32(4, crc32(memory.bytes.subarray(8)), true);
   return memory.bytes;
 }
 
-export const readOrigin = ({ view }: ByteView): FileOrigin => ({
+export const readFileId = ({ view }: ByteView): FileId => ({
   device: view.getBigUint64(deviceAt, true),
   inode: view.getBigUint64(inodeAt, true),
   birthNs: view.getBigUint64(birthAt, true),

@@ -20,9 +20,9 @@ import {
 } from './record.ts';
 
 /** Typical contents take a few KiB, and even the largest valid membership fits. */
-export const retainedBytesMax = 1024 * 1024;
+export const metadataBytesMax = 1024 * 1024;
 
-export function encodeRetainedArea(
+export function encodeMetadataArea(
   identity: NvmIdentity,
   records: readonly LogRecord[],
 ): Uint8Array {
@@ -33,32 +33,32 @@ export function encodeRetainedArea(
   return memory.bytes;
 }
 
-export interface RetainedArea {
+export interface MetadataArea {
   readonly identity: NvmIdentity;
   readonly records: readonly LogRecord[];
 }
 
 /** Durably replaces the metadata area, without appending any records. */
-export function writeRetainedArea(
+export function writeMetadataArea(
   log: NativeLog,
   path: string,
-  { identity, records }: RetainedArea,
+  { identity, records }: MetadataArea,
   { head, firstSlot }: Pick<CommittedState, 'head' | 'firstSlot'>,
 ): void {
-  const area = encodeRetainedArea(identity, records);
+  const area = encodeMetadataArea(identity, records);
   const status = log.commit(new Uint8Array(0), 0, head, firstSlot, area, area.length);
   if (status !== 'ok') throw openFailedError(path, status ?? 'failed');
 }
 
-export function readRetainedArea(log: NativeLog, path: string): RetainedArea {
+export function readMetadataArea(log: NativeLog, path: string): MetadataArea {
   const bytes = log.readRetainedArea();
-  const area = bytes && decodeRetainedArea(bytes);
+  const area = bytes && decodeMetadataArea(bytes);
   if (area === undefined) throw new CorruptionError(path, 0, 'the metadata area is corrupt');
   return area;
 }
 
 /** The addon has verified the checksum. Returns undefined if the contents are malformed. */
-function decodeRetainedArea(bytes: Uint8Array): RetainedArea | undefined {
+function decodeMetadataArea(bytes: Uint8Array): MetadataArea | undefined {
   const memory = byteViewOf(bytes);
   if (bytes.length === 0) return undefined;
   const first = readRecordHeader(memory, 0);
