@@ -1,6 +1,6 @@
 /**
  * A minimal state machine whose state depends on every command and on their order. The first four
- * bytes of a command are its ID, which determines its result.
+ * bytes of a command are its ID, and the command's result is a hash of that ID.
  */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 

@@ -18,14 +18,14 @@ const largeOldSpaceFlag = '--initial-old-space-size=512';
 export interface ChildOptions {
   /** Passed to the child as JSON on its command line. */
   readonly setup?: object;
-  /** Node flags in addition to those of this process. Defaults to a large old space. */
+  /** Node flags to add to those of this process. Defaults to `largeOldSpaceFlag`. */
   readonly nodeFlags?: readonly string[];
   readonly env?: NodeJS.ProcessEnv;
-  /** Defaults to this program. */
+  /** The path of the script to run. Defaults to this program. */
   readonly program?: string;
 }
 
-/** A child process that serves the functions `F`. The roles are listed in child-roles.ts. */
+/** A child process that serves the functions `F` over RPC. child-roles.ts lists the roles. */
 export class ChildRpc<F extends object> {
   /** Calls have no timeout. They reject if the child exits, or has already exited. */
   readonly rpc: BirpcReturn<F, object>;
@@ -81,7 +81,7 @@ export class ChildRpc<F extends object> {
   }
 }
 
-/** Serves `functions` to the parent process, and exits when the parent does. */
+/** Serves `functions` to the parent process. This process exits when the parent exits. */
 export function serveRpc(functions: object): void {
   createBirpc<object, object>(functions, {
     post: (message: object) => void process.send?.(message),

@@ -26,7 +26,7 @@ export class ClientPool {
     await this.#callAll((child) => child.rpc.resetStats());
   }
 
-  /** Covers the time since `resetStats`. */
+  /** Returns the merged results of all clients since the last `resetStats`. */
   async measurement(): Promise<Measurement> {
     return mergeMeasurements(await this.#callAll((child) => child.rpc.measurement()));
   }
@@ -73,7 +73,7 @@ export class ClientPool {
   }
 }
 
-/** The processes' durations differ slightly. The longest is used, to not overstate throughput. */
+/** The clients' durations differ slightly. Using the longest avoids overstating the throughput. */
 export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
   const length = Math.min(...parts.map(({ completedPer100Ms }) => completedPer100Ms.length));
   const totalCores = sum(parts.map(({ cores }) => cores));

@@ -19,9 +19,9 @@ export interface Comparison {
   readonly workload: Workload;
   readonly program: readonly string[];
   readonly rounds: readonly { readonly ours: ComparisonStats; readonly theirs: ComparisonStats }[];
-  /** The median over all rounds of our throughput divided by theirs. Higher is better. */
+  /** The median, over all rounds, of the group's throughput divided by the program's. */
   readonly throughputRatio: number;
-  /** The same ratio for p50 latency. Lower is better. */
+  /** The same ratio for p50 latency, so a value below 1 means that the group is faster. */
   readonly p50Ratio: number;
   readonly errors: number;
 }
@@ -49,7 +49,6 @@ function interpolatedMedian(values: readonly number[]): number {
   return mean(sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1));
 }
 
-/** Runs the program and returns the last result that it printed. */
 async function measureExternalProgram(program: readonly string[]): Promise<ComparisonStats> {
   const [file = '', ...args] = program;
   const lines = (await captureStdout(file, args)).split('\n');

@@ -27,7 +27,7 @@ export interface GroupMeasurement extends Measurement {
 
 export class LocalGroup {
   readonly #workload: Workload;
-  /** In order of replica ID. */
+  /** One process per replica, in order of replica ID, or a single process that runs them all. */
   readonly #processes: readonly ChildRpc<ReplicaFunctions>[];
   readonly #clients: ClientPool;
 
@@ -43,7 +43,7 @@ export class LocalGroup {
     const workload = this.#workload;
     const listen = (await freePorts(workload.replicas)).map((port) => `${workload.host}:${port}`);
     const sharedKey = randomBytes(32).toString('hex');
-    const clients = await Promise.all(
+    const clientAddresses = await Promise.all(
       listen.map((address, i) => {
         const folder = join(directory, `${i + 1}`);
         mkdirSync(folder, { recursive: true });
@@ -53,10 +53,10 @@ export class LocalGroup {
     );
     const members = listen.map((address, i) => ({
       id: i + 1,
-      addresses: { [workload.transport]: address, client: clients[i] ?? '' },
+      addresses: { [workload.transport]: address, client: clientAddresses[i] ?? '' },
     }));
     await this.#processes[0]?.rpc.bootstrap(members);
-    await this.#clients.start(clients);
+    await this.#clients.start(clientAddresses);
   }
 
   async measure(): Promise<GroupMeasurement> {
@@ -80,7 +80,6 @@ export class LocalGroup {
     };
   }
 
-  /** Runs the workload once with tracing enabled. */
   async trace(): Promise<GroupTrace> {
     await this.#callAll((child) => child.rpc.resetStats());
     await this.#startTracing();
@@ -98,7 +97,7 @@ export class LocalGroup {
   /** Returns commands per second over one short sample, with or without tracing. */
   async sampleThroughput(isTraced: boolean): Promise<number> {
     if (isTraced) await this.#startTracing();
-    await this.#clients.sampleThroughput();
+    await this.#clients.sampleThroughput(); // Starts a new sampling interval.
     await sleep(throughputSampleMs);
     const perSecond = await this.#clients.sampleThroughput();
     if (isTraced) await this.#stopTracing();
@@ -165,7 +164,7 @@ export class LocalGroup {
     return (await this.#callAll((child) => child.rpc.statuses())).flat();
   }
 
-  /** Returns 0 while there is no leader. */
+  /** Falls back to the first replica (index 0) while there is no leader. */
   async #findLeaderIndex(): Promise<number> {
     const index = (await this.#fetchStatuses()).findIndex(({ isLeader }) => isLeader);
     return Math.max(0, index);

@@ -10,19 +10,19 @@ import type { RunOptions } from './run.ts';
 import { buildSpans } from './tracing/spans.ts';
 import { exitCodeOf, type Verdict, workloadVerdict } from './verdict.ts';
 
-/** These errors mean that the machine lacks a required resource. They cause exit code 2. */
+/** These errors cause exit code 2: an option is invalid, or a device or port is unavailable. */
 const setupErrors = new Set(['RSL_DEVICE_UNAVAILABLE', 'RSL_INVALID_OPTION', 'RSL_LISTEN_FAILED']);
 
-const [command, role, setup] = process.argv.slice(2);
-if (command === childCommand) await runChild(role, setup);
+const [command, role, setupJson] = process.argv.slice(2);
+if (command === childCommand) await runChild(role, setupJson);
 else {
   const { createProgram } = await import('./program.ts');
   const program = createProgram({ run: measure, explain, compare: compareWith, scenario });
-  await program.parseAsync().catch(fail);
+  await program.parseAsync().catch(reportError);
 }
 
 /** Prints RSL errors, which the user can fix, without a stack trace. Rethrows all others. */
-function fail(error: unknown): void {
+function reportError(error: unknown): void {
   const { code, message } = error as { readonly code?: unknown; readonly message: string };
   if (typeof code !== 'string' || !code.startsWith('RSL_')) throw error;
   console.error(`error: ${message} (${code})`);
@@ -70,8 +70,8 @@ async function scenario(run: () => Promise<Verdict>): Promise<void> {
   try {
     process.exitCode = exitCodeOf(await run());
   } catch (error) {
-    fail(error);
+    reportError(error);
   }
-  // A scenario may leave its load running in this process.
+  // Exit explicitly, because a scenario may leave its load generator running in this process.
   process.exit();
 }

@@ -9,6 +9,7 @@ export function printSummary(summary: WorkloadSummary): void {
   const rows = [
     // `completedPer100Ms` has too many entries for a table.
     ...runs.map(({ completedPer100Ms: _timeline, ...stats }, i) => [`run ${i + 1}`, stats]),
+    // The baseline does the same I/O without consensus. It is measured before and after the runs.
     ...baseline.map((stats, i) => [`baseline ${i === 0 ? 'before' : 'after'}`, stats]),
   ];
   console.table(Object.fromEntries(rows) as object);
@@ -16,7 +17,7 @@ export function printSummary(summary: WorkloadSummary): void {
   const rate = commandsPerSecond.toLocaleString('en');
   console.log(`${rate} commands/s, p50 ${p50Us} µs, p99 ${p99Us} µs; ${errors} errors`);
   if (summary.baselineRatio === undefined) console.log('no baseline for an external group');
-  else console.log(`throughput relative to the baseline: ${summary.baselineRatio}`);
+  else console.log(`throughput relative to the baseline (no consensus): ${summary.baselineRatio}`);
   if (firstError !== undefined) console.log(`first error: ${firstError}`);
 }
 
@@ -39,7 +40,8 @@ export function printBreakdown({ overhead, gauges, longestStage, stages }: Laten
   else console.log(`longest stage: ${longestStage.name} (${longestStage.percent}% of latency)`);
   if (overhead === undefined) return;
   const { marginPercent, pairs, percent } = overhead;
-  console.log(`tracing overhead: ${percent} ± ${marginPercent}% of throughput (${pairs} pairs)`);
+  const samples = `${pairs} samples each with and without tracing`;
+  console.log(`tracing overhead: ${percent} ± ${marginPercent}% of throughput (${samples})`);
 }
 
 export function printComparison(comparison: Comparison): void {

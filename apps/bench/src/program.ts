@@ -52,7 +52,7 @@ export interface OutputOptions {
 export interface ExplainOutputOptions {
   readonly json: boolean;
   readonly traceFile: string | undefined;
-  /** How many pairs of throughput samples, with and without tracing, measure its overhead. */
+  /** The number of sample pairs (tracing on, tracing off) used to measure tracing overhead. */
   readonly overheadPairs: number | undefined;
 }
 
@@ -198,7 +198,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
 
 function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {
   if (flags.group === undefined) return undefined;
-  // The keys must outlast all runs, so their TTL is twice the expected duration plus a minute.
+  // The workload's keys must outlast all runs: the TTL is twice the expected time plus a minute.
   const ttlMs = 60_000 + Math.ceil(2_000 * (flags.warmUp + (runs + 1) * flags.seconds));
   return { name: flags.groupName, addresses: flags.group, ttlMs };
 }

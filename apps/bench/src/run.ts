@@ -21,42 +21,42 @@ export interface RunOptions {
 }
 
 /**
- * Also measures the baseline (the same I/O without consensus) before and after the runs, unless the
- * workload targets a group that is already running.
+ * Measures the workload, and measures the baseline (the same I/O without consensus) before and
+ * after it. There is no baseline if the workload targets a group that is already running.
  */
 export async function runWorkload(options: RunOptions): Promise<WorkloadSummary> {
   const { directory, workload } = options;
   if (workload.server !== undefined) {
     return summarizeRuns(workload, await measureRuns(options, ''), []);
   }
-  return withTempDir(directory, async (folder) => {
-    if (workload.transport === 'rdma') await checkGroupStarts(workload, join(folder, 'probe'));
-    const before = await measureBaseline(workload, folder);
-    const measurements = await measureRuns(options, folder);
-    const after = await measureBaseline(workload, folder);
+  return withTempDir(directory, async (tempDir) => {
+    if (workload.transport === 'rdma') await checkGroupStarts(workload, join(tempDir, 'probe'));
+    const before = await measureBaseline(workload, tempDir);
+    const measurements = await measureRuns(options, tempDir);
+    const after = await measureBaseline(workload, tempDir);
     return summarizeRuns(workload, measurements, [before, after]);
   });
 }
 
-/** Reports a missing RDMA device early, before time is spent on the baseline. */
-async function checkGroupStarts(workload: Workload, folder: string): Promise<void> {
+/** Starts a group and kills it, to detect a missing RDMA device before measuring the baseline. */
+async function checkGroupStarts(workload: Workload, tempDir: string): Promise<void> {
   const group = new LocalGroup(workload);
   try {
-    await group.start(folder);
+    await group.start(tempDir);
   } finally {
     await group.kill();
   }
 }
 
-/** Traces one run, and then measures the overhead of tracing if `overheadPairs` is set. */
+/** Traces one run, then measures tracing overhead with `overheadPairs` pairs of samples, if set. */
 export function traceWorkload(
   { directory, workload }: RunOptions,
   overheadPairs: number | undefined,
 ): Promise<{ readonly trace: GroupTrace; readonly overhead: TracingOverhead | undefined }> {
-  return withTempDir(directory, async (folder) => {
+  return withTempDir(directory, async (tempDir) => {
     const group = new LocalGroup({ ...workload, isTraced: true });
     try {
-      await group.start(folder);
+      await group.start(tempDir);
       await sleep(workload.warmUpMs);
       const trace = await group.trace();
       const sample = (isTraced: boolean): Promise<number> => group.sampleThroughput(isTraced);
@@ -91,18 +91,18 @@ export async function measureOnce(
   directory: string | undefined,
 ): Promise<GroupMeasurement> {
   const options = { workload, runs: 1, directory, profile: undefined };
-  const [measurement] = await withTempDir(directory, (folder) => measureRuns(options, folder));
+  const [measurement] = await withTempDir(directory, (tempDir) => measureRuns(options, tempDir));
   return measurement as GroupMeasurement;
 }
 
-/** The directory is deleted afterwards, even on SIGINT or SIGTERM. */
+/** Calls `use` with a new temporary directory, and then deletes it, even on SIGINT or SIGTERM. */
 async function withTempDir<T>(
-  directory: string | undefined,
-  use: (folder: string) => Promise<T>,
+  parentDir: string | undefined,
+  use: (tempDir: string) => Promise<T>,
 ): Promise<T> {
-  const folder = mkdtempSync(join(directory ?? tmpdir(), 'rsl-bench-'));
-  const remove = (): void => rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
-  const signals = (['SIGINT', 'SIGTERM'] as const).map((signal) => {
+  const tempDir = mkdtempSync(join(parentDir ?? tmpdir(), 'rsl-bench-'));
+  const remove = (): void => rmSync(tempDir, { recursive: true, force: true, maxRetries: 5 });
+  const signalHandlers = (['SIGINT', 'SIGTERM'] as const).map((signal) => {
     // Child processes exit when this process does.
     const onSignal = (): void => {
       remove();
@@ -112,20 +112,20 @@ async function withTempDir<T>(
     return [signal, onSignal] as const;
   });
   try {
-    return await use(folder);
+    return await use(tempDir);
   } finally {
-    for (const [signal, onSignal] of signals) process.off(signal, onSignal);
+    for (const [signal, onSignal] of signalHandlers) process.off(signal, onSignal);
     remove();
   }
 }
 
-async function measureRuns(options: RunOptions, folder: string): Promise<GroupMeasurement[]> {
+async function measureRuns(options: RunOptions, tempDir: string): Promise<GroupMeasurement[]> {
   const { profile, runs, workload } = options;
   const { server } = workload;
   const group =
     server === undefined ? new LocalGroup(workload) : new ExternalGroup(workload, server);
   try {
-    await group.start(folder);
+    await group.start(tempDir);
     await sleep(workload.warmUpMs);
     const measurements: GroupMeasurement[] = [];
     for (let i = 0; i < runs; i += 1) measurements.push(await group.measure());

@@ -38,7 +38,7 @@ export interface Percentile {
 
 const percents = [50, 75, 90, 95, 99, 99.5, 99.9, 99.95, 99.99];
 
-/** The inherited fields are those of the run with the median throughput. */
+/** The inherited `PerformanceStats` fields come from the run with the median throughput. */
 export interface WorkloadSummary extends PerformanceStats {
   readonly workload: Workload;
   /** The lowest and highest throughput of any run. */
@@ -46,11 +46,11 @@ export interface WorkloadSummary extends PerformanceStats {
   readonly errors: number;
   readonly firstError?: string;
   readonly runs: readonly RunStats[];
-  /** Latency percentiles over all runs together, each with the baseline's for comparison. */
+  /** Latency percentiles over all runs together, alongside the same percentiles of `baseline`. */
   readonly percentiles: readonly Percentile[];
   /** The leader's own metrics for the median run. */
   readonly leader: ReplicaMetrics | undefined;
-  /** The same I/O without consensus, before and after the runs. Empty with `--group`. */
+  /** Runs of the same I/O without consensus, before and after `runs`. Empty with `--group`. */
   readonly baseline: readonly PerformanceStats[];
   /** The median throughput divided by the mean throughput of the baseline. */
   readonly baselineRatio?: number;
@@ -118,11 +118,11 @@ function computePercentiles(
   results: readonly Measurement[],
   baselines: readonly Measurement[],
 ): Percentile[] {
-  const group = LatencyHistogram.merge(results.map(({ latencies }) => latencies));
+  const groupHistogram = LatencyHistogram.merge(results.map(({ latencies }) => latencies));
   const baseline = LatencyHistogram.merge(baselines.map(({ latencies }) => latencies));
   return percents.map((percent) => ({
     percent,
-    us: group.percentile(percent),
+    us: groupHistogram.percentile(percent),
     ...(baselines.length === 0 ? {} : { baselineUs: baseline.percentile(percent) }),
   }));
 }

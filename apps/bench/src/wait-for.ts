@@ -1,4 +1,4 @@
-/** Polls for a value, with a timeout whose error describes what was expected. */
+/** Polls until a value is available. On timeout, the error describes what was being waited for. */
 import pWaitFor from 'p-wait-for';
 
 /** Resolves with the first result of `find` that is neither `undefined` nor `false`. */

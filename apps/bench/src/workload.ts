@@ -1,7 +1,7 @@
-/** The description of a workload and the result of measuring it, shared by all processes. */
+/** Types shared by all benchmark processes: a workload and the result of measuring it. */
 import { sessionLimits } from '@rsl/core';
 
-/** With `at-least`, any replica may reply, but never with older data than the client has read. */
+/** With `at-least`, any replica may reply, but never with data older than the client last read. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
 
 /** A running group of `rsl-server` processes that were started with `--session-listen`. */
@@ -18,11 +18,11 @@ export interface Workload {
   readonly transport: 'memory' | 'rdma' | 'tcp';
   /** The local address on which the replicas listen. */
   readonly host: string;
-  /** One process per replica, or one for all replicas. Clients always run separately. */
+  /** `each`: one process per replica. `one`: a single process for all. Clients run separately. */
   readonly processes: 'each' | 'one';
   /** `unsynced` writes files without fsync, so a machine crash may lose acknowledged commands. */
   readonly store: 'file' | 'unsynced' | 'memory' | 'nvm';
-  /** Treats the log directory as persistent memory without checking. */
+  /** Whether to treat the log directory as persistent memory without verifying that it is. */
   readonly assumesPmem: boolean;
   /** With `thread`, consensus runs on a worker thread, separate from the state machine. */
   readonly isolation: 'inline' | 'thread';
@@ -30,9 +30,9 @@ export interface Workload {
   readonly reads: (typeof readLevels)[number] | undefined;
   /** The size of each command, at least 8. */
   readonly payloadBytes: number;
-  /** The number of commands that a closed loop keeps in flight. */
+  /** The number of commands that all clients together keep in flight (closed-loop load). */
   readonly inFlight: number;
-  /** If set, the load is an open loop at this rate instead. */
+  /** If set, clients send this many commands per second (open-loop load) and ignore `inFlight`. */
   readonly perSecond: number | undefined;
   /** The number of client processes. */
   readonly clients: number;
@@ -50,21 +50,20 @@ export interface Workload {
 export const sessionsFor = (inFlight: number): number =>
   Math.ceil(inFlight / sessionLimits.sessionWindowMax);
 
-/** Splits `total` into `count` integer shares, and returns share `i`. */
+/** Splits `total` into `count` nearly equal integer shares, and returns share `i`. */
 export const shareOf = (total: number, i: number, count: number): number =>
   Math.floor((total + i) / count);
 
 export const defaultGroupName = 'measured';
 
-/** What the clients recorded during one run. */
+/** What the clients recorded during one run, which lasted `ms` milliseconds. */
 export interface Measurement {
-  /** The duration of the run. */
   readonly ms: number;
   /** The number of commands that returned the expected result. */
   readonly completed: number;
   readonly errors: number;
   readonly firstError: string | undefined;
-  /** The rate at which commands were scheduled, completed or not. Zero without `--rate`. */
+  /** Commands scheduled per second, whether or not they completed. Zero without `--rate`. */
   readonly offeredPerSecond?: number;
   readonly completedPer100Ms: readonly number[];
   /** A serialized `LatencyHistogram`. */

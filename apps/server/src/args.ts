@@ -4,8 +4,8 @@ const noBytes = Buffer.alloc(0);
 const initialSpans = 64;
 
 /**
- * The arguments of one command, as ranges of a borrowed buffer. Nothing is copied until a string is
- * requested. Strings are latin1 (one character per byte), so binary data round-trips.
+ * The arguments after a command's name, as ranges of a borrowed buffer. Nothing is copied until a
+ * string is requested. Strings are latin1 (one character per byte), so binary data round-trips.
  */
 export class Args {
   bytes: Buffer = noBytes;
@@ -43,13 +43,13 @@ export class Args {
     return this.bytes.toString('latin1', this.start(i), this.end(i));
   }
 
-  texts(from: number): string[] {
+  texts(firstIndex: number): string[] {
     const texts: string[] = [];
-    for (let i = from; i < this.count; i++) texts.push(this.text(i));
+    for (let i = firstIndex; i < this.count; i++) texts.push(this.text(i));
     return texts;
   }
 
-  /** Whether argument `i` equals the upper-case `word`, ignoring case. */
+  /** Whether argument `i` equals `word`, ignoring case. `word` must be in upper case. */
   is(i: number, word: string): boolean {
     return i < this.count && equalsIgnoreCase(this.bytes, this.start(i), this.end(i), word);
   }
@@ -67,7 +67,7 @@ export class Args {
   }
 }
 
-/** Whether the byte range equals the upper-case ASCII `word`, ignoring case. */
+/** Whether the byte range equals `word`, ignoring case. `word` must be upper-case ASCII. */
 export function equalsIgnoreCase(
   bytes: Uint8Array,
   start: number,

@@ -6,25 +6,25 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /** Further connections receive an error and are closed. */
   connectionsMax: 4_096,
-  /** The size of a command or a transaction. Watched keys may use a quarter of this size. */
+  /** The maximum size of a command or transaction. Watched keys are limited to a quarter of it. */
   commandBytesMax: 512 * KiB,
   argumentsMax: 65_536,
-  /** The length of a command in the inline (telnet) syntax. */
+  /** The maximum length of a command in the inline (telnet) syntax. */
   inlineBytesMax: 64 * KiB,
   /** A client's consecutive writes, or consecutive reads, are batched up to this size. */
   bundleBytesMax: 64 * KiB,
-  /** Unanswered commands and their bytes, per connection. At either limit, reading pauses. */
+  /** The server stops reading from a connection whose unanswered commands reach either limit. */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 1 * MiB,
-  /** Partial and pending commands, summed over all connections. */
+  /** The total size of partly received and unanswered commands, over all connections. */
   bufferedBytesMax: 256 * MiB,
   /** Execution pauses for a connection whose unsent replies exceed this size. */
   outputPauseBytes: 1 * MiB,
-  /** A larger reply closes the connection. */
+  /** The maximum size of one reply. A larger reply closes the connection. */
   outputBytesMax: 64 * MiB,
-  /** Closes a client that stalls this long while sending a command or reading replies. */
+  /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,
-  /** How long a command is retried. */
+  /** How long the server retries a command, including across leader changes. */
   timeoutMs: 10_000,
 } as const;
 

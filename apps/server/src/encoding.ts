@@ -59,7 +59,7 @@ export class Cursor {
     throw new MalformedError('a number is too long');
   }
 
-  /** Skips `length` bytes and returns the offset of the first. */
+  /** Skips `length` bytes and returns the offset at which they start. */
   skip(length: number): number {
     if (length > this.end - this.offset) throw new MalformedError('bytes are missing');
     const start = this.offset;

@@ -69,7 +69,7 @@ export class KeyValueMachine implements StateMachine {
     }
   }
 
-  /** When the next key expires. If expired keys remain after the last batch, that is in 1 ms. */
+  /** Returns when the next key expires, or 1 ms from now if expired keys still await removal. */
   wakeAtMs(): number | undefined {
     const { expiries, timeMs } = this.#keyspace;
     const first = expiries.first;
@@ -96,7 +96,7 @@ export class KeyValueMachine implements StateMachine {
     return noResult;
   }
 
-  /** Library clients can propose malformed bytes, for which all replicas return the same error. */
+  /** @rsl/core/client can propose a malformed bundle. All replicas then return the same error. */
   #executeBundle(reply: ReplySink): void {
     const cursor = this.#cursor;
     try {
@@ -104,7 +104,7 @@ export class KeyValueMachine implements StateMachine {
       while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, reply);
     } catch (error) {
       if (!(error instanceof MalformedError)) throw error;
-      // The bytes are not a valid command. Like all reply texts, this wording must not change.
+      // This text means "not a valid command". Replies are replicated state, so it cannot change.
       reply.error(`ERR the log holds a command that is none: ${error.message}`);
     }
   }

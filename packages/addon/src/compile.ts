@@ -14,7 +14,7 @@ export interface CompileOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** No `-march`: the binary must run on any CPU of its architecture, and detects features itself. */
+/** Omits `-march`: the binary must run on any CPU, and detects CPU features at run time. */
 const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
 
 /**

@@ -10,23 +10,23 @@ import { DeviceUnavailableError } from '@rsl/core';
 import { type NativePackage, resolveNativePackage, buildTarget } from './native-package.ts';
 
 /**
- * Returns the exports of package `name`'s addon, cast to `Exports` without a check. `moduleUrl` is
- * the `import.meta.url` of a module in that package. Works on any thread.
+ * Loads the addon of the package `name`, and casts its exports to `Exports` without a check.
+ * `moduleUrl` is the `import.meta.url` of a module in that package. Any thread can call this.
  *
  * @throws DeviceUnavailableError, with build instructions, if the addon is missing or unloadable.
  */
 export function loadAddon<Exports>(name: string, moduleUrl: string): Exports {
-  const addon = resolveNativePackage(name, moduleUrl);
-  if (!existsSync(addon.file)) {
+  const nativePackage = resolveNativePackage(name, moduleUrl);
+  if (!existsSync(nativePackage.file)) {
     const problem = `${name} has no native addon for ${buildTarget}`;
-    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(addon)}`);
+    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(nativePackage)}`);
   }
   try {
-    return createRequire(moduleUrl)(addon.file) as Exports;
+    return createRequire(moduleUrl)(nativePackage.file) as Exports;
   } catch (cause) {
     const reason = cause instanceof Error ? cause.message : String(cause);
     const problem = `${name}: failed to load the native addon (${reason})`;
-    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(addon)}`, { cause });
+    throw new DeviceUnavailableError(`${problem}; ${formatAdvice(nativePackage)}`, { cause });
   }
 }
 

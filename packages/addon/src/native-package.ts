@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 import { DeviceUnavailableError } from '@rsl/core';
 
-/** Does not include the Node version: Node-API is stable, so one binary suits Node 20 and later. */
+/** The OS and CPU. The Node version is omitted: with Node-API, one binary suits Node 20 and up. */
 export const buildTarget = `${process.platform}-${process.arch}`;
 
 /** A package with C++ sources in its `native` folder. */
@@ -29,9 +29,9 @@ interface Manifest {
 
 /** Finds the package `name`. `moduleUrl` is the `import.meta.url` of a module in that package. */
 export function resolveNativePackage(name: string, moduleUrl: string): NativePackage {
-  let manifest: string;
+  let manifestPath: string;
   try {
-    manifest = createRequire(moduleUrl).resolve(`${name}/package.json`);
+    manifestPath = createRequire(moduleUrl).resolve(`${name}/package.json`);
   } catch (cause) {
     throw new DeviceUnavailableError(
       `cannot resolve ${name} from ${moduleUrl} to find its native addon; ` +
@@ -39,7 +39,7 @@ export function resolveNativePackage(name: string, moduleUrl: string): NativePac
       { cause },
     );
   }
-  return readNativePackage(path.dirname(manifest));
+  return readNativePackage(path.dirname(manifestPath));
 }
 
 /** Reads the package in `folder`. */
@@ -47,15 +47,15 @@ export function readNativePackage(folder: string): NativePackage {
   const text = readFileSync(path.join(folder, 'package.json'), 'utf8');
   const { name, bin = {}, native = {} } = JSON.parse(text) as Manifest;
   const headers = native.headers ?? {};
-  const command = path.join(folder, bin[buildBinNameOf(name)] ?? 'missing');
+  const buildScript = path.join(folder, bin[buildBinNameOf(name)] ?? 'missing');
   return {
     name,
     folder,
     file: path.join(folder, 'prebuilds', `${buildTarget}.node`),
     headers,
     debianPackages: ['g++', ...new Set(Object.values(headers))],
-    // In a source checkout this script may not exist yet; `npm run build` also builds the addons.
-    buildCommandLine: existsSync(command) ? `node ${command}` : 'npm run build',
+    // In a source checkout, the script may not be compiled yet. `npm run build` builds addons too.
+    buildCommandLine: existsSync(buildScript) ? `node ${buildScript}` : 'npm run build',
   };
 }
 

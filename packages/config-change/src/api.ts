@@ -31,11 +31,11 @@ export interface MembersEdit {
 /** Options for one call of `change`. */
 export interface ChangeCallOptions {
   /**
-   * Skips waiting for new members to catch up, and the check that a quorum is up. Dangerous: the
-   * group decides nothing until enough new members have caught up, which may never happen.
+   * Neither waits for new members to catch up nor checks that a quorum is up. This is dangerous:
+   * the group decides nothing until enough new members have caught up, which may never happen.
    */
   readonly force?: boolean;
-  /** Limits the whole call, including catch-up after the switch. Defaults to 60,000 ms. */
+  /** Limits the whole call, including catch-up after the change takes effect. Default: 60,000. */
   readonly timeoutMs?: number;
   /** Called a few times per second with the members that the change is waiting for. */
   readonly onProgress?: (lagging: readonly LaggingMember[]) => void;
@@ -44,7 +44,7 @@ export interface ChangeCallOptions {
 /** A member of the next configuration that a change is waiting for. */
 export interface LaggingMember {
   readonly id: ReplicaId;
-  /** Decided slots that the member still lacks. Undefined if the leader has had no contact. */
+  /** How many decided slots the member lacks. Undefined if it has not reported to the leader. */
   readonly behindSlots: number | undefined;
 }
 
@@ -53,8 +53,8 @@ export interface ChangeResult {
   /** The new configuration. */
   readonly membership: Membership;
   /**
-   * Members that still lacked slots of earlier configurations at the timeout; usually none. Until
-   * they catch up, removed members must stay up and their data must not be deleted.
+   * Members that still lacked slots of earlier configurations when the timeout expired; usually
+   * none. Until these members catch up, keep the removed members running and keep their data.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -66,7 +66,7 @@ export interface GroupMember {
   /** The ID of the replica's on-disk data. A replica that loses its data gets a new ID. */
   readonly store: string;
   readonly addresses: Readonly<Record<string, string>>;
-  /** The replica last reported having every slot up to this one. 0 if it has not reported. */
+  /** The last slot up to which the replica has reported having every slot, or 0 if unreported. */
   readonly through: Slot;
   /** Time since the last contact: 0 for the local replica, undefined if there was none. */
   readonly silentMs: number | undefined;
@@ -76,12 +76,13 @@ export interface GroupMember {
 export interface GroupStatus {
   /** The configuration number, starting at 1. */
   readonly number: number;
+  /** The first slot that this configuration decides. */
   readonly firstSlot: Slot;
   readonly members: readonly GroupMember[];
   readonly cookie: string | undefined;
   /** See `ChangeResult.waitingFor`. */
   readonly waitingFor: readonly ReplicaId[];
-  /** The change in progress. A follower may show it 2 s late, and for up to 4 s after it ends. */
+  /** The change in progress. A follower's view can lag by 2 s at its start and 4 s at its end. */
   readonly change:
     | { readonly members: readonly ReplicaId[]; readonly lagging: readonly LaggingMember[] }
     | undefined;

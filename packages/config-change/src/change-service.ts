@@ -1,6 +1,6 @@
 /**
- * Tracks `change` calls and caches the group status, on the application's thread. It exchanges
- * messages with the engine, which runs Paxos and may be on a worker thread.
+ * Tracks `change` calls and caches the group status. This service runs on the application's thread
+ * and exchanges messages with the engine, which runs Paxos and may be on a worker thread.
  */
 import {
   ChangeUnfinishedError,
@@ -59,13 +59,13 @@ export class ChangeService implements ApplicationLayer {
   readonly #deferred = new Map<ChangeRequestId, DeferredCall>();
   #replica: ApplicationLayerContext | undefined;
   #latestView: { readonly view: GroupView; readonly atMs: number } | undefined;
-  /** Starts at random, so that after a restart no call matches a refusal that the leader cached. */
-  #requestId: ChangeRequestId;
+  /** Starts at a random value, so that no ID matches a refusal cached before a restart. */
+  #lastRequestId: ChangeRequestId;
   #stopLingerTimer: (() => void) | undefined;
 
   constructor(context: PortContext, retireOptions: RetireOptions) {
     this.#context = context;
-    this.#requestId = context.random.nextInt(2 ** 47);
+    this.#lastRequestId = context.random.nextInt(2 ** 47);
     this.#retireOptions = retireOptions;
   }
 
@@ -95,8 +95,8 @@ export class ChangeService implements ApplicationLayer {
       const reason = `expected an integer from 1 to ${2 ** 31 - 1}, got ${timeoutMs}`;
       return Promise.reject(new InvalidOptionError('timeoutMs', reason));
     }
-    this.#requestId += 1;
-    const requestId = this.#requestId;
+    this.#lastRequestId += 1;
+    const requestId = this.#lastRequestId;
     return new Promise((resolve, reject) => {
       this.#calls.set(requestId, { resolve, reject, onProgress });
       const change = { kind: 'change', requestId, edit, isForced: force } as const;
@@ -107,7 +107,7 @@ export class ChangeService implements ApplicationLayer {
     });
   }
 
-  /** Holds a call until the engine's first group view. The engine cannot time it out until then. */
+  /** Holds a call, and enforces its timeout, until the engine starts and sends a group view. */
   #defer(requestId: ChangeRequestId, timeoutMs: number, submit: (timeoutMs: number) => void): void {
     const { clock } = this.#context;
     const hasGroup = this.#replica?.group !== undefined;

@@ -9,11 +9,12 @@ import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/en
 /** Options for `configChange()`. */
 export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
   /**
-   * How long a removed replica keeps serving after no member needs its log, so that pending
-   * commands complete. It then stops with RSL_RETIRED. 0 to 3,600,000; defaults to 5,000.
+   * How long a removed replica keeps running, so that its pending commands can complete, before it
+   * stops with RSL_RETIRED. The time starts once no member needs the removed replica's log. From 0
+   * to 3,600,000 ms; defaults to 5,000.
    */
   readonly lingerMs?: number;
-  /** Called when this replica was removed and will stop in `lingerMs`. Redirect clients here. */
+  /** Called `lingerMs` before a removed replica stops. Use it to send clients to other replicas. */
   readonly onRetired?: () => void;
 }
 
@@ -21,12 +22,13 @@ export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
 export interface ConfigChange extends Layer {
   /**
    * Applies `edit` to the latest configuration. Can be called on any replica. An added replica must
-   * be running and reachable, with a separate log that may be empty; it catches up before it votes.
-   * Commands continue meanwhile, pausing for about one round trip at the switch.
+   * be running and reachable, and have its own log, which may be empty. It catches up before it
+   * votes. Commands pause only for about one round trip, when the new configuration takes over.
    *
-   * Resolves once every member has all slots from before the switch, so that removed members can be
-   * shut down. Rejects with RSL_ILLEGAL_CHANGE if the edit violates one of `changeRules` (nothing
-   * has changed), RSL_CHANGE_UNFINISHED if it has not taken effect by the timeout, or RSL_CLOSED.
+   * Resolves once every member has all slots that precede the new configuration, so that removed
+   * members can be shut down. Rejects with RSL_ILLEGAL_CHANGE, without changing anything, if the
+   * edit violates one of `changeRules`; with RSL_CHANGE_UNFINISHED if the change has not taken
+   * effect by the timeout; or with RSL_CLOSED.
    */
   change(edit: MembersEdit, options?: ChangeCallOptions): Promise<ChangeResult>;
   /** This replica's view of the group, at most one second old. Undefined if it has no group. */
@@ -36,9 +38,9 @@ export interface ConfigChange extends Layer {
 const defaultLingerMs = 5_000;
 
 /**
- * Enables membership changes: `startReplica({ layers: [configChange()] })`, listed after
- * `snapshots()` if both are used. Every member needs the layer. An instance serves one replica at a
- * time, and can be reused after that replica is closed.
+ * Enables membership changes: `startReplica({ layers: [configChange()] })`. This layer must be last
+ * in `layers`, so list it after `snapshots()`. Every member needs the layer. An instance serves one
+ * replica at a time, and can be reused after that replica is closed.
  */
 export function configChange({
   lingerMs = defaultLingerMs,
@@ -52,7 +54,7 @@ export function configChange({
   return new ConfigChangeLayer({ lingerMs, onRetired }, { renewsLostStores });
 }
 
-/** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
+/** Returns a factory for the layer's protocol code. Exported for a worker thread to import. */
 export const configChangeWorkerEntry = (options: ChangeEngineOptions): Port<EngineLayer> => ({
   open: async () => createChangeEngineLayer(options),
 });

@@ -1,5 +1,5 @@
 /**
- * Changes the membership of a running group from any set to any other, without losing commands.
+ * Changes a running group's members to any other set of replicas, without losing commands.
  *
  * @module @rsl/config-change
  */

@@ -1,6 +1,6 @@
 /**
- * Reconfiguration messages, both between replicas and within one replica: between the protocol,
- * which may run on a worker thread, and `ChangeService`. All are plain objects.
+ * Reconfiguration messages, all plain objects. Some travel between replicas. Others pass within a
+ * replica, between `ChangeService` and the protocol, which may run on a worker thread.
  */
 import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import type { LaggingMember, MembersEdit } from './api.ts';
@@ -18,7 +18,7 @@ export interface ReplicaPosition {
   readonly through: Slot;
 }
 
-/** The leader's replies to a `change`. The requester passes both on to its `ChangeService`. */
+/** The leader's reply to a `change`. The requester forwards either kind to its `ChangeService`. */
 type ChangeReply = { readonly requestId: ChangeRequestId } & (
   | { readonly kind: 'progress'; readonly lagging: readonly LaggingMember[] }
   | { readonly kind: 'refused'; readonly rule: string; readonly reason: string }
@@ -28,7 +28,7 @@ type ChangeReply = { readonly requestId: ChangeRequestId } & (
 export interface ChangeMessage {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;
-  /** The requested configuration. Its number is one above that of the one being changed. */
+  /** The requested configuration. Its number is that of the configuration it replaces, plus 1. */
   readonly target: Membership;
   readonly isForced: boolean;
 }
@@ -40,11 +40,11 @@ export type ConfigMessage =
    * with `announce`; a receiver in an earlier one replies with its own `status`.
    */
   | ({ readonly kind: 'status' } & ReplicaPosition)
-  /** `membership` was decided, in the slot just before its `firstSlot`. The reply is `status`. */
+  /** Announces that `membership` was decided in slot `firstSlot - 1`. The reply is `status`. */
   | { readonly kind: 'announce'; readonly membership: Membership }
   /**
    * A non-member gets no heartbeats, so it polls for decided slots. Members reply with
-   * `leader-info`, and the leader sends another whenever more is decided.
+   * `leader-info`, and the leader sends `leader-info` again whenever more slots are decided.
    */
   | ({ readonly kind: 'follow' } & ReplicaPosition)
   /** The sender can serve slots up to `through`. `ballot` is the leader's, if known. */
@@ -97,7 +97,7 @@ export type ChangeNotification =
       readonly requestId: ChangeRequestId;
       readonly lagging: readonly LaggingMember[];
     }
-  /** This replica became a member, which cancels any shutdown scheduled by `retired`. */
+  /** This replica became a member, so any shutdown scheduled after `retired` is canceled. */
   | { readonly kind: 'rejoined' }
   /** This replica was removed, and no member depends on its log any more. */
   | { readonly kind: 'retired'; readonly membership: Membership };

@@ -7,8 +7,8 @@
  * empty`. A violation prints the description, and docs/internals/contracts.md lists them all.
  *
  * This package is inlined as source into every other package, so that the bundler can remove the
- * calls along with their predicates. `instanceof` is therefore unreliable across packages; match
- * on the code RSL_CONTRACT_VIOLATION instead.
+ * calls along with their predicates. Each package therefore has its own `ContractViolation` class,
+ * so check for the error code RSL_CONTRACT_VIOLATION rather than using `instanceof`.
  *
  * @module @rsl/contracts
  */
@@ -34,7 +34,7 @@ export class ContractViolation extends Error {
   }
 }
 
-/** A predicate on `T`, optionally checked only if `when` returns true. */
+/** A predicate on `T`, or a pair in which `holds` is checked only if `when` returns true. */
 export type Clause<T> =
   | ((subject: T) => boolean)
   | { readonly when: (subject: T) => boolean; readonly holds: (subject: T) => boolean };
@@ -57,7 +57,7 @@ export function invariant(holds: () => boolean, contract: string, when?: () => b
   if (CONTRACTS) check('invariant', holds, contract, when);
 }
 
-/** Checks a table of postconditions. `subject` builds their argument; production skips it. */
+/** Checks a table of postconditions on the result of `subject`, which production never calls. */
 export function ensuresAll<T>(clauses: Clauses<T>, subject: () => T): void {
   if (CONTRACTS) checkAll('ensures', clauses, subject());
 }
@@ -73,13 +73,13 @@ export function old<T>(expression: () => T): T {
   return undefined as T;
 }
 
-/** Returns true if the clause holds or does not apply. For testing clause tables. */
+/** Returns true if the clause holds or does not apply. Used in tests of clause tables. */
 export function clauseHolds<T>(clause: Clause<T>, subject: T): boolean {
   if (typeof clause === 'function') return clause(subject);
   return !clause.when(subject) || clause.holds(subject);
 }
 
-/** Called on every check; `applied` is false if `when` excluded the case. For tooling only. */
+/** A hook for tools, called on every check. `applied` is false if `when` returned false. */
 export type ContractListener = (contract: string, applied: boolean) => void;
 
 interface ListenerGlobal {

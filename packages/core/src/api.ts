@@ -20,9 +20,9 @@ export interface ReplicaOptions<C, R> {
   readonly group: string;
   /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
   readonly self: ReplicaId;
-  /** Either `typed({…})` or a raw `StateMachine`. Without a codec, C and R are Uint8Array. */
+  /** `typed({…})` or a raw `StateMachine`. Commands (C) and results (R) default to Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
-  /** The log and the transport are given as factories (`Port`), which the replica opens. */
+  /** The log and the transport are given as factories, which the replica opens. */
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
@@ -31,7 +31,7 @@ export interface ReplicaOptions<C, R> {
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
-  /** Slower operations are logged as warnings, at most once per second for each kind. */
+  /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
   readonly slow?: Partial<SlowThresholds>;
   /**
    * Slots whose commands are not executed, at most 1,024: a last resort for a command that crashes
@@ -41,8 +41,8 @@ export interface ReplicaOptions<C, R> {
    */
   readonly skip?: readonly Slot[];
   /**
-   * Protocol extensions such as `snapshots({…})` from @rsl/snapshot; each wraps those after it.
-   * Their `channel` numbers must be distinct. The list must be the same on every member.
+   * Protocol extensions, outermost first, such as `snapshots({…})` from @rsl/snapshot. Their
+   * `channel` numbers must be distinct. The list must be the same on every member.
    */
   readonly layers?: readonly Layer[];
   /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
@@ -50,7 +50,7 @@ export interface ReplicaOptions<C, R> {
   /**
    * Where the protocol, log and transport run. Defaults to `inline`, the calling thread. With
    * `thread` they run on a worker thread, so a blocked state machine or caller delays neither votes
-   * nor heartbeats. The log and transport factories must then define `Port.remote`, as `fileLog`
+   * nor heartbeats. The log and transport factories must then define `remote`, as `fileLog`
    * and `tcp` do. See docs/decisions/0018-engine-thread.md.
    */
   readonly isolation?: 'inline' | 'thread';
@@ -61,8 +61,8 @@ export interface ReplicaOptions<C, R> {
 }
 
 /**
- * Leader leases. They are safe only if `drift` really bounds every clock and no machine is paused
- * together with all of its clocks. Read docs/decisions/0013-leases.md before enabling them.
+ * Leader leases. They are safe only if no clock drifts by more than `drift`, and no machine is ever
+ * paused with its wall clock stopped. Read docs/decisions/0013-leases.md before enabling them.
  */
 export interface LeaseOptions {
   /**
@@ -82,16 +82,16 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Receives one result or error per command of a `proposeMany`. Leader changes may reorder them. */
+/** Receives each `proposeMany` command's result or error. A leader change may alter the order. */
 export interface ResultListener {
   /** Command `i` of the call was executed and returned `result`. */
   result(i: number, result: Uint8Array): void;
   /**
-   * If defined, called instead of `result`, which avoids an allocation per command. The result is
-   * `bytes.subarray(start, end)` and is valid only during the call.
+   * If defined, this is called instead of `result`, to avoid an allocation per command. The result
+   * is `bytes.subarray(start, end)` and is valid only during the call.
    */
   resultRange?(i: number, bytes: Uint8Array, start: number, end: number): void;
-  /** Command `i` failed. `error.outcome` indicates whether it may still execute. */
+  /** Command `i` failed. `error.outcome` indicates whether the command may still execute. */
   error(i: number, error: RslError): void;
 }
 
@@ -118,13 +118,13 @@ export interface MemberStatus {
 export interface ReplicaStatus {
   readonly group: string;
   readonly self: ReplicaId;
-  /** The random ID of this replica's durable storage, which a membership entry must match. */
+  /** The random ID of this replica's log. The replica votes only if the configuration lists it. */
   readonly store: StoreId;
   /**
    * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
    *   members that its store has not been replaced by an older copy.
    * - `non-voter`: replicates without voting, because the configuration does not list its store ID
-   *   or because it has lost its state and is fetching it from its peers.
+   *   or because the replica has lost its state and is fetching a copy from its peers.
    * - `stopped`: see `reason`.
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
@@ -133,7 +133,7 @@ export interface ReplicaStatus {
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
   readonly ballot: Ballot;
-  /** The number of the current configuration, which grows with each membership change. */
+  /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
   /** The oldest slot that is still in the log. */
@@ -184,9 +184,9 @@ export interface ReplicaMetrics {
   readonly appendUs: Distribution;
   /** Time the state machine takes to execute one slot. Excludes log replay at startup. */
   readonly executeUs: Distribution;
-  /** The duration of the pass of the replica's event loop that each timer tick triggers. */
+  /** The duration of each turn (one pass of the protocol's loop) that includes a timer tick. */
   readonly turnUs: Distribution;
-  /** How late those passes began: event loop delay, plus about 1 ms of timer inaccuracy. */
+  /** How late those turns began: event loop delay, plus about 1 ms of timer inaccuracy. */
   readonly turnDelayUs: Distribution;
   /** Commands and bytes per executed batch. Excludes batches without commands. */
   readonly batchCommands: Distribution;
@@ -208,8 +208,8 @@ export interface Leadership {
   /**
    * Aborts when this replica steps down, is about to campaign again, or stops. It aborts before the
    * `following` or `stopped` event, and may already be aborted when `leading` is delivered. As with
-   * any AbortSignal, exceptions in its listeners are uncaught. With `isolation: 'thread'` it may
-   * abort late if the calling thread is busy.
+   * any AbortSignal, an error thrown by a listener becomes an uncaught exception. With
+   * `isolation: 'thread'`, the signal may abort late if the calling thread is busy.
    */
   readonly signal: AbortSignal;
 }
@@ -242,7 +242,7 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
   readonly id: SessionId;
   /**
    * Aborts when the session is closed or expires, or its replica stops. The state machine's
-   * `sessionEnded` may have run some time earlier.
+   * `sessionEnded` hook may run some time before this signal aborts.
    */
   readonly ended: AbortSignal;
   /**
@@ -263,8 +263,8 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
 /** Options for `openSession`. `timeoutMs` and `signal` apply only to opening the session. */
 export interface SessionOptions extends CallOptions {
   /**
-   * The session expires after this long without use: 1,000 to 86,400,000 ms; defaults to 30,000.
-   * Time without a working leader does not count. The replica keeps an idle session alive.
+   * Expires the session after this long without a command or keep-alive, which the replica sends
+   * automatically. Time without a working leader is excluded. 1 s to 24 h; defaults to 30 s.
    */
   readonly ttlMs?: number;
 }
@@ -282,14 +282,14 @@ export type CommandList = readonly Uint8Array[] | PackedCommands;
 export interface SessionCommandRange {
   readonly session: SessionId;
   readonly firstSequence: number;
-  /** The client has all results through this sequence number and will not resend the commands. */
+  /** The client has every result through this sequence number and won't resend those commands. */
   readonly acknowledged: number;
 }
 
 /**
  * For gateways that serve remote clients, each with its own session. Such a client may resend a
- * command through any replica, and it still executes only once. Commands fail with
- * RSL_SESSION_EXPIRED if the session has ended, or RSL_RESULT_GONE if already acknowledged.
+ * command through any replica, and the command still executes only once. A command fails with
+ * RSL_SESSION_EXPIRED if its session has ended, or RSL_RESULT_GONE if its result was acknowledged.
  */
 export interface SessionRelay {
   /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
@@ -310,15 +310,15 @@ export interface SessionRelay {
   close(session: SessionId, options?: CallOptions): Promise<void>;
 }
 
-/** The commands that one slot executed. Identical on every replica. */
+/** The commands that were executed in one slot. They are identical on every replica. */
 export interface ExecutedSlot<C = Uint8Array> {
   readonly slot: Slot;
   /** Replicated time, in milliseconds since the Unix epoch. Never decreases. */
   readonly timeMs: number;
   /**
-   * In execution order; a resent session command appears only in the slot that executed it. Empty
-   * if the slot only advanced time or updated sessions, is listed in `skip`, or was discarded as a
-   * deposed leader's batch. Raw bytes stay valid forever and must not be modified.
+   * The commands in execution order; a resent command appears only where it was executed. Empty if
+   * the slot only advanced time or updated sessions, is listed in `skip`, or holds a deposed
+   * leader's discarded batch. Undecoded commands stay valid forever and must not be modified.
    */
   readonly commands: readonly C[];
 }
@@ -343,7 +343,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    * execute. Commands execute in the order proposed, unless the leader changes in between.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
-  /** Proposes many encoded commands without a promise for each. If it throws, none is accepted. */
+  /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
@@ -354,9 +354,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
   /** Manages sessions on behalf of remote clients. */
   readonly relay: SessionRelay;
   /**
-   * Resolves, with the slot that the local state reflects, once that state is safe to read at
-   * `level`. Rejects with RSL_NOT_LEADER or RSL_SLOT_NOT_REACHED on timeout, or with
-   * RSL_OVERLOADED beyond `pendingReadsMax` pending reads.
+   * Waits until the local state is safe to read at `level`, and resolves with the slot that the
+   * state reflects. Rejects with RSL_NOT_LEADER or RSL_SLOT_NOT_REACHED on timeout, or with
+   * RSL_OVERLOADED if too many reads are pending (`pendingReadsMax`).
    */
   barrier(level: ReadLevel, options?: CallOptions): Promise<Slot>;
   /**
@@ -365,9 +365,9 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    */
   readonly executedThrough: Slot;
   /**
-   * Streams every executed slot once and in order, including slots without commands. A consumer can
-   * resume at the next slot on any replica. There is no backpressure: the replica retains only the
-   * newest `streamBytesMax` bytes of slots, including those from before a restart.
+   * Streams every executed slot once and in order, even slots without commands. A consumer can
+   * resume on any replica by passing `from`. A slow consumer does not slow the replica, which
+   * buffers only the newest `streamBytesMax` bytes of slots, including slots from before a restart.
    *
    * Fails with RSL_STREAM_BEHIND if the next slot is not retained, RSL_CLOSED if the replica stops,
    * RSL_OVERLOADED beyond `streamsMax` waiting streams, or any error from `decodeCommand`. Throws
@@ -377,8 +377,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
   /**
    * Creates the group; call it once, on any one member. Waits until all `members` are up and have
    * agreed on the configuration. Resolves with `bootstrapped` once a quorum has stored it durably,
-   * or `already-bootstrapped` if this replica already has exactly these members. Otherwise rejects
-   * with RSL_ALREADY_BOOTSTRAPPED or RSL_BOOTSTRAP_INCOMPLETE.
+   * or with `already-bootstrapped` if this replica's configuration has exactly these members.
+   * Otherwise rejects with RSL_ALREADY_BOOTSTRAPPED or RSL_BOOTSTRAP_INCOMPLETE.
    */
   bootstrap(
     members: readonly PeerAddress[],

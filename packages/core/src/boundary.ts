@@ -2,7 +2,7 @@
  * The interfaces between the two sides of a replica. The *engine* runs the protocol, log and
  * transport. The *application* runs the state machine and serves callers. On one thread they call
  * each other directly; if the engine has a worker thread, each calls a proxy in `worker/`. A
- * *layer* is a protocol plug-in, such as snapshots, with a part on each side. `channel` is its ID.
+ * *layer* is a protocol plug-in (e.g. snapshots) with a part on each side. A *channel* is its ID.
  */
 import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
@@ -20,10 +20,11 @@ export interface ExecutionProgress {
   readonly executedThrough: Slot;
   /** Replicated time: the highest timestamp of any executed batch. */
   readonly timeMs: number;
-  /** The highest ballot whose leader created a batch that has executed. */
+  /** The highest ballot in which any executed batch was created. */
   readonly highestBatchBallot: Ballot;
   /** The replicated time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
+  /** `nextExpiryInMs` is the time until the next client session expires, if any is open. */
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
 }
 
@@ -32,9 +33,9 @@ export interface CommandSource {
   /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly epoch: number;
   /**
-   * Takes queued commands for the leader of `ballot`, as command segments (encoded runs of
-   * commands). Respects both limits, but takes at least one command if any is queued. If `scratch`
-   * is passed, the segments may be views into it.
+   * Removes queued commands to send to the leader of `ballot`, and returns them as segments
+   * (encoded runs of commands). Stays within both limits, except that it takes at least one command
+   * if any is queued. If `scratch` is passed, the segments may be views into it.
    */
   takeSegments(
     ballot: Ballot,
@@ -72,11 +73,11 @@ export interface Application {
   /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
   takeRead(): ReadId | undefined;
   onReadReady(read: ReadId): void;
-  /** Fails calls that are past their deadline. Returns the reads that have no waiters left. */
+  /** Fails overdue calls. Returns the IDs of the reads that no caller is waiting for any more. */
   expire(nowMs: number): readonly ReadId[];
-  /** Called after each pass of the engine's event loop, so that its events can be published. */
+  /** Called after each pass of the engine's event loop, so a proxy can publish queued events. */
   onTurnEnd(): void;
-  /** The engine has stopped. */
+  /** Called once the engine has stopped. `failure` is the error that stopped it, if any. */
   close(failure: RslError | undefined): void;
 }
 
@@ -95,7 +96,7 @@ export interface Engine {
   status(): EngineStatus;
   /** Event counts since the replica started. */
   counters(): Record<string, number>;
-  /** Undefined if the engine runs on the application's thread, where both share one `Metrics`. */
+  /** Returns undefined if both sides run on one thread, because they then share one `Metrics`. */
   metrics(reset: boolean): EngineMetrics | undefined;
   /** Rejects all pending calls. Nothing is sent or written afterwards. */
   stop(): void;

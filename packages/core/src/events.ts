@@ -12,7 +12,7 @@ export class ReplicaEventEmitter {
   readonly #logger: Logger;
   readonly #defer: (run: () => void) => void;
   #isStopped = false;
-  /** Set once `stopped` has been delivered, for listeners that are added later. */
+  /** The payload of the `stopped` event once delivered. Listeners added later receive it too. */
   #stoppedPayload: ReplicaEvents['stopped'] | undefined;
 
   constructor(logger: Logger, defer: (run: () => void) => void) {
@@ -42,7 +42,7 @@ export class ReplicaEventEmitter {
     this.#defer(() => {
       const listeners = this.#listeners.get(event) ?? new Set();
       if (event === 'stopped') this.#stoppedPayload = payload as ReplicaEvents['stopped'];
-      // Iterate over a copy, so that a listener added in this loop starts with the next event.
+      // Iterate over a copy, so that a listener added during this loop does not get this event.
       for (const listener of new Set(listeners)) {
         if (listeners.has(listener)) this.#invoke(event, listener as Listener<E>, payload);
       }

@@ -10,12 +10,12 @@ export const frameOverheadBytes = 64 * KiB;
 export const defaultLimits = {
   /** The size of one encoded command. `propose` rejects larger commands. */
   commandBytesMax: 1 * MiB,
-  /** A batch is closed at this size. A large command or forwarded commands may overshoot it. */
+  /** The target size of a batch. A large command or forwarded commands can make a batch larger. */
   batchBytesMax: 256 * KiB,
   batchCommandsMax: 8_192,
   /** Pipeline depth: slots that the leader has proposed and that are not yet decided. */
   slotsInFlightMax: 64,
-  /** Pending commands on this replica. Finished ones count until all older ones have finished. */
+  /** Commands pending on this replica. A finished command counts until all older ones finish. */
   pendingCommandsMax: 262_144,
   pendingBytesMax: 64 * MiB,
   /** Commands forwarded by other replicas that the leader has queued but not yet proposed. */
@@ -29,31 +29,31 @@ export const defaultLimits = {
   /** Frames of forwarded commands that the leader has not yet acknowledged. */
   forwardsInFlightMax: 64,
   /**
-   * Values appended to the log but not yet durable. Above this, the leader stops proposing and a
-   * follower stops accepting votes and learned values until its disk catches up.
+   * Bytes appended to the log but not yet durable. Above this limit, a leader stops proposing and a
+   * follower stops voting and storing learned values until its disk catches up.
    */
   logQueueBytesMax: 64 * MiB,
   /**
-   * Log space reserved for elections: promises, no-ops and re-proposed values. With less free space
-   * than this, the leader rejects commands; with less than half, a follower rejects values.
+   * Disk space reserved for elections: promises, no-ops and re-proposed values. A leader rejects
+   * commands if less than this is free, and a follower rejects values if less than half is free.
    */
   logReserveBytes: 16 * MiB,
   /** Recent values cached in memory to serve followers without reading the log. */
   cacheBytesMax: 32 * MiB,
-  /** How far a follower votes past its first missing slot. At least twice `slotsInFlightMax`. */
+  /** How many slots past a gap a follower may vote in. At least twice `slotsInFlightMax`. */
   voteAheadSlotsMax: 256,
-  /** Recent slots kept for `Replica.executed`. Each counts as its size plus 256 bytes. */
+  /** Recent slots buffered for `Replica.executed` streams. A slot costs its size plus 256 bytes. */
   streamBytesMax: 16 * MiB,
-  /** `Replica.executed` streams that are waiting for the next slot. */
+  /** The number of `Replica.executed` streams that may wait for the next slot at once. */
   streamsMax: 1_024,
   /**
    * With `isolation: 'thread'`: the ring buffer that carries decided slots to the state machine.
-   * It is allocated at startup and rounded down to a power of two, at least 4 KiB.
+   * It is allocated at startup. Its size is rounded down to a power of two, and is at least 4 KiB.
    */
   slotRingBytesMax: 16 * MiB,
-  /** With `isolation: 'thread'`: commands queued on the worker. Twice this is preallocated. */
+  /** With `isolation: 'thread'`: commands queued on the worker. Twice as much is preallocated. */
   stagedBytesMax: 4 * MiB,
-  /** Values in one 1b or catch-up reply. The requester sends another request for the rest. */
+  /** The size of the values in one 1b or catch-up reply. The rest needs further requests. */
   replyValueBytesMax: 1 * MiB,
   /** Members of one configuration. */
   membersMax: 31,
@@ -67,20 +67,20 @@ export const defaultTimings = {
   /** How often a replica checks its timers. */
   tickMs: 10,
   heartbeatMs: 50,
-  /** A follower campaigns after no leader contact for a random 100% to 200% of this time. */
+  /** A follower campaigns after a random 100% to 200% of this time without leader contact. */
   electionTimeoutMsMin: 300,
   /** A pre-vote that reaches no quorum is retried after a random 100% to 200% of this time. */
   candidateTimeoutMsMin: 200,
   /** A new leader campaigns again if it cannot fetch missing decided slots for this long. */
   learnStallMs: 2_000,
   /**
-   * A leader transfers leadership if its log writes stall for this long. If this is less than
-   * `learnStallMs`, it also transfers when fetching missing decided slots stalls for this long.
+   * A leader transfers leadership if its log writes stall for this long. It does the same if it
+   * cannot fetch missing decided slots for this long, provided that `learnStallMs` is larger.
    */
   leaderStallMs: 1_000,
   /** How long to wait for the reply to a request for missing decided slots. */
   learnRetryMs: 200,
-  /** How often a replica reports its log position, so peers can detect a restored backup. */
+  /** How often a replica reports its log position, so peers can detect a rollback of its data. */
   storeVersionIntervalMs: 500,
   /** How often a replica without a configuration asks its peers for one. */
   discoveryIntervalMs: 500,
@@ -93,12 +93,12 @@ export const defaultTimings = {
 
 /** The default durations, in milliseconds, above which an operation is logged as slow. */
 export const defaultSlowThresholds = {
-  /** Executing one slot, which delays votes and heartbeats. Defaults to one heartbeat interval. */
-  executeMs: 50,
-  /** From a log append until it is durable. Defaults to half the default `leaderStallMs`. */
-  appendMs: 500,
-  /** From when a timer tick was due until it was handled. Half the default election timeout. */
-  turnMs: 150,
+  /** The time to execute one slot, during which votes and heartbeats wait. */
+  executeMs: 50, // One default heartbeat interval.
+  /** The time from a log append until it is durable. */
+  appendMs: 500, // Half the default `leaderStallMs`.
+  /** The time from when a timer tick is due until the replica has finished handling it. */
+  turnMs: 150, // Half the default election timeout.
 } as const;
 
 /** Thresholds for slow-operation warnings: integers from 1 to 2^31 ms. */

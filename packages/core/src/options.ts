@@ -18,7 +18,7 @@ import type { PeerAddress } from './ports/transport.ts';
 export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
 const driftMax = 0.25;
-/** Skipping is a last resort for a few bad slots, not a mode of operation. */
+/** The `skip` option is a last resort for a few slots whose commands crash every replica. */
 const skippedSlotsMax = 1_024;
 
 export interface ResolvedOptions {
@@ -125,7 +125,7 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   for (const [name, value] of Object.entries(overrides ?? {})) {
     if (value === undefined) continue;
     if (!(name in defaults)) throw new InvalidOptionError(`${prefix}.${name}`, 'unknown option');
-    // 0 is allowed only where it is the default, and means "off".
+    // An option may be 0, which means "off", only if its default is 0.
     checkInteger(`${prefix}.${name}`, value, Math.min(1, defaults[name] ?? 1), max);
     merged[name] = value;
   }
@@ -143,9 +143,9 @@ function checkConsistency(limits: Limits, timings: Timings): void {
   if (limits.forwardedBytesMax < 2 * payloadBytesMax) {
     throw new InvalidOptionError('limits.forwardedBytesMax', tooSmallReason);
   }
-  // A batch counts its runs of commands in 16 bits, and a run may be a single command.
+  // A batch stores its segment count in 16 bits, and each command may need a separate segment.
   checkInteger('limits.batchCommandsMax', limits.batchCommandsMax, 1, 65_535);
-  // These two size the ring buffers shared with the worker thread, whose offsets are 32-bit.
+  // The ring buffers shared with the worker use 32-bit offsets, and these limits set their sizes.
   checkInteger('limits.slotRingBytesMax', limits.slotRingBytesMax, 1, 2 ** 30);
   checkInteger('limits.stagedBytesMax', limits.stagedBytesMax, 1, 2 ** 29);
   if (limits.sendQueueBytesMax < limits.frameBytesMax) {
@@ -171,8 +171,8 @@ function checkConsistency(limits: Limits, timings: Timings): void {
 }
 
 /**
- * A lease must expire before any follower campaigns, or it would block the next election. It must
- * also last until the next heartbeat renews it, or it would keep lapsing.
+ * A lease must expire before any follower campaigns, or the lease would block the next election.
+ * A lease must also last until the next heartbeat renews it, or it would keep lapsing.
  */
 function checkLease({ durationMs, drift }: LeaseOptions, timings: Timings): void {
   if (!(drift >= driftMin && drift <= driftMax)) {

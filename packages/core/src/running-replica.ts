@@ -1,4 +1,4 @@
-/** Implements the public `Replica` interface by delegating to the replica's two sides. */
+/** Implements the public `Replica` interface by delegating to the application and the engine. */
 import type {
   CallOptions,
   ExecutedStreamOptions,
@@ -33,7 +33,7 @@ import type { PeerAddress } from './ports/transport.ts';
 
 const defaultTtlMs = 30_000;
 
-/** The application runs the state machine; the engine runs the protocol, log and transport. */
+/** A replica's two halves: `application` runs the state machine, and `engine` runs the protocol. */
 export interface ReplicaSides {
   readonly application: LocalApplication;
   readonly engine: Engine;

@@ -16,7 +16,7 @@ import type { Endpoint, LocalIdentity, Transport, TransportEvents } from './port
 export interface RuntimeOptions<T extends Transport = Transport> {
   /** A factory for the transport, which is opened once and shared by all groups. */
   readonly transport: Port<T, ProcessContext>;
-  /** The default log factory, called once per replica. It decides whether groups share files. */
+  /** The default log factory, called once per replica. Some factories let groups share files. */
   readonly log?: Port<LogStore>;
   /**
    * The default limits of each replica. `frameBytesMax` and `sendQueueBytesMax` apply to the shared
@@ -51,7 +51,7 @@ export function openRuntime<T extends Transport>(options: RuntimeOptions<T>): Pr
 
 /** Hosts the replicas of many groups on one transport. Create it with `openRuntime`. */
 export class Runtime<T extends Transport = Transport> {
-  /** Exposed for diagnostics, such as `counters()` on TCP. The runtime closes it. */
+  /** The shared transport, for diagnostics such as TCP's `counters()`. The runtime closes it. */
   readonly transport: T;
   readonly #options: RuntimeOptions<T>;
   readonly #context: ProcessContext;
@@ -151,7 +151,7 @@ export class Runtime<T extends Transport = Transport> {
     return { ...merged, runtime: undefined, transport, log } as ReplicaOptions<C, R>;
   }
 
-  /** Returns one group's view of the transport. Closing it does not affect other groups. */
+  /** Returns one group's view of the transport. Closing the view does not affect other groups. */
   #transportFor(group: string): Transport {
     const shared = this.transport;
     let endpoint: Endpoint | undefined;

@@ -23,8 +23,8 @@ import type { RuntimeReplicaOptions } from './runtime.ts';
 /**
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
  * its group. A replica that is not yet in a group waits until `bootstrap` is called on any member.
- * With a `runtime`, it shares that runtime's transport with replicas of other groups. Rejects with
- * RSL_INVALID_OPTION or with the error from opening a component, and then leaves nothing open.
+ * If `runtime` is set, the replica shares that runtime's transport with replicas of other groups.
+ * Rejects with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,

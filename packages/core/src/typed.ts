@@ -12,7 +12,7 @@ import type {
 } from './ports/state-machine.ts';
 import type { SessionId } from './sessions/session-key.ts';
 
-/** Where and when a command executes. Identical on every replica. */
+/** The slot and time at which a command executes. Only `live` can differ between replicas. */
 export interface CommandContext extends SlotContext {
   /** The command's index within its slot. `(slot, offset)` totally orders all commands. */
   readonly offset: number;
@@ -29,18 +29,18 @@ export interface TypedStateMachine<C, R, S> {
   execute(command: C, context: CommandContext): R;
   /** Returns the entire current state as plain data, including any state kept on disk. */
   snapshot(): S;
-  /** Replaces the entire state with a `snapshot` result that was encoded and decoded again. */
+  /** Replaces the entire state with a `snapshot` result, after a round trip through the codec. */
   restore(state: S): void;
   /**
-   * Called before the commands of each slot, for example to begin a transaction. Also called for a
-   * slot that only advances the replicated time, but not for a slot that does nothing, such as a
-   * no-op. An exception stops the replica.
+   * Called before the commands of each slot, for example to begin a transaction. It is also called
+   * for a slot that only advances the replicated time, but not for a slot that has no effect, such
+   * as a no-op. An exception stops the replica.
    */
   beginSlot?(context: SlotContext): void;
   /** Called after the commands of a slot, unless `beginSlot` or `execute` stopped the replica. */
   endSlot?(context: SlotContext): void;
   /**
-   * For a state machine that persists its own state: returns the last slot whose `endSlot` is
+   * For a state machine that persists its own state: returns the last slot whose changes are all
    * durable, or 0 if there is none. That slot and earlier ones are not executed again.
    */
   open?(): Slot | Promise<Slot>;
@@ -114,16 +114,16 @@ function executeAll<C, R, S>(
   for (let offset = 0; offset < batch.count; offset += 1) {
     const bytes = batch.bytes.subarray(batch.start(offset), batch.end(offset));
     const command = codec.decode(bytes) as C;
-    const isWanted = results.isWanted(offset);
+    const isResultWanted = results.isWanted(offset);
     const context: CommandContext = { slot, offset, timeMs, live, session: batch.session(offset) };
     let encoded = emptyBytes;
     try {
       const result = machine.execute(command, context);
-      if (isWanted) encoded = prependTag(valueTag, codec.encode(result));
+      if (isResultWanted) encoded = prependTag(valueTag, codec.encode(result));
     } catch (error) {
       if (!(error instanceof ApplicationError)) throw error;
       const { code, message, data } = error;
-      if (isWanted) encoded = prependTag(errorTag, codec.encode([code, message, data]));
+      if (isResultWanted) encoded = prependTag(errorTag, codec.encode([code, message, data]));
     }
     results.push(encoded);
   }

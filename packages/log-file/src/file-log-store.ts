@@ -124,7 +124,7 @@ export class FileLogStore implements LogStore {
     };
   }
 
-  /** Unused preallocated space, plus the new segments that the disk and `storeBytesMax` allow. */
+  /** Unused preallocated space, plus the size of the new segments that fit the disk and quota. */
   #bytesFree(): number {
     const { options, pool, diskMonitor, appender } = this.#components;
     const { segmentBytes } = options;

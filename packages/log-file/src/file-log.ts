@@ -10,20 +10,20 @@ export interface FileLogArguments {
 }
 
 /**
- * Returns a log stored in segment files in `directory`, which is created on open if necessary.
- * Throws `RSL_INVALID_OPTION` for invalid options. Opening rejects with `RSL_STORAGE_LOCKED` if the
- * directory is in use, `RSL_WRONG_STORE` if it is another replica's, or `RSL_LOG_CORRUPT`.
+ * Returns a factory for a log of segment files in `directory`. Throws `RSL_INVALID_OPTION` for bad
+ * options. Opening the log creates the directory if needed, and can fail with `RSL_STORAGE_LOCKED`
+ * (the directory is in use), `RSL_WRONG_STORE` (it is another replica's) or `RSL_LOG_CORRUPT`.
  */
 export function fileLog(directory: string, options: FileLogOptions = {}): Port<LogStore> {
   const resolved = resolveOptions(directory, options);
-  const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
+  const entryPoint = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: async (context) => {
       checkAgainstLimits(context.limits, resolved);
       return FileLogStore.open(directory, resolved, context);
     },
     remote: {
-      module: new URL(file, import.meta.url).href,
+      module: new URL(entryPoint, import.meta.url).href,
       name: 'remoteFileLog',
       options: { directory, options: { ...options } } satisfies FileLogArguments,
     },

@@ -8,38 +8,38 @@ const MiB = 1024 * KiB;
 /** Options for `fileLog` and `sharedFileLog`. */
 export interface FileLogOptions {
   /**
-   * How appends are written. Defaults to `thread`, a dedicated writer thread. `inline` writes on
-   * the calling thread, which blocks until the disk has the data. `none` also writes on the calling
-   * thread, but syncs only on close. That survives a process crash, but a machine crash can lose
-   * acknowledged writes: the log then fails to open with `RSL_LOG_UNSYNCED`, and if a majority
-   * crashes together, acknowledged commands are lost.
+   * How appends are written. `thread`, the default, uses a dedicated writer thread. `inline` blocks
+   * the calling thread until the data is on disk. `none` also writes on the calling thread, but
+   * syncs only on close. With `none`, data survives a process crash, but a machine crash can lose
+   * acknowledged writes: the log then fails to open with `RSL_LOG_UNSYNCED`. If a majority of the
+   * machines crash together, acknowledged commands are lost.
    */
   readonly sync?: 'thread' | 'inline' | 'none';
   /**
    * Bypasses the page cache with `O_DIRECT`; appends are still synced. Helps on machines that stall
-   * under page cache pressure, but large writes may be slower and reads go to the disk. Falls back
-   * to the page cache with a warning if unsupported. Defaults to false. Excludes `sync: 'none'`.
+   * under page cache pressure, but large writes may be slower and reads go to the disk. If direct
+   * I/O is unsupported, warns and uses the cache. Defaults to false. Invalid with `sync: 'none'`.
    */
   readonly direct?: boolean;
   /** The size of a segment file: 64 KiB to 1 GiB, a multiple of 4,096. Defaults to 64 MiB. */
   readonly segmentBytes?: number;
-  /** Limits a write of several appends: 64 KiB to 64 MiB, a multiple of 4,096. Default: 4 MiB. */
+  /** The size limit of a batched write: 64 KiB to 64 MiB, a multiple of 4,096. Default: 4 MiB. */
   readonly writeBytesMax?: number;
   /**
-   * A safety limit on appended bytes that are not yet durable: 1 MiB to 4 GiB. Defaults to 256 MiB.
-   * `fileLog` needs at least twice the replica's `logQueueBytesMax`, and stops if it is exceeded.
+   * A limit on appended bytes that are not yet durable; `fileLog` stops if it is exceeded. 1 MiB to
+   * 4 GiB, and for `fileLog` at least twice the replica's `logQueueBytesMax`. Defaults to 256 MiB.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
   /**
-   * After this much idle time, the log writes a marker that proves the last write was synced, so
-   * that corruption there is not mistaken for a torn write. 1 to 60,000 ms. Defaults to 100.
+   * After this much idle time, the log writes a marker that proves the last write was synced, so a
+   * corrupt last write is not mistaken for a torn one. 1 to 60,000 ms. Defaults to 100.
    */
   readonly syncMarkerDelayMs?: number;
   /**
    * Declares that the files were moved rather than copied, so the replica keeps its store ID.
-   * Unsafe if the original or another copy has cast votes since the move. Defaults to false.
+   * Unsafe if a replica has since voted using the original files or another copy. Default: false.
    */
   readonly moved?: boolean;
 }
@@ -57,7 +57,7 @@ export const defaultOptions: ResolvedOptions = {
   moved: false,
 };
 
-/** The active segment, the next one, and one that is being reclaimed. */
+/** The log needs the active segment, the next segment, and a segment that is being reclaimed. */
 const segmentsMin = 3;
 
 const ranges = {
@@ -114,7 +114,7 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
   );
 }
 
-/** A replica applies backpressure at `logQueueBytesMax`, but may overshoot that limit briefly. */
+/** Requires headroom, because a replica may briefly exceed its `logQueueBytesMax`. */
 export function checkAgainstLimits(limits: Limits, { waitingBytesMax }: ResolvedOptions): void {
   const bytesMin = 2 * limits.logQueueBytesMax;
   if (waitingBytesMax >= bytesMin) return;

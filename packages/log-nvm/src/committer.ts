@@ -1,6 +1,6 @@
 /**
  * Commits appends to the NVM log's ring buffer, one batch per event loop iteration. On persistent
- * memory a commit is synchronous. Otherwise it runs on the thread pool while new appends queue up.
+ * memory, commits are synchronous. On a disk, they run on the thread pool while appends queue up.
  */
 import type { Clock, RslError } from '@rsl/core';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
@@ -23,13 +23,13 @@ export type AppendCallback = (error?: RslError) => void;
 interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
-  /** Set for a change of store ID. Called once all earlier appends are durable. */
+  /** Set only for a change of store ID. It is called once all earlier appends are durable. */
   readonly newIdentity?: () => NvmIdentity;
 }
 
 /** A commit exceeds this size only if it consists of a single append. */
 const commitBytesMax = 8 * 1024 * 1024;
-/** The log stops if more than this is appended but not yet durable. */
+/** The log fails permanently if more than this many bytes are appended but not yet durable. */
 const waitingBytesMax = 256 * 1024 * 1024;
 const noBytes = new Uint8Array(0);
 const noRecords: PackedRecords = { records: [], values: [], bytes: 0 };
@@ -40,7 +40,7 @@ export class Committer {
   readonly #state: RingState;
   readonly #clock: Clock;
   readonly #isPersistent: boolean;
-  #staging: ByteView = byteViewOf(noBytes);
+  #buffer: ByteView = byteViewOf(noBytes);
   #pending: PendingAppend[] = [];
   #waitingBytes = 0;
   #isScheduled = false;
@@ -77,7 +77,7 @@ export class Committer {
     this.#schedule();
   }
 
-  /** Schedules a commit, which makes the truncation durable no later than any further append. */
+  /** Schedules a commit, so that the truncation becomes durable before or with the next append. */
   onTruncate(): void {
     this.#schedule();
   }
@@ -95,7 +95,7 @@ export class Committer {
     this.#isScheduled = true;
     this.#clock.defer(() => {
       this.#isScheduled = false;
-      this.#run();
+      this.#commitNext();
       this.#notifyIfIdle();
     });
   }
@@ -105,29 +105,29 @@ export class Committer {
     for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
 
-  #run(): void {
-    if (this.#failure !== undefined) return this.#finish(this.#pending.length, this.#failure);
+  #commitNext(): void {
+    if (this.#failure !== undefined) return this.#complete(this.#pending.length, this.#failure);
     const [first] = this.#pending;
     if (first?.newIdentity !== undefined) return this.#changeStoreId(first.newIdentity);
-    const count = this.#countFitting();
+    const count = this.#countAppendsThatFit();
     const newHead = this.#state.findFurthestHead();
     if (count === 0 && first !== undefined) {
-      // The ring is full. Free space in a separate commit: no commit can reuse the space it frees.
+      // The ring is full. A commit cannot reuse the space that it frees, so free space first.
       if (newHead.from > this.#state.head && this.#commit(0, newHead)) return;
-      return this.#finish(this.#pending.length, logFullError(this.#path, first.packed.bytes));
+      return this.#complete(this.#pending.length, logFullError(this.#path, first.packed.bytes));
     }
-    const bytes = this.#stage(count);
+    const bytes = this.#encodeAppends(count);
     const isHalfFull = this.#state.tail + bytes - this.#state.head > this.#state.ringBytes / 2;
-    const shouldAdvance = isHalfFull && newHead.from > this.#state.head;
-    if (bytes === 0 && !shouldAdvance && this.#durableFirstSlot === this.#state.firstSlot)
-      this.#finish(count);
-    // If the metadata of the freed records does not fit its area, commit without freeing them.
-    else if (!shouldAdvance || !this.#commit(count, newHead, bytes))
+    const shouldFreeSpace = isHalfFull && newHead.from > this.#state.head;
+    if (bytes === 0 && !shouldFreeSpace && this.#durableFirstSlot === this.#state.firstSlot)
+      this.#complete(count);
+    // Freed records' metadata moves to the metadata area. If it does not fit, do not free them.
+    else if (!shouldFreeSpace || !this.#commit(count, newHead, bytes))
       this.#commit(count, undefined, bytes);
   }
 
   /** Returns how many pending appends fit into the next commit. */
-  #countFitting(): number {
+  #countAppendsThatFit(): number {
     const { head, tail, ringBytes } = this.#state;
     let bytes = 0;
     let count = 0;
@@ -140,25 +140,25 @@ export class Committer {
     return count;
   }
 
-  /** On a disk, pads each commit to whole blocks, so a torn write cannot damage earlier records. */
+  /** On a disk, pads a commit to whole blocks, so that a torn write cannot damage older records. */
   #padToBlock(bytes: number): number {
     if (this.#isPersistent || bytes === 0) return bytes;
     const { tail } = this.#state;
     return roundUp(tail + bytes, layout.blockBytes) - tail;
   }
 
-  /** Encodes the first `count` pending appends into `#staging`, and returns their size. */
-  #stage(count: number): number {
+  /** Encodes the first `count` pending appends into `#buffer`. Returns the padded size. */
+  #encodeAppends(count: number): number {
     const batch = this.#pending.slice(0, count);
-    const used = batch.reduce((sum, { packed }) => sum + packed.bytes, 0);
-    const bytes = this.#padToBlock(used);
-    if (bytes > this.#staging.bytes.length)
-      this.#staging = byteViewOf(new Uint8Array(capacityFor(bytes)));
-    let at = 0;
-    for (const { packed } of batch) at = writePacked(this.#staging, at, packed);
-    const pad = bytes - used;
+    const usedBytes = batch.reduce((sum, { packed }) => sum + packed.bytes, 0);
+    const bytes = this.#padToBlock(usedBytes);
+    if (bytes > this.#buffer.bytes.length)
+      this.#buffer = byteViewOf(new Uint8Array(capacityFor(bytes)));
+    let offset = 0;
+    for (const { packed } of batch) offset = writePacked(this.#buffer, offset, packed);
+    const pad = bytes - usedBytes;
     if (pad > 0)
-      writeValue(this.#staging, used, layout.padKind, new Uint8Array(pad - recordBytesOf(0)));
+      writeValue(this.#buffer, usedBytes, layout.padKind, new Uint8Array(pad - recordBytesOf(0)));
     return bytes;
   }
 
@@ -167,51 +167,51 @@ export class Committer {
     const { from, metadata } = this.#state.currentHead();
     const newHead = { from, metadata: withoutPromise(metadata) };
     const isStarted = this.#commit(1, newHead, 0, identity);
-    if (!isStarted) this.#finish(1, metadataAreaFullError(this.#path, metadataBytesMax));
+    if (!isStarted) this.#complete(1, metadataAreaFullError(this.#path, metadataBytesMax));
   }
 
-  /** Returns false, without committing, if the metadata does not fit in the metadata area. */
+  /** Commits `count` appends. Returns false instead if the metadata area would overflow. */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
     const area = newHead && encodeMetadataArea(identity, newHead.metadata);
     if (area !== undefined && area.length > metadataBytesMax) return false;
     const head = newHead?.from ?? this.#state.head;
     const { firstSlot } = this.#state;
-    const finish = (status: NativeStatus) => {
+    const onCommitted = (status: NativeStatus) => {
       if (status === 'ok') {
         this.#durableFirstSlot = firstSlot;
         this.#applyCommit(head, bytes);
         if (identity !== this.#state.identity) this.#state.applyIdentity(identity);
-        this.#finish(count);
+        this.#complete(count);
       } else {
         this.#failure = commitFailedError(this.#path, status);
-        this.#finish(this.#pending.length, this.#failure);
+        this.#complete(this.#pending.length, this.#failure);
       }
     };
-    const args = [this.#staging.bytes, bytes, head, firstSlot, area, area?.length ?? 0] as const;
-    if (this.#isPersistent) finish(this.#native.commit(...args) as NativeStatus);
+    const args = [this.#buffer.bytes, bytes, head, firstSlot, area, area?.length ?? 0] as const;
+    if (this.#isPersistent) onCommitted(this.#native.commit(...args) as NativeStatus);
     else {
       this.#isCommitting = true;
       this.#native.commit(...args, (status) => {
         this.#isCommitting = false;
-        finish(status);
+        onCommitted(status);
         this.#notifyIfIdle();
       });
     }
     return true;
   }
 
-  /** Updates the state from the staged records, the same way that recovery does. */
+  /** Applies the committed records to `#state`, in the same way as recovery does. */
   #applyCommit(head: number, bytes: number): void {
     const { tail } = this.#state;
     this.#state.advanceHead(head);
     this.#state.tail = tail + bytes;
-    forEachRecord(this.#staging, bytes, tail, (memory, stored, position) => {
+    forEachRecord(this.#buffer, bytes, tail, (memory, stored, position) => {
       this.#state.applyRecord(memory, stored, position);
     });
-    if (this.#staging.bytes.length > commitBytesMax) this.#staging = byteViewOf(noBytes);
+    if (this.#buffer.bytes.length > commitBytesMax) this.#buffer = byteViewOf(noBytes);
   }
 
-  #finish(count: number, error?: RslError): void {
+  #complete(count: number, error?: RslError): void {
     const finished = this.#pending.splice(0, count);
     for (const { packed } of finished) this.#waitingBytes -= packed.bytes;
     for (const { done } of finished) done(error);

@@ -1,4 +1,4 @@
-/** Creates a new NVM log file. If two processes race, exactly one succeeds. */
+/** Creates a new NVM log file. If two processes race to create it, exactly one succeeds. */
 import fs from 'node:fs';
 import type { PortContext } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
@@ -17,11 +17,11 @@ export async function createLog(
 ): Promise<NativeLog | undefined> {
   const { random } = context;
   try {
-    return await createViaTempFile(file, ringBytes, openNative, (log, temp) => {
-      const identity = createIdentity(context, generateStoreId(random), fileIdOfPath(temp));
-      initializeLog(log, temp, ringBytes, BigInt(`0x${generateStoreId(random)}`), 0);
-      writeMetadataArea(log, temp, { identity, records: [] }, { head: 0, firstSlot: 1 });
-      fs.linkSync(temp, file);
+    return await createViaTempFile(file, ringBytes, openNative, (log, tempPath) => {
+      const identity = createIdentity(context, generateStoreId(random), fileIdOfPath(tempPath));
+      initializeLog(log, tempPath, ringBytes, BigInt(`0x${generateStoreId(random)}`), 0);
+      writeMetadataArea(log, tempPath, { identity, records: [] }, { head: 0, firstSlot: 1 });
+      fs.linkSync(tempPath, file);
     });
   } catch (error) {
     // The winner of a race deletes the losers' temporary files, so the losers end up here.
@@ -35,10 +35,10 @@ export function initializeLog(
   log: NativeLog,
   file: string,
   ringBytes: number,
-  id: bigint,
+  logId: bigint,
   position: number,
 ): void {
-  const created = log.create(id, ringBytes, metadataBytesMax, position);
-  const status = created === 'ok' ? log.open() : created;
+  const createStatus = log.create(logId, ringBytes, metadataBytesMax, position);
+  const status = createStatus === 'ok' ? log.open() : createStatus;
   if (status !== 'ok') throw openFailedError(file, status);
 }

@@ -2,7 +2,7 @@
 import { CorruptionError, DeviceUnavailableError, type RslError, StorageError } from '@rsl/core';
 import type { NativeStatus } from './native-log.ts';
 
-/** Stops the log: a failed commit is not retried. */
+/** This error stops the log, because a failed commit is not retried. */
 export function commitFailedError(path: string, status: NativeStatus): RslError {
   const problems: Partial<Record<NativeStatus, string>> = {
     truncated: 'the file was deleted or truncated while in use, or has a bad page',
@@ -13,7 +13,7 @@ export function commitFailedError(path: string, status: NativeStatus): RslError 
   return new StorageError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 
-/** No part of the append was stored, and later appends may succeed. */
+/** This error is not fatal: no part of the append was stored, and later appends may succeed. */
 export function logFullError(path: string, bytes: number): RslError {
   const advice = 'truncate the log, or enlarge it with growNvmLog';
   return new StorageError('RSL_STORAGE_FULL', `${path}: no space for ${bytes} bytes; ${advice}`);
@@ -51,12 +51,12 @@ export function toStorageError(path: string, cause: unknown): unknown {
   const { errno } = cause as NodeJS.ErrnoException;
   if (errno === undefined) return cause;
   // Node reports negative errno values, and the addon positive ones.
-  const reason = Math.abs(errno);
-  if (reason === noSpace || reason === noQuota) {
+  const errorNumber = Math.abs(errno);
+  if (errorNumber === errnoNoSpace || errorNumber === errnoQuotaExceeded) {
     const text = `${path}: not enough disk space for the log; free up space, or lower \`bytes\``;
     return new StorageError('RSL_STORAGE_FULL', text, { cause });
   }
-  const isLocked = reason === wouldBlock;
+  const isLocked = errorNumber === errnoWouldBlock;
   const advice = isLocked
     ? 'the log is already open; stop the process that uses it, or use another file'
     : "check the device, and the file's path, owner and mode";
@@ -65,6 +65,6 @@ export function toStorageError(path: string, cause: unknown): unknown {
 }
 
 /** Linux errno values. `flock` fails with EWOULDBLOCK if the lock is held. */
-const wouldBlock = 11;
-const noSpace = 28;
-const noQuota = 122;
+const errnoWouldBlock = 11;
+const errnoNoSpace = 28;
+const errnoQuotaExceeded = 122;

@@ -7,9 +7,9 @@ export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
   readonly store: StoreId;
-  /** The log position of the last change of store ID. Earlier records have an earlier ID. */
+  /** The log position at which the store ID last changed. Records before it have an older ID. */
   readonly lifeFrom: number;
-  /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
+  /** The slots up to this one were decided when the ID changed, so their old votes remain valid. */
   readonly formerThrough: Slot;
   /** The file that the log was created in. If the actual file differs, the log was copied. */
   readonly origin: FileId;

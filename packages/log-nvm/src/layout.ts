@@ -1,5 +1,5 @@
 /**
- * The single source of the file and record layout, from which `native/layout.h` is generated.
+ * Defines the file and record layout. `native/layout.h` is generated from these constants.
  * Names ending in `At` are byte offsets. See docs/reference/nvm-format.md.
  */
 export const layout = {
@@ -7,7 +7,7 @@ export const layout = {
   /** "RSLNVLOG", little-endian. */
   magic: 0x474f_4c56_4e4c_5352n,
 
-  // Each structure has its own page, so that no two share a sector or a memory interleave stripe.
+  // Each structure has its own page, so one bad sector or memory stripe cannot damage two.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,
@@ -34,7 +34,7 @@ export const layout = {
   slotAt: 32,
   headerChecksumAt: 56,
 
-  /** The kind of a record that only pads a block. Its contents are ignored. */
+  /** The `kind` value of a padding record, which fills the rest of a block and is ignored. */
   padKind: 0,
   /** Marks a record whose value is corrupt. Set only in the addon's `scan` output, never stored. */
   lostFlag: 1,

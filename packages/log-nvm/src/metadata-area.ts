@@ -1,6 +1,6 @@
 /**
- * The metadata area of an NVM log holds its identity and the records that must survive truncation,
- * such as the promise and the configuration. The native addon calls it "retained".
+ * The metadata area holds an NVM log's identity and the records that must survive truncation, such
+ * as the promise and the configuration. The native addon calls it the "retained area".
  */
 import { CorruptionError } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -61,16 +61,16 @@ export function readMetadataArea(log: NativeLog, path: string): MetadataArea {
 function decodeMetadataArea(bytes: Uint8Array): MetadataArea | undefined {
   const memory = byteViewOf(bytes);
   if (bytes.length === 0) return undefined;
-  const first = readRecordHeader(memory, 0);
-  if (first.kind !== identityKind) return undefined;
-  const identity = decodeIdentity(valueAt(memory, first));
+  const identityHeader = readRecordHeader(memory, 0);
+  if (identityHeader.kind !== identityKind) return undefined;
+  const identity = decodeIdentity(valueAt(memory, identityHeader));
   const records: LogRecord[] = [];
-  for (let at = recordBytesOf(first.length); at < bytes.length; ) {
-    const stored = readRecordHeader(memory, at);
-    const record = readRecord(memory, stored);
+  for (let offset = recordBytesOf(identityHeader.length); offset < bytes.length; ) {
+    const header = readRecordHeader(memory, offset);
+    const record = readRecord(memory, header);
     if (record === undefined) return undefined;
     records.push(record);
-    at += recordBytesOf(stored.length);
+    offset += recordBytesOf(header.length);
   }
   return { identity, records };
 }

@@ -1,7 +1,7 @@
 /**
  * The TypeScript interface of the native addon. A log is a ring buffer of records from `head` to
- * `tail`, plus a metadata area for the state that survives truncation, which the addon calls
- * "retained". Positions are byte counts that keep growing when the ring wraps around.
+ * `tail`, plus a metadata area (the "retained area") for the state that survives truncation.
+ * Positions are byte counts that keep growing when the ring wraps around.
  */
 import { loadAddon } from '@rsl/addon';
 
@@ -13,11 +13,11 @@ export interface NativeLog {
   /** Formats an empty log that starts at `position`. */
   create(id: bigint, ringBytes: number, metadataBytes: number, position: number): NativeStatus;
   open(): NativeStatus;
-  /** Returns the state of the last commit. */
+  /** Returns the log's bounds as of the last commit. */
   readState(): CommittedState;
   /** Returns the metadata area, or undefined if it is corrupt. */
   readRetainedArea(): Uint8Array | undefined;
-  /** Runs on the thread pool if `done` is passed. The arrays must not change until it finishes. */
+  /** Appends atomically, on the thread pool if `done` is passed. Do not modify arrays in use. */
   commit(
     records: Uint8Array,
     recordsBytes: number,
@@ -28,14 +28,14 @@ export interface NativeLog {
     done?: (status: NativeStatus) => void,
   ): NativeStatus | undefined;
   /**
-   * Copies whole records from [from, to), flags corrupt values, and returns the bytes copied. If
-   * the first record does not fit, returns its size negated. If its header is corrupt, returns 0.
+   * Copies whole records from [from, to) and flags corrupt values. Returns the byte count, or minus
+   * the first record's size if that record does not fit, or 0 if that record's header is corrupt.
    */
   scan(from: number, to: number, into: Uint8Array): number;
   /** Copies the value of the record at `position`. Returns false if it is corrupt. */
   read(position: number, tail: number, into: Uint8Array): boolean;
   close(): void;
-  /** Empty if the file is not on persistent memory. */
+  /** The CPU's cache-line flush instruction, or empty if the file is not on persistent memory. */
   readonly flushInstruction: '' | 'clflush' | 'clflushopt' | 'clwb';
   /** The system's error text if mapping the file as persistent memory failed, otherwise empty. */
   readonly pmemUnavailableReason: string;

@@ -63,6 +63,7 @@ export class NvmLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     const tracker = trackBallots(visit);
+    // Start with the metadata, such as the promise, of the records that precede the ring's head.
     for (const record of this.#state.currentHead().metadata) tracker.visit(record);
     this.#replayRing(tracker.visit);
     tracker.finish(this.#state.promise);
@@ -71,18 +72,18 @@ export class NvmLogStore implements LogStore {
 
   #replayRing(visit: (record: LogRecord) => void): void {
     const state = this.#state;
-    scanRing(this.#path, this.#native, state.head, state.tail, (memory, stored, position) => {
-      const ballot = ballotOf(memory, stored);
-      const hasSlot = isSlotRecord(stored);
-      if (hasSlot && stored.slot < state.firstSlot) return;
-      if (hasSlot && !state.isValueValid(position, stored.slot, ballot)) return;
-      if (stored.isLost) {
-        // The value fails its checksum. It may have become corrupt since the log was opened.
-        state.markLost(stored.slot, ballot, position);
+    scanRing(this.#path, this.#native, state.head, state.tail, (memory, header, position) => {
+      const ballot = ballotOf(memory, header);
+      const hasSlot = isSlotRecord(header);
+      if (hasSlot && header.slot < state.firstSlot) return;
+      if (hasSlot && !state.isValueValid(position, header.slot, ballot)) return;
+      if (header.isLost) {
+        // A "lost" value is one that fails its checksum. It may have been intact at open.
+        state.markLost(header.slot, ballot, position);
         return;
       }
-      const record = readRecord(memory, stored);
-      // A promise made before the store ID changed, at position `lifeFrom`, is not binding.
+      const record = readRecord(memory, header);
+      // `lifeFrom` is the position where the store ID last changed. Earlier promises are void.
       const isObsoletePromise = record?.kind === 'promise' && position < state.identity.lifeFrom;
       if (record !== undefined && !isObsoletePromise) visit(record);
     });
@@ -95,13 +96,14 @@ export class NvmLogStore implements LogStore {
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     if (this.#closing !== undefined) throw closedError();
-    const { firstSlot, lost } = this.#state;
+    const { firstSlot, lost: lostValues } = this.#state;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
     const values: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
-      // If the slot's value is corrupt, fail rather than fall back to an older vote.
-      if (lost.isDamaged(slot)) throw this.#lostValueError(slot, 0);
+      // A slot is "damaged" if its value is lost (corrupt) and has no intact replacement. Fail
+      // rather than fall back to an older vote.
+      if (lostValues.isDamaged(slot)) throw this.#lostValueError(slot, 0);
       const entry = this.#state.find(slot);
       if (entry === undefined) break;
       bytes += entry.length;
@@ -126,7 +128,7 @@ export class NvmLogStore implements LogStore {
     if (this.#closing === undefined) this.#committer.onTruncate();
   }
 
-  /** Switches to a new store ID, retaining only decided state; see `LogStore.renew`. */
+  /** Switches to a new store ID, and discards the promise and the undecided votes. */
   renew(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const store = generateStoreId(this.#context.random);
@@ -141,7 +143,8 @@ export class NvmLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { identity, firstSlot, lastSlot, tail, lost, ringBytes } = this.#state;
+    const { identity, firstSlot, lastSlot, tail, lost: lostValues, ringBytes } = this.#state;
+    // Truncated records count as free space, so measure from as far as the head could advance.
     const bytesUsed = tail - this.#state.findFurthestHead().from;
     return {
       store: identity.store,
@@ -150,7 +153,7 @@ export class NvmLogStore implements LogStore {
       lastSlot,
       bytesUsed,
       bytesFree: Math.max(0, ringBytes - bytesUsed - this.#committer.waitingBytes),
-      damaged: lost.damagedSlots(firstSlot),
+      damaged: lostValues.damagedSlots(firstSlot),
       position: tail,
       copied: this.#copyStatus,
       mode: this.#mode,
@@ -163,10 +166,10 @@ export class NvmLogStore implements LogStore {
   }
 }
 
-function describeMode(native: NativeLog, isAssumed: boolean): string {
+function describeMode(native: NativeLog, isPmemAssumed: boolean): string {
   const { flushInstruction: flush, pmemUnavailableReason: reason } = native;
   if (flush === '') return `nvm, msync: not on persistent memory (${reason})`;
-  return isAssumed ? `nvm, pmem assumed, ${flush}` : `nvm, pmem, ${flush}`;
+  return isPmemAssumed ? `nvm, pmem assumed, ${flush}` : `nvm, pmem, ${flush}`;
 }
 
 const closedError = () => new ClosedError('the log is closed; open it again');

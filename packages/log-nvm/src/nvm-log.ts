@@ -10,8 +10,8 @@ export interface NvmLogArguments {
 }
 
 /**
- * Returns a log stored in the file `path`, which is created on open if necessary; its directory
- * must exist. Throws `RSL_INVALID_OPTION` for invalid options. Opening rejects with
+ * Returns a factory for a log in the file `path`, whose directory must exist. Throws
+ * `RSL_INVALID_OPTION`. The factory's `open` creates the file if necessary, and can reject with
  * `RSL_STORAGE_LOCKED`, `RSL_WRONG_STORE`, `RSL_LOG_CORRUPT` or `RSL_DEVICE_UNAVAILABLE`.
  */
 export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore> {
@@ -27,6 +27,6 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore
   };
 }
 
-/** Recreates the result of `nvmLog` on a worker thread; see `Port.remote`. */
+/** Recreates the result of `nvmLog` on a worker thread; see `Factory.remote`. */
 export const remoteNvmLog = ({ path, options }: NvmLogArguments): Port<LogStore> =>
   nvmLog(path, options);

@@ -16,7 +16,7 @@ import { forEachRecord, readChunks } from './scan.ts';
 
 /** The unreadable parts of a log. */
 export interface NvmLogDamage {
-  /** The corrupt values, each with its vote's ballot, or undefined for a decided value. */
+  /** The corrupt values. `ballot` is the ballot of the vote, or undefined for a decided value. */
   readonly values: readonly { readonly slot: Slot; readonly ballot: Ballot | undefined }[];
   /** The number of bytes in the log that belong to no valid record. */
   readonly bytes: number;
@@ -32,8 +32,8 @@ export interface VerifyNvmLogOptions {
 }
 
 /**
- * Reads the whole log and reports any damage. It changes no records, but opening the file repairs
- * the control structures that are stored twice, if one copy is out of date.
+ * Reads the whole log and reports any damage. No records are changed. However, the log stores its
+ * control structures twice, and opening the file repairs a copy that is out of date.
  *
  * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
  * headers or metadata area are corrupt.
@@ -59,7 +59,7 @@ export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}):
  * Enlarges a log's capacity to `bytes`. The records are copied into a new file that then atomically
  * replaces the old one, so the file system needs space for both.
  *
- * @throws like `verifyNvmLog`, and RSL_INVALID_OPTION if `bytes` is less than the current size.
+ * @throws the errors of `verifyNvmLog`, or RSL_INVALID_OPTION if `bytes` is below the current size.
  */
 export async function growNvmLog(path: string, bytes: number): Promise<void> {
   resolveOptions(path, { bytes });
@@ -67,16 +67,16 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
     if (bytes < state.ringBytes) {
       throw new InvalidOptionError('bytes', `expected at least ${state.ringBytes}, got ${bytes}`);
     }
-    const grown = await createViaTempFile(path, bytes, openFile, (larger, temp) => {
-      initializeLog(larger, temp, bytes, randomBytes(8).readBigUInt64LE(), state.head);
-      copyRecords(path, log, larger, state);
-      // If the old file was a copy, keep it detectable as one: the original may still be voting.
+    const grownLog = await createViaTempFile(path, bytes, openFile, (newLog, temp) => {
+      initializeLog(newLog, temp, bytes, randomBytes(8).readBigUInt64LE(), state.head);
+      copyRecords(path, log, newLog, state);
+      // A copied log must still look like a copy afterwards, because its original may be voting.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
-      writeMetadataArea(larger, temp, { ...area, identity: { ...area.identity, origin } }, state);
+      writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);
       fs.renameSync(temp, path);
     });
-    grown.close();
+    grownLog.close();
   });
 }
 
@@ -92,7 +92,7 @@ function copyRecords(
     if (memory === undefined) {
       throw new CorruptionError(path, position, 'cannot grow a log with a corrupt record');
     }
-    // Clear the flag that the scan sets on corrupt values. They still fail their checksums.
+    // Clear the flag that the scan sets on corrupt values. Their checksums still reveal the damage.
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });

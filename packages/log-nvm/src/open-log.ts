@@ -31,7 +31,7 @@ export async function openLog(
 ): Promise<OpenLogResult> {
   const openFile = (file: string): NativeLog => {
     const native = openNative(file, options.assumePmem);
-    // Only a file on persistent memory has a CPU flush instruction.
+    // `flushInstruction` is empty unless the file is on persistent memory.
     if (!options.requirePmem || native.flushInstruction !== '') return native;
     const reason = native.pmemUnavailableReason;
     native.close();
@@ -77,15 +77,15 @@ function recoverState(
   const origin = fileIdOfPath(path);
   const copied = compareFileIds(metadata.identity.origin, origin);
   if (copied === 'no' || !moved) return { state, copied };
-  // The `moved` option is set, so record this file as the original and stop reporting a copy.
+  // `moved` declares that the file was moved rather than copied, so record it as the original.
   state.identity = { ...metadata.identity, origin };
   writeMetadataArea(native, path, { ...metadata, identity: state.identity }, state);
   return { state, copied: 'no' };
 }
 
 /**
- * A leader rejects commands while less than `logReserveBytes` of its log is free. In a ring buffer
- * barely larger than that, it would do so almost all the time.
+ * A leader rejects commands while less than `logReserveBytes` of its log is free. With a ring
+ * buffer barely larger than that reserve, the leader would reject almost every command.
  */
 function checkRingSize(ringBytes: number, { limits }: PortContext): void {
   const bytesMin = 2 * limits.logReserveBytes;

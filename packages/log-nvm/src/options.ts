@@ -10,7 +10,7 @@ export interface NvmLogOptions {
    * least twice the replica's `logReserveBytes`. Defaults to 256 MiB. See also `growNvmLog`.
    */
   readonly bytes?: number;
-  /** Without persistent memory, fail with `RSL_DEVICE_UNAVAILABLE`. By default, use msync. */
+  /** Fails with `RSL_DEVICE_UNAVAILABLE` instead of falling back to msync. Defaults to false. */
   readonly requirePmem?: boolean;
   /**
    * Treats the file as persistent memory without checking. On any other device, a power failure

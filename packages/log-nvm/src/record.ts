@@ -9,9 +9,9 @@ import { decodeStoreVersions, getUint53, roundUp, setUint53, valueBytesOf } from
 import { layout } from './layout.ts';
 
 const { lineBytes } = layout;
-const two32 = 2 ** 32;
+const twoPow32 = 2 ** 32;
 
-/** The order is part of the format: a record stores its kind's index plus 1, and 0 is padding. */
+/** The order is part of the format: a kind is stored as its index plus 1. Kind 0 marks padding. */
 const kinds: readonly LogRecord['kind'][] = [
   'promise',
   'vote',
@@ -25,7 +25,7 @@ const kinds: readonly LogRecord['kind'][] = [
 ];
 const voteKind = 2;
 const decidedKind = 3;
-/** The kind of the record that stores the log's identity, in the metadata area. */
+/** The kind of the record that stores the log's identity. That record is in the metadata area. */
 export const identityKind = 10;
 
 /** The records of one append, with their serialized values and total size. */
@@ -44,7 +44,7 @@ export function packRecords(records: readonly LogRecord[]): PackedRecords {
 /** The size in the ring of a record with a value of this length. */
 export const recordBytesOf = (length: number): number => lineBytes + roundUp(length, lineBytes);
 
-/** Returns the offset after the last record. */
+/** Encodes the records into `target` at offset `at`. Returns the offset after the last record. */
 export function writePacked(
   target: ByteView,
   at: number,
@@ -72,6 +72,7 @@ export function writeValue(target: ByteView, at: number, kind: number, value: Ui
   return next;
 }
 
+/** Kinds without a slot or ballot, such as 'start' and 'lease', reuse those header fields. */
 function writeFields(view: DataView, at: number, record: LogRecord, value: Uint8Array): void {
   switch (record.kind) {
     case 'promise':
@@ -84,8 +85,8 @@ function writeFields(view: DataView, at: number, record: LogRecord, value: Uint8
     case 'decided-through':
       return writeSlot(view, at, record.slot);
     case 'start':
-      view.setUint32(at + layout.configurationAt, record.nonce % two32, true);
-      view.setUint32(at + layout.roundAt, Math.floor(record.nonce / two32), true);
+      view.setUint32(at + layout.configurationAt, record.nonce % twoPow32, true);
+      view.setUint32(at + layout.roundAt, Math.floor(record.nonce / twoPow32), true);
       return writeSlot(view, at, record.count);
     case 'lease':
       return writeSlot(view, at, record.leaseMs);
@@ -109,14 +110,14 @@ function writeBallot(view: DataView, at: number, ballot: Ballot): void {
   view.setUint32(at + layout.roundAt, ballot.round, true);
 }
 
-/** A parsed record header, verified by the addon. `isLost` means that the value is corrupt. */
+/** A parsed record header that the addon has verified. If `isLost`, the value is corrupt. */
 export interface RecordHeader {
   readonly kind: number;
   readonly slot: Slot;
   readonly length: number;
   readonly checksum: number;
   readonly isLost: boolean;
-  /** The offset in the buffer that the record was read from. */
+  /** The record's offset in the buffer that it was read from. */
   readonly at: number;
 }
 
@@ -134,7 +135,7 @@ export function readRecordHeader({ view }: ByteView, at: number): RecordHeader {
 export const isSlotRecord = ({ kind }: RecordHeader): boolean =>
   kind === voteKind || kind === decidedKind;
 
-/** Returns undefined for a decided value. */
+/** Returns the ballot of a vote record, or undefined for any other kind of record. */
 export const ballotOf = ({ view }: ByteView, { kind, at }: RecordHeader): Ballot | undefined =>
   kind === voteKind ? readBallot(view, at) : undefined;
 
@@ -144,12 +145,12 @@ const readBallot = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + layout.proposerAt, true),
 });
 
-/** Returns undefined for an unknown kind or an unparsable value. Slot values alias `memory`. */
-export function readRecord(memory: ByteView, stored: RecordHeader): LogRecord | undefined {
+/** Returns undefined for an unknown kind or an unparsable value. Slot values are not copied. */
+export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | undefined {
   const { view } = memory;
-  const { at, slot, checksum } = stored;
-  const bytes = valueAt(memory, stored);
-  const kind = kinds[stored.kind - 1];
+  const { at, slot, checksum } = header;
+  const bytes = valueAt(memory, header);
+  const kind = kinds[header.kind - 1];
   switch (kind) {
     case 'promise':
       return { kind, ballot: readBallot(view, at) };
@@ -166,7 +167,7 @@ export function readRecord(memory: ByteView, stored: RecordHeader): LogRecord | 
     }
     case 'start': {
       const low = view.getUint32(at + layout.configurationAt, true);
-      const nonce = low + view.getUint32(at + layout.roundAt, true) * two32;
+      const nonce = low + view.getUint32(at + layout.roundAt, true) * twoPow32;
       return { kind, count: slot, nonce };
     }
     case 'store-versions': {

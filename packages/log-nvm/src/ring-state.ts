@@ -6,13 +6,13 @@ import type { NvmIdentity } from './identity.ts';
 import type { CommittedState } from './native-log.ts';
 import { ballotOf, isSlotRecord, readRecord, type RecordHeader } from './record.ts';
 
-const two32 = 2 ** 32;
+const twoPow32 = 2 ** 32;
 /** Space is reclaimed in units of 1/64 of the ring. */
 const spansMax = 64;
 
 /** Consecutive records that are reclaimed together. */
 interface Span {
-  readonly from: number;
+  readonly from: number; // The byte position of the first record.
   /** The highest slot with a value in this span, or 0. */
   maxSlot: Slot;
   /** The promise and other metadata to keep if everything before this span is reclaimed. */
@@ -67,13 +67,13 @@ export class RingState {
   }
 
   /** Returns false if the record is malformed. */
-  applyRecord(memory: ByteView, stored: RecordHeader, position: number): boolean {
-    const span = this.#spanAt(position);
-    if (isSlotRecord(stored)) {
-      this.#applyValue(span, memory, stored, position);
+  applyRecord(memory: ByteView, header: RecordHeader, position: number): boolean {
+    const span = this.#getOrStartSpan(position);
+    if (isSlotRecord(header)) {
+      this.#applyValue(span, memory, header, position);
       return true;
     }
-    const record = stored.isLost ? undefined : readRecord(memory, stored);
+    const record = header.isLost ? undefined : readRecord(memory, header);
     if (record === undefined) return false;
     // A promise made under an earlier store ID is not binding.
     if (record.kind !== 'promise' || position >= this.identity.lifeFrom)
@@ -81,9 +81,9 @@ export class RingState {
     return true;
   }
 
-  #applyValue(span: Span, memory: ByteView, stored: RecordHeader, position: number): void {
-    const { slot, length, checksum, isLost } = stored;
-    const ballot = ballotOf(memory, stored);
+  #applyValue(span: Span, memory: ByteView, header: RecordHeader, position: number): void {
+    const { slot, length, checksum, isLost } = header;
+    const ballot = ballotOf(memory, header);
     if (!this.isValueValid(position, slot, ballot)) return;
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
@@ -101,11 +101,11 @@ export class RingState {
     // A vote never replaces a decided value.
     if (indexed !== undefined && indexed.ballot === undefined && ballot !== undefined) return;
     // The index has 32-bit fields, so split the position across `segment` and `offset`.
-    const location = { segment: Math.floor(position / two32), offset: position % two32 };
+    const location = { segment: Math.floor(position / twoPow32), offset: position % twoPow32 };
     this.#index.put({ slot, ballot, ...location, length, checksum, relocated: false });
   }
 
-  /** Records a corrupt value. The slot is not damaged if the index has an intact replacement. */
+  /** Records a corrupt ("lost") value. An intact replacement in the index keeps the slot usable. */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
     this.lost.markLost(slot, ballot);
@@ -113,7 +113,7 @@ export class RingState {
       this.lost.markIntact(slot, indexed.ballot);
   }
 
-  #spanAt(position: number): Span {
+  #getOrStartSpan(position: number): Span {
     const last = this.#spans.at(-1);
     if (last !== undefined && position - last.from < this.ringBytes / spansMax) return last;
     const span = { from: position, maxSlot: 0, metadata: this.#metadata.records() };
@@ -124,7 +124,7 @@ export class RingState {
   /** Locates the slot's decided value, or else its newest vote. */
   find(slot: Slot): (SlotIndexEntry & { readonly position: number }) | undefined {
     const entry = this.#index.find(slot);
-    return entry && { ...entry, position: entry.segment * two32 + entry.offset };
+    return entry && { ...entry, position: entry.segment * twoPow32 + entry.offset };
   }
 
   truncate(before: Slot): void {
@@ -132,10 +132,10 @@ export class RingState {
     this.#index.dropBefore(before, () => {});
   }
 
-  /** Returns how far the head can advance without losing any slot from `firstSlot` on. */
+  /** Returns the furthest position for the head that retains `firstSlot` and all later slots. */
   findFurthestHead(): RingHead {
-    const needed = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
-    return needed ?? { from: this.tail, metadata: this.#metadata.records() };
+    const firstNeededSpan = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
+    return firstNeededSpan ?? { from: this.tail, metadata: this.#metadata.records() };
   }
 
   currentHead(): RingHead {
@@ -148,7 +148,7 @@ export class RingState {
     this.#spans = this.#spans.filter(({ from }) => from >= head);
   }
 
-  /** Returns the identity to store for a change of store ID. */
+  /** Returns the identity record that must be written to change the store ID to `store`. */
   nextIdentity(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
     const formerThrough = this.#metadata.decidedThrough;
     return { ...this.identity, store, origin, lifeFrom: this.tail, formerThrough };

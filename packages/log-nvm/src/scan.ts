@@ -14,7 +14,7 @@ export interface RingChunk {
   readonly position: number;
 }
 
-/** Successive chunks reuse the same buffer. */
+/** Chunks share one buffer. A negative result from `log.scan` is the buffer size that it needs. */
 export function* readChunks(log: NativeLog, from: number, to: number): Generator<RingChunk> {
   let memory = byteViewOf(new Uint8Array(chunkBytes));
   for (let position = from; position < to; ) {
@@ -32,7 +32,7 @@ export function* readChunks(log: NativeLog, from: number, to: number): Generator
   }
 }
 
-export type RecordVisitor = (memory: ByteView, stored: RecordHeader, position: number) => void;
+export type RecordVisitor = (memory: ByteView, header: RecordHeader, position: number) => void;
 
 /** Visits every record, and throws at a corrupt header. The buffer passed to `visit` is reused. */
 export function scanRing(
@@ -48,17 +48,17 @@ export function scanRing(
   }
 }
 
-/** Visits the records in the first `bytes` of `memory`, which start at ring `position`. */
+/** Visits the records in the first `bytes` bytes of `memory`, copied from ring `position`. */
 export function forEachRecord(
   memory: ByteView,
   bytes: number,
   position: number,
   visit: RecordVisitor,
 ): void {
-  for (let at = 0; at < bytes; ) {
-    const stored = readRecordHeader(memory, at);
-    if (stored.kind !== layout.padKind) visit(memory, stored, position + at);
-    at += recordBytesOf(stored.length);
+  for (let offset = 0; offset < bytes; ) {
+    const header = readRecordHeader(memory, offset);
+    if (header.kind !== layout.padKind) visit(memory, header, position + offset);
+    offset += recordBytesOf(header.length);
   }
 }
 

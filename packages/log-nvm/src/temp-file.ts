@@ -11,7 +11,7 @@ import type { NativeLog } from './native-log.ts';
 const chunkBytes = 4 * 1024 * 1024;
 const tempSuffix = /^\.[0-9a-f-]{36}\.new$/;
 
-/** `finish` must format the temporary file and move it into place. Returns the open, locked log. */
+/** Returns the new log, open and locked. `finish` must format `temp` and move it to `file`. */
 export async function createViaTempFile(
   file: string,
   ringBytes: number,
@@ -35,7 +35,7 @@ export async function createViaTempFile(
   }
 }
 
-/** Allocates every block now, so that commits never wait for the file system to do it. */
+/** Allocates every block up front, so that a commit never waits for the file system to do so. */
 async function writeZeros(file: string, bytes: number): Promise<void> {
   const handle = await open(file, 'wx', 0o600);
   try {

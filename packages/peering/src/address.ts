@@ -23,7 +23,7 @@ export function formatAddress({ host, port }: HostPort): string {
   return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** The only host name accepted is `localhost`, since any other could resolve to any address. */
+/** Of all host names, only `localhost` counts as loopback, since others could resolve anywhere. */
 export function isLoopback(host: string): boolean {
   if (isIP(host) === 0) return host.toLowerCase() === 'localhost';
   const v4 = host.toLowerCase().replace(/^::ffff:/, '');

@@ -1,6 +1,6 @@
 /**
- * The code that the TCP and RDMA transports share: dialing, handshakes, multiplexing many groups
- * over the same connections, send queues and failure detection. Private; bundled into each one.
+ * A private package that is bundled into both the TCP and the RDMA transport. It handles dialing,
+ * handshakes, multiplexing groups over shared connections, send queues and failure detection.
  *
  * @module @rsl/peering
  */

@@ -23,6 +23,6 @@ export async function withStorageErrors<T>(file: string, run: () => Promise<T>):
 export const toError = (cause: unknown): Error =>
   cause instanceof Error ? cause : new Error(String(cause));
 
-/** For responses that cross threads, which cannot carry the error object. */
+/** Responses that cross threads cannot carry an error object, so they carry this code instead. */
 export const errorCodeOf = (cause: unknown): string =>
   cause instanceof RslError ? cause.code : 'RSL_INTERNAL';

@@ -8,32 +8,32 @@
  * be attributed to a save, so a late freeze in an async generator or a stream may go undetected.
  */
 
-let latestSave = 0;
+let latestSaveNumber = 0;
 /** The save whose iterator is running right now, or 0. */
-let runningSave = 0;
+let runningSaveNumber = 0;
 
-/** The number that a changing map records. 0 if a save is changing its own scratch map. */
-export const currentChangeStamp = (): number => (runningSave === 0 ? latestSave : 0);
+/** The stamp for a map that is changing. 0 inside `save()`, which may build temporary maps. */
+export const currentChangeStamp = (): number => (runningSaveNumber === 0 ? latestSaveNumber : 0);
 
 /** Throws if a save is freezing a map that has changed since that save began. */
 export function checkFreeze(lastChangeStamp: number): void {
-  if (runningSave === 0 || lastChangeStamp < runningSave) return;
+  if (runningSaveNumber === 0 || lastChangeStamp < runningSaveNumber) return;
   throw new Error(
     'save() froze a SnapshotMap that commands had changed since the save began, so the snapshot ' +
       'was discarded. Freeze every map before save() yields its first chunk.',
   );
 }
 
-/** Wraps the output of a new save, so that `checkFreeze` can identify the save being run. */
+/** Wraps the output of a new save, so that `checkFreeze` can tell which save is running. */
 export function withFreezeCheck(chunks: AsyncIterator<Uint8Array>): AsyncIterable<Uint8Array> {
-  latestSave += 1;
-  const save = latestSave;
+  latestSaveNumber += 1;
+  const saveNumber = latestSaveNumber;
   const next = (): Promise<IteratorResult<Uint8Array>> => {
-    runningSave = save;
+    runningSaveNumber = saveNumber;
     try {
       return chunks.next();
     } finally {
-      runningSave = 0;
+      runningSaveNumber = 0;
     }
   };
   return { [Symbol.asyncIterator]: () => ({ next }) };

@@ -1,6 +1,6 @@
 /**
- * Snapshot messages, both between replicas and within one replica: between the protocol, which may
- * run on a worker thread, and `SnapshotService`, which does the disk I/O. All are plain objects.
+ * Snapshot messages, as plain objects. Some pass between replicas. The others pass between one
+ * replica's protocol, which may run on a worker thread, and its `SnapshotService`, which does I/O.
  */
 import type { Membership, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
 
@@ -17,19 +17,19 @@ export interface StateDigest {
 }
 
 /**
- * Which side of a divergence is wrong. `here`: a quorum agrees on a state that differs from this
- * replica's. `elsewhere`: a quorum agrees with this replica. `unknown`: no quorum agrees yet.
+ * Which replica's state is wrong. `this-replica`: a quorum agrees on a different state.
+ * `other-replica`: a quorum agrees with this replica. `unknown`: no quorum agrees yet.
  */
 export type DivergenceVerdict = 'here' | 'elsewhere' | 'unknown';
 
 /** A message between replicas. */
 export type SnapshotMessage =
   /**
-   * Broadcast periodically to find a snapshot at or after `neededSlot`, either to load (`state`) or
-   * only to keep on disk (`store`). For `state`, a receiver that has no such snapshot saves one.
+   * Broadcast periodically to find a snapshot at or after `neededSlot`. The sender will load it
+   * ('state') or only keep it on disk ('store'). For 'state', a receiver saves one if it has none.
    */
   | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'state' | 'store' }
-  /** The snapshots that the sender can serve, newest first. A leader is a less preferred source. */
+  /** The snapshots that the sender can serve, newest first. The receiver prefers non-leaders. */
   | {
       readonly kind: 'offer';
       readonly snapshots: readonly SnapshotMeta[];
@@ -42,7 +42,7 @@ export type SnapshotMessage =
       readonly offset: number;
       readonly bytesMax: number;
     }
-  /** The reply to `get`. It is shorter than requested at the end of the snapshot. */
+  /** The reply to `get`. The last chunk of a snapshot may be shorter than requested. */
   | {
       readonly kind: 'chunk';
       readonly digest: string;
@@ -53,7 +53,7 @@ export type SnapshotMessage =
   | { readonly kind: 'unavailable'; readonly digest: string }
   /** The sender needs no more chunks of this snapshot. */
   | { readonly kind: 'done'; readonly digest: string }
-  /** The sender's own state at a multiple of `compareEverySlots`, for divergence detection. */
+  /** The sender's state digest at a slot divisible by `compareEverySlots`, to detect divergence. */
   | ({ readonly kind: 'digest' } & StateDigest);
 
 /** From the protocol to `SnapshotService`. To "copy" is to download a peer's snapshot. */
@@ -69,7 +69,7 @@ export type SnapshotRequest =
     }
   /** Sent whenever this replica gains or loses leadership; it starts as a follower. No response. */
   | { readonly kind: 'leadership-changed'; readonly isLeader: boolean }
-  /** Reads for a peer, opening the snapshot if needed. Response: `read` or `read-failed`. */
+  /** Reads a chunk for a peer, opening the snapshot if needed. Response: `read`, `read-failed`. */
   | {
       readonly kind: 'read';
       readonly digest: string;
@@ -80,8 +80,8 @@ export type SnapshotRequest =
   /** No peer is reading this snapshot any more. */
   | { readonly kind: 'release'; readonly digest: string }
   /**
-   * Starts or resumes a copy, and suspends any other. Response: `copying`. All responses for this
-   * copy carry `requestId`, which distinguishes them from late responses for an earlier copy.
+   * Starts or resumes a copy, and suspends any other copy. Response: `copying`. Every response for
+   * this copy carries `requestId`, to distinguish it from a late response for an earlier copy.
    */
   | { readonly kind: 'copy'; readonly meta: SnapshotMeta; readonly requestId: number }
   /** Appends to the copy. Response: `written`, or none if the copy has already failed. */
@@ -90,16 +90,16 @@ export type SnapshotRequest =
   | { readonly kind: 'commit' }
   /** Closes the copy so that it can be resumed later. No response. */
   | { readonly kind: 'suspend-copy' }
-  /** A peer needs a snapshot that covers a slot that was executed here but not yet saved. */
+  /** A peer needs a snapshot that covers `neededSlot`, which is executed but in no snapshot yet. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
-  /** After `slot`, the states of `others` differ from this replica's. */
+  /** Having executed `slot`, the replicas in `others` have a different state from this replica. */
   | {
       readonly kind: 'diverged';
       readonly slot: Slot;
       readonly verdict: DivergenceVerdict;
       readonly others: readonly ReplicaId[];
     }
-  /** No peer has served a snapshot that covers this slot for `giveUpMs`. Warns the operator. */
+  /** Logs a warning: for `giveUpMs`, no peer has served a snapshot that covers `neededSlot`. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot }
   /** Replaces the state with this snapshot. Response: `installed` or `install-failed`. */
   | { readonly kind: 'install'; readonly meta: SnapshotMeta };
@@ -114,11 +114,11 @@ export type SnapshotResponse =
       readonly partialCopy?: SnapshotKey | undefined;
     }
   /**
-   * Reports the log growth replayed at startup: `bytes` of values since the previous report, up to
-   * `slot`. A final remainder below 1 MiB is not reported.
+   * Sent during log replay at startup, so that the protocol can track the log's size. `bytes` were
+   * replayed since the last report, up to `slot`. A final remainder below 1 MiB is not reported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
-  /** This replica saved its own state at a multiple of `compareEverySlots`. */
+  /** The digest of a snapshot saved by this replica at a slot divisible by `compareEverySlots`. */
   | ({ readonly kind: 'state-digest' } & StateDigest)
   | { readonly kind: 'read'; readonly requestId: number; readonly bytes: Uint8Array }
   | { readonly kind: 'read-failed'; readonly requestId: number; readonly code: string }

@@ -2,7 +2,7 @@
 import { ensures, invariant } from '@rsl/contracts';
 import { currentChangeStamp, checkFreeze } from './late-freeze.ts';
 
-/** A V8 map holds at most 2^24 entries, and stalls on rehashing long before that. */
+/** Shards stay small: a V8 map holds at most 2^24 entries, and rehashing a large one stalls. */
 const entriesPerShard = 8_192;
 
 type Key = string | number;
@@ -13,10 +13,9 @@ type OldValue<V> = V | typeof wasAbsent;
 
 /**
  * A map that can be frozen: `freeze()` returns a view of its current entries, which can be iterated
- * gradually while the map continues to change. Freezing costs one pointer per 8,192 entries. While
- * a view is open, the first change to a key that it has not yet visited retains the old value, so
- * its memory use is proportional to the changes. Replace values instead of mutating them, or views
- * will see the mutation.
+ * gradually while the map continues to change. Freezing costs one pointer per 8,192 entries. When
+ * a key changes before an open view has visited it, the view retains the old value, so a view's
+ * memory use grows with the changes. Do not mutate values in place, or views will see the change.
  *
  * Keys are hashed to shards, which are split one at a time (linear hashing: W. Litwin, VLDB 1980),
  * so no call stalls to rehash all entries, and size is limited only by memory. Iteration is in
@@ -57,7 +56,7 @@ export class SnapshotMap<K extends Key, V> {
     this.#lastChangeStamp = currentChangeStamp();
     if (shard.size !== sizeBefore) {
       this.#size += 1;
-      if (this.#size > this.#shards.length * entriesPerShard) this.#splitOne();
+      if (this.#size > this.#shards.length * entriesPerShard) this.#splitNextShard();
     }
     return this;
   }
@@ -119,7 +118,7 @@ export class SnapshotMap<K extends Key, V> {
   }
 
   /** Splits the next shard. Open views retain the original shard, which is not modified again. */
-  #splitOne(): void {
+  #splitNextShard(): void {
     const shard = this.#shards[this.#nextSplit] as Map<K, V>;
     const low = this.#views.size > 0 ? new Map(shard) : shard;
     const high = new Map<K, V>();
@@ -170,7 +169,7 @@ class View<K extends Key, V> implements FrozenMap<K, V> {
     this.#onClosed = onClosed;
   }
 
-  /** Call before changing `key`. A shard that was replaced since the freeze needs no tracking. */
+  /** Call before changing `key`. Ignores shards already visited, or replaced since the freeze. */
   preserve(index: number, shard: ReadonlyMap<K, V>, key: K): void {
     if (this.#shards[index] !== shard) return;
     let oldValues = this.#oldValues.get(index);
@@ -220,24 +219,24 @@ class View<K extends Key, V> implements FrozenMap<K, V> {
 }
 
 /** Yields the shard indexes in order of bit-reversed hash. */
-function* shardIndexes(level: number, split: number): Generator<number, void, undefined> {
+function* shardIndexes(level: number, nextSplit: number): Generator<number, void, undefined> {
   const shift = Math.clz32(level) + 1;
   for (let i = 0; i < level; i += 1) {
     const index = level === 1 ? 0 : reverseBits(i) >>> shift;
     yield index;
-    if (index < split) yield index + level;
+    if (index < nextSplit) yield index + level;
   }
 }
 
-/** Bounds a shard's entry count in a view: one V8 map plus one map of old values. */
+/** The most entries that a view can have in one shard: a full V8 map plus a map of old values. */
 const entriesMax = 2 ** 25;
-/** Ranks are sorted in buckets of 8, so that bucket (28 bits) and position (25) fit in a double. */
+/** The bucket (a 31-bit rank / 8: 28 bits) and the array position (25 bits) fit in one double. */
 const ranksPerBucket = 2 ** 3;
 
-/** Sorts by rank (bit-reversed hash), then by key. Packed numbers sort 10x faster than entries. */
+/** Sorts by rank (bit-reversed hash), then by key. Commands cannot execute during the sort. */
 function sortEntries<K extends Key, V>(entries: [K, V][]): [K, V][] {
   if (entries.length < 2) return entries;
-  // Avoids `Float64Array.from`, which V8 does not optimize; commands are blocked during this sort.
+  // Packed numbers sort 10x faster than entries. V8 does not optimize `Float64Array.from`.
   const packed = new Float64Array(entries.length);
   for (let position = 0; position < entries.length; position += 1) {
     const rank = rankOf((entries[position] as [K, V])[0]);
@@ -275,7 +274,7 @@ function reverseBits(bits: number): number {
 }
 
 /** How many characters are hashed at each end of a string key. */
-const charactersMax = 24;
+const hashedCharsPerEnd = 24;
 
 /** A 31-bit hash: FNV-1a, followed by a finalizer that mixes the low bits well. */
 function hashOf(key: Key): number {
@@ -285,9 +284,10 @@ function hashOf(key: Key): number {
     hash = Math.imul(hash ^ Math.trunc(key / 0x1_0000_0000), 0x01000193);
   } else {
     const { length } = key;
-    const first = Math.min(length, charactersMax);
-    for (let i = 0; i < first; i += 1) hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
-    for (let i = Math.max(first, length - charactersMax); i < length; i += 1) {
+    const prefixLength = Math.min(length, hashedCharsPerEnd);
+    for (let i = 0; i < prefixLength; i += 1)
+      hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
+    for (let i = Math.max(prefixLength, length - hashedCharsPerEnd); i < length; i += 1) {
       hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
     }
     hash ^= length;

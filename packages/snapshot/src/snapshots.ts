@@ -47,8 +47,8 @@ export interface Snapshots extends Layer {
   /** The committed snapshots, newest first. Empty before the replica starts. */
   readonly list: readonly SnapshotMeta[];
   /**
-   * Opens a snapshot, for example to back it up while the replica runs. It stays readable until it
-   * is closed, even if it is deleted. Rejects with RSL_SNAPSHOT_GONE or RSL_CLOSED.
+   * Opens a snapshot, for example to back it up while the replica runs. The reader works until it
+   * is closed, even if the snapshot is deleted. Rejects with RSL_SNAPSHOT_GONE or RSL_CLOSED.
    */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
 }
@@ -56,7 +56,7 @@ export interface Snapshots extends Layer {
 /**
  * Enables snapshots: `startReplica({ layers: [snapshots({ store })] })`. The replica periodically
  * saves its state, truncates its log, serves snapshots to peers, and fetches one if it falls too
- * far behind. An instance serves one replica at a time, and can be reused after that one is closed.
+ * far behind. The returned layer serves one replica at a time, and can be reused afterwards.
  *
  * Throws RSL_INVALID_OPTION for an invalid option.
  */
@@ -69,7 +69,7 @@ export function snapshots({ store, ...options }: SnapshotsOptions): Snapshots {
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
 
-/** A `followersOnly` leader downloads a follower's snapshot as often as it would otherwise save. */
+/** With `followersOnly`, the leader downloads a snapshot as often as it would otherwise save. */
 const leaderDownloadOptions = ({
   everyBytes,
   everySlots,

@@ -2,16 +2,16 @@
 import type { SnapshotReader } from '@rsl/core/protocol';
 
 /** Matches the file store's default chunk size, so that reads need no copy. */
-const readBytes = 1024 * 1024;
+const chunkBytes = 1024 * 1024;
 
-/** Calls `onProgress` with the offset of each read. */
+/** Before each read, calls `onProgress` with the number of bytes read so far. */
 export async function* streamContent(
   reader: SnapshotReader,
   onProgress?: (bytes: number) => void,
 ): AsyncGenerator<Uint8Array> {
   for (let offset = 0; offset < reader.meta.bytes; ) {
     onProgress?.(offset);
-    const chunk = await reader.read(offset, readBytes);
+    const chunk = await reader.read(offset, chunkBytes);
     offset += chunk.length;
     yield chunk;
   }

@@ -6,7 +6,7 @@ export interface ByteView {
   readonly view: DataView;
 }
 
-const two32 = 2 ** 32;
+const twoPow32 = 2 ** 32;
 
 export const byteViewOf = (bytes: Uint8Array): ByteView => ({
   bytes,
@@ -17,12 +17,12 @@ export const roundUp = (bytes: number, unit: number): number => Math.ceil(bytes 
 
 /** Writes a non-negative safe integer as a little-endian u64. */
 export function setUint53(view: DataView, offset: number, value: number): void {
-  view.setUint32(offset, value % two32, true);
-  view.setUint32(offset + 4, Math.floor(value / two32), true);
+  view.setUint32(offset, value % twoPow32, true);
+  view.setUint32(offset + 4, Math.floor(value / twoPow32), true);
 }
 
 /** Reads a little-endian u64. Returns −1 if it is not a safe integer. */
 export function getUint53(view: DataView, offset: number): number {
-  const value = view.getUint32(offset, true) + view.getUint32(offset + 4, true) * two32;
+  const value = view.getUint32(offset, true) + view.getUint32(offset + 4, true) * twoPow32;
   return Number.isSafeInteger(value) ? value : -1;
 }

@@ -4,7 +4,7 @@
  */
 import fs from 'node:fs';
 
-/** Suits nearly every disk. A disk that needs larger blocks fails with EINVAL. */
+/** This block size suits nearly every disk. If a disk needs larger blocks, I/O fails (EINVAL). */
 export const directBlockBytes = 4_096;
 
 /** The `O_DIRECT` flag for `open`, or 0 on platforms without it. */
@@ -17,7 +17,7 @@ type GrowableBufferConstructor = new (
 
 /**
  * Allocates a zeroed, page-aligned buffer. JavaScript cannot request an alignment, but V8 maps
- * whole pages for a growable buffer. Create views with an explicit length, or they will be slower.
+ * whole pages for a growable buffer. Views of it are slower unless created with an explicit length.
  */
 export const allocateAlignedBuffer = (bytes: number): SharedArrayBuffer =>
   new (SharedArrayBuffer as GrowableBufferConstructor)(bytes, { maxByteLength: bytes });

@@ -1,18 +1,18 @@
 /**
  * An exclusive lock on a directory, without a native addon. Node has no file locks, so the lock is
- * a listening unix socket: the kernel refuses connections as soon as the process exits, even after
- * kill -9, and keeps accepting them into the backlog while the process is stopped or busy.
+ * a listening unix socket. The kernel refuses connections to it as soon as the holder exits, even
+ * after kill -9, but still accepts them into the backlog while the holder is stopped or busy.
  *
  *   1. Listen on a socket with a random name in the directory.
  *   2. Connect to the highest `lock.<n>`. If that succeeds, the directory is locked. If the
  *      connection is refused, the holder is gone forever, because socket files are never reused.
  *   3. Hard-link our socket to `lock.<n + 1>`. Linking fails if the name exists, so only one of
  *      several contenders wins; the others return to step 2.
- *   4. List the directory again, and back off if there is a higher number. `lock.<n + 1>` may have
- *      been free only because a later holder deleted it. A holder deletes all lower numbers.
+ *   4. List the directory again, and return to step 2 if there is a higher number. Each new holder
+ *      deletes all lower numbers, so `lock.<n + 1>` may have been free only for that reason.
  *
- * The lock does not rely on process IDs, which can be reused. An inconclusive probe counts as
- * locked. It works across containers, but not across machines that share a network file system.
+ * If step 2 is inconclusive, the directory counts as locked. The lock does not rely on process IDs,
+ * which can be reused. It works across containers, but not across machines that share a directory.
  */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -35,16 +35,16 @@ export interface DirectoryLock {
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const fd = fs.openSync(directory, fs.constants.O_RDONLY);
   try {
-    return await claim(directory, fd);
+    return await acquireLock(directory, fd);
   } catch (error) {
     fs.closeSync(fd);
     throw error;
   }
 }
 
-async function claim(directory: string, fd: number): Promise<DirectoryLock> {
+async function acquireLock(directory: string, fd: number): Promise<DirectoryLock> {
   const tempName = `lock.${randomBytes(8).toString('hex')}.new`;
-  const server = await listen(directory, addressOf(directory, fd, tempName));
+  const server = await listen(directory, socketPath(directory, fd, tempName));
   try {
     removeStaleLocks(directory, await claimNumber(directory, fd, tempName));
     return { release: () => release(server, fd) };
@@ -58,12 +58,12 @@ async function claim(directory: string, fd: number): Promise<DirectoryLock> {
 
 async function claimNumber(directory: string, fd: number, tempName: string): Promise<number> {
   for (let attempts = 0; attempts < attemptsMax; attempts++) {
-    const highest = highestLock(directory);
-    if (highest > 0) await rejectIfHeld(directory, addressOf(directory, fd, `lock.${highest}`));
+    const highest = highestLockNumber(directory);
+    if (highest > 0) await rejectIfHeld(directory, socketPath(directory, fd, `lock.${highest}`));
     const ownNumber = highest + 1;
     if (!tryLink(path.join(directory, tempName), path.join(directory, `lock.${ownNumber}`)))
       continue;
-    if (highestLock(directory) === ownNumber) return ownNumber;
+    if (highestLockNumber(directory) === ownNumber) return ownNumber;
     fs.rmSync(path.join(directory, `lock.${ownNumber}`), { force: true });
   }
   throw new StorageError(
@@ -72,7 +72,7 @@ async function claimNumber(directory: string, fd: number, tempName: string): Pro
   );
 }
 
-function highestLock(directory: string): number {
+function highestLockNumber(directory: string): number {
   const numbers = fs.readdirSync(directory).map((name) => Number(lockPattern.exec(name)?.[1] ?? 0));
   return Math.max(0, ...numbers);
 }
@@ -102,11 +102,11 @@ async function rejectIfHeld(directory: string, address: string): Promise<void> {
 
 /** Describes the process that holds the lock, if any, without modifying the directory. */
 export async function findLockHolder(directory: string): Promise<string | undefined> {
-  const highest = highestLock(directory);
+  const highest = highestLockNumber(directory);
   if (highest === 0) return undefined;
   const fd = fs.openSync(directory, fs.constants.O_RDONLY);
   try {
-    return (await probeHolder(addressOf(directory, fd, `lock.${highest}`))).description;
+    return (await probeHolder(socketPath(directory, fd, `lock.${highest}`))).description;
   } finally {
     fs.closeSync(fd);
   }
@@ -152,7 +152,7 @@ function listen(directory: string, address: string): Promise<net.Server> {
 }
 
 /** A path that is too long for a socket address is reached through /proc/self/fd. */
-function addressOf(directory: string, fd: number, name: string): string {
+function socketPath(directory: string, fd: number, name: string): string {
   const fullPath = path.join(directory, name);
   if (Buffer.byteLength(fullPath) <= addressBytesMax) return fullPath;
   return path.join(`/proc/self/fd/${fd}`, name);
@@ -166,7 +166,7 @@ function removeStaleLocks(directory: string, ownNumber: number): void {
   }
 }
 
-/** Keeps the socket file, so that the next holder takes the next number and none is reused. */
+/** Does not delete `lock.<n>`, so that the next holder takes n + 1 and no number is reused. */
 async function release(server: net.Server, fd: number): Promise<void> {
   await closeServer(server);
   fs.closeSync(fd);

@@ -16,7 +16,7 @@ export type CopyStatus = 'no' | 'device' | 'files';
 
 export const unknownFileId: FileId = { device: 0n, inode: 0n, birthNs: 0n };
 
-/** On a file system without birth times, Node reports the change time. Treat that as unknown. */
+/** If the file system has no birth times, Node substitutes ctime, which we treat as unknown. */
 export function statFileId(fd: number): FileId {
   const { dev, ino, birthtimeNs, ctimeNs } = fs.fstatSync(fd, { bigint: true });
   return { device: dev, inode: ino, birthNs: birthtimeNs === ctimeNs ? 0n : birthtimeNs };

@@ -7,7 +7,7 @@ export type LogRecordVisitor = (record: LogRecord) => void;
 
 const noBytes = new Uint8Array(0);
 
-/** Returns the bytes stored after a record's header; empty for kinds that fit in the header. */
+/** Returns the bytes stored after a record's header, or none if the record fits in its header. */
 export function valueBytesOf(record: LogRecord): Uint8Array {
   switch (record.kind) {
     case 'vote':
@@ -25,9 +25,9 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
 }
 
 /**
- * Wraps a replay's visitor to track the highest ballot seen. A vote implies a promise, but a vote
- * that was truncated or is corrupt is not replayed. So `finish` takes the log's promised ballot,
- * and emits it as a promise record if it is higher than every ballot seen.
+ * Wraps a visitor to track the highest ballot replayed. A vote implies a promise, which would be
+ * lost if the vote is truncated or corrupt. To prevent that, pass the log's promised ballot to
+ * `finish`, which emits it as a promise record if it is higher than every ballot replayed.
  */
 export function trackBallots(target: LogRecordVisitor) {
   let highest: Ballot | undefined;

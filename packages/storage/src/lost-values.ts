@@ -26,7 +26,7 @@ export class LostValues {
     const state = this.#bySlot.get(slot) ?? {};
     this.#bySlot.set(slot, state);
     if (ballot === undefined) state.isDecidedLost = true;
-    else state.lostVote = higher(state.lostVote, ballot);
+    else state.lostVote = maxBallot(state.lostVote, ballot);
   }
 
   /** Records an intact value. Has no effect unless `markLost` was called for the slot first. */
@@ -34,7 +34,7 @@ export class LostValues {
     const state = this.#bySlot.get(slot);
     if (state === undefined) return;
     if (ballot === undefined) state.isDecidedIntact = true;
-    else state.intactVote = higher(state.intactVote, ballot);
+    else state.intactVote = maxBallot(state.intactVote, ballot);
   }
 
   /** True if the slot has a lost value and no intact replacement. */
@@ -43,20 +43,20 @@ export class LostValues {
     return state !== undefined && isDamaged(state);
   }
 
-  /** Maps each damaged slot from `firstSlot` on to its highest vote's ballot, or `zeroBallot`. */
+  /** Maps each damaged slot from `firstSlot` on to the highest ballot voted, or to `zeroBallot`. */
   damagedSlots(firstSlot: Slot): ReadonlyMap<Slot, Ballot> {
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;
       // Losing the decided value does not undo the replica's intact votes.
       const { lostVote, intactVote, isDecidedLost } = state;
-      const vote = isDecidedLost && intactVote ? higher(lostVote, intactVote) : lostVote;
+      const vote = isDecidedLost && intactVote ? maxBallot(lostVote, intactVote) : lostVote;
       damaged.set(slot, vote ?? zeroBallot);
     }
     return damaged;
   }
 
-  /** Forgets the votes above `through`, on a change of store ID. Lost decided values stay lost. */
+  /** Forgets the votes in slots above `through`, when the store ID changes. */
   dropVotesAbove(through: Slot): void {
     for (const [slot, state] of this.#bySlot) {
       if (slot <= through) continue;
@@ -67,9 +67,9 @@ export class LostValues {
 }
 
 /**
- * A vote cannot replace a lost decided value: its value may differ, yet a `decided-through` record
- * would make it look decided. A lost vote can be replaced by a vote in the same ballot, which has
- * the same value, or by a vote in a higher ballot, which supersedes it.
+ * An intact vote cannot replace a lost decided value: the vote may be for another value, which the
+ * log's `decided-through` record would then present as decided. A lost vote can be replaced by a
+ * vote in the same ballot (which has the same value) or in a higher one (which supersedes it).
  */
 function isDamaged({ lostVote, isDecidedLost, intactVote, isDecidedIntact }: SlotState): boolean {
   if (isDecidedIntact) return false;
@@ -77,5 +77,5 @@ function isDamaged({ lostVote, isDecidedLost, intactVote, isDecidedIntact }: Slo
   return intactVote === undefined || compareBallots(intactVote, lostVote) < 0;
 }
 
-const higher = (a: Ballot | undefined, b: Ballot): Ballot =>
+const maxBallot = (a: Ballot | undefined, b: Ballot): Ballot =>
   a === undefined ? b : higherBallot(a, b);

@@ -12,17 +12,17 @@ export class MetadataRecords {
   #decidedThrough: RecordOf<'decided-through'> | undefined;
   #lease: RecordOf<'lease'> | undefined;
 
-  /** The highest ballot promised or voted in. */
+  /** The highest ballot that the replica has promised or voted in. */
   get promise(): Ballot | undefined {
     return this.#promise;
   }
 
-  /** 0 if no slot is known to be decided. */
+  /** The last slot of the decided prefix, or 0 if no slot is known to be decided. */
   get decidedThrough(): Slot {
     return this.#decidedThrough?.slot ?? 0;
   }
 
-  /** Also called for votes, so that a vote's ballot stays promised after its slot is truncated. */
+  /** Call this for votes too, so that a vote's ballot stays promised after it is truncated. */
   raisePromise(ballot: Ballot): void {
     if (this.#promise === undefined || compareBallots(ballot, this.#promise) > 0) {
       this.#promise = ballot;
@@ -34,7 +34,7 @@ export class MetadataRecords {
     this.#promise = undefined;
   }
 
-  /** Ignores votes and decided values. */
+  /** Updates the metadata from `record`. Votes and decided values are ignored. */
   apply(record: LogRecord): void {
     switch (record.kind) {
       case 'promise':
@@ -62,7 +62,7 @@ export class MetadataRecords {
     }
   }
 
-  /** Returns the records to write again before older parts of the log can be deleted. */
+  /** Returns the records that must be rewritten before older parts of the log can be deleted. */
   records(): LogRecord[] {
     const records: LogRecord[] = [];
     if (this.#promise !== undefined) records.push({ kind: 'promise', ballot: this.#promise });

@@ -31,7 +31,7 @@ export class SlotIndex {
   #from = 0;
   #to = 0;
   #slots = new Float64Array(capacityMin);
-  /** Five words per slot: segment, offset, length, checksum, ballot index plus `relocatedBit`. */
+  /** Five words per slot: segment, offset, length, checksum, and ballot index | `relocatedBit`. */
   #words = new Uint32Array(5 * capacityMin);
   #ballots: Ballot[] = [];
 
@@ -52,7 +52,7 @@ export class SlotIndex {
       this.#set(i, value);
       return before;
     }
-    this.#set(this.#insert(i), value);
+    this.#set(this.#openGap(i), value);
     return undefined;
   }
 
@@ -126,8 +126,8 @@ export class SlotIndex {
     this.#words.copyWithin(5 * to, 5 * from, 5 * from + 5);
   }
 
-  /** Opens a gap at index `i` and returns the gap's index, which changes on a resize. */
-  #insert(i: number): number {
+  /** Opens a gap at index `i`. Returns the gap's index, which a resize may have changed. */
+  #openGap(i: number): number {
     const entriesBefore = i - this.#from;
     if (this.#to === this.#slots.length) this.#resize();
     const gap = this.#from + entriesBefore;

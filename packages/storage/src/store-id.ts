@@ -1,4 +1,4 @@
-/** Generates store IDs, which tell a replica's current log from any that it had before. */
+/** Generates store IDs, which distinguish a replica's current log from its earlier logs. */
 import type { Random, StoreId } from '@rsl/core/protocol';
 
 /** Returns 64 random bits in hex, so that an ID is never reused in practice. */

@@ -1,6 +1,6 @@
 /**
- * Encodes store versions as UTF-8 JSON. A store version is the start count, start nonce and log
- * position that a peer reported, kept in order to detect a rollback of that peer's log.
+ * Encodes store versions as UTF-8 JSON. A peer's store version is its log position, plus the count
+ * and random nonce of its latest start. Replicas persist it to detect a rollback of the peer's log.
  */
 import type { StoreVersion } from '@rsl/core/protocol';
 

@@ -49,7 +49,7 @@ export class Authenticator {
     };
   }
 
-  /** Verifies the reply to our connect request and proves we have the key. Throws FrameError. */
+  /** Verifies the reply to our connect request and sends our key proof. May throw FrameError. */
   completeOutbound(socket: RdmaSocket, network: NativeNetwork, local: RdmaHello): void {
     const { lane } = socket;
     if (lane === undefined) return;

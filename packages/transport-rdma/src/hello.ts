@@ -16,7 +16,7 @@ export interface RdmaHello {
   readonly bytes: Uint8Array;
 }
 
-/** `sealed` also encrypts every message. Both sides must use the same mode. */
+/** `sealed` is `authenticated` plus encryption. Both sides must use the same mode. */
 export type SecurityMode = 'none' | 'authenticated' | 'sealed';
 
 const magic = Buffer.from('RSLR');
@@ -51,10 +51,10 @@ export function decodeHello(data: Buffer): RdmaHello {
   return { credits, slotBytes, security, bytes: Uint8Array.from(data.subarray(0, helloBytes)) };
 }
 
-/** The smallest receive buffer. A proof must fit in a single one. */
+/** The minimum size of a receive buffer. A proof must fit in one buffer. */
 export const slotBytesMin = 256;
 
-/** `side` is 'dialed' for the dialer and 'answered' for the listener. It is an HMAC input. */
+/** `side` is 'dialed' for the dialer and 'answered' for the listener. The HMAC covers `side`. */
 export function computeProof(
   key: string,
   side: 'dialed' | 'answered',

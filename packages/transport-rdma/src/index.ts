@@ -19,7 +19,7 @@ export {
   type RdmaProbeResult,
 } from './probe.ts';
 
-/** The transport between replicas, opened from {@link rdma}. */
+/** The transport that the factory returned by {@link rdma} opens. */
 export interface RdmaTransport extends Transport {
   /** Returns cumulative event counters. The package README lists their names. */
   counters(): Readonly<Record<string, number>>;
@@ -27,8 +27,8 @@ export interface RdmaTransport extends Transport {
 
 /**
  * Returns a factory for a transport between replicas over one RDMA device. Throws
- * RSL_INVALID_OPTION. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED or
- * with RSL_DEVICE_UNAVAILABLE, whose message names the missing prerequisite.
+ * RSL_INVALID_OPTION. The factory's `open` starts listening. It rejects with RSL_LISTEN_FAILED, or
+ * with RSL_DEVICE_UNAVAILABLE and a message that names the missing prerequisite.
  */
 export function rdma(options: RdmaOptions): Port<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);

@@ -16,7 +16,7 @@ import type { RdmaSocket } from './rdma-socket.ts';
 /** Receives the events that do not belong to an existing socket. */
 export interface LaneManagerOwner {
   onConnectRequest(lane: number): void;
-  /** All sockets are closed and the device has been released. */
+  /** Called when the device is removed, after its sockets are closed and its resources released. */
   onDeviceRemoved(): void;
 }
 
@@ -24,8 +24,8 @@ export class LaneManager {
   readonly network: NativeNetwork;
   readonly #owner: LaneManagerOwner;
   readonly #sockets = new Map<number, RdmaSocket>();
-  #onEmpty: (() => void) | undefined;
-  /** The last counter values. Set once the device has been released. */
+  #onAllClosed: (() => void) | undefined;
+  /** The counter values at the time the device was released; undefined while it is open. */
   #finalCounters: Readonly<Record<string, number>> | undefined;
 
   /** Throws RSL_LISTEN_FAILED or RSL_DEVICE_UNAVAILABLE. */
@@ -50,7 +50,7 @@ export class LaneManager {
     this.#sockets.set(lane, socket);
     socket.once('close', () => {
       this.#sockets.delete(lane);
-      if (this.#sockets.size === 0) this.#onEmpty?.();
+      if (this.#sockets.size === 0) this.#onAllClosed?.();
     });
   }
 
@@ -64,11 +64,11 @@ export class LaneManager {
   async close(): Promise<void> {
     if (this.#sockets.size > 0) {
       await new Promise<void>((resolve) => {
-        this.#onEmpty = resolve;
+        this.#onAllClosed = resolve;
       });
     }
-    // Leave the addon's event callback first. Inside it the addon defers closing, so the address
-    // would still be in use when this method returns.
+    // This code may be running inside the addon's event callback, where the addon defers closing.
+    // Wait for the callback to return, so that the address is free when this method resolves.
     await new Promise((resolve) => setImmediate(resolve));
     this.#releaseDevice();
   }
@@ -93,7 +93,7 @@ export class LaneManager {
         errors.push(error);
       }
     }
-    // Rethrow only now, so that an exception on one lane does not drop other lanes' events.
+    // Rethrow after the loop, so that an exception on one lane does not drop other lanes' events.
     if (errors.length > 0) throw errors[0];
   }
 

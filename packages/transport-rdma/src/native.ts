@@ -1,13 +1,13 @@
 /** The interface of the native addon, implemented in native/binding.cc. */
 
-/** A listener on one device. A lane is one queue pair; a slot is the buffer for one message. */
+/** An endpoint on one device. A lane is one connection (queue pair); a slot buffers one message. */
 export interface NativeNetwork {
   /** The current batch of events, four numbers each: kind, lane and two arguments. */
   readonly events: Uint32Array;
-  /** Holds all slots. A message is valid during its event or, if retained, until `release`. */
+  /** Holds all slots. A message outlives its event only if the event is changed to `retained`. */
   readonly slab: ArrayBuffer;
   readonly port: number;
-  /** Starts connecting and returns the lane. Throws an Error with a `code`. */
+  /** Starts connecting and returns the lane number. On failure, throws an Error with a `code`. */
   dial(host: string, port: number, privateData: Uint8Array): number;
   accept(lane: number, privateData: Uint8Array): void;
   /** Enables sending. The peer has `credits` receive buffers of `slotBytes` bytes each. */
@@ -15,6 +15,7 @@ export interface NativeNetwork {
   /** Returns how many bytes were accepted. After a partial send, a `writable` event follows. */
   send(lane: number, bytes: Uint8Array, offset: number): number;
   end(lane: number): void;
+  /** Frees the slot of a retained message, given its offset in `slab`. */
   release(lane: number, offset: number): void;
   closeLane(lane: number): void;
   /** The handshake bytes (RDMA private data) that came with the peer's connect or accept. */
@@ -28,7 +29,7 @@ export interface NativeNetwork {
 export interface NativeNetworkOptions {
   /** The directory of libibverbs and librdmacm, or empty to use the loader's search path. */
   readonly libraryFolder: string;
-  /** May be empty for `probe`, which then skips the address check. */
+  /** The local address. It may be empty for `probe`, which then skips the address check. */
   readonly host: string;
   readonly port: number;
   readonly slotBytes: number;

@@ -14,27 +14,27 @@ import type { NativeNetworkOptions } from './native.ts';
 
 /** Options for {@link rdma}. They are plain data, so they can be passed to a worker thread. */
 export interface RdmaOptions {
-  /** An RDMA device's IP address: `10.9.0.1:7001` or `[fd00::1]:7001`. Port 0 picks a free port. */
+  /** An RDMA device's IP and a port: `10.9.0.1:7001` or `[fd00::1]:7001`. Port 0 picks any port. */
   readonly listen: string;
-  /** A secret of at least 16 bytes shared by all members, such as from `openssl rand -hex 32`. */
+  /** A secret of at least 16 bytes that all members share. `openssl rand -hex 32` generates one. */
   readonly sharedKey?: string;
   /** Allows running without `sharedKey`. Any host on the fabric can then act as a member. */
   readonly allowUnauthenticated?: boolean;
-  /** Encrypts and authenticates every message, at a few µs each. Must match on all members. */
+  /** Encrypts and authenticates every message, which costs a few µs. Must match on all members. */
   readonly seal?: boolean;
   /** Maximum messages in flight per lane (RDMA queue pair). Defaults to 32. */
   readonly credits?: number;
   /** The size of one message buffer. Larger frames span several messages. Defaults to 4096. */
   readonly slotBytes?: number;
-  /** Maximum open lanes; each peer uses two. Their memory is locked up front. Defaults to 24. */
+  /** Maximum open lanes, two per peer. Memory for all is pinned at startup. Defaults to 24. */
   readonly lanesMax?: number;
   /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. Defaults to 14. */
   readonly ackTimeout?: number;
   /** Retransmissions before the connection fails. Defaults to 4. */
   readonly retries?: number;
   /**
-   * How long to keep polling, once per event loop iteration, after each message. This avoids
-   * wake-up latency but occupies a whole core. Defaults to 0.
+   * How long to keep polling the device, once per event loop iteration, after each message. Polling
+   * avoids wake-up latency but occupies a whole core. Defaults to 0.
    */
   readonly spinMicroseconds?: number;
   /** The directory of libibverbs.so.1 and librdmacm.so.1. Defaults to the loader's search path. */
@@ -49,7 +49,7 @@ export interface RdmaOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** Time a connected peer has to answer a ping when another claims its ID. Defaults to 1500. */
+  /** Time for a peer to answer a ping when another process claims its ID. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
@@ -59,7 +59,7 @@ export interface RdmaOptions {
 
 const ranges = {
   ...peeringRanges,
-  // The default is lower than for TCP, because each pending handshake occupies one of `lanesMax`.
+  // The default is lower than for TCP, because each pending handshake occupies a lane.
   handshakesMax: { ...peeringRanges.handshakesMax, default: 8 },
   credits: { default: 32, min: 8, max: 4_096 },
   slotBytes: { default: 4_096, min: slotBytesMin, max: 65_536 },
@@ -68,7 +68,7 @@ const ranges = {
   retries: { default: 4, min: 1, max: 7 },
   spinMicroseconds: { default: 0, min: 0, max: 1_000_000 },
 } as const;
-const otherNames = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal', 'libraryFolder'];
+const nonNumericNames = ['listen', 'sharedKey', 'allowUnauthenticated', 'seal', 'libraryFolder'];
 const keyBytesMin = 16;
 
 /** Validated options, with defaults applied. */
@@ -88,7 +88,7 @@ export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "expected { listen: '10.9.0.1:7001', sharedKey: '…' }");
   }
-  const lanes = parseNumericOptions(ranges, options, otherNames);
+  const lanes = parseNumericOptions(ranges, options, nonNumericNames);
   validatePeeringSettings(lanes);
   const { sharedKey = '', libraryFolder = '' } = options;
   return {
@@ -106,7 +106,7 @@ export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
 export function parseNetworkOptions(options: Partial<RdmaOptions>): NativeNetworkOptions {
   const { listen, libraryFolder = '' } = options;
   const address = listen === undefined ? { host: '', port: 0 } : parseListenAddress(listen);
-  return { ...parseNumericOptions(ranges, options, otherNames), ...address, libraryFolder };
+  return { ...parseNumericOptions(ranges, options, nonNumericNames), ...address, libraryFolder };
 }
 
 function parseListenAddress(listen: string): HostPort {

@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /**
- * `rsl-transport-rdma-probe [ip:port]`: checks whether this machine, and optionally an address, can
- * use RDMA. Prints JSON. Exits with 1 if a prerequisite is missing, or 2 on any other error.
+ * `rsl-transport-rdma-probe [ip:port]`: checks whether this machine can use RDMA, optionally on a
+ * given address. Prints JSON. Exits with 1 if a prerequisite is missing, or 2 on any other error.
  */
 import { probeRdma } from './probe.ts';
 

@@ -12,7 +12,7 @@ export interface RdmaDevice {
   readonly port: number;
   readonly linkLayer: 'ethernet' | 'infiniband';
   readonly state: 'down' | 'initializing' | 'armed' | 'active' | 'unknown';
-  /** IP addresses to listen on. Empty on InfiniBand: use the IPoIB interface's address there. */
+  /** IP addresses to listen on. Empty on InfiniBand, where you use the IPoIB address instead. */
   readonly addresses: readonly string[];
 }
 
@@ -61,9 +61,9 @@ const portStates: readonly RdmaDevice['state'][] = [
 
 /**
  * Checks the prerequisites of {@link rdma} by trying them: libraries, kernel modules, a device with
- * an active port, permissions, and enough locked memory for these options. With `listen`, it also
- * checks that the address belongs to a device. A missing prerequisite is returned, not thrown, on
- * every platform. Throws RSL_INVALID_OPTION for an invalid option.
+ * an active port, permissions, and enough locked memory for these options. If `listen` is set, also
+ * checks that this address belongs to a device. On every platform, a missing prerequisite is
+ * reported in the result rather than thrown. Throws RSL_INVALID_OPTION for an invalid option.
  */
 export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbeResult {
   const networkOptions = parseNetworkOptions(options);

@@ -66,7 +66,7 @@ export class RdmaBackend implements TransportBackend {
         lanes.dial(socket, { host, port: address.port }, hello.bytes);
       } catch (failure) {
         const cause = failure instanceof Error ? failure : new Error(String(failure));
-        // Fail asynchronously: the caller has not stored this connection yet.
+        // Fail asynchronously, because the caller may not have stored this connection yet.
         process.nextTick(() => socket.fail(cause));
       }
     });

@@ -1,6 +1,6 @@
 /**
  * Listens on the RDMA device that owns an address. If the device is removed, the listener releases
- * it and retries with backoff until a device owns the address again. A lane is one queue pair.
+ * the device and retries with backoff until the address is back. A lane is an RDMA queue pair.
  */
 import { FrameError } from '@rsl/core';
 import {
@@ -28,50 +28,50 @@ export interface RdmaDeps {
 export class RdmaListener implements PeerListener {
   readonly #deps: RdmaDeps;
   readonly #context: TransportContext;
-  readonly #pending: PendingHandshakes<Handshake>;
+  readonly #handshakes: PendingHandshakes<Handshake>;
   readonly #backoff: Backoff;
-  /** After the device is removed, the old manager fails every dial until a new one replaces it. */
-  #lanes: LaneManager | undefined;
+  /** After a device removal, this manager fails every dial until `#listenAgain` replaces it. */
+  #laneManager: LaneManager | undefined;
   /** The address as first bound. Listening again must use the same port, because peers know it. */
   #address: HostPort | undefined;
   #retryAtMs = Infinity;
-  #pastCounters: Readonly<Record<string, number>> = {};
+  #removedDeviceCounters: Readonly<Record<string, number>> = {};
   #isClosed = false;
 
   constructor(deps: RdmaDeps, context: TransportContext, handler: HandshakeHandler<Handshake>) {
     this.#deps = deps;
     this.#context = context;
-    this.#pending = new PendingHandshakes(context, handler);
+    this.#handshakes = new PendingHandshakes(context, handler);
     const { reconnectDelayMsMin, reconnectDelayMsMax } = context.settings;
     this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, context.random);
   }
 
   get lanes(): LaneManager {
-    if (this.#lanes === undefined) throw new Error('dial called before listen');
-    return this.#lanes;
+    if (this.#laneManager === undefined) throw new Error('dial called before listen');
+    return this.#laneManager;
   }
 
   async listen(address: HostPort): Promise<HostPort> {
     const lanes = this.#open(address);
-    this.#lanes = lanes;
+    this.#laneManager = lanes;
     this.#address = { host: address.host, port: lanes.network.port };
     return this.#address;
   }
 
   tick(): void {
-    this.#pending.tick();
+    this.#handshakes.tick();
     if (this.#context.time.nowMs >= this.#retryAtMs && !this.#isClosed) this.#listenAgain();
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#pending.close();
-    await this.#lanes?.close();
+    this.#handshakes.close();
+    await this.#laneManager?.close();
   }
 
   /** Totals over the current device and all removed ones. */
   counters(): Readonly<Record<string, number>> {
-    return addCounters(this.#pastCounters, this.#lanes?.counters() ?? {});
+    return addCounters(this.#removedDeviceCounters, this.#laneManager?.counters() ?? {});
   }
 
   #open(address: HostPort): LaneManager {
@@ -95,8 +95,8 @@ export class RdmaListener implements PeerListener {
     if (this.#address === undefined) return;
     try {
       const lanes = this.#open(this.#address);
-      this.#pastCounters = this.counters();
-      this.#lanes = lanes;
+      this.#removedDeviceCounters = this.counters();
+      this.#laneManager = lanes;
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       log.rateLimited('warn', 'no device', { reason }, 'there is no RDMA device yet; retrying');
@@ -119,7 +119,7 @@ export class RdmaListener implements PeerListener {
     const remote = network.remote(lane);
     const socket = new RdmaSocket(network, remote.slice(0, remote.lastIndexOf(':')));
     lanes.register(socket, lane);
-    const connection = this.#pending.admit(socket, remote);
+    const connection = this.#handshakes.admit(socket, remote);
     if (connection === undefined) return;
     socket.reader = connection;
     try {

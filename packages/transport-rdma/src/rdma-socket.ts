@@ -1,6 +1,6 @@
 /**
- * Presents one RDMA queue pair, called a lane, as a socket. A write needs a credit: a free receive
- * buffer at the peer. A paused socket holds on to its receive buffers, which applies backpressure.
+ * Presents one RDMA queue pair, called a lane, as a socket. Sending requires a free receive buffer
+ * at the peer. A paused socket does not release its receive buffers, which applies backpressure.
  */
 import { EventEmitter } from 'node:events';
 import { FrameError } from '@rsl/core';
@@ -17,11 +17,11 @@ interface PendingWrite {
 export interface SocketReader {
   /** The bytes are valid only during the call. */
   receive(bytes: Uint8Array): void;
-  /** The peer violated the protocol. The reader must close the socket. */
+  /** Called when the peer violates the protocol. The reader must close the socket. */
   reportViolation(error: FrameError): void;
 }
 
-/** The ciphers of a connection that encrypts (seals) its messages. */
+/** The ciphers of an encrypted connection: `sealer` encrypts and `opener` decrypts. */
 export interface SealState {
   readonly sealer: Sealer;
   readonly opener: Opener;
@@ -31,12 +31,12 @@ export interface SealState {
 
 export class RdmaSocket extends EventEmitter implements SocketLike {
   readonly remoteAddress: string;
-  /** Assigned when dialing starts or a connect request arrives. */
+  /** The addon's ID for the lane, assigned when dialing starts or a connect request arrives. */
   lane: number | undefined;
   reader: SocketReader | undefined;
   /** Called when our connect request is accepted. Throws FrameError if the reply is invalid. */
   acceptHandler: () => void = () => {};
-  /** If set, gets the next message, which proves the peer has the shared key. Throws FrameError. */
+  /** Receives the peer's proof that it has the shared key. Throws FrameError if that is invalid. */
   proofHandler: ((bytes: Uint8Array) => void) | undefined;
   seal: SealState | undefined;
   readonly #network: NativeNetwork;
@@ -45,13 +45,13 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   #writes: PendingWrite[] = [];
   /** How many bytes of the first pending write have been sent. */
   #writeOffset = 0;
-  /** A sealed message that the addon has not accepted yet, and its plaintext length. */
+  /** An encrypted message that the addon has not accepted yet, and its plaintext length. */
   #pendingSealed: { readonly message: Uint8Array; readonly bytes: number } | undefined;
-  #corked = 0;
+  #corkDepth = 0;
   #ending = false;
   readonly #endedSides = new Set<'local' | 'remote'>();
   #paused = false;
-  /** Messages received while paused, still in their buffers. `undefined` is the end of stream. */
+  /** Messages received while paused, still in receive buffers. `undefined` marks end of stream. */
   #retained: (Uint8Array | undefined)[] = [];
   writableLength = 0;
 
@@ -65,7 +65,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     return this.#closed;
   }
 
-  /** Starts sending, once the handshake is complete. */
+  /** Called when the handshake is complete, so that sending can start. */
   markOpen(): void {
     this.#isOpen = true;
     this.#send();
@@ -75,16 +75,16 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     if (this.#closed || this.#ending) return;
     this.#writes.push({ bytes, callback });
     this.writableLength += bytes.length;
-    if (this.#corked === 0) this.#send();
+    if (this.#corkDepth === 0) this.#send();
   }
 
   cork(): void {
-    this.#corked += 1;
+    this.#corkDepth += 1;
   }
 
   uncork(): void {
-    this.#corked -= 1;
-    if (this.#corked === 0) this.#send();
+    this.#corkDepth -= 1;
+    if (this.#corkDepth === 0) this.#send();
   }
 
   pause(): void {
@@ -95,7 +95,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     if (!this.#paused) return;
     this.#paused = false;
     // Deliver asynchronously, to avoid reentering the caller.
-    process.nextTick(() => this.#readRetained());
+    process.nextTick(() => this.#deliverRetained());
   }
 
   end(): void {
@@ -125,14 +125,14 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#send();
   }
 
-  /** Returns 'retained' if the message was queued, so that its buffer must not be reused yet. */
+  /** Returns 'retained' if the message was queued, in which case its buffer must not be reused. */
   onMessage(bytes: Uint8Array): 'retained' | 'done' {
     if (this.#closed) return 'done';
     if (this.#paused || this.#retained.length > 0) {
       this.#retained.push(bytes);
       return 'retained';
     }
-    this.#read(bytes);
+    this.#deliver(bytes);
     return 'done';
   }
 
@@ -168,7 +168,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     process.nextTick(() => this.emit('close'));
   }
 
-  #read(bytes: Uint8Array): void {
+  #deliver(bytes: Uint8Array): void {
     this.#catchViolation(() => {
       const { proofHandler, seal } = this;
       this.proofHandler = undefined;
@@ -186,11 +186,11 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     }
   }
 
-  #readRetained(): void {
+  #deliverRetained(): void {
     while (!this.#paused && !this.#closed && this.#retained.length > 0) {
       const bytes = this.#retained[0];
       if (bytes === undefined) this.#markEnded('remote');
-      else this.#read(bytes);
+      else this.#deliver(bytes);
       // Shift only after reading, so that messages arriving meanwhile queue up after this one.
       this.#retained.shift();
       if (bytes !== undefined && !this.#closed && this.lane !== undefined) {
@@ -220,11 +220,11 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     this.#network.end(lane);
   }
 
-  /** Sends from the current offset and returns the number of bytes consumed. */
+  /** Sends as much as possible from `#writeOffset` on, and returns the number of bytes consumed. */
   #sendSome(lane: number, bytes: Uint8Array): number {
     const { seal } = this;
     if (seal === undefined) return this.#network.send(lane, bytes, this.#writeOffset);
-    // Seal each message only once, even if the send is retried: sealing advances the nonce.
+    // Encrypt each message only once, even if the send is retried: encrypting advances the nonce.
     const part = bytes.subarray(this.#writeOffset, this.#writeOffset + seal.plaintextBytesMax);
     const sealed = this.#pendingSealed ?? { message: seal.sealer.seal(part), bytes: part.length };
     const isSent = this.#network.send(lane, sealed.message, 0) > 0;

@@ -32,7 +32,7 @@ export class Sealer {
   }
 }
 
-/** Decrypts messages. Rejects any that were modified, replayed or reordered, or follow a gap. */
+/** Decrypts messages. Detects messages that were modified, replayed, reordered or dropped. */
 export class Opener {
   readonly #key: Buffer;
   readonly #nonce = new Nonce();

@@ -1,7 +1,7 @@
 /**
- * The hello that opens a client connection; the client sends it first, then the replica. It is 16
- * bytes, little-endian: 'RSLC', version u8, three zero bytes, frameBytesMax u32, and a CRC-32 of
- * the preceding bytes. Frames follow, with the same length-prefixed headers as between replicas.
+ * The hello message that opens a client connection. The client sends one, and the replica replies
+ * with its own. A hello is 16 bytes, little-endian: 'RSLC', version u8, 3 zero bytes, frameBytesMax
+ * u32, and a CRC-32 of those bytes. Length-prefixed frames follow, as they do between replicas.
  */
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';
@@ -26,7 +26,6 @@ export function encodeClientHello({ frameBytesMax }: ClientHello): Uint8Array {
   return bytes;
 }
 
-/** Throws FrameError. */
 function decodeClientHello(bytes: Buffer): ClientHello {
   if (crc32(bytes.subarray(0, crcOffset)) !== bytes.readUInt32LE(crcOffset)) {
     throw new FrameError('handshake: invalid checksum');
@@ -39,7 +38,7 @@ function decodeClientHello(bytes: Buffer): ClientHello {
   return { frameBytesMax };
 }
 
-/** Buffers one hello. Rejects a foreign protocol at the first byte that differs. */
+/** Buffers one hello. Throws FrameError as soon as a byte differs from the magic string. */
 export class ClientHelloReader implements HelloReader<ClientHello> {
   readonly #bytes = Buffer.alloc(clientHelloBytes);
   #length = 0;

@@ -22,7 +22,7 @@ export interface TcpClientOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 5000. */
   readonly deadAfterMs?: number;
-  /** The lower limit of the two ends applies. Default: the replica's limit; 8 MiB on a client. */
+  /** If the two ends differ, the lower applies. Default: the replica's limit; 8 MiB on a client. */
   readonly frameBytesMax?: number;
   /** Maximum bytes queued per connection. Default: the replica's limit; 16 MiB on a client. */
   readonly sendQueueBytesMax?: number;
@@ -62,7 +62,7 @@ const listenerRanges = {
 /** Validated connector options, with defaults applied. */
 export type ConnectorSettings = { readonly [K in keyof typeof connectorRanges]: number };
 
-/** Validated listener options. The size defaults depend on the replica's limits. */
+/** Validated listener options. `resolve` adds the defaults that come from a replica's limits. */
 export interface ListenerSettings {
   readonly listen: HostPort;
   resolve(limits: ClientTransportLimits): ResolvedListenerSettings;

@@ -36,9 +36,9 @@ export interface CounterSource {
   counters(): Readonly<Record<string, number>>;
 }
 
-/** The transport between replicas, opened from {@link tcp}. */
+/** The transport between replicas that a {@link tcp} factory opens. */
 export interface TcpTransport extends Transport, CounterSource {}
-/** The replica's end of client connections, opened from {@link tcpListener}. */
+/** The replica's end of client connections, which a {@link tcpListener} factory opens. */
 export interface TcpClientListener extends ClientListener, CounterSource {
   /** The limits on frame size and on each client's send queue. */
   readonly limits: ClientTransportLimits;
@@ -47,8 +47,8 @@ export interface TcpClientListener extends ClientListener, CounterSource {
 export interface TcpClientConnector extends ClientConnector, CounterSource {}
 
 /**
- * Returns a factory for a TCP transport between replicas, from an address or options. Throws
- * RSL_INVALID_OPTION. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED.
+ * Returns a factory for a TCP transport between replicas. Throws RSL_INVALID_OPTION if `listen` is
+ * invalid. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED.
  */
 export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessContext> {
   const settings = parseTcpOptions(listen);
@@ -59,7 +59,7 @@ export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessCont
 }
 
 /**
- * Returns a factory for a client listener. Throws RSL_INVALID_OPTION. The factory's `open` binds
+ * Returns a factory for a client listener, or throws RSL_INVALID_OPTION. The factory's `open` binds
  * the address, or rejects with RSL_LISTEN_FAILED. Connections are refused until `serve` is called.
  */
 export function tcpListener(
@@ -71,8 +71,8 @@ export function tcpListener(
 }
 
 /**
- * Creates a connector with which a client reaches replicas over TCP. Host names are resolved on
- * every connect. Throws RSL_INVALID_OPTION.
+ * Creates the connector that a client uses to reach replicas over TCP. Host names are resolved for
+ * every new connection. Throws RSL_INVALID_OPTION if an option is invalid.
  */
 export function tcpConnector(options: TcpConnectorOptions = {}): TcpClientConnector {
   return new connector.TcpClientConnector(options);

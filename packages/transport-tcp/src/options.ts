@@ -17,7 +17,7 @@ export interface TcpOptions {
   readonly listen: string;
   /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Maximum inbound connections, across all groups; two per peer process. Defaults to 256. */
+  /** Maximum inbound connections for all groups. Each peer process uses two. Defaults to 256. */
   readonly connectionsMax?: number;
   /** Maximum inbound connections that have not completed their handshake. Defaults to 64. */
   readonly handshakesMax?: number;
@@ -27,7 +27,7 @@ export interface TcpOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** Time a connected peer has to answer a ping when another claims its ID. Defaults to 1500. */
+  /** A peer must answer a ping this fast if another process claims its ID. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
@@ -42,7 +42,7 @@ export interface TcpSettings {
   readonly rawOptions: TcpOptions;
 }
 
-/** Throws RSL_INVALID_OPTION. */
+/** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */
 export function parseTcpOptions(input: string | TcpOptions): TcpSettings {
   const options: TcpOptions = typeof input === 'string' ? { listen: input } : input;
   if (typeof options !== 'object' || options === null) {
@@ -54,10 +54,10 @@ export function parseTcpOptions(input: string | TcpOptions): TcpSettings {
   return { settings, listen, rawOptions: { ...options } };
 }
 
-/** Requires loopback unless `allowPlaintext` is set. `caller` is named in the error message. */
+/** Requires loopback unless `allowPlaintext` is set. The error suggests a `factoryName` call. */
 export function parseListenAddress(
   { listen, allowPlaintext }: TcpOptions,
-  caller: string,
+  factoryName: string,
 ): HostPort {
   const address = typeof listen === 'string' ? parseAddress(listen) : undefined;
   if (address === undefined) {
@@ -71,14 +71,14 @@ export function parseListenAddress(
       'listen',
       `${formatAddress(address)} can be reached from other machines, but traffic is neither ` +
         'encrypted nor authenticated. If the network is trusted, use ' +
-        `${formatPlaintextCall(caller, formatAddress(address))}; otherwise listen on ` +
+        `${formatPlaintextCall(factoryName, formatAddress(address))}; otherwise listen on ` +
         'loopback behind a tunnel (WireGuard or a TLS proxy)',
     );
   }
   return address;
 }
 
-const formatPlaintextCall = (caller: string, address: string): string =>
-  caller === 'tcp'
+const formatPlaintextCall = (factoryName: string, address: string): string =>
+  factoryName === 'tcp'
     ? `tcp({ listen: '${address}', allowPlaintext: true })`
-    : `${caller}('${address}', { allowPlaintext: true })`;
+    : `${factoryName}('${address}', { allowPlaintext: true })`;

@@ -15,7 +15,7 @@ import {
   type TransportBackend,
 } from '@rsl/peering';
 
-/** Each outbound connection reuses one receive buffer, which costs half as much as allocating. */
+/** An outbound connection reuses one receive buffer, at half the cost of a new buffer per read. */
 const receiveBufferBytes = 64 * 1024;
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 
@@ -90,7 +90,7 @@ export class SocketListener<Hello> implements PeerListener {
     const { remoteAddress: host = 'unknown', remotePort: port = 0 } = socket;
     const connection = this.#pending.admit(socket, formatAddress({ host, port }));
     if (connection === undefined) return;
-    // Pass a plain Uint8Array: receivers copy frames with `slice`, which does not copy a Buffer.
+    // Pass a plain Uint8Array: receivers copy frames with `slice`, but `Buffer.slice` never copies.
     socket.on('data', ({ buffer, byteOffset, length }: Buffer) =>
       connection.receive(new Uint8Array(buffer, byteOffset, length)),
     );

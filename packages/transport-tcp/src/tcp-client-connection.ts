@@ -12,7 +12,7 @@ import type { ClientHello } from './client-handshake.ts';
 export interface ClientConnectionOwner {
   readonly context: ConnectionContext;
   readonly limits: ClientTransportLimits;
-  /** An outbound connection has completed its handshake. */
+  /** Called when an outbound connection completes its handshake. */
   onClientConnected(client: TcpClientConnection): void;
   /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
@@ -90,8 +90,6 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#connection?.tick();
   }
 
-  // ConnectionOwner.
-
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     this.markOpen(connection, hello);
     this.#owner.onClientConnected(this);
@@ -101,7 +99,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     try {
       this.#events?.frame(frame);
     } catch (error) {
-      // The underlying connection counts and logs this as a protocol violation.
+      // Rethrow, so that the underlying connection counts and logs a protocol violation.
       if (error instanceof FrameError) throw error;
       const cause = error instanceof Error ? error : new Error(String(error));
       const { remote } = this;

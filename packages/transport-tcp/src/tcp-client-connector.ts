@@ -1,4 +1,4 @@
-/** Connects a client to replicas over TCP. It runs a timer only while it has open sockets. */
+/** Connects a client to replicas over TCP. The connector's timer runs only while it has sockets. */
 import {
   type ClientConnection,
   type ClientConnectionEvents,
@@ -38,7 +38,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   readonly context: ListenerContext;
   readonly limits: ClientTransportLimits;
   readonly #clock: Clock;
-  readonly #clients = new Set<TcpClientConnection>();
+  readonly #connections = new Set<TcpClientConnection>();
   /** Connections that have not completed their handshake. */
   readonly #dialing = new Map<TcpClientConnection, { events: DialEvents; deadlineMs: number }>();
   #stopTicking: (() => void) | undefined;
@@ -54,7 +54,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   connect(address: string, events: DialEvents): ClientConnection {
     const client = new TcpClientConnection(address, this);
     client.setEventHandlers(events);
-    this.#clients.add(client);
+    this.#connections.add(client);
     const target = parseAddress(address);
     if (target === undefined || target.port === 0) this.#rejectAddress(client, address);
     else this.#dial(client, target, events);
@@ -83,7 +83,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     client.markDialing(connection);
   }
 
-  // ClientConnectionOwner.
+  // The ClientConnectionOwner callbacks.
 
   onClientConnected(client: TcpClientConnection): void {
     const dialing = this.#dialing.get(client);
@@ -92,7 +92,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   }
 
   onClientClosed(client: TcpClientConnection): void {
-    this.#clients.delete(client);
+    this.#connections.delete(client);
     this.#dialing.delete(client);
   }
 
@@ -105,7 +105,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
       const { handshakeTimeoutMs } = settings;
       client.fail(new Error(`${client.remote}: no connection within ${handshakeTimeoutMs} ms`));
     }
-    for (const client of this.#clients) client.tick();
+    for (const client of this.#connections) client.tick();
     sockets.tick(time.nowMs);
     if (sockets.size > 0) return;
     this.#stopTicking?.();

@@ -1,4 +1,4 @@
-/** Accepts a replica's client connections over TCP. */
+/** Accepts TCP connections from clients on behalf of a replica. */
 import type {
   ClientConnection,
   ClientConnectionEvents,
@@ -20,7 +20,7 @@ import { type ClientHello, ClientHelloReader, encodeClientHello } from './client
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
 import { SocketListener } from './tcp-backend.ts';
 
-type Accept = (connection: ClientConnection) => ClientConnectionEvents;
+type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
 export class TcpClientListener
   implements ClientListener, HandshakeHandler<ClientHello>, ClientConnectionOwner
@@ -28,10 +28,10 @@ export class TcpClientListener
   readonly context: ListenerContext;
   readonly limits: ClientTransportLimits;
   readonly #connectionsMax: number;
-  readonly #listener: SocketListener<ClientHello>;
+  readonly #socketListener: SocketListener<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
   readonly #stopTicking: () => void;
-  #accept: Accept | undefined;
+  #accept: AcceptHandler | undefined;
   #address = '';
   #closing: Promise<void> | undefined;
 
@@ -39,7 +39,7 @@ export class TcpClientListener
     this.limits = settings;
     this.context = createClientConnectionContext(settings, clock, logger);
     this.#connectionsMax = settings.connectionsMax;
-    this.#listener = new SocketListener(this.context, this);
+    this.#socketListener = new SocketListener(this.context, this);
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
@@ -47,7 +47,7 @@ export class TcpClientListener
   static async open(settings: ListenerSettings, context: PortContext): Promise<TcpClientListener> {
     const listener = new TcpClientListener(settings.resolve(context.limits), context);
     try {
-      listener.#address = formatAddress(await listener.#listener.listen(settings.listen));
+      listener.#address = formatAddress(await listener.#socketListener.listen(settings.listen));
       return listener;
     } catch (error) {
       listener.#stopTicking();
@@ -59,7 +59,7 @@ export class TcpClientListener
     return this.#address;
   }
 
-  serve(accept: Accept): void {
+  serve(accept: AcceptHandler): void {
     if (this.#accept !== undefined) throw new InvalidOptionError('accept', 'already serving');
     this.#accept = accept;
   }
@@ -75,7 +75,7 @@ export class TcpClientListener
 
   async #close(): Promise<void> {
     for (const client of this.#clients) client.close();
-    await Promise.all([this.#listener.close(), this.context.sockets.waitUntilEmpty()]);
+    await Promise.all([this.#socketListener.close(), this.context.sockets.waitUntilEmpty()]);
     this.#stopTicking();
   }
 
@@ -111,7 +111,7 @@ export class TcpClientListener
   #tick(): void {
     const { time, sockets } = this.context;
     time.tick();
-    this.#listener.tick();
+    this.#socketListener.tick();
     for (const client of this.#clients) client.tick();
     sockets.tick(time.nowMs);
   }

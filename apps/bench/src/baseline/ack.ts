@@ -1,4 +1,4 @@
-/** The acknowledgement in the baseline benchmark: the total number of bytes durable so far. */
+/** The baseline benchmark's acknowledgement message, which holds the total of durable bytes. */
 import type { Socket } from 'node:net';
 
 const ackBytes = 8;

@@ -1,5 +1,5 @@
 /**
- * Measures the baseline: the best that this machine can currently do without consensus. It copies
+ * Measures the baseline: this machine's best performance without consensus. The baseline replicates
  * raw bytes with the same process count, bytes in flight and durability as the real workload.
  */
 import { mkdirSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The client of the baseline (replication without consensus). Times fixed-size entries. */
+/** Sends fixed-size entries to the baseline (replication without consensus) and times them. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';

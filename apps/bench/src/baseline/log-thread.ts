@@ -11,7 +11,7 @@ const MiB = 1024 * 1024;
 const bufferBytes = 16 * MiB;
 /** The file is preallocated and reused as a ring, so that no write extends it. */
 const fileBytes = 64 * MiB;
-/** Indexes into the shared `control` array: the writes requested so far, and the latest's size. */
+/** The shared `control` array holds the number of writes requested and the last write's length. */
 const [writeCountIndex, lengthIndex] = [0, 1];
 
 export interface LogThreadOptions {
@@ -51,12 +51,12 @@ export function runWriteLoop(): void {
 
 /** Batches writes: all bytes that arrive during one write go into the next write. */
 export class LogThread {
-  readonly #memory = new SharedArrayBuffer(2 * bufferBytes);
-  readonly #bytes = new Uint8Array(this.#memory);
+  readonly #sharedBuffers = new SharedArrayBuffer(2 * bufferBytes);
+  readonly #bytes = new Uint8Array(this.#sharedBuffers);
   readonly #control = new Int32Array(new SharedArrayBuffer(8));
   readonly #worker: Worker;
   #writeCount = 0;
-  #stagedBytes = 0;
+  #bufferedBytes = 0;
   #isWriting = true;
   /** Resolves once the file is preallocated. */
   readonly ready: Promise<void>;
@@ -65,7 +65,7 @@ export class LogThread {
   constructor(options: LogThreadOptions, onDurable: (bytes: number) => void) {
     const data: ThreadData = {
       ...options,
-      memory: this.#memory,
+      memory: this.#sharedBuffers,
       control: this.#control.buffer,
     };
     this.#worker = new Worker(programPath(), {
@@ -83,19 +83,19 @@ export class LogThread {
   }
 
   append(bytes: Uint8Array): void {
-    if (this.#stagedBytes + bytes.length > bufferBytes) {
+    if (this.#bufferedBytes + bytes.length > bufferBytes) {
       throw new RangeError(`the baseline supports at most ${bufferBytes} bytes in flight`);
     }
-    this.#bytes.set(bytes, (this.#writeCount % 2) * bufferBytes + this.#stagedBytes);
-    this.#stagedBytes += bytes.length;
+    this.#bytes.set(bytes, (this.#writeCount % 2) * bufferBytes + this.#bufferedBytes);
+    this.#bufferedBytes += bytes.length;
     this.#flush();
   }
 
   #flush(): void {
-    if (this.#isWriting || this.#stagedBytes === 0) return;
+    if (this.#isWriting || this.#bufferedBytes === 0) return;
     this.#isWriting = true;
-    this.#control[lengthIndex] = this.#stagedBytes;
-    this.#stagedBytes = 0;
+    this.#control[lengthIndex] = this.#bufferedBytes;
+    this.#bufferedBytes = 0;
     this.#writeCount += 1;
     Atomics.store(this.#control, writeCountIndex, this.#writeCount);
     Atomics.notify(this.#control, writeCountIndex);

@@ -70,16 +70,16 @@ class BaselineReplica {
     const index = this.#durableBytes.push(0) - 1;
     onAck(socket, (bytes) => {
       this.#durableBytes[index] = bytes;
-      this.#acknowledge();
+      this.#acknowledgeMajority();
     });
   }
 
   #onDurable(bytes: number): void {
     this.#durableBytes[0] = (this.#durableBytes[0] ?? 0) + bytes;
-    this.#acknowledge();
+    this.#acknowledgeMajority();
   }
 
-  #acknowledge(): void {
+  #acknowledgeMajority(): void {
     const sorted = this.#durableBytes.toSorted((a, b) => b - a);
     const bytes = sorted[Math.floor(sorted.length / 2)] ?? 0;
     if (bytes <= this.#acknowledgedBytes) return;

@@ -9,8 +9,8 @@ export interface FixedRateSchedule {
 }
 
 /**
- * Calls `send` with the commands due in each tick. `dueMs` is when the tick should have ended, even
- * if the timer fired late. Measuring latency from `dueMs` avoids coordinated omission.
+ * Calls `send` with the number of commands due in each tick. `dueMs` is the scheduled end of the
+ * tick, even if the timer fired late. Measuring latency from `dueMs` avoids coordinated omission.
  */
 export function startFixedRate(
   perSecond: number,
@@ -18,17 +18,17 @@ export function startFixedRate(
 ): FixedRateSchedule {
   const startMs = performance.now();
   let ticks = 0;
-  let sent = 0;
+  let sentTotal = 0;
   const timer = setInterval(() => {
     const nowMs = performance.now();
     for (; startMs + (ticks + 1) * tickMs <= nowMs; ticks += 1) {
-      const due = Math.floor(((ticks + 1) * tickMs * perSecond) / 1_000);
-      if (due > sent) send(due - sent, startMs + (ticks + 1) * tickMs);
-      sent = due;
+      const dueTotal = Math.floor(((ticks + 1) * tickMs * perSecond) / 1_000);
+      if (dueTotal > sentTotal) send(dueTotal - sentTotal, startMs + (ticks + 1) * tickMs);
+      sentTotal = dueTotal;
     }
   }, tickMs);
   return {
-    offeredPerSecond: () => (1_000 * sent) / (Math.max(1, ticks) * tickMs),
+    offeredPerSecond: () => (1_000 * sentTotal) / (Math.max(1, ticks) * tickMs),
     stop: () => clearInterval(timer),
   };
 }

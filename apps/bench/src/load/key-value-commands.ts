@@ -1,6 +1,6 @@
 /**
- * SET or GET commands for an external `rsl-server` group. The keys have a random prefix and a TTL,
- * so they do not collide with other data and expire even if the benchmark is killed.
+ * Generates SET or GET commands for an external `rsl-server` group. The keys have a random prefix,
+ * to avoid collisions with other data, and a TTL, so that they expire if the benchmark is killed.
  */
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@rsl/core/client';
@@ -9,7 +9,7 @@ import type { Workload } from '../workload.ts';
 import type { CommandSource } from './load-generator.ts';
 
 const keysMax = 4_096;
-/** The total size of all values. Small, because the group may also be serving other users. */
+/** Limits the total size of all values, because the group may also be serving other users. */
 const valuesBytesMax = 8 * 1024 * 1024;
 
 export class KeyValueCommands implements CommandSource {
@@ -44,7 +44,7 @@ export class KeyValueCommands implements CommandSource {
     return { from, commands };
   }
 
-  /** No command is sampled for tracing, because the replicas run outside this program. */
+  /** No command is sampled for tracing, because external replicas cannot be traced. */
   sampledIdAt(): undefined {
     return undefined;
   }
@@ -66,7 +66,7 @@ export class KeyValueCommands implements CommandSource {
     await this.#client.query(encodeRead('GET', this.#keys[0] ?? ''), { timeoutMs });
   }
 
-  /** Returns the number of keys that did not have their last written value. */
+  /** Returns the number of keys whose value differed from the one last written. */
   async verifyAndDeleteKeys(timeoutMs: number): Promise<number> {
     const mismatches = await this.#countMismatches(timeoutMs);
     await this.#client.propose(encodeWrite('DEL', ...this.#keys), { timeoutMs });
@@ -77,15 +77,15 @@ export class KeyValueCommands implements CommandSource {
     let completed = 0;
     let mismatches = 0;
     return new Promise((resolve) => {
-      const record = (isCorrect: boolean): void => {
+      const recordOutcome = (isCorrect: boolean): void => {
         completed += 1;
         if (!isCorrect) mismatches += 1;
         if (completed === this.#keys.length) resolve(mismatches);
       };
       const queries = this.#keys.map((key) => encodeRead('GET', key));
       const result = (i: number, bytes: Uint8Array): void =>
-        record(bulkString(this.#values[i] as Buffer).equals(bytes));
-      this.#client.queryMany(queries, { result, error: () => record(false) }, { timeoutMs });
+        recordOutcome(bulkString(this.#values[i] as Buffer).equals(bytes));
+      this.#client.queryMany(queries, { result, error: () => recordOutcome(false) }, { timeoutMs });
     });
   }
 }
@@ -95,6 +95,6 @@ const lineEnd = Buffer.from('\r\n');
 const bulkString = (value: Buffer): Buffer =>
   Buffer.concat([Buffer.from(`$${value.length}\r\n`), value, lineEnd]);
 
-/** Copies into exact-size arrays, because these are retained for as long as the load runs. */
+/** These copy each command into an exact-size array, because the commands are retained. */
 const encodeWrite = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeCommand(args));
 const encodeRead = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeQuery?.(args) ?? []);

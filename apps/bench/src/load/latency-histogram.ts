@@ -1,7 +1,7 @@
 /** A latency histogram from 1 µs to 60 s, with three significant digits. */
 import * as hdr from 'hdr-histogram-js';
 
-/** Latencies below this are counted in a plain array first, which is much cheaper than HDR. */
+/** Latencies below this are first counted in a plain array, which is cheaper than the histogram. */
 const arrayLimitUs = 65_536;
 const latencyUsMax = 60_000_000;
 
@@ -22,7 +22,7 @@ export class LatencyHistogram {
   }
 
   /** The HDR histogram, after the counts in the array have been moved into it. */
-  get #flushed(): hdr.Histogram {
+  get #flushedHistogram(): hdr.Histogram {
     for (const [us, count] of this.#counts.entries()) {
       if (count > 0) this.#histogram.recordValueWithCount(us, count);
     }
@@ -31,22 +31,22 @@ export class LatencyHistogram {
   }
 
   get count(): number {
-    return this.#flushed.totalCount;
+    return this.#flushedHistogram.totalCount;
   }
 
-  /** Returns microseconds, as does `max`. */
+  /** Returns the latency at this percentile. Like `max`, it is in microseconds. */
   percentile(percent: number): number {
     // The histogram rounds up, so its result could exceed the true maximum.
-    return Math.min(this.#flushed.getValueAtPercentile(percent), this.max);
+    return Math.min(this.#flushedHistogram.getValueAtPercentile(percent), this.max);
   }
 
   get max(): number {
-    return this.#flushed.maxValue;
+    return this.#flushedHistogram.maxValue;
   }
 
   /** A serialized form that another process can pass to `merge`. */
   get encoded(): string {
-    return hdr.encodeIntoCompressedBase64(this.#flushed);
+    return hdr.encodeIntoCompressedBase64(this.#flushedHistogram);
   }
 
   static merge(histograms: readonly string[]): LatencyHistogram {

@@ -9,7 +9,6 @@ import type { Measurement } from '../workload.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 import type { RandomCommands } from './random-commands.ts';
 
-/** Sends commands or queries to the group. */
 export type SendCommands = (commands: readonly Uint8Array[], results: ResultListener) => void;
 
 export type CommandSource = Pick<RandomCommands, 'sampledIdAt' | 'isExpectedResult' | 'take'>;
@@ -17,12 +16,12 @@ export type CommandSource = Pick<RandomCommands, 'sampledIdAt' | 'isExpectedResu
 /** The results of all clients in this process since the last `reset`. */
 export class LoadStats {
   #latencies = new LatencyHistogram();
-  #startMs = performance.now();
+  #resetAtMs = performance.now();
   #cpuAtStart = sampleCpu();
   #completedPer100Ms: number[] = [];
   #errors = 0;
   #firstError: string | undefined;
-  #lastSample = { completed: 0, atMs: this.#startMs };
+  #lastSample = { completed: 0, atMs: this.#resetAtMs };
   /** Defined only while tracing. */
   sampledCommands: SampledCommand[] | undefined;
 
@@ -32,8 +31,8 @@ export class LoadStats {
     this.#errors = 0;
     this.#firstError = undefined;
     this.#cpuAtStart = sampleCpu();
-    this.#startMs = performance.now();
-    this.#lastSample = { completed: 0, atMs: this.#startMs };
+    this.#resetAtMs = performance.now();
+    this.#lastSample = { completed: 0, atMs: this.#resetAtMs };
   }
 
   /** Returns commands per second since the previous call or the last `reset`. */
@@ -44,20 +43,20 @@ export class LoadStats {
     return (1_000 * (completed - previous.completed)) / (this.#lastSample.atMs - previous.atMs);
   }
 
-  /** `fromMs` is when the command was sent or, in an open loop, when it was due. */
-  recordSuccess(fromMs: number): void {
+  /** `startMs` is when the command was sent or, in an open loop, when it was due. */
+  recordSuccess(startMs: number): void {
     const atMs = performance.now();
-    this.#latencies.record(atMs - fromMs);
-    const bucket = Math.floor((atMs - this.#startMs) / 100);
+    this.#latencies.record(atMs - startMs);
+    const bucket = Math.floor((atMs - this.#resetAtMs) / 100);
     while (this.#completedPer100Ms.length <= bucket) this.#completedPer100Ms.push(0);
     this.#completedPer100Ms[bucket] = (this.#completedPer100Ms[bucket] ?? 0) + 1;
   }
 
   /** Records a command for tracing. `commandId` is undefined if the command is not sampled. */
-  recordSampledCommand(commandId: number | undefined, fromMs: number): void {
+  recordSampledCommand(commandId: number | undefined, startMs: number): void {
     if (commandId === undefined || this.sampledCommands === undefined) return;
     const completedMs = nowMs();
-    const sentMs = completedMs - (performance.now() - fromMs);
+    const sentMs = completedMs - (performance.now() - startMs);
     this.sampledCommands.push({ commandId, sentMs, completedMs });
   }
 
@@ -67,7 +66,7 @@ export class LoadStats {
   }
 
   get measurement(): Measurement {
-    const ms = performance.now() - this.#startMs;
+    const ms = performance.now() - this.#resetAtMs;
     const { count: completed, encoded: latencies } = this.#latencies;
     return {
       ms,
@@ -86,7 +85,7 @@ export class LoadGenerator {
   readonly #commands: CommandSource;
   readonly #stats: LoadStats;
   /** The number of commands to send in order to refill the closed loop. */
-  #freeCount = 0;
+  #refillCount = 0;
   #isRefillScheduled = false;
   #inFlight = 0;
   /** Set by `drain`, and called once no command is in flight. */
@@ -100,13 +99,13 @@ export class LoadGenerator {
 
   /** Keeps `inFlight` commands outstanding. Completed commands are replaced in a microtask. */
   startClosedLoop(inFlight: number): void {
-    this.#freeCount = inFlight;
+    this.#refillCount = inFlight;
     this.#refill();
   }
 
   /** Sends `count` commands in an open loop. Their latency is measured from `dueMs`. */
   send(count: number, dueMs: number): void {
-    for (let left = count; left > 0; ) left -= this.#send(left, dueMs, false);
+    for (let unsent = count; unsent > 0; ) unsent -= this.#sendBatch(unsent, dueMs, false);
   }
 
   /** Stops sending, and resolves once no command is in flight. */
@@ -120,12 +119,12 @@ export class LoadGenerator {
   #refill(): void {
     this.#isRefillScheduled = false;
     if (this.#onDrained !== undefined) return;
-    while (this.#freeCount > 0) {
-      this.#freeCount -= this.#send(this.#freeCount, performance.now(), true);
+    while (this.#refillCount > 0) {
+      this.#refillCount -= this.#sendBatch(this.#refillCount, performance.now(), true);
     }
   }
 
-  #send(countMax: number, fromMs: number, isClosedLoop: boolean): number {
+  #sendBatch(countMax: number, startMs: number, isClosedLoop: boolean): number {
     const { commands, from } = this.#commands.take(countMax);
     this.#inFlight += commands.length;
     const isTraced = this.#stats.sampledCommands !== undefined;
@@ -133,15 +132,15 @@ export class LoadGenerator {
       this.#inFlight -= 1;
       if (this.#inFlight === 0) this.#onDrained?.();
       if (!isClosedLoop) return;
-      this.#freeCount += 1;
+      this.#refillCount += 1;
       if (this.#isRefillScheduled) return;
       this.#isRefillScheduled = true;
       queueMicrotask(() => this.#refill());
     };
     const resultRange = (i: number, bytes: Uint8Array, start: number, end: number): void => {
-      if (isTraced) this.#stats.recordSampledCommand(this.#commands.sampledIdAt(from + i), fromMs);
+      if (isTraced) this.#stats.recordSampledCommand(this.#commands.sampledIdAt(from + i), startMs);
       const isExpected = this.#commands.isExpectedResult(from + i, bytes, start, end);
-      if (isExpected) this.#stats.recordSuccess(fromMs);
+      if (isExpected) this.#stats.recordSuccess(startMs);
       else this.#stats.recordError('a result did not match its command');
       onCompleted();
     };
@@ -153,7 +152,7 @@ export class LoadGenerator {
     try {
       this.#sendCommands(commands, { result, resultRange, error });
     } catch (reason) {
-      // In an open loop, a rejection means that the rate is too high. Count it as an error.
+      // In an open loop, a throw means that the rate is too high. Count the commands as errors.
       if (isClosedLoop) throw reason;
       this.#inFlight -= commands.length;
       this.#stats.recordError(String(reason), commands.length);

@@ -2,9 +2,9 @@
 import { expectedResultOf } from '../checksum-state-machine.ts';
 import { isSampled } from '../tracing/tracer.ts';
 
-/** The ring size. With `bytesPerSessionMax`, it exceeds what a session can have in flight. */
+/** This and `bytesPerSessionMax` cap the ring size. Both exceed a session's in-flight limits. */
 const commandsPerSessionMax = 16_384;
-/** Summed over all sessions. With more commands, the client's GC would distort the results. */
+/** The total for all sessions. With more commands, the client's GC would distort the results. */
 const commandsPerProcessMax = 65_536;
 const bytesPerSessionMax = 64 * 1024 * 1024;
 
@@ -15,10 +15,10 @@ export class RandomCommands {
   #next = 0;
 
   constructor(payloadBytes: number, { samplingInterval = 1_024, seed = 1, sessions = 1 } = {}) {
-    const share = Math.ceil(commandsPerProcessMax / sessions);
+    const sessionShare = Math.ceil(commandsPerProcessMax / sessions);
     const count = Math.min(
       commandsPerSessionMax,
-      share,
+      sessionShare,
       Math.floor(bytesPerSessionMax / payloadBytes),
     );
     let state = seed;
@@ -30,7 +30,7 @@ export class RandomCommands {
     this.#commands = [...ids].map((id) => {
       const bytes = Buffer.alloc(payloadBytes);
       bytes.writeUInt32LE(id, 0);
-      for (let at = 4; at + 4 <= payloadBytes; at += 4) bytes.writeUInt32LE(nextRandom(), at);
+      for (let i = 4; i + 4 <= payloadBytes; i += 4) bytes.writeUInt32LE(nextRandom(), i);
       return new Uint8Array(bytes);
     });
     this.#expectedResults = ids.map(expectedResultOf);

@@ -52,7 +52,7 @@ const MiB = 1024 * 1024;
 const nvmLogBytes = 512 * MiB;
 const nvmSnapshotOptions = { everySlots: 250_000, everyBytes: 64 * MiB };
 const snapshotOptions = { everySlots: 0, everyBytes: 256 * MiB };
-/** Shared by all replicas in this process. */
+/** The network for the `memory` transport, shared by all replicas in this process. */
 const network = new MemoryNetwork();
 
 export async function startBenchReplica(options: BenchReplicaOptions): Promise<BenchReplica> {

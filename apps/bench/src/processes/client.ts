@@ -25,8 +25,8 @@ const setupTimeoutMs = 10_000;
 const stats = new LoadStats();
 const gcRecorder = new GcPauseRecorder();
 let clients: readonly Client[] = [];
-let loads: readonly LoadGenerator[] = [];
-/** One per client when testing a running `rsl-server` group (`--group`), otherwise empty. */
+let generators: readonly LoadGenerator[] = [];
+/** One key set per client when testing a running `rsl-server` group (`--group`), otherwise none. */
 let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
 
@@ -40,11 +40,11 @@ export const clientFunctions = {
     const ownShare = (total: number): number => shareOf(total, index, workload.clients);
     clients = connectSessions(addresses, workload);
     if (workload.server === undefined) {
-      // Open every session now, so that no measured command has to wait for one.
+      // The first command opens a session. Send it now, so that opening is not measured.
       const firstCommand = new Uint8Array(payloadBytes);
       await Promise.all(clients.map((client) => client.propose(firstCommand, { timeoutMs })));
     } else keySets = await createKeySets(workload, workload.server.ttlMs);
-    loads = clients.map((client, i) => {
+    generators = clients.map((client, i) => {
       // Each session needs a different seed, because tracing identifies commands by their content.
       const seed = 1 + index * clients.length + i;
       const options = { samplingInterval: samplingIntervalFor(inFlight), seed, sessions };
@@ -55,19 +55,19 @@ export const clientFunctions = {
     if (perSecond !== undefined) {
       schedule = startFixedRate(ownShare(perSecond), (count, dueMs) => {
         sendCount += 1;
-        loads[sendCount % loads.length]?.send(count, dueMs);
+        generators[sendCount % generators.length]?.send(count, dueMs);
       });
       return;
     }
-    for (const [i, load] of loads.entries()) {
-      load.startClosedLoop(shareOf(ownShare(inFlight), i, loads.length));
+    for (const [i, generator] of generators.entries()) {
+      generator.startClosedLoop(shareOf(ownShare(inFlight), i, generators.length));
     }
   },
 
-  /** Stops the load and deletes its keys. Returns the number of keys that had a wrong value. */
+  /** Stops the load and deletes the keys it used. Returns how many keys had a wrong value. */
   finish: async (): Promise<number> => {
     schedule?.stop();
-    await Promise.all(loads.map((load) => load.drain()));
+    await Promise.all(generators.map((generator) => generator.drain()));
     const mismatches = await Promise.all(
       keySets.map((keys) => keys.verifyAndDeleteKeys(timeoutMs)),
     );
@@ -120,7 +120,7 @@ async function createKeySets(
   return created;
 }
 
-/** Sends commands, or queries if `reads` specifies a consistency level. */
+/** Returns a function that proposes commands, or sends queries if `reads` sets a read level. */
 function createSender(client: Client, reads: Workload['reads']): SendCommands {
   if (reads === undefined) {
     return (commands, results) => client.proposeMany(commands, results, { timeoutMs });

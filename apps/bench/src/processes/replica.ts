@@ -1,4 +1,4 @@
-/** A child process that runs one replica, or all of them with `--processes one`. */
+/** A child process that runs one replica, or the whole group if the replicas share a process. */
 import type { PeerAddress } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
 import { type BenchReplica, type BenchReplicaOptions, startBenchReplica } from './bench-replica.ts';
@@ -12,11 +12,11 @@ let cpuAtStart = sampleCpu();
 export const replicaFunctions = {
   ...profilerFunctions,
 
-  /** Starts another replica and returns its client address. */
+  /** Starts a replica in this process and returns its client address. */
   open: async (options: BenchReplicaOptions): Promise<string> => {
     const replica = await startBenchReplica(options);
     replicas.push(replica);
-    // Replicas start concurrently, so they may finish in any order.
+    // Replicas start concurrently, so they may be added in any order.
     replicas.sort((a, b) => a.id - b.id);
     return replica.clientAddress;
   },

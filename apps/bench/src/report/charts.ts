@@ -21,7 +21,7 @@ export interface ReportData {
   readonly timeline: readonly (readonly number[])[];
 }
 
-/** This function's source is embedded in the page, so it must not refer to anything outside. */
+/** This function's source is embedded in the page, so it must not use any name from this module. */
 export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const colors = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
   const drawChart = (
@@ -29,10 +29,10 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
     labels: readonly [x: string, y: string, ...series: string[]],
     columns: readonly (readonly number[])[],
     scales: uPlot.Scales,
-    x: Partial<uPlot.Axis> = {},
+    xAxisOptions: Partial<uPlot.Axis> = {},
   ): void => {
-    const [xLabel, yLabel, ...names] = labels;
-    const series = names.map((label, i) => {
+    const [xLabel, yLabel, ...seriesNames] = labels;
+    const series = seriesNames.map((label, i) => {
       const stroke = colors[i % colors.length] ?? '';
       return { label, stroke, width: 2, points: { show: (columns[0]?.length ?? 0) < 30 } };
     });
@@ -43,7 +43,7 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
       height: 320,
       scales: { x: { time: false }, ...scales },
       axes: [
-        { label: xLabel, ...x },
+        { label: xLabel, ...xAxisOptions },
         { label: yLabel, size: 80 },
       ],
       series: [{ label: xLabel }, ...series],
@@ -54,10 +54,10 @@ export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const points = data.curve.toSorted((a, b) => a.commandsPerSecond - b.commandsPerSecond);
   const column = (name: 'commandsPerSecond' | 'p50Us' | 'p99Us'): number[] =>
     points.map((point) => point[name]);
-  const rates = [column('commandsPerSecond'), column('p50Us'), column('p99Us')];
-  drawChart('curve', ['commands/s', 'µs', 'p50', 'p99'], rates, { y: { distr: 3 } });
+  const curveColumns = [column('commandsPerSecond'), column('p50Us'), column('p99Us')];
+  drawChart('curve', ['commands/s', 'µs', 'p50', 'p99'], curveColumns, { y: { distr: 3 } });
 
-  // A scale on which the percentiles 90, 99, 99.9 and so on are evenly spaced.
+  // Maps the percentiles 90, 99, 99.9 and so on to 1, 2, 3, so that they are evenly spaced.
   const countNines = (percent: number): number => -Math.log10(1 - percent / 100);
   const percents = data.percentiles.map(({ percent }) => percent);
   const ticks = percents.map(countNines);

@@ -41,7 +41,7 @@ h1 { font-size: 1.5rem } h2 { font-size: 1.1rem; margin-top: 2rem } strong { fon
 `;
 }
 
-/** The compiler may insert calls to this helper into `drawCharts` to preserve function names. */
+/** The page must define `__name`, because the compiler may insert calls to it into `drawCharts`. */
 const nameHelper = 'const __name = (fn) => fn;';
 
 /** Escapes `<`, so that no string in the data can close the script element. */

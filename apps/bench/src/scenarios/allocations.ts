@@ -22,7 +22,7 @@ const warmUpMs = 3_000;
 /** The allocation limit per command, for the client and three replicas together. */
 const bytesMax = 60;
 
-/** Sums the first byte of each command. A command's result is its own first four bytes. */
+/** Sums the first bytes of all commands. Returns a command's first four bytes as its result. */
 class SumStateMachine implements StateMachine {
   readonly #result = new Uint8Array(4);
   sum = 0;
@@ -105,23 +105,23 @@ export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
   await client.propose(new Uint8Array(64));
   const completed = startLoad(client, inFlight);
   await sleep(warmUpMs);
-  const cpu = process.cpuUsage();
-  const before = completed();
+  const cpuAtStart = process.cpuUsage();
+  const completedBeforeTiming = completed();
   await sleep(measureMs);
-  const { system, user } = process.cpuUsage(cpu);
-  const cpuUsPerCommand = roundTo((system + user) / (completed() - before), 2);
+  const { system, user } = process.cpuUsage(cpuAtStart);
+  const cpuUsPerCommand = roundTo((system + user) / (completed() - completedBeforeTiming), 2);
 
   const session = new Session();
   session.connect();
-  const garbage = {
+  const includeGarbage = {
     includeObjectsCollectedByMajorGC: true,
     includeObjectsCollectedByMinorGC: true,
   };
-  await session.post('HeapProfiler.startSampling', { samplingInterval: 16_384, ...garbage });
-  const atStart = completed();
+  await session.post('HeapProfiler.startSampling', { samplingInterval: 16_384, ...includeGarbage });
+  const completedBeforeSampling = completed();
   await sleep(measureMs);
   const { profile } = await session.post('HeapProfiler.stopSampling');
-  const count = completed() - atStart;
+  const count = completed() - completedBeforeSampling;
 
   const bytesByCallSite = new Map<string, number>();
   addAllocations(profile.head, bytesByCallSite);

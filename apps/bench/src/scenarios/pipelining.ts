@@ -9,7 +9,7 @@ import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 
 const frameDelayMs = 10;
-/** The limits on slots in flight to measure. */
+/** Throughput is measured once with each of these limits on the number of slots in flight. */
 const windows = [1, 4, 16, 64];
 /** The minimum throughput with 64 slots in flight, relative to that with one slot. */
 const ratioMin = 40;
@@ -54,9 +54,9 @@ async function measureThroughput(window: number, measureMs: number): Promise<num
   };
   for (let i = 0; i < 2 * window; i += 1) proposeNext();
   await sleep(measureMs / 3);
-  const [before, startMs] = [load.count, performance.now()];
+  const [countBefore, startMs] = [load.count, performance.now()];
   await sleep(measureMs);
-  const rate = ((load.count - before) * 1_000) / (performance.now() - startMs);
+  const rate = ((load.count - countBefore) * 1_000) / (performance.now() - startMs);
   load.running = false;
   await Promise.all(replicas.map((replica) => replica.close()));
   return Math.round(rate);

@@ -15,7 +15,7 @@ import { waitFor } from '../wait-for.ts';
 import { encodePatch, LargeStateMachine } from './shared/large-state-machine.ts';
 
 const MiB = 1024 * 1024;
-/** The maximum restart time and disk usage after the most commands, relative to the fewest. */
+/** The factor by which restart time and disk usage may grow from the first row to the last. */
 const growthMax = 2;
 const keys = 10_000;
 const valueBytes = 100;
@@ -23,9 +23,9 @@ const commandsPerCall = 1_000;
 const callsInFlight = 20;
 const commandsPerSlotMax = 256;
 const timeoutMs = 60_000;
-/** The restarts are spread over one snapshot interval, so they replay different amounts of log. */
-const restarts = 7;
-/** The snapshot interval. Even the smallest number of commands measured fills one interval. */
+/** Restarts per row. They span one snapshot interval, so each replays a different amount of log. */
+const restartCount = 7;
+/** The log bytes between snapshots. Even the first row's commands produce at least this many. */
 const everyBytes = 1 * MiB;
 const commandBytes = 25;
 
@@ -50,10 +50,10 @@ interface Group {
   readonly replicas: Map<number, Replica>;
 }
 
-const folderOf = ({ folder }: Group, id: number, kind: string): string =>
-  join(folder, String(id), kind);
+const folderOf = ({ folder }: Group, id: number, dir: string): string =>
+  join(folder, String(id), dir);
 
-/** Restart times include the polling interval, so it is short. */
+/** The interval is short because it adds to the measured restart times. */
 const polling = { intervalMs: 2 };
 
 function waitForLeader({ replicas }: Group): Promise<Replica> {
@@ -74,7 +74,7 @@ async function start(group: Group, id: number): Promise<void> {
     stateMachine: new LargeStateMachine({ valueBytes, valueStoreKind: 'strings' }),
     log: fileLog(folderOf(group, id, 'log'), { segmentBytes: MiB / 4 }),
     transport: memoryTransport(group.network, `memory:${id}`),
-    // Retain few slots before each snapshot, because no replica lags for long here.
+    // Retain little of the log before each snapshot, because no replica lags for long here.
     layers: [snapshots({ store, everySlots: 0, everyBytes, retainBytes: MiB / 4 })],
     peers: members.filter((member) => member.id !== id),
     limits: { batchCommandsMax: commandsPerSlotMax },
@@ -113,9 +113,9 @@ function proposeBatch(leader: Replica, batch: number): Promise<void> {
 }
 
 async function restart(group: Group): Promise<{ ms: number; replayedSlots: number }> {
-  const before = group.replicas.get(targetId) as Replica;
-  const executedThrough = before.executedThrough;
-  await before.close();
+  const replica = group.replicas.get(targetId) as Replica;
+  const executedThrough = replica.executedThrough;
+  await replica.close();
   group.replicas.delete(targetId);
   const newestSnapshotSlot = Math.max(0, ...listSnapshotSlots(group));
   const startMs = performance.now();
@@ -130,15 +130,15 @@ const listSnapshotSlots = (group: Group): number[] =>
   );
 
 /** The replica is running, so a listed file may be renamed or deleted before it is examined. */
-const diskUsage = (group: Group, kind: string): number =>
-  readdirSync(folderOf(group, targetId, kind), { recursive: true, encoding: 'utf8' })
-    .map((name) => statSync(join(folderOf(group, targetId, kind), name), { throwIfNoEntry: false }))
+const diskUsage = (group: Group, dir: string): number =>
+  readdirSync(folderOf(group, targetId, dir), { recursive: true, encoding: 'utf8' })
+    .map((name) => statSync(join(folderOf(group, targetId, dir), name), { throwIfNoEntry: false }))
     .reduce((sum, stats) => sum + (stats?.isFile() ? stats.size : 0), 0);
 
 async function measure(group: Group, commands: number, commandsPerSecond: number): Promise<Row> {
-  const commandsBetweenRestarts = Math.ceil(everyBytes / commandBytes / restarts);
+  const commandsBetweenRestarts = Math.ceil(everyBytes / commandBytes / restartCount);
   const samples: { ms: number; replayedSlots: number; log: number; snapshots: number }[] = [];
-  for (let i = 0; i < restarts; i += 1) {
+  for (let i = 0; i < restartCount; i += 1) {
     await runCommands(group, commandsBetweenRestarts);
     samples.push({
       ...(await restart(group)),

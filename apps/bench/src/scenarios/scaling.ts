@@ -4,7 +4,7 @@ import type { WorkloadSummary } from '../summary.ts';
 import type { Verdict } from '../verdict.ts';
 import { runBenchProcess, selectByName, smallRunFlags } from './shared/run-workload.ts';
 
-/** The other parameters keep their defaults: 3 replicas, 64 bytes, 1 session, 1,024 in flight. */
+/** Each varies one of the defaults: 3 replicas, 64-byte commands, 1 session, 1,024 in flight. */
 const dimensions = {
   replicas: [1, 3, 5, 7].map((count) => `--replicas ${count}`),
   payload: [
@@ -20,10 +20,10 @@ const dimensions = {
 const shortRunFlags = '--warm-up 6 --runs 3 --seconds 2';
 
 export async function run(flags: { readonly small?: boolean }, names: string[]): Promise<Verdict> {
-  const duration = flags.small ? smallRunFlags : shortRunFlags;
+  const durationFlags = flags.small ? smallRunFlags : shortRunFlags;
   const rows = selectByName(dimensions, names)
     .flatMap(([, variants]) => variants)
-    .map((options) => ({ options, ...toRow(runBenchProcess(`${options} ${duration}`)) }));
+    .map((options) => ({ options, ...toRow(runBenchProcess(`${options} ${durationFlags}`)) }));
   console.table(rows);
   console.log(JSON.stringify(rows));
   return { isCorrect: rows.every(({ errors }) => errors === 0), isFast: true };
@@ -31,9 +31,9 @@ export async function run(flags: { readonly small?: boolean }, names: string[]):
 
 function toRow(summary: WorkloadSummary) {
   const { commandsPerSecond, errors, p50Us, p99Us, runs, baselineRatio } = summary;
-  const run = runs.find((stats) => stats.commandsPerSecond === commandsPerSecond);
-  const cores = run === undefined ? NaN : run.clientCores + sum(run.cores);
+  const medianRun = runs.find((stats) => stats.commandsPerSecond === commandsPerSecond);
+  const cores = medianRun === undefined ? NaN : medianRun.clientCores + sum(medianRun.cores);
   const cpuUsPerCommand = roundTo((1e6 * cores) / commandsPerSecond, 1);
-  const leaderMiB = run?.memoryMiB[0];
+  const leaderMiB = medianRun?.memoryMiB[0];
   return { commandsPerSecond, p50Us, p99Us, baselineRatio, cpuUsPerCommand, leaderMiB, errors };
 }

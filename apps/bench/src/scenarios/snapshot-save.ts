@@ -1,6 +1,6 @@
 /**
  * `rsl-bench snapshot-save`: measures how saving a large state affects throughput and latency.
- * Three replicas run at half their peak rate. After a quiet phase (no save), each saves in turn.
+ * Three replicas run at half their peak rate. A *quiet* phase has no save; then each saves in turn.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -115,7 +115,7 @@ async function runPhases(
   const startPhase = (name: string) => leader.rpc.startPhase(name);
   const saves: Save[] = [];
   await leader.rpc.startLoad(load);
-  // Warm up every replica. Otherwise the first quiet phase would be slow, and saves look cheap.
+  // Warm up every replica. A slow first quiet phase would make the saves look cheap by comparison.
   await Promise.all(replicas.map((replica) => replica.rpc.save()));
   await sleep(settlingMs);
   for (const round of [1, 2]) {
@@ -139,9 +139,9 @@ interface Results {
   readonly perSecond: number;
   readonly phases: Readonly<Record<string, PhaseStats>>;
   readonly saves: readonly Save[];
-  /** One p99 per save, including the deletion of the previous snapshot that follows the save. */
+  /** One p99 per save, covering both the save and the later deletion of the previous snapshot. */
   readonly p99WithDeletionMs: readonly number[];
-  /** Over all phases of each kind together, so one GC pause matters less. Informational only. */
+  /** The p99 over all phases of each kind, where one GC pause matters less. Not in the verdict. */
   readonly p99OverallMs: { readonly quiet: number; readonly saving: number };
 }
 

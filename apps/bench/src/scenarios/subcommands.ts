@@ -8,7 +8,7 @@ import { standardWorkloads } from './targets/targets.ts';
 export type RunScenario = (scenario: () => Promise<Verdict>) => Promise<void>;
 
 interface Scenario {
-  /** Receives the parsed options, and the positional names if the command has any. */
+  /** Receives the parsed options and the positional arguments, if the command takes any. */
   run(options: never, names: string[]): Promise<Verdict>;
 }
 

@@ -15,7 +15,6 @@ import {
   totalSpanName,
 } from './spans.ts';
 
-/** The traces of all processes for one run. */
 export interface GroupTrace {
   readonly replicas: readonly (ReplicaTrace & { readonly metrics: ReplicaMetrics })[];
   readonly clients: ClientTrace;
@@ -59,7 +58,7 @@ export function summarizeSpan({ name, subject, intervals }: Span): StageStats {
   return { name, subject, count: latencies.count, p50Us, p99Us, maxUs: latencies.max };
 }
 
-/** Compares the stages' total times, which add up to the whole latency, unlike percentiles. */
+/** Compares total times, because those add up to the overall latency and percentiles do not. */
 export function findLongestStage(spans: readonly Span[]): LatencyBreakdown['longestStage'] {
   const stages = spans
     .filter(({ name, subject }) => subject === commandSubject && name !== totalSpanName)
@@ -72,10 +71,11 @@ export function findLongestStage(spans: readonly Span[]): LatencyBreakdown['long
 
 function gaugesOf(replicas: GroupTrace['replicas']): Gauge[] {
   const { decided, leader, proposed } = buildLeaderTimeline(replicas);
-  const counts = slotsInFlight(proposed, decided).sort((a, b) => a - b);
-  const quantile = (q: number): number => counts[Math.ceil(q * counts.length) - 1] ?? 0;
+  const inFlightCounts = slotsInFlight(proposed, decided).sort((a, b) => a - b);
+  const quantile = (q: number): number =>
+    inFlightCounts[Math.ceil(q * inFlightCounts.length) - 1] ?? 0;
   const inFlight = {
-    count: counts.length,
+    count: inFlightCounts.length,
     p50: quantile(0.5),
     p99: quantile(0.99),
     max: quantile(1),
@@ -97,10 +97,10 @@ const eventsMax = 100_000;
 /** Returns JSON for `chrome://tracing` and Perfetto: one row per span, times in microseconds. */
 export function formatChromeTrace(spans: readonly Span[]): string {
   const rows = spans.filter(({ name }) => name !== totalSpanName);
-  const perSpan = Math.floor(eventsMax / rows.length);
+  const eventsPerSpanMax = Math.floor(eventsMax / rows.length);
   const beginMs = Math.min(...rows.map(({ intervals }) => intervals[0]?.[0] ?? Infinity));
   const events = rows.flatMap(({ name, subject, intervals }) =>
-    intervals.slice(0, perSpan).map(([fromMs, toMs]) => {
+    intervals.slice(0, eventsPerSpanMax).map(([fromMs, toMs]) => {
       const [ts, dur] = [fromMs - beginMs, toMs - fromMs].map((ms) => Math.round(1_000 * ms));
       return { name, cat: subject, ph: 'X', pid: subject, tid: name, ts, dur };
     }),

@@ -12,7 +12,7 @@ export interface TracingOverhead {
   readonly marginPercent: number;
 }
 
-/** `sample` returns commands per second. Pairs alternate their order to cancel out drift. */
+/** `sample` returns commands per second. The order within a pair alternates, to cancel drift. */
 export async function measureOverhead(
   pairs: number,
   sample: (isTraced: boolean) => Promise<number>,

@@ -1,10 +1,10 @@
-/** Derives from trace events the time at which each slot reached a stage. */
+/** Uses trace events to compute the time at which each slot reached a given stage. */
 import type { SlotStage, TraceEvent } from './tracer.ts';
 
 /** Maps a slot to a time in milliseconds. */
 export type SlotTimes = ReadonlyMap<number, number>;
 
-/** Returns when each slot first reached `stage`, considering only events of `peer` if it is set. */
+/** Returns when each slot first reached `stage`. If `peer` is set, only its events count. */
 export function slotTimesOf(
   events: readonly TraceEvent[],
   stage: SlotStage,
@@ -23,12 +23,12 @@ export function slotTimesOf(
   return times;
 }
 
-/** Returns, for each slot, the `count`-th earliest of its times in `sources`. */
-export function nthEarliest(count: number, sources: readonly SlotTimes[]): SlotTimes {
+/** Returns, for each slot, the nth earliest of its times in `sources`, counting from 1. */
+export function nthEarliest(n: number, sources: readonly SlotTimes[]): SlotTimes {
   const times = new Map<number, number>();
   for (const slot of new Set(sources.flatMap((source) => [...source.keys()]))) {
     const sorted = sources.flatMap((source) => source.get(slot) ?? []).sort((a, b) => a - b);
-    const atMs = sorted[count - 1];
+    const atMs = sorted[n - 1];
     if (atMs !== undefined) times.set(slot, atMs);
   }
   return times;

@@ -20,7 +20,7 @@ export interface ClientTrace {
   readonly gcPauses: readonly Interval[];
 }
 
-/** One stage, with an interval for every slot or command for which both ends were recorded. */
+/** One stage, with an interval for each slot or command that was seen to enter and leave it. */
 export interface Span {
   readonly name: string;
   /** What was timed: `command`, `leader`, `follower <id>` or `clients`. */
@@ -47,13 +47,13 @@ export function buildLeaderTimeline(replicas: readonly ReplicaTrace[]): LeaderTi
   const leader = replicas.find(({ isLeader }) => isLeader);
   if (leader === undefined) throw new Error('no replica was the leader at the end of the trace');
   const { events } = leader;
-  const votes = replicas.map(({ id, isLeader }) =>
+  const voteTimes = replicas.map(({ id, isLeader }) =>
     isLeader ? slotTimesOf(events, 'durable') : slotTimesOf(events, 'vote-received', id),
   );
   return {
     leader,
     proposed: nthEarliest(1, [slotTimesOf(events, 'appended'), slotTimesOf(events, 'sent')]),
-    decided: nthEarliest(Math.floor(replicas.length / 2) + 1, votes),
+    decided: nthEarliest(Math.floor(replicas.length / 2) + 1, voteTimes),
   };
 }
 
@@ -68,16 +68,16 @@ export function buildSpans(replicas: readonly ReplicaTrace[], clients: ClientTra
   ];
 }
 
-/** The stages are consecutive, so they add up to the last span, which is the total. */
+/** Returns a span for each consecutive stage of a command, and then one span for their total. */
 function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimeline): Span[] {
   const { sampledCommands, events } = timeline.leader;
-  const slots = new Map<number, number[]>();
-  for (const [id, slot] of sampledCommands) slots.set(id, [...(slots.get(id) ?? []), slot]);
+  const slotsById = new Map<number, number[]>();
+  for (const [id, slot] of sampledCommands) slotsById.set(id, [...(slotsById.get(id) ?? []), slot]);
   const executing = slotTimesOf(events, 'executing');
   const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
   const timesPerCommand = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // Command IDs repeat, so keep only the slot whose times lie between send and completion.
-    const candidates = (slots.get(commandId) ?? []).map((slot) => [
+    // A command ID can occur in several slots. Keep the slot that ran while this command was open.
+    const candidates = (slotsById.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),
       completedMs,

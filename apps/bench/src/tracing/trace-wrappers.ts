@@ -1,7 +1,4 @@
-/**
- * Wraps a replica's log, transport and state machine to record trace events. With tracing off, the
- * wrappers only forward calls. A `Port` is the factory that opens a log or a transport.
- */
+/** Wraps a replica's log, transport and state machine to record events while tracing is on. */
 import type { Batch, BatchResults, Port, ProcessContext, StateMachine } from '@rsl/core';
 import type { Endpoint, LogStore, Transport, TransportEvents } from '@rsl/core/protocol';
 import { isSampled, type Tracer } from './tracer.ts';
@@ -12,7 +9,7 @@ const paxosChannel = 0;
 const [phase2a, phase2b] = [3, 4];
 /** In a 2b, the last accepted slot follows the 32-byte frame header and the 10-byte ballot. */
 const votedThroughOffset = 32 + 10;
-/** A 2a has another 8-byte field at that offset, followed by the proposed slot. */
+/** In a 2a, the proposed slot comes 8 bytes later, because another field precedes it. */
 const proposedSlotOffset = votedThroughOffset + 8;
 
 /** Records when each vote is appended and when it becomes durable. */
@@ -56,17 +53,17 @@ export function traceTransport(factory: TransportFactory, tracer: Tracer): Trans
   };
 }
 
-function wrapEvents(on: TransportEvents, tracer: Tracer): TransportEvents {
+function wrapEvents(events: TransportEvents, tracer: Tracer): TransportEvents {
   return {
     frame(from, frame) {
       if (tracer.isEnabled) {
         tracer.record('received', proposedSlotOf(frame), from.id);
         tracer.record('vote-received', votedThroughOf(frame), from.id);
       }
-      on.frame(from, frame);
+      events.frame(from, frame);
     },
-    peer: (peer, up) => on.peer(peer, up),
-    drain: (to) => on.drain(to),
+    peer: (peer, up) => events.peer(peer, up),
+    drain: (to) => events.drain(to),
   };
 }
 

@@ -13,7 +13,7 @@ export type SlotStage =
   | 'executing'
   | 'executed';
 
-/** `peer` is the other replica, for events that send or receive a frame. */
+/** For an event that sends or receives a frame, `peer` is the ID of the other replica. */
 export type TraceEvent = readonly [stage: SlotStage, slot: number, atMs: number, peer?: number];
 
 export interface RecordedTrace {
@@ -23,12 +23,12 @@ export interface RecordedTrace {
   readonly gcPauses: readonly Interval[];
 }
 
-/** Returns n such that one in every n commands is sampled. */
+/** Returns n such that one command in every n is traced, given the number of commands in flight. */
 export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 ? 1 : 1_024);
 
 /**
- * Uses only the random command ID, so clients and replicas sample the same commands. The test uses
- * the ID's high bits, because its low bits repeat and would select fixed positions in each batch.
+ * Depends only on the command's random ID, so that clients and replicas sample the same commands.
+ * Compares the high bits: the low bits cycle, and would select the same positions in every batch.
  */
 export const isSampled = (id: number, interval: number): boolean => id * interval < 2 ** 32;
 

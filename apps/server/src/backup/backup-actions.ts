@@ -42,8 +42,8 @@ export const backupActions: BackupActions = {
       ...(to === undefined ? {} : { to }),
     });
     const { size: keys } = stateMachine.keyspace;
-    const written = saved && { digest: saved.meta.digest, location: saved.location };
+    const savedFields = saved && { digest: saved.meta.digest, location: saved.location };
     const time = new Date(timeMs).toISOString();
-    printJson({ slot, time, keys, from: baseSnapshot?.slot ?? 0, ...written });
+    printJson({ slot, time, keys, from: baseSnapshot?.slot ?? 0, ...savedFields });
   },
 };

@@ -1,4 +1,4 @@
-/** Defines the `backup`, `restore` and `replay` subcommands, and registers `recover`. */
+/** Registers the `backup`, `restore`, `replay` and `recover` subcommands. */
 import type { HostPort } from '@rsl/transport-tcp';
 import type { Command } from 'commander';
 import {
@@ -11,6 +11,7 @@ import {
 import { addRecoverCommand, type RecoverActions } from '../recover/recover-command.ts';
 
 export interface BackupOptions {
+  /** The client address of the server to back up. */
   readonly client: HostPort;
   /** A snapshot directory, created if missing. */
   readonly to: string;
@@ -26,9 +27,9 @@ export interface RestoreOptions {
 }
 
 export interface ReplayOptions {
-  /** The replica's data directory, which is only read. */
+  /** The replica's data directory. Replay does not modify it. */
   readonly data: string;
-  /** Defaults to the last slot known to be decided. */
+  /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: number;
   /** The slots that the servers skipped with `--skip-slot`, which replay must skip too. */
   readonly skipSlot: readonly number[];

@@ -35,7 +35,7 @@ export class BundleWriter {
     return this.#bytes.length;
   }
 
-  /** Valid until the next command is added. */
+  /** The encoded bundle, as a view that is valid until the next command is added. */
   get bytes(): Buffer {
     return this.#bytes.subarray(0, this.#offset);
   }

@@ -1,4 +1,4 @@
-/** Decides whether a command, or a bundle (encoded sequence) of them, may bypass the log. */
+/** Decides whether a command or a bundle of commands is read-only, and so may bypass the log. */
 import type { Cursor } from '../encoding.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
@@ -30,7 +30,7 @@ function isNextReadOnly(cursor: Cursor, isNested: boolean): boolean {
 }
 
 function isReadOnlyTransaction(cursor: Cursor): boolean {
-  for (let watched = cursor.readVarint(); watched > 0; watched -= 1) {
+  for (let watchedKeys = cursor.readVarint(); watchedKeys > 0; watchedKeys -= 1) {
     cursor.readString();
     cursor.readVarint();
   }

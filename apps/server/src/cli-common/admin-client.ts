@@ -93,7 +93,7 @@ export class AdminClient {
   }
 }
 
-/** Returns the reply; or, if incomplete, the bytes needed so far; or undefined if it is invalid. */
+/** Returns the reply, the minimum total length if it is incomplete, or undefined if invalid. */
 function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   const lineEnd = bytes.indexOf('\r\n');
   if (lineEnd < 0) return bytes.length < 4_096 ? bytes.length + 1 : undefined;
@@ -118,7 +118,7 @@ function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
 /** Connects, calls `use`, and always closes the connection afterwards. */
 export async function withAdminClient<T>(
   address: HostPort,
-  use: (server: AdminClient) => Promise<T>,
+  use: (client: AdminClient) => Promise<T>,
 ): Promise<T> {
   const server = new AdminClient(address);
   try {

@@ -24,7 +24,7 @@ export function logReplicaEvents(replica: Replica, logger: Logger): void {
   warnIfNonVoter(replica, logger);
 }
 
-/** Membership is tied to a store (a data directory). With another store, a replica cannot vote. */
+/** A replica can vote only with the store (data directory) that the configuration lists for it. */
 function warnIfNonVoter(replica: Replica, logger: Logger): void {
   const { state, store, members, self } = replica.status();
   if (state !== 'non-voter') return;

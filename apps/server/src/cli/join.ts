@@ -11,7 +11,7 @@ export async function joinGroup({ member, ...settings }: JoinSettings): Promise<
   await startServer({ ...settings, bootstrap: false, members });
 }
 
-/** Queries `member`. If that fails on a restart, returns [] and the stored membership applies. */
+/** Asks `member` for the members. A restarted replica has them stored, so a failure returns []. */
 async function fetchMembers(
   member: HostPort,
   { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,

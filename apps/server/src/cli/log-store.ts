@@ -21,7 +21,7 @@ export function parseNvmLogPath(text: string): string {
   throw new InvalidArgumentError('Expected nvm:PATH; omit the option to store the log in --data.');
 }
 
-/** Returns a factory (`Port`) for the log. The replica opens the log when it starts. */
+/** Returns a factory for the log. The replica opens the log when it starts. */
 export function openLog(
   settings: LogSettings & Pick<StartSettings, 'direct' | 'moved'>,
 ): Port<LogStore> {
@@ -37,11 +37,11 @@ export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): bool
 const slotOverheadBytes = 128;
 
 /**
- * Returns the snapshot intervals and log retention. A persistent-memory log has a fixed size, so
- * each snapshot interval, and the log retained for lagging followers (`retainBytes`), is capped at
- * 1/8 of that size. `keepBytesMax` bounds all of the log before the newest snapshot, whatever it is
- * retained for, and is capped at 3/8. The rest is for commands proposed after that snapshot,
- * including while the next snapshot is being saved.
+ * Returns the snapshot intervals and log retention. A persistent-memory log has a fixed size. The
+ * bytes between snapshots (`everyBytes`) and the bytes retained for lagging followers
+ * (`retainBytes`) are each capped at 1/8 of that size. The total retained before the newest
+ * snapshot (`keepBytesMax`) is capped at 3/8. The remaining space holds the commands proposed after
+ * that snapshot, including those proposed while the next snapshot is being saved.
  */
 export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) {
   const { log, logBytes, retainBytes, retainSlots } = settings;
@@ -49,15 +49,15 @@ export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) 
   const { keepBytesMax } = defaultProtocolOptions;
   if (log === undefined) return { everyBytes, everySlots, retainBytes, retainSlots, keepBytesMax };
   const bytes = existsSync(log) ? statSync(log).size : logBytes;
-  const eighth = Math.floor(bytes / 8);
-  // Limit the slot count too, so that per-slot overhead adds at most half of `eighth`.
-  const slotsMax = Math.floor(eighth / 2 / slotOverheadBytes);
+  const eighthOfLog = Math.floor(bytes / 8);
+  // Limit the slot count too, so that per-slot overhead adds at most 1/16 of the log size.
+  const slotsMax = Math.floor(eighthOfLog / 2 / slotOverheadBytes);
   return {
     // An interval of 0 normally means never, but a fixed-size log would fill without snapshots.
-    everyBytes: Math.min(everyBytes || defaultSaveOptions.everyBytes, eighth),
+    everyBytes: Math.min(everyBytes || defaultSaveOptions.everyBytes, eighthOfLog),
     everySlots: Math.min(everySlots || defaultSaveOptions.everySlots, slotsMax),
-    retainBytes: Math.min(retainBytes, eighth),
+    retainBytes: Math.min(retainBytes, eighthOfLog),
     retainSlots: Math.min(retainSlots, slotsMax),
-    keepBytesMax: Math.min(keepBytesMax, 3 * eighth),
+    keepBytesMax: Math.min(keepBytesMax, 3 * eighthOfLog),
   };
 }

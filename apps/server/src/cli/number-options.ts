@@ -80,7 +80,7 @@ export const numberOptions = {
   batchBytes: {
     flags: '--batch-bytes <n>',
     min: 1 * KiB,
-    // Two batches plus framing overhead must fit in an 8 MiB frame.
+    // Two batches plus framing overhead must fit in one network frame, which is at most 8 MiB.
     max: 4 * MiB - 32 * KiB,
     defaultValue: 256 * KiB,
     description: 'maximum bytes per slot',

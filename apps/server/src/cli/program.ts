@@ -36,7 +36,7 @@ interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | 'skipSlo
 
 type JoinFlags = Omit<JoinSettings, 'skipSlots'> & Pick<StartFlags, 'skipSlot'>;
 
-/** Parsing invalid arguments throws a CommanderError or an InvalidOptionError. */
+/** The program throws a CommanderError or an InvalidOptionError if an argument is invalid. */
 export function createProgram(actions: CliActions): Command {
   const root = new Command('rsl-server')
     .description('A replicated, Redis-compatible key-value server.')
@@ -140,7 +140,7 @@ function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
   return { ...flags, members, listen, skipSlots: skipSlot };
 }
 
-/** Checks the syntax only. `startReplica` checks the duration against the timings. */
+/** Checks only the syntax. `startReplica` checks that the duration fits the replica's timings. */
 function parseLease(text: string): LeaseOptions {
   const [, ms = '', drift = ''] = /^(\d{1,4}):(0\.\d{1,9})$/.exec(text) ?? [];
   if (ms !== '') return { durationMs: Number(ms), drift: Number(drift) };

@@ -11,7 +11,7 @@ type TransportSettings = Pick<
   'allowPlaintext' | 'listen' | 'listenRdma' | 'sharedKeyFile' | 'transport'
 >;
 
-/** Returns a factory (`Port`). Throws RSL_INVALID_OPTION if RDMA has no readable shared key. */
+/** Throws RSL_INVALID_OPTION if RDMA is selected and the shared key cannot be read. */
 export function openTransport(settings: TransportSettings): Port<Transport, ProcessContext> {
   const { allowPlaintext, listen, listenRdma = listen, sharedKeyFile, transport } = settings;
   const overTcp = tcp({ listen: formatAddress(listen), allowPlaintext });

@@ -7,15 +7,15 @@ export type LogFormat = 'json' | 'pretty';
 export interface StartSettings {
   readonly id: number;
   readonly group: string;
-  /** The initial peers. Once the replica has been in a group, its stored membership applies. */
+  /** The initial members. Once the replica is in a group, it uses its stored membership instead. */
   readonly members: readonly PeerAddress[];
   /** The listen address for Redis clients. */
   readonly client: HostPort;
-  /** The listen address for clients of @rsl/core/client, which are not served by default. */
+  /** The listen address for @rsl/core/client. If unset, such clients cannot connect. */
   readonly sessionListen?: HostPort;
   /** The listen address for other replicas. */
   readonly listen: HostPort;
-  /** The RDMA listen address for transport `both`, in which case `listen` is the TCP address. */
+  /** The RDMA listen address if `transport` is `both`. `listen` is then the TCP address. */
   readonly listenRdma?: HostPort;
   /** With `both`, the replica can also reach peers that use only TCP or only RDMA. */
   readonly transport: 'tcp' | 'rdma' | 'both';
@@ -24,12 +24,12 @@ export interface StartSettings {
   readonly data: string;
   /** A log file on persistent memory. By default the log is stored under `data`. */
   readonly log?: string;
-  /** The operator asserts that the log was moved here and the old files will not be used. */
+  /** The operator confirms that the log was moved here and its old copy will never be used. */
   readonly moved: boolean;
   /** Bypass the page cache when writing files under `data`. */
   readonly direct: boolean;
   readonly bootstrap: boolean;
-  /** A member that lost its disk and restarts empty regains its vote automatically. */
+  /** If true, a member that restarts with an empty disk becomes a voter again automatically. */
   readonly renewLostStores: boolean;
   readonly allowPlaintext: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
@@ -50,7 +50,7 @@ export interface StartSettings {
   readonly window: number;
   readonly batchCommands: number;
   readonly batchBytes: number;
-  /** A leader that has followers copies their snapshots instead of saving its own. */
+  /** If true, a leader that has followers downloads their snapshots instead of saving its own. */
   readonly snapshotFollowersOnly: boolean;
   readonly snapshotEverySlots: number;
   readonly snapshotEveryBytes: number;
@@ -62,6 +62,6 @@ export interface StartSettings {
 }
 
 export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'> {
-  /** The client address of any member. */
+  /** The address on which any existing member serves Redis clients. */
   readonly member: HostPort;
 }

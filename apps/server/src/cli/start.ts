@@ -25,7 +25,7 @@ const closeTimeoutMs = 5_000;
 const stopTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
-/** A removed replica stops by itself. If still running after this long, it was added back. */
+/** A removed replica stops by itself within this time, unless it is added back to the group. */
 const retireTimeoutMs = 15_000;
 
 /** Resolves once clients are being served. The process then runs until it is stopped. */
@@ -124,7 +124,7 @@ async function serve(context: StartContext): Promise<Servers> {
     const sessionServer = await serveSessions(context);
     return { sessionServer, server: await serveRedis(context) };
   } catch (error) {
-    // This also closes the session server.
+    // Closing the replica also closes the session server, if that has already started.
     await context.replica.close();
     throw error;
   }
@@ -183,7 +183,7 @@ function installShutdown(
   void stopped.then((error) => {
     if (error === undefined) return;
     process.stderr.write(`${formatFailure(error)}\n`);
-    // RSL_RETIRED means removed from the group. Exit with 0, so that no supervisor restarts it.
+    // RSL_RETIRED means that the replica was removed. Exit with 0, so no supervisor restarts it.
     void stop(error.code, error.code === 'RSL_RETIRED' ? 0 : 1);
   });
   return stop;

@@ -15,12 +15,12 @@ export function scaleTimings(electionTimeoutMs: number): Partial<Timings> {
     heartbeatMs: scale(heartbeatMs),
     candidateTimeoutMsMin: scale(candidateTimeoutMsMin),
     learnRetryMs: scale(learnRetryMs),
-    // Never scaled down: catching up also depends on the disk, however fast the network is.
+    // Never reduced below the default: catching up depends on the disk as well as the network.
     learnStallMs: Math.max(learnStallMs, scale(learnStallMs)),
   };
 }
 
-/** Scales the durations above which execution or an event loop iteration is logged as slow. */
+/** Scales the thresholds for logging slow command execution and slow event loop iterations. */
 export function scaleSlowThresholds(electionTimeoutMs: number): Partial<SlowThresholds> {
   const { executeMs, turnMs } = defaultSlowThresholds;
   const scale = createScaler(electionTimeoutMs);

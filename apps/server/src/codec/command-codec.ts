@@ -17,9 +17,9 @@ export type Command = CommandArgs | { readonly multi: readonly CommandArgs[] };
 const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCase(), spec]));
 
 /**
- * The `connectClient` codec for `rsl-server --session-listen`. It supports the commands on keys,
- * PING and ECHO, and decodes bulk strings as UTF-8. `query` accepts only read-only commands, which
- * excludes TTL and PTTL because they need the current time, which only a proposal provides.
+ * The `connectClient` codec for `rsl-server --session-listen`. It supports PING, ECHO and commands
+ * on keys, and decodes bulk strings as UTF-8. `query` accepts only read-only commands. TTL and PTTL
+ * must be proposed instead, because only a proposal provides the current time.
  *
  * Calls fail with:
  * - RSL_INVALID_OPTION for an unsupported command or a wrong number of arguments. Nothing was sent.
@@ -31,12 +31,12 @@ export const textCodec: CommandCodec<Command, Reply> = createCodec('text');
 /** Like `textCodec`, but returns bulk strings as bytes. Use it for binary values. */
 export const bytesCodec: CommandCodec<Command, Reply> = createCodec('bytes');
 
-function createCodec(bulk: BulkFormat): CommandCodec<Command, Reply> {
+function createCodec(bulkFormat: BulkFormat): CommandCodec<Command, Reply> {
   return {
     encodeCommand: (command) => encode(command, false),
     encodeQuery: (query) => encode(query as Command, true),
-    decodeResult: (bytes) => decodeReply(bytes, bulk),
-    decodeQueryResult: (bytes) => decodeReply(bytes, bulk),
+    decodeResult: (bytes) => decodeReply(bytes, bulkFormat),
+    decodeQueryResult: (bytes) => decodeReply(bytes, bulkFormat),
   };
 }
 

@@ -7,9 +7,9 @@ import type { DeferredReply } from '../server-commands/command-types.ts';
 /** The keys that one connection watches, each with its version at the first WATCH. */
 export class WatchedKeys {
   readonly versions = new Map<string, number>();
-  /** The size of all requested keys, including those whose versions are not yet known. */
+  /** The size of all watched keys, including those whose WATCH has not executed yet. */
   bytes = 0;
-  /** A WATCH failed, so it is unknown whether its keys have changed. */
+  /** True if a WATCH failed, in which case it is unknown whether its keys have changed. */
   hasFailed = false;
 
   get isEmpty(): boolean {

@@ -40,9 +40,9 @@ export class Connection implements ClientContext {
   readonly #output: OutputBuffer;
   readonly #pipeline: Pipeline;
   /** Encodes replies that must wait for the replies to earlier commands. */
-  readonly #deferredReply: ReplyWriter;
+  readonly #deferredWriter: ReplyWriter;
   /** The commands queued since MULTI, or undefined outside a transaction. */
-  #queued: BundleWriter | undefined;
+  #transaction: BundleWriter | undefined;
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
   #isPumping = false;
@@ -51,7 +51,7 @@ export class Connection implements ClientContext {
   #isEnding = false;
   #isClosed = false;
   #bufferedBytes = 0;
-  /** A value that changes whenever the client sends or reads, as of the last stall check. */
+  /** A number that changes whenever the client sends or reads data. Saved by each stall check. */
   #lastProgress = 0;
   #stalledChecks = 0;
 
@@ -65,7 +65,7 @@ export class Connection implements ClientContext {
       this.#pipeline.onOutputDrained();
       this.#pump();
     });
-    this.#deferredReply = new ReplyWriter(slab, server.limits.outputBytesMax);
+    this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
     this.#pipeline = new Pipeline(server.replica, server.machine, server.limits, this.#output, {
       onRunFinished: () => this.#pump(),
       onReplyOverflow: () => this.#destroy(),
@@ -97,7 +97,7 @@ export class Connection implements ClientContext {
     this.#bufferedBytes = 0;
   }
 
-  /** Called periodically. An idle client never stalls, because the server is not waiting for it. */
+  /** Called periodically. A client can stall only while the server waits for it to send or read. */
   closeIfStalled(): void {
     const unsentBytes = this.#output.pendingBytes;
     const expectsInput = this.#parser.hasPartialCommand || this.#isEnding;
@@ -132,7 +132,7 @@ export class Connection implements ClientContext {
     else this.#socket.pause();
   }
 
-  /** Updates the server-wide total, and closes this connection if it grew past that limit. */
+  /** Updates the server-wide total. If that is over its limit, closes a connection that grew. */
   #updateBufferedBytes(): void {
     const { counters, limits } = this.server;
     const bytes = this.#isClosed ? 0 : this.#parser.bufferedBytes + this.#pipeline.pendingBytes;
@@ -176,8 +176,8 @@ export class Connection implements ClientContext {
       this.#isTransactionAborted = true;
       return this.#replyError(formatWrongArity(command.name));
     }
-    if (this.#queued === undefined) this.#handle(command);
-    else this.#handleInTransaction(command, this.#queued);
+    if (this.#transaction === undefined) this.#handle(command);
+    else this.#handleInTransaction(command, this.#transaction);
   }
 
   #handle(command: RedisCommand): void {
@@ -185,7 +185,7 @@ export class Connection implements ClientContext {
     switch (command.kind) {
       case 'write':
         return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
-      // TTL and PTTL need the current time, which only a command in the log can provide.
+      // TTL and PTTL need the current time, which a command gets only by going through the log.
       case 'timed-read':
         if (this.readLevel !== 'linearizable') return this.#read(command);
         return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
@@ -201,7 +201,7 @@ export class Connection implements ClientContext {
       case 'slot':
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
-        this.#queued = new BundleWriter(this.respVersion, 0);
+        this.#transaction = new BundleWriter(this.respVersion, 0);
         this.#isTransactionAborted = false;
         return this.#reply((reply) => reply.simple('OK'));
       case 'watch':
@@ -233,11 +233,11 @@ export class Connection implements ClientContext {
       case 'timed-read':
       case 'read':
       case 'pure':
-        return this.#queue(command, queued);
+        return this.#addToTransaction(command, queued);
     }
   }
 
-  #queue(command: StateCommand, queued: BundleWriter): void {
+  #addToTransaction(command: StateCommand, queued: BundleWriter): void {
     const { args } = this.#parser;
     const { commandBytesMax } = this.server.limits;
     if (queued.length + commandLength(args) + 8 > commandBytesMax) {
@@ -262,7 +262,7 @@ export class Connection implements ClientContext {
   }
 
   #endTransaction(): void {
-    this.#queued = undefined;
+    this.#transaction = undefined;
     this.#isTransactionAborted = false;
     this.#watches = new WatchedKeys();
   }
@@ -307,7 +307,7 @@ export class Connection implements ClientContext {
   /** Replies immediately if nothing is pending, and otherwise queues the reply in order. */
   #reply(write: (reply: ReplyWriter) => void): void {
     const isIdle = this.#pipeline.isIdle;
-    const writer = isIdle ? this.#output.reply : this.#deferredReply;
+    const writer = isIdle ? this.#output.reply : this.#deferredWriter;
     writer.version = this.respVersion;
     try {
       write(writer);

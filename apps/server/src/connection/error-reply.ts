@@ -5,14 +5,14 @@ import { CommandError } from '../state-commands/command.ts';
 
 const quotedLengthMax = 128;
 
-/** The reply to a library error starts with its code. Any unexpected error indicates a bug. */
+/** An RslError's reply starts with its code. Errors other than these two types indicate a bug. */
 export function formatErrorReply(error: unknown): string {
   if (error instanceof CommandError) return error.message;
   if (isRslError(error)) return `${error.code} ${error.message}`;
   return `ERR internal error: ${error instanceof Error ? error.message : String(error)}`;
 }
 
-/** Matches Redis: quotes the name and the first arguments, truncated. */
+/** Builds the same error as Redis, which quotes the command name and the start of its arguments. */
 export function formatUnknownCommand(name: string, args: Args): string {
   let quoted = '';
   for (let i = 0; i < args.count && quoted.length < quotedLengthMax; i++) {

@@ -14,7 +14,7 @@ export class OutputBuffer {
   readonly #pauseBytes: number;
   readonly #onDrained: () => void;
   #chunks: Uint8Array[] = [];
-  #chunksBytes = 0;
+  #queuedBytes = 0;
   #isFlushScheduled = false;
   readonly #flushCallback = (): void => this.flush();
 
@@ -29,7 +29,7 @@ export class OutputBuffer {
 
   /** Bytes not yet handed to the kernel. */
   get pendingBytes(): number {
-    return this.#socket.writableLength + this.#chunksBytes + this.reply.length;
+    return this.#socket.writableLength + this.#queuedBytes + this.reply.length;
   }
 
   get isFull(): boolean {
@@ -59,7 +59,7 @@ export class OutputBuffer {
     const wasFull = this.isFull;
     this.#finishChunk();
     this.#writeChunks();
-    // A synchronous write emits no `drain`, so report it here, after other connections have run.
+    // A synchronous write emits no `drain`. The callback is deferred to let other connections run.
     if (wasFull && !this.isFull) setImmediate(this.#onDrained);
   }
 
@@ -67,7 +67,7 @@ export class OutputBuffer {
     const chunks = this.#chunks;
     if (chunks.length === 0) return;
     this.#chunks = [];
-    this.#chunksBytes = 0;
+    this.#queuedBytes = 0;
     if (!this.#socket.writable) return;
     if (chunks.length === 1) this.#socket.write(chunks[0] as Uint8Array);
     else {
@@ -83,6 +83,6 @@ export class OutputBuffer {
 
   #push(chunk: Uint8Array): void {
     this.#chunks.push(chunk);
-    this.#chunksBytes += chunk.length;
+    this.#queuedBytes += chunk.length;
   }
 }

@@ -87,7 +87,7 @@ export class Pipeline implements ResultListener {
     this.#addRun({ kind: 'async', version, handler });
   }
 
-  /** Replies with the last executed slot, once all earlier commands have been answered. */
+  /** Queues RSL.SLOT, which returns the last executed slot once earlier commands are answered. */
   enqueueSlotQuery(version: RespVersion): void {
     this.#addRun({ kind: 'slot', receivedAtMs: performance.now(), version });
   }
@@ -100,9 +100,9 @@ export class Pipeline implements ResultListener {
   enqueueExec(queued: BundleWriter, watches: WatchedKeys, version: RespVersion): void {
     if (watches.isEmpty) {
       const bundle = this.#writeBundleFor(version, queued.length);
-      const before = bundle.capacity;
+      const capacityBefore = bundle.capacity;
       bundle.addExec(watches.versions, queued);
-      this.#pendingBytes += bundle.capacity - before;
+      this.#pendingBytes += bundle.capacity - capacityBefore;
       this.#pendingCommands++;
       return;
     }
@@ -126,7 +126,7 @@ export class Pipeline implements ResultListener {
       const next = this.#runs.shift();
       if (next === undefined) break;
       this.#currentRun = next;
-      this.#start(next);
+      this.#startRun(next);
     }
     this.#isAdvancing = false;
   }
@@ -134,7 +134,7 @@ export class Pipeline implements ResultListener {
   onOutputDrained(): void {
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
-    if (run !== undefined) this.#read(run);
+    if (run !== undefined) this.#executeReads(run);
     this.advance();
   }
 
@@ -146,17 +146,17 @@ export class Pipeline implements ResultListener {
     this.#pendingCommands = 0;
   }
 
-  /** Receives the encoded replies of the current write run, or no bytes if they were too large. */
+  /** Receives the replies of the proposed run. `bytes` is empty if the replies were too large. */
   result(_: number, bytes: Uint8Array): void {
     if (this.#isClosed) return;
     const isTooLong = bytes.length > this.#limits.outputBytesMax;
     if (bytes.length === 0 || isTooLong) return this.#callbacks.onReplyOverflow();
     this.#output.append(bytes);
-    this.#finish();
+    this.#finishRun();
   }
 
   error(_: number, error: RslError): void {
-    if (!this.#isClosed) this.#fail(error);
+    if (!this.#isClosed) this.#failRun(error);
   }
 
   /** Returns the last run's bundle if the write fits in it, and otherwise starts a new run. */
@@ -178,9 +178,9 @@ export class Pipeline implements ResultListener {
   }
 
   #addCommand(bundle: BundleWriter, commandId: number, args: Args): void {
-    const before = bundle.capacity;
+    const capacityBefore = bundle.capacity;
     bundle.add(commandId, args);
-    this.#pendingBytes += bundle.capacity - before;
+    this.#pendingBytes += bundle.capacity - capacityBefore;
     this.#pendingCommands++;
   }
 
@@ -198,15 +198,15 @@ export class Pipeline implements ResultListener {
     this.#pendingCommands += replyCountOf(run);
   }
 
-  #start(run: CommandRun): void {
+  #startRun(run: CommandRun): void {
     switch (run.kind) {
       case 'write':
         return this.#propose(run.bundle, run.receivedAtMs);
       case 'read':
-        return this.#whenReadable(run.level, run.receivedAtMs, () => this.#read(run));
+        return this.#whenReadable(run.level, run.receivedAtMs, () => this.#executeReads(run));
       case 'reply':
         this.#output.append(run.bytes);
-        return this.#finish();
+        return this.#finishRun();
       case 'async':
         return this.#runAsync(run);
       case 'slot':
@@ -225,7 +225,7 @@ export class Pipeline implements ResultListener {
       const timeoutMs = this.#remainingMs(receivedAtMs);
       this.#replica.proposeMany([bundle.bytes], this, { timeoutMs });
     } catch (error) {
-      this.#fail(error);
+      this.#failRun(error);
     }
   }
 
@@ -236,12 +236,12 @@ export class Pipeline implements ResultListener {
         if (!this.#isClosed) onReady(slot);
       },
       (error: unknown) => {
-        if (!this.#isClosed) this.#fail(error);
+        if (!this.#isClosed) this.#failRun(error);
       },
     );
   }
 
-  #read(run: CommandRun & { kind: 'read' }): void {
+  #executeReads(run: CommandRun & { kind: 'read' }): void {
     const { reply } = this.#output;
     const { bytes } = run.bundle;
     reply.version = run.bundle.version;
@@ -252,22 +252,22 @@ export class Pipeline implements ResultListener {
       this.#output.scheduleFlush();
     }
     run.offset = cursor.offset;
-    if (cursor.offset === cursor.end) this.#finish();
+    if (cursor.offset === cursor.end) this.#finishRun();
     else this.#pausedRun = run;
   }
 
   #runAsync({ handler, version }: CommandRun & { kind: 'async' }): void {
     handler().then(
-      (write) => {
+      (writeReply) => {
         if (this.#isClosed) return;
         this.#output.reply.version = version;
-        write(this.#output.reply);
+        writeReply(this.#output.reply);
         if (this.#output.reply.overflowed) return this.#callbacks.onReplyOverflow();
         this.#output.scheduleFlush();
-        this.#finish();
+        this.#finishRun();
       },
       (error: unknown) => {
-        if (!this.#isClosed) this.#fail(error);
+        if (!this.#isClosed) this.#failRun(error);
       },
     );
   }
@@ -276,7 +276,7 @@ export class Pipeline implements ResultListener {
     this.#output.reply.version = version;
     this.#output.reply.integer(slot);
     this.#output.scheduleFlush();
-    this.#finish();
+    this.#finishRun();
   }
 
   #watch({ keys, watches, version }: CommandRun & { kind: 'watch' }): void {
@@ -287,14 +287,14 @@ export class Pipeline implements ResultListener {
     this.#output.reply.version = version;
     this.#output.reply.simple('OK');
     this.#output.scheduleFlush();
-    this.#finish();
+    this.#finishRun();
   }
 
   #exec({ queued, watches, version, receivedAtMs }: CommandRun & { kind: 'exec' }): void {
     if (watches.hasFailed) {
       this.#output.reply.error('EXECABORT Transaction discarded because a WATCH before it failed');
       this.#output.scheduleFlush();
-      return this.#finish();
+      return this.#finishRun();
     }
     const bundle = this.#newBundle(version, queued.length + watches.bytes);
     bundle.addExec(watches.versions, queued);
@@ -307,17 +307,17 @@ export class Pipeline implements ResultListener {
   }
 
   /** Answers every command of the current run with the error. */
-  #fail(error: unknown): void {
+  #failRun(error: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
     if (run.kind === 'watch') run.watches.hasFailed = true;
     const text = formatErrorReply(error);
     for (let i = replyCountOf(run); i > 0; i--) this.#output.reply.error(text);
     this.#output.scheduleFlush();
-    this.#finish();
+    this.#finishRun();
   }
 
-  #finish(): void {
+  #finishRun(): void {
     const run = this.#currentRun;
     if (run === undefined) return;
     this.#currentRun = undefined;

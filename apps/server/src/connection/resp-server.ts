@@ -31,7 +31,7 @@ export class RespServer {
   readonly #logger: Logger;
   readonly #slab = new Slab();
   readonly #stallTimer: NodeJS.Timeout;
-  #nextId = 1;
+  #nextClientId = 1;
 
   /** Rejects with RSL_LISTEN_FAILED, or RSL_INVALID_OPTION for a disallowed address. */
   static async listen(options: RespServerOptions): Promise<RespServer> {
@@ -90,7 +90,7 @@ export class RespServer {
 
   /**
    * Stops accepting clients and closes the connections one by one, spread over `withinMs`. Each
-   * connection works normally until then, and receives its pending replies before it closes.
+   * connection works normally until its turn comes, and closes after sending its pending replies.
    */
   drain(withinMs: number): void {
     this.#server.close();
@@ -117,7 +117,7 @@ export class RespServer {
 
   #accept(socket: Socket): void {
     const { counters, limits } = this.#context;
-    // Without a listener, a connection reset would crash the process.
+    // Without an 'error' handler, a connection reset would crash the process.
     socket.on('error', (error) => {
       this.#logger.debug({ error: error.message }, 'client connection failed');
     });
@@ -128,7 +128,7 @@ export class RespServer {
     }
     counters.accepted++;
     counters.connections++;
-    const connection = new Connection(this.#nextId++, socket, this.#slab, this.#context);
+    const connection = new Connection(this.#nextClientId++, socket, this.#slab, this.#context);
     this.#connections.set(socket, connection);
     socket.on('close', () => {
       this.#connections.delete(socket);

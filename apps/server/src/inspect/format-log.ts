@@ -1,6 +1,6 @@
 /**
- * Formats the summary that `inspect log` prints after the records. A store is the durable state of
- * one replica. Its version (start count and log position) lets peers detect a rollback.
+ * Formats the summary that `inspect log` prints after the records. A store is one replica's durable
+ * state. Peers record its version (start count and log position) to detect a restored older copy.
  */
 import path from 'node:path';
 import { formatBallot } from '@rsl/core/protocol';

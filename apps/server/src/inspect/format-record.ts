@@ -23,7 +23,7 @@ export function formatRecord(record: LogRecord): string {
       return `store versions of ${record.storeVersions.length} stores`;
     case 'lease':
       return `lease of ${record.leaseMs} ms`;
-    // In a log that several groups share, identifies the replica to which records belong.
+    // In a log that several groups share, this record names the replica that owns other records.
     case 'owner':
       return `store ${record.owner.store} of replica ${record.owner.replica}`;
     case 'lost-vote':

@@ -1,4 +1,4 @@
-/** Runs `rsl-server inspect`. Exit codes: 0 for intact files, 1 for damage, 2 for any failure. */
+/** Runs `rsl-server inspect`. Exits with 0 if the files are intact, 1 if corrupt, 2 on an error. */
 import { formatFailure } from '../cli-common/failure.ts';
 import type { InspectActions } from './inspect-command.ts';
 import { printLog } from './inspect-log.ts';

@@ -16,8 +16,8 @@ const listedGroupsMax = 10;
 
 export async function printLog(options: InspectLogOptions, output: TextWriter): Promise<LogReport> {
   const { directory, group, json } = options;
-  const visit = (records: InspectedWriteGroup): Promise<void> =>
-    printRecords(records, options, output);
+  const visit = (writeGroup: InspectedWriteGroup): Promise<void> =>
+    printRecords(writeGroup, options, output);
   const fullReport = await inspectLog(directory, { visit });
   const report = group === undefined ? fullReport : filterByGroup(fullReport, group);
   if (json) await output.writeLine(JSON.stringify({ kind: 'log', ...report }));
@@ -34,7 +34,7 @@ function filterByGroup(report: LogReport, group: string): LogReport {
   throw new InvalidOptionError('group', `${problem}; its groups are ${names.join(', ')}${more}`);
 }
 
-/** Prints the records that were written with one fsync. */
+/** Prints a write group: records written with one fsync. It is unrelated to a Paxos `group`. */
 async function printRecords(
   { file, records }: InspectedWriteGroup,
   options: InspectLogOptions,

@@ -53,7 +53,7 @@ function* formatSnapshot(snapshot: InspectedSnapshot): Generator<string> {
 }
 
 function formatPartialCopy({ bytes, digest, file, fileBytes, slot }: InspectedCopy): string {
-  const valid = bytes === undefined ? '' : ` (${bytes} bytes of valid content)`;
+  const validNote = bytes === undefined ? '' : ` (${bytes} bytes of valid content)`;
   const name = `${path.basename(file).slice(0, 21)}…`;
-  return `${name}  partial copy, slot ${slot}, ${fileBytes} bytes${valid}; SHA-256 ${digest}`;
+  return `${name}  partial copy, slot ${slot}, ${fileBytes} bytes${validNote}; SHA-256 ${digest}`;
 }

@@ -5,7 +5,7 @@ import { InvalidArgumentError } from 'commander';
 
 const membersMax = 31;
 
-/** Parses `ID=HOST:PORT,…`. An optional `/HOST:PORT` suffix is the address for library clients. */
+/** Parses `ID=HOST:PORT,…`. A member may add `/HOST:PORT`, where it serves library clients. */
 export function parseMemberList(text: string): readonly PeerAddress[] {
   const members = text.split(',').map(parseMember);
   const hasDuplicates = (values: readonly unknown[]): boolean =>
@@ -45,7 +45,7 @@ function normalizeAddress(text: string): string | undefined {
   return parsed === undefined || parsed.port === 0 ? undefined : formatAddress(parsed);
 }
 
-/** Formats a replica's peer address, preferring TCP. Returns '' if it has none. */
+/** Formats the address at which peers reach a replica, preferring TCP. Returns '' if none. */
 export function formatReplicaAddress({ rdma, tcp }: Addresses): string {
   return tcp ?? (rdma === undefined ? '' : `rdma:${rdma}`);
 }

@@ -1,4 +1,4 @@
-/** Implements `rsl-server init` and `rsl-server members` by calling a running server. */
+/** Implements `rsl-server init` and `members` by calling the server at the `client` address. */
 import { setTimeout } from 'node:timers/promises';
 import type { LaggingMember } from '@rsl/config-change';
 import { ChangeUnfinishedError } from '@rsl/core';
@@ -59,14 +59,14 @@ export const membersActions: MembersActions = {
   },
 };
 
-/** The server may have forwarded the change to the leader before the connection was lost. */
+/** The outcome is unknown: the server may have forwarded the change before the connection broke. */
 function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   const reason = error instanceof Error ? error.message : String(error);
   return new ChangeUnfinishedError(`the change may still apply, see \`members list\`: ${reason}`);
 }
 
 /** Polls on a second connection, because the change request occupies the first. Ignores errors. */
-async function reportProgress(client: HostPort, signal: AbortSignal): Promise<void> {
+async function reportProgress(address: HostPort, signal: AbortSignal): Promise<void> {
   let lastLine = '';
   const poll = async (server: AdminClient): Promise<void> => {
     while (true) {
@@ -77,13 +77,13 @@ async function reportProgress(client: HostPort, signal: AbortSignal): Promise<vo
       lastLine = line;
     }
   };
-  await withAdminClient(client, poll).catch(() => undefined);
+  await withAdminClient(address, poll).catch(() => undefined);
 }
 
 const formatLag = ({ behindSlots, id }: LaggingMember): string =>
   behindSlots === undefined ? `${id}: no contact yet` : `${id}: ${behindSlots} slots behind`;
 
-/** The change has taken effect, but the new members may still need data from the removed ones. */
+/** Even after a change takes effect, new members may still need data from the removed members. */
 function warnIfCatchingUp(reply: string): void {
   const { waitingFor } = JSON.parse(reply) as { readonly waitingFor: readonly number[] };
   if (waitingFor.length === 0) return;

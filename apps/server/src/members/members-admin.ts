@@ -47,7 +47,6 @@ export class MembersAdmin {
     return { ...group, members, changeWaitingFor: group.change?.lagging ?? this.#lagging };
   }
 
-  /** See `ConfigChange.change`. */
   async change(edit: MembersEdit, options: ChangeCallOptions): Promise<ChangeResult> {
     const force = options.force === true;
     this.#logger.info({ event: 'members-change', edit, force }, 'membership change requested');

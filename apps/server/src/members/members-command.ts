@@ -63,7 +63,7 @@ export function addMembersCommands(root: Command, actions: MembersActions): void
       .action((...params: unknown[]) => {
         const args = params.slice(0, argNames.length) as string[];
         const { client, force, timeout } = params[argNames.length] as Flags & { force: boolean };
-        // Report invalid arguments before contacting the server.
+        // Called only to throw on invalid arguments before the server is contacted.
         parse(args, undefined);
         return actions.changeMembers({ client, name, args, force, timeoutMs: 1_000 * timeout });
       });

@@ -1,4 +1,4 @@
-/** The membership changes, which have the same syntax on the command line and in RSL.MEMBERS. */
+/** The subcommands that change the membership, shared by `rsl-server members` and RSL.MEMBERS. */
 import type { GroupStatus, MembersEdit } from '@rsl/config-change';
 import type { PeerAddress } from '@rsl/core';
 import { InvalidArgumentError } from 'commander';
@@ -60,7 +60,7 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
 export const findMembersSubcommand = (name: string): MembersSubcommand | undefined =>
   Object.hasOwn(membersSubcommands, name) ? membersSubcommands[name] : undefined;
 
-/** Adds the member's current addresses of the kinds that the change does not specify. */
+/** A member has one address per transport. Keeps the current ones that the change omits. */
 function mergeAddresses(
   { addresses, id }: PeerAddress,
   group: GroupStatus | undefined,

@@ -1,4 +1,4 @@
-/** The text of `rsl-server recover`, which creates a new group from one surviving replica. */
+/** The output of `rsl-server recover`, which creates a new group from one surviving replica. */
 import type { Member } from '@rsl/core/protocol';
 import type { Survivor } from './survivor.ts';
 
@@ -55,7 +55,7 @@ function formatTime(timeMs: number, nowMs: number): string {
   return `${new Date(timeMs).toISOString()}, ${formatAge(Math.max(0, nowMs - timeMs))} ago`;
 }
 
-/** Uses the largest unit in which the age is at least 2. */
+/** Uses the largest unit that gives a count of at least 2: "36 hours" rather than "1 days". */
 function formatAge(ms: number): string {
   const units = [
     [86_400_000, 'days'],

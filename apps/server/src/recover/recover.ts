@@ -1,4 +1,4 @@
-/** `rsl-server recover`: creates a new group from one replica after a majority is lost. */
+/** `rsl-server recover`: creates a new group from a surviving replica after a majority is lost. */
 import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { InvalidOptionError } from '@rsl/core';
@@ -17,8 +17,8 @@ export interface OperatorConsole {
 
 /**
  * Once the operator confirms, writes the new group's state and then marks the old log as abandoned,
- * so that it can never be started again. A crash between the two steps is safe, because the old
- * replica cannot form a quorum by itself.
+ * so that the old replica can never start again. A crash between the two steps is safe, because the
+ * old replica cannot form a quorum by itself.
  */
 export async function recover(
   options: RecoverOptions,
@@ -30,7 +30,7 @@ export async function recover(
   }
   if (!yes && operator.prompt === undefined) {
     operator.print(formatSurvivorSummary(await loadSurvivor(options), Date.now()));
-    throw notConfirmed('there is no terminal to confirm on; rerun with --yes to proceed');
+    throw notConfirmedError('there is no terminal to confirm on; rerun with --yes to proceed');
   }
   const lockedLog = await lockLog(join(data, 'log'));
   try {
@@ -43,12 +43,12 @@ export async function recover(
   }
 }
 
-async function confirm(name: string, { prompt }: OperatorConsole): Promise<void> {
-  const answer = await prompt?.(`\nTo continue, type the name of the old group (${name}): `);
-  if (answer?.trim() !== name) throw notConfirmed('the group name did not match');
+async function confirm(groupName: string, { prompt }: OperatorConsole): Promise<void> {
+  const answer = await prompt?.(`\nTo continue, type the name of the old group (${groupName}): `);
+  if (answer?.trim() !== groupName) throw notConfirmedError('the group name did not match');
 }
 
-const notConfirmed = (reason: string): InvalidOptionError =>
+const notConfirmedError = (reason: string): InvalidOptionError =>
   new InvalidOptionError('yes', `nothing was written because ${reason}`);
 
 async function createNewGroup(

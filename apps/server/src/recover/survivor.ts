@@ -1,4 +1,4 @@
-/** Rebuilds the state of a surviving replica from its snapshots and log, without modifying them. */
+/** Rebuilds a surviving replica's state from its snapshots and log, without modifying its files. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
@@ -20,13 +20,13 @@ export interface Survivor {
 
 export async function loadSurvivor({ data, skipSlot: skip }: RecoverOptions): Promise<Survivor> {
   const directory = join(data, 'snapshots');
-  const snapshots = existsSync(directory) ? directory : undefined;
+  const snapshots = existsSync(directory) ? directory : undefined; // The path, if it exists.
   const inspected = snapshots === undefined ? [] : (await inspectSnapshots(snapshots)).snapshots;
-  const snapshot = inspected.find(({ meta }) => meta !== undefined)?.meta;
-  const log = await openSurvivorLog(join(data, 'log'), { snapshot });
+  const newestSnapshot = inspected.find(({ meta }) => meta !== undefined)?.meta;
+  const log = await openSurvivorLog(join(data, 'log'), { snapshot: newestSnapshot });
   const stateMachine = new KeyValueMachine(0);
   const options = { log, stateMachine, skip, logger: stderrLogger };
-  const memberships = [log.membership, snapshot?.membership].filter(
+  const memberships = [log.membership, newestSnapshot?.membership].filter(
     (candidate) => candidate !== undefined,
   );
   const [membership] = memberships.toSorted((a, b) => b.number - a.number);

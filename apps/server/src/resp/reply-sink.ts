@@ -3,9 +3,8 @@
  * set header is followed by its items. Strings are latin1, one character per byte.
  */
 export interface ReplySink {
-  /** A status line such as `OK`. */
   simple(text: string): void;
-  /** The first word is the error code, such as `WRONGTYPE`. */
+  /** An error reply. The first word of `text` is the error code, such as `WRONGTYPE`. */
   error(text: string): void;
   integer(value: number): void;
   /** A 64-bit integer in decimal form. */
@@ -14,14 +13,14 @@ export interface ReplySink {
   null(): void;
   /** RESP2 distinguishes a null array from a null bulk string. */
   nullArray(): void;
-  array(items: number): void;
-  map(pairs: number): void;
-  set(items: number): void;
+  array(itemCount: number): void;
+  map(pairCount: number): void;
+  set(itemCount: number): void;
   /** Human-readable text. RESP2 sends it as a bulk string. */
   verbatim(text: string): void;
 }
 
-/** Discards replies that this replica does not need. */
+/** Discards all replies. Used when a command is executed but its result is not needed. */
 export const nullReplySink: ReplySink = {
   simple() {},
   error() {},

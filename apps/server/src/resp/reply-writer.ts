@@ -4,7 +4,7 @@ import type { Slab } from './slab.ts';
 
 export type RespVersion = 2 | 3;
 
-/** The minimum that a writer reserves from the slab at a time. */
+/** The minimum number of bytes that a writer reserves from the slab at a time. */
 const reserveBytesMin = 128;
 /** Strings up to this length are copied in a loop, which is faster than a call into C++. */
 const loopCharactersMax = 24;
@@ -153,18 +153,18 @@ export class ReplyWriter implements ReplySink {
     this.#bytes[this.#offset++] = lf;
   }
 
-  #reserve(extra: number): boolean {
-    return this.#offset + extra <= this.#end ? !this.overflowed : this.#grow(extra);
+  #reserve(extraBytes: number): boolean {
+    return this.#offset + extraBytes <= this.#end ? !this.overflowed : this.#grow(extraBytes);
   }
 
-  #grow(extra: number): boolean {
-    const length = this.length + extra;
+  #grow(extraBytes: number): boolean {
+    const length = this.length + extraBytes;
     if (this.overflowed || length > this.#bytesMax) {
       this.overflowed = true;
       return false;
     }
     const endMax = this.#start + this.#bytesMax;
-    const end = Math.min(endMax, this.#offset + Math.max(extra, reserveBytesMin));
+    const end = Math.min(endMax, this.#offset + Math.max(extraBytes, reserveBytesMin));
     if (this.#end > 0 && this.#slab.resize(this.#bytes, this.#end, end)) {
       this.#end = end;
       return true;

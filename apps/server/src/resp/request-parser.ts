@@ -22,19 +22,19 @@ const noBytes = Buffer.alloc(0);
  */
 export class RequestParser {
   readonly args = new Args();
-  nameStart = 0;
+  nameStart = 0; // The command name is at this offset of `args.bytes`, up to `nameEnd`.
   nameEnd = 0;
 
   readonly #limits: RequestLimits;
   #bytes: Buffer = noBytes;
-  /** `#bytes` is the parser's own buffer rather than a socket chunk, so it can be appended to. */
+  /** True if `#bytes` is the parser's own buffer, not a socket chunk, and so can be appended to. */
   #ownsBuffer = false;
   #end = 0;
   /** The offset in `#bytes` at which the current command starts. */
   #commandStart = 0;
   /** The offset in `#bytes` of the next byte to parse. */
   #offset = 0;
-  /** Array elements not yet read, including the name. 0 between commands. */
+  /** The number of array elements still to read, including the command name. 0 between commands. */
   #remainingArgs = 0;
   #hasName = false;
   /** The length of the current argument, or −1 until its header has been read. */
@@ -77,7 +77,7 @@ export class RequestParser {
   next(): boolean {
     while (true) {
       if (this.#remainingArgs === 0 && !this.#startCommand()) {
-        if (this.#commandStart === this.#end) this.#release();
+        if (this.#commandStart === this.#end) this.#releaseBuffer();
         return false;
       }
       while (this.#remainingArgs > 0) if (!this.#readArgument()) return false;
@@ -168,14 +168,14 @@ export class RequestParser {
   #readInline(): boolean {
     const from = Math.max(this.#offset, this.#searchOffset);
     const to = Math.min(this.#end, this.#offset + this.#limits.inlineBytesMax);
-    const lineLength = this.#bytes.subarray(from, to).indexOf(lf);
-    if (lineLength < 0) {
+    const lfIndex = this.#bytes.subarray(from, to).indexOf(lf);
+    if (lfIndex < 0) {
       if (to < this.#end) throw new ProtocolError('too big inline request');
       this.#searchOffset = to;
       return false;
     }
-    const line = this.#bytes.toString('latin1', this.#offset, from + lineLength);
-    this.#offset = from + lineLength + 1;
+    const line = this.#bytes.toString('latin1', this.#offset, from + lfIndex);
+    this.#offset = from + lfIndex + 1;
     this.#setInlineCommand(splitInline(line));
     return true;
   }
@@ -196,8 +196,8 @@ export class RequestParser {
     }
   }
 
-  /** Ensures that an idle connection holds no buffer. */
-  #release(): void {
+  /** Drops the input buffer, so that an idle connection does not retain it. */
+  #releaseBuffer(): void {
     this.#commandStart = this.#offset = this.#end = this.#searchOffset = 0;
     this.#bytes = noBytes;
     this.args.clear(noBytes);

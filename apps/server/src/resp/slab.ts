@@ -1,4 +1,4 @@
-/** A bump allocator, so that many small replies share one allocation. */
+/** A bump allocator that reserves byte ranges, so that many small replies share one buffer. */
 
 const slabBytes = 64 * 1024;
 
@@ -8,7 +8,7 @@ export class Slab {
   /** The start of the unreserved space. */
   offset = 0;
 
-  /** Returns the range's offset in `this.bytes`. Read `this.bytes` afterwards, as it may change. */
+  /** Returns the new range's offset in `this.bytes`, which this call may replace. */
   reserve(length: number): number {
     if (this.offset + length > this.bytes.length) {
       this.bytes = Buffer.allocUnsafeSlow(Math.max(slabBytes, length));
@@ -19,7 +19,7 @@ export class Slab {
     return start;
   }
 
-  /** Moves the end of the most recent range. Returns false for other ranges or without space. */
+  /** Moves a range's end. Returns false if it is not the most recent range or would not fit. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;

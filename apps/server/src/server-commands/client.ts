@@ -16,10 +16,10 @@ const subcommands: Readonly<Record<string, readonly [number, Subcommand, number?
   SETNAME: [1, handleSetName],
   GETNAME: [0, ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name))],
   SETINFO: [2, setInfo],
-  INFO: [0, (context, _, reply) => reply.verbatim(describe(context))],
+  INFO: [0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
   LIST: [0, listClients],
-  'NO-EVICT': [1, ignoreToggle],
-  'NO-TOUCH': [1, ignoreToggle],
+  'NO-EVICT': [1, acceptOnOrOff],
+  'NO-TOUCH': [1, acceptOnOrOff],
   'RSL-READ': [1, setReadLevel, 1],
   HELP: [0, help],
 };
@@ -75,11 +75,11 @@ function validateText(text: string, label: string): string {
 
 function listClients({ server }: ClientContext, _: Args, reply: ReplySink): void {
   let text = '';
-  for (const client of server.clients) text += describe(client);
+  for (const client of server.clients) text += formatClientInfo(client);
   reply.verbatim(text);
 }
 
-function describe(client: ClientContext): string {
+function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);
   const fields = {
     id: client.id,
@@ -112,7 +112,7 @@ function setReadLevel(context: ClientContext, args: Args, reply: ReplySink): voi
 }
 
 /** Accepts ON or OFF for compatibility with Redis, without any effect. */
-function ignoreToggle(_: ClientContext, args: Args, reply: ReplySink): void {
+function acceptOnOrOff(_: ClientContext, args: Args, reply: ReplySink): void {
   if (!args.is(1, 'ON') && !args.is(1, 'OFF')) throw new CommandError(syntaxError);
   reply.simple('OK');
 }

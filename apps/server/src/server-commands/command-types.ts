@@ -9,19 +9,19 @@ import type { ReplyWriter, RespVersion } from '../resp/reply-writer.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
-/** A command that the connection answers immediately, without the replica's log. */
+/** A command that the connection answers immediately, bypassing the replicated log. */
 export interface ConnectionCommand extends CommandSpec {
   readonly kind: 'connection';
   /** Writes exactly one reply, or throws CommandError before writing anything. */
   run(context: ClientContext, args: Args, reply: ReplyWriter): void;
 }
 
-/** A transaction control command. `Connection` implements these. */
+/** A transaction control command. It has no `run` method because `Connection` implements it. */
 export interface TransactionCommand extends CommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
-/** RSL.SLOT, which returns the last executed slot once all earlier commands have completed. */
+/** RSL.SLOT, which waits for the connection's earlier commands and returns the executed slot. */
 export interface SlotCommand extends CommandSpec {
   readonly kind: 'slot';
 }
@@ -77,13 +77,13 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
-  /** Currently open connections. `accepted` and `rejected` count connections since startup. */
+  /** The connections that are open now. The next four fields are totals since startup. */
   connections: number;
   accepted: number;
   rejected: number;
   commands: number;
   /** Connections that the server closed for a protocol error, a stall or an exceeded limit. */
   closed: number;
-  /** The memory held by partial and unanswered commands of all connections. */
+  /** The memory held by partly received and unanswered commands, over all connections. */
   bufferedBytes: number;
 }

@@ -1,4 +1,4 @@
-/** HELLO, QUIT, READONLY, READWRITE and RSL.SLOT. */
+/** Defines the commands HELLO, QUIT, READONLY, READWRITE and RSL.SLOT. */
 import type { Args } from '../args.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -9,11 +9,11 @@ import { serverVersion } from '../version.ts';
 import { setName } from './client.ts';
 import type { ClientContext, ConnectionCommand, SlotCommand } from './command-types.ts';
 
-const common = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
+const commonFields = { kind: 'connection', keys: [0, 0, 0], group: 'connection' } as const;
 
 export const connectionCommands: readonly ConnectionCommand[] = [
   {
-    ...common,
+    ...commonFields,
     name: 'hello',
     arity: -1,
     flags: ['noscript', 'loading', 'stale', 'fast'],
@@ -21,7 +21,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     run: hello,
   },
   {
-    ...common,
+    ...commonFields,
     name: 'quit',
     arity: -1,
     flags: ['noscript', 'loading', 'stale', 'fast'],
@@ -32,7 +32,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     },
   },
   {
-    ...common,
+    ...commonFields,
     name: 'readonly',
     arity: 1,
     flags: ['loading', 'stale', 'fast'],
@@ -44,7 +44,7 @@ export const connectionCommands: readonly ConnectionCommand[] = [
     },
   },
   {
-    ...common,
+    ...commonFields,
     name: 'readwrite',
     arity: 1,
     flags: ['loading', 'stale', 'fast'],
@@ -80,7 +80,7 @@ function hello(context: ClientContext, args: Args, reply: ReplyWriter): void {
     version = requested;
   }
   for (let i = 1; i < args.count; i++) {
-    if (args.is(i, 'AUTH') && i + 2 < args.count) throw new CommandError(noPassword);
+    if (args.is(i, 'AUTH') && i + 2 < args.count) throw new CommandError(noPasswordMessage);
     if (!args.is(i, 'SETNAME') || i + 1 >= args.count) {
       throw new CommandError(`${syntaxError} in HELLO option '${args.text(i)}'`);
     }
@@ -90,7 +90,7 @@ function hello(context: ClientContext, args: Args, reply: ReplyWriter): void {
   writeServerProperties(context, reply);
 }
 
-const noPassword =
+const noPasswordMessage =
   'WRONGPASS passwords are not supported; connect without one on a trusted network';
 
 function writeServerProperties(context: ClientContext, reply: ReplySink): void {

@@ -10,7 +10,7 @@ import { jsonReply } from './json-reply.ts';
 
 type InfoFields = Readonly<Record<string, string | number>>;
 
-const common = {
+const commonSpec = {
   kind: 'connection',
   keys: [0, 0, 0],
   flags: ['loading', 'stale'],
@@ -19,14 +19,14 @@ const common = {
 
 export const infoCommands: readonly ConnectionCommand[] = [
   {
-    ...common,
+    ...commonSpec,
     name: 'info',
     arity: -1,
     summary: 'Describes the server, its replica and its group.',
     run({ server }, args, reply) {
       const requested = args.texts(0).map((name) => name.toLowerCase());
       const isWanted = (name: string): boolean =>
-        requested.length === 0 || requested.some((arg) => allSections.has(arg) || arg === name);
+        requested.length === 0 || requested.some((arg) => aliasesForAll.has(arg) || arg === name);
       const status = server.replica.status();
       const parts = Object.entries(sections)
         .filter(([name]) => isWanted(name.toLowerCase()))
@@ -35,14 +35,14 @@ export const infoCommands: readonly ConnectionCommand[] = [
     },
   },
   {
-    ...common,
+    ...commonSpec,
     name: 'role',
     arity: 1,
     summary: 'Returns the replication role of this replica and the addresses of its peers.',
     run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
   },
   {
-    ...common,
+    ...commonSpec,
     name: 'rsl.status',
     arity: 1,
     summary: 'Returns the status of the replica and the server as JSON.',
@@ -54,7 +54,7 @@ export const infoCommands: readonly ConnectionCommand[] = [
     },
   },
   {
-    ...common,
+    ...commonSpec,
     name: 'rsl.metrics',
     arity: -1,
     summary: 'Returns the metrics of the replica as JSON. RESET also clears them.',
@@ -66,7 +66,7 @@ export const infoCommands: readonly ConnectionCommand[] = [
   },
 ];
 
-const allSections = new Set(['all', 'default', 'everything']);
+const aliasesForAll = new Set(['all', 'default', 'everything']);
 
 const sections: Readonly<
   Record<string, (server: ServerContext, status: ReplicaStatus) => InfoFields>
@@ -93,7 +93,7 @@ const sections: Readonly<
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({
-    // Redis clients wait until this is 0. That is unnecessary, as a replica queues early commands.
+    // Redis clients wait for 0 here. They need not wait, as a starting replica queues commands.
     loading: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.state, startedAtMs)),
     aof_enabled: 1,
@@ -195,7 +195,7 @@ function formatSection(name: string, fields: InfoFields): string {
   return `# ${name}\r\n${lines.join('')}`;
 }
 
-/** Writes the ROLE reply as Redis does, but with peer addresses instead of client addresses. */
+/** Writes ROLE in Redis' format, but lists the replicas' peer ports, not their client ports. */
 function writeRole(status: ReplicaStatus, reply: ReplySink): void {
   const addressOf = (id: number | undefined): [string, string] => {
     const member = status.members.find((candidate) => candidate.id === id);

@@ -17,7 +17,7 @@ export const commandCommand: ConnectionCommand = {
     if (args.count === 0) return describeAll(commands, reply);
     if (args.is(0, 'COUNT')) reply.integer(commands.length);
     else if (args.is(0, 'LIST')) listNames(commands, reply);
-    else if (args.is(0, 'INFO')) describeSome(commands, args, reply);
+    else if (args.is(0, 'INFO')) describeNamed(commands, args, reply);
     else if (args.is(0, 'DOCS')) writeDocs(commands, args, reply);
     else if (args.is(0, 'GETKEYS')) listKeys(commands, args, reply);
     else throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try COMMAND HELP.`);
@@ -34,17 +34,17 @@ function describeAll(commands: readonly CommandSpec[], reply: ReplySink): void {
   for (const command of commands) describe(command, reply);
 }
 
-function describeSome(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
+function describeNamed(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
   if (args.count === 1) return describeAll(commands, reply);
   reply.array(args.count - 1);
   for (let i = 1; i < args.count; i++) {
-    const command = find(commands, args.text(i));
+    const command = findCommand(commands, args.text(i));
     if (command === undefined) reply.nullArray();
     else describe(command, reply);
   }
 }
 
-/** Writes name, arity, flags, key positions, categories, tips, key specs, subcommands. */
+/** Writes a COMMAND INFO entry. Its last three fields (tips, key specs, subcommands) are empty. */
 function describe(command: CommandSpec, reply: ReplySink): void {
   reply.array(10);
   reply.bulk(command.name);
@@ -72,7 +72,7 @@ function writeDocs(commands: readonly CommandSpec[], args: Args, reply: ReplySin
 }
 
 function listKeys(commands: readonly CommandSpec[], args: Args, reply: ReplySink): void {
-  const command = args.count > 1 ? find(commands, args.text(1)) : undefined;
+  const command = args.count > 1 ? findCommand(commands, args.text(1)) : undefined;
   if (command === undefined) throw new CommandError('ERR Invalid command specified');
   const [first, last, step] = command.keys;
   const count = args.count - 1;
@@ -87,5 +87,5 @@ function listKeys(commands: readonly CommandSpec[], args: Args, reply: ReplySink
   for (const key of keys) reply.bulk(key);
 }
 
-const find = (commands: readonly CommandSpec[], name: string): CommandSpec | undefined =>
+const findCommand = (commands: readonly CommandSpec[], name: string): CommandSpec | undefined =>
   commands.find((command) => command.name === name.toLowerCase());

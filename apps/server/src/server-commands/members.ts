@@ -7,7 +7,7 @@ import { CommandError } from '../state-commands/command.ts';
 import type { AsyncCommand, ServerContext } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
-const names = ['list', 'init', ...Object.keys(membersSubcommands)].join(', ').toUpperCase();
+const validNames = ['list', 'init', ...Object.keys(membersSubcommands)].join(', ').toUpperCase();
 const defaultTimeoutMs = 60_000;
 
 export const membersCommand: AsyncCommand = {
@@ -17,7 +17,7 @@ export const membersCommand: AsyncCommand = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
-  summary: `Lists or changes the members of the group: ${names}; [FORCE] [TIMEOUT ms].`,
+  summary: `Lists or changes the members of the group: ${validNames}; [FORCE] [TIMEOUT ms].`,
   async run(server, args) {
     const request = parseRequest(args);
     if (request.name === 'list') return jsonReply(requireAdmin(server).state ?? null);
@@ -41,15 +41,15 @@ interface MembersRequest {
 function parseRequest(args: Args): MembersRequest {
   const [first = '', ...rest] = args.texts(0).map((text) => Buffer.from(text, 'latin1').toString());
   const name = first.toLowerCase();
-  const count =
+  const argCount =
     name === 'list' ? 0 : name === 'init' ? 1 : findMembersSubcommand(name)?.argNames.length;
-  if (count === undefined) {
-    throw new CommandError(`ERR unknown subcommand '${first}'. Try ${names}.`);
+  if (argCount === undefined) {
+    throw new CommandError(`ERR unknown subcommand '${first}'. Try ${validNames}.`);
   }
-  if (rest.length < count) {
+  if (rest.length < argCount) {
     throw new CommandError(`ERR wrong number of arguments for 'rsl.members|${name}'`);
   }
-  return { name, words: rest.slice(0, count), options: parseOptions(rest.slice(count)) };
+  return { name, words: rest.slice(0, argCount), options: parseOptions(rest.slice(argCount)) };
 }
 
 function parseOptions(words: readonly string[]): ChangeOptions {
@@ -64,7 +64,7 @@ function parseOptions(words: readonly string[]): ChangeOptions {
   return { force, timeoutMs };
 }
 
-/** Bootstraps the group. Any listed member may run it, and repeating the same list is safe. */
+/** Bootstraps the group. Any listed member may run INIT, and repeating it is harmless. */
 async function init(
   { replica }: ServerContext,
   { words, options }: MembersRequest,
@@ -85,7 +85,7 @@ async function change(
   return { number, firstSlot, members: members.map(({ id }) => id), waitingFor };
 }
 
-/** Reports a parse failure as the client's error rather than an internal one. */
+/** Runs `parse`, and converts any error into an ERR reply instead of an "internal error". */
 function withCommandError<T>(parse: () => T): T {
   try {
     return parse();

@@ -12,7 +12,7 @@ import type {
 } from './command-types.ts';
 import { jsonReply } from './json-reply.ts';
 
-const common = {
+const commonFields = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
@@ -23,7 +23,7 @@ const readBytesMax = 256 * 1024;
 
 export const persistenceCommands: readonly ConnectionCommand[] = [
   {
-    ...common,
+    ...commonFields,
     kind: 'connection',
     name: 'bgsave',
     arity: -1,
@@ -38,7 +38,7 @@ export const persistenceCommands: readonly ConnectionCommand[] = [
     },
   },
   {
-    ...common,
+    ...commonFields,
     kind: 'connection',
     name: 'lastsave',
     arity: 1,
@@ -52,7 +52,7 @@ export const persistenceCommands: readonly ConnectionCommand[] = [
 /** While one of these commands runs, only the connection that sent it waits. */
 export const snapshotCommands: readonly AsyncCommand[] = [
   {
-    ...common,
+    ...commonFields,
     kind: 'async',
     name: 'save',
     arity: 1,
@@ -63,19 +63,19 @@ export const snapshotCommands: readonly AsyncCommand[] = [
     },
   },
   {
-    ...common,
+    ...commonFields,
     kind: 'async',
     name: 'rsl.snapshot',
     arity: -2,
     summary: 'Manages snapshots: SAVE, LIST, PAUSE, RESUME, READ digest offset bytes.',
     async run(server, args) {
       const name = args.text(0).toUpperCase();
-      const [count, run] = subcommands[name] ?? [];
-      if (count === undefined || run === undefined) {
+      const [argCount, run] = subcommands[name] ?? [];
+      if (argCount === undefined || run === undefined) {
         const names = Object.keys(subcommands).join(', ');
         throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try ${names}.`);
       }
-      if (args.count - 1 !== count) {
+      if (args.count - 1 !== argCount) {
         throw new CommandError(
           `ERR wrong number of arguments for 'rsl.snapshot|${name.toLowerCase()}'`,
         );
@@ -108,10 +108,10 @@ const subcommands: Readonly<Record<string, readonly [args: number, run: Subcomma
       return ok;
     },
   ],
-  READ: [3, read],
+  READ: [3, readChunk],
 };
 
-async function read(
+async function readChunk(
   admin: SnapshotAdmin,
   args: Args,
   { limits }: ServerContext,

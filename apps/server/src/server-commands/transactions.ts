@@ -1,4 +1,4 @@
-/** Metadata for MULTI, EXEC, DISCARD and WATCH, which `Connection` implements. */
+/** Metadata for MULTI, EXEC, DISCARD and WATCH. `Connection` implements the commands themselves. */
 import type { TransactionCommand } from './command-types.ts';
 
 const common = { keys: [0, 0, 0], flags: ['noscript', 'fast'], group: 'transactions' } as const;

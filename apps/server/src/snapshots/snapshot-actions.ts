@@ -7,8 +7,8 @@ import { printJson, printToStderr } from '../cli-common/output.ts';
 import type { SnapshotActions } from './snapshot-command.ts';
 
 const chunkBytes = 256 * 1024;
-/** Copying restarts with the newest snapshot if the server deletes the snapshot being copied. */
-const attemptsMax = 5;
+/** If the server deletes a snapshot during the copy, the next attempt copies the newest one. */
+const copyAttemptsMax = 5;
 
 export const snapshotActions: SnapshotActions = {
   async saveSnapshot(client) {
@@ -46,7 +46,7 @@ async function copyNewest(server: AdminClient, directory: string): Promise<void>
       const location = await copySnapshot({ directory, group, meta, read, onBytes });
       return printJson({ ...summarize(meta), location });
     } catch (error) {
-      if (!isSnapshotGone(error) || attempt === attemptsMax) throw error;
+      if (!isSnapshotGone(error) || attempt === copyAttemptsMax) throw error;
     }
   }
 }

@@ -1,4 +1,4 @@
-/** The server side of snapshot administration: saving, pausing, and reading for `snapshot copy`. */
+/** Serves the snapshot admin commands: save, pause, and the reads made by `snapshot copy`. */
 import { type Logger, OverloadedError, SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import type { SnapshotProgress, SavedSnapshot, Snapshots } from '@rsl/snapshot';
@@ -14,7 +14,7 @@ interface OpenSnapshot {
   /** The last queued read. A reader supports only one read at a time. */
   lastRead: Promise<unknown>;
   lastUsedMs: number;
-  /** A client has read to the end, so the reader may be closed to make way for another. */
+  /** True once a client has read to the end. The reader may then be closed to open another. */
   isDone: boolean;
 }
 
@@ -31,7 +31,7 @@ export class SnapshotAdmin {
     setInterval(() => this.#closeIdle(), idleTimeoutMs / 2).unref();
   }
 
-  /** Pass this as the `onProgress` option of `snapshots()`, then pass the result to `attach`. */
+  /** Pass this as the `onProgress` option of `snapshots()`, and pass that layer to `attach`. */
   readonly onProgress = (progress: SnapshotProgress): void => this.#tracker.onProgress(progress);
 
   attach(snapshots: Snapshots): void {
@@ -72,8 +72,8 @@ export class SnapshotAdmin {
 
   /**
    * Returns checksum-verified bytes. A partly read snapshot stays readable for a minute after each
-   * call. Rejects with RSL_SNAPSHOT_GONE or RSL_SNAPSHOT_CORRUPT, or with RSL_OVERLOADED if
-   * `readersMax` other snapshots are being read.
+   * call, even if it is deleted. Rejects with RSL_SNAPSHOT_GONE or RSL_SNAPSHOT_CORRUPT, or with
+   * RSL_OVERLOADED if `readersMax` other snapshots are being read.
    */
   async read(digest: string, offset: number, bytesMax: number): Promise<Uint8Array> {
     const entry = this.#openByDigest.get(digest) ?? this.#open(digest);

@@ -1,4 +1,4 @@
-/** Tracks snapshot progress for INFO and RSL.STATUS, and logs what @rsl/snapshot does not log. */
+/** Tracks snapshot progress for INFO and RSL.STATUS. Logs events that @rsl/snapshot does not. */
 import type { Logger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotProgress } from '@rsl/snapshot';
@@ -14,7 +14,7 @@ export interface SnapshotOperation {
 }
 
 export interface SnapshotStatus {
-  /** Newest first. */
+  /** The snapshots on disk, newest first. */
   readonly retained: readonly Pick<SnapshotMeta, 'slot' | 'bytes' | 'digest'>[];
   readonly isSavingPaused: boolean;
   readonly inProgress: readonly SnapshotOperation[];
@@ -26,7 +26,7 @@ export interface SnapshotStatus {
   } | null;
   /** The most recent snapshot error. A successful save clears it. */
   readonly lastError: string | null;
-  /** Totals since startup. `copied` means from a peer, and `quarantined` means found corrupt. */
+  /** Totals since startup. `copied` counts downloads from peers; `quarantined`, corrupt ones. */
   readonly counters: Readonly<
     Record<'saved' | 'failed' | 'copied' | 'loaded' | 'quarantined', number>
   >;

@@ -21,7 +21,7 @@ export interface CommandSpec {
 
 /**
  * - `write` goes through the log.
- * - `timed-read` changes nothing, but needs the current time, which only a logged command receives.
+ * - `timed-read` changes nothing, but goes through the log to get the replicated current time.
  * - `read` is served from this replica's state.
  * - `pure` needs no state, but may be part of a transaction.
  */

@@ -1,6 +1,6 @@
 /**
- * The commands on a key's time to live. The current time is `keyspace.timeMs`, which comes
- * from timestamps in the log and is therefore the same on all replicas.
+ * The commands that read or set a key's time to live. The current time is `keyspace.timeMs`, which
+ * comes from timestamps in the log and is therefore the same on all replicas.
  */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -11,17 +11,17 @@ import { stateLimits } from '../state/state-limits.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { requireInteger } from './values.ts';
 
-const write = {
+const writeDefaults = {
   kind: 'write',
   keys: [1, 1, 1],
   flags: ['write', 'fast'],
   group: 'generic',
 } as const;
-const timedRead = { ...write, kind: 'timed-read', flags: ['readonly', 'fast'] } as const;
+const readDefaults = { ...writeDefaults, kind: 'timed-read', flags: ['readonly', 'fast'] } as const;
 
 export const expiryCommands: readonly StateCommand[] = [
   {
-    ...write,
+    ...writeDefaults,
     name: 'expire',
     id: 40,
     arity: -3,
@@ -29,7 +29,7 @@ export const expiryCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => expire(keyspace, args, 1_000, reply),
   },
   {
-    ...write,
+    ...writeDefaults,
     name: 'pexpire',
     id: 41,
     arity: -3,
@@ -37,7 +37,7 @@ export const expiryCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => expire(keyspace, args, 1, reply),
   },
   {
-    ...timedRead,
+    ...readDefaults,
     name: 'ttl',
     id: 42,
     arity: 2,
@@ -48,7 +48,7 @@ export const expiryCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...timedRead,
+    ...readDefaults,
     name: 'pttl',
     id: 43,
     arity: 2,
@@ -56,7 +56,7 @@ export const expiryCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => reply.integer(timeToLiveMs(keyspace, args)),
   },
   {
-    ...write,
+    ...writeDefaults,
     name: 'persist',
     id: 44,
     arity: 2,
@@ -83,13 +83,13 @@ function expire(keyspace: Keyspace, args: Args, unitMs: number, reply: ReplySink
   const isAllowed = parseCondition(args);
   const command = unitMs === 1 ? 'pexpire' : 'expire';
   const durationMs = Number(requireInteger(args.text(1))) * unitMs;
-  const timeMs = computeExpireAtMs(keyspace, durationMs, command);
+  const newExpireAtMs = computeExpireAtMs(keyspace, durationMs, command);
   const existing = keyspace.find(args.text(0));
-  if (existing === undefined || !isAllowed(existing, timeMs)) return reply.integer(0);
-  if (timeMs <= keyspace.timeMs) keyspace.remove(existing);
+  if (existing === undefined || !isAllowed(existing, newExpireAtMs)) return reply.integer(0);
+  if (newExpireAtMs <= keyspace.timeMs) keyspace.remove(existing);
   else {
     const entry = keyspace.makeWritable(existing);
-    keyspace.expiries.setExpiry(entry, timeMs);
+    keyspace.expiries.setExpiry(entry, newExpireAtMs);
     keyspace.markChanged(entry);
   }
   reply.integer(1);
@@ -111,11 +111,11 @@ function parseCondition(args: Args): (existing: ReadonlyEntry, timeMs: number) =
   if (flags.GT && flags.LT) {
     throw new CommandError('ERR GT and LT options at the same time are not compatible');
   }
-  return ({ expireAtMs }, timeMs) => {
-    const expires = expireAtMs !== 0;
-    if ((flags.NX && expires) || (flags.XX && !expires)) return false;
-    if (flags.GT && (!expires || timeMs <= expireAtMs)) return false;
-    return !(flags.LT && expires && timeMs >= expireAtMs);
+  return ({ expireAtMs }, newExpireAtMs) => {
+    const hasExpiry = expireAtMs !== 0;
+    if ((flags.NX && hasExpiry) || (flags.XX && !hasExpiry)) return false;
+    if (flags.GT && (!hasExpiry || newExpireAtMs <= expireAtMs)) return false;
+    return !(flags.LT && hasExpiry && newExpireAtMs >= expireAtMs);
   };
 }
 

@@ -8,16 +8,16 @@ import { notPositive, formatWrongArity } from '../state/error-messages.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { requireInteger, listOf, checkItemLimit, checkKeyLimit } from './values.ts';
 
-type End = 'left' | 'right';
+type ListEnd = 'left' | 'right';
 
-const list = { keys: [1, 1, 1], group: 'list' } as const;
+const listSpec = { keys: [1, 1, 1], group: 'list' } as const;
 const pushSpec = {
-  ...list,
+  ...listSpec,
   kind: 'write',
   flags: ['write', 'denyoom', 'fast'],
   arity: -3,
 } as const;
-const popSpec = { ...list, kind: 'write', flags: ['write', 'fast'], arity: -2 } as const;
+const popSpec = { ...listSpec, kind: 'write', flags: ['write', 'fast'], arity: -2 } as const;
 
 export const listCommands: readonly StateCommand[] = [
   {
@@ -49,7 +49,7 @@ export const listCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => pop(keyspace, args, 'right', reply),
   },
   {
-    ...list,
+    ...listSpec,
     name: 'llen',
     id: 54,
     kind: 'read',
@@ -60,18 +60,18 @@ export const listCommands: readonly StateCommand[] = [
       reply.integer(listOf(keyspace.find(args.text(0)))?.length ?? 0),
   },
   {
-    ...list,
+    ...listSpec,
     name: 'lrange',
     id: 55,
     kind: 'read',
     arity: 4,
     flags: ['readonly'],
     summary: 'Returns a range of items of a list.',
-    execute: range,
+    execute: lrange,
   },
 ];
 
-function push(keyspace: Keyspace, args: Args, end: End, reply: ReplySink): void {
+function push(keyspace: Keyspace, args: Args, end: ListEnd, reply: ReplySink): void {
   const current = keyspace.find(args.text(0));
   checkItemLimit((listOf(current)?.length ?? 0) + args.count - 1);
   if (current === undefined) checkKeyLimit(keyspace, 1);
@@ -86,7 +86,7 @@ function push(keyspace: Keyspace, args: Args, end: End, reply: ReplySink): void 
   reply.integer(items.length);
 }
 
-function pop(keyspace: Keyspace, args: Args, end: End, reply: ReplySink): void {
+function pop(keyspace: Keyspace, args: Args, end: ListEnd, reply: ReplySink): void {
   if (args.count > 2) throw new CommandError(formatWrongArity(end === 'left' ? 'lpop' : 'rpop'));
   const hasCount = args.count === 2;
   const count = hasCount ? parseInteger(args.text(1)) : 1;
@@ -104,7 +104,7 @@ function pop(keyspace: Keyspace, args: Args, end: End, reply: ReplySink): void {
   else if (popped > 0) keyspace.markChanged(entry);
 }
 
-function range(keyspace: Keyspace, args: Args, reply: ReplySink): void {
+function lrange(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const [from, to] = [Number(requireInteger(args.text(1))), Number(requireInteger(args.text(2)))];
   const items = listOf(keyspace.find(args.text(0)));
   const length = items?.length ?? 0;

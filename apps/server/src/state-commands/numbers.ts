@@ -7,7 +7,7 @@ import { wouldOverflow } from '../state/error-messages.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { requireInteger, checkKeyLimit, stringOf } from './values.ts';
 
-const write = {
+const sharedSpec = {
   kind: 'write',
   keys: [1, 1, 1],
   flags: ['write', 'denyoom', 'fast'],
@@ -16,7 +16,7 @@ const write = {
 
 export const numberCommands: readonly StateCommand[] = [
   {
-    ...write,
+    ...sharedSpec,
     name: 'incr',
     id: 20,
     arity: 2,
@@ -24,7 +24,7 @@ export const numberCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => addTo(keyspace, args, 1, reply),
   },
   {
-    ...write,
+    ...sharedSpec,
     name: 'incrby',
     id: 21,
     arity: 3,
@@ -32,7 +32,7 @@ export const numberCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => addTo(keyspace, args, requireInteger(args.text(1)), reply),
   },
   {
-    ...write,
+    ...sharedSpec,
     name: 'decr',
     id: 22,
     arity: 2,
@@ -40,7 +40,7 @@ export const numberCommands: readonly StateCommand[] = [
     execute: (keyspace, args, reply) => addTo(keyspace, args, -1, reply),
   },
   {
-    ...write,
+    ...sharedSpec,
     name: 'decrby',
     id: 23,
     arity: 3,

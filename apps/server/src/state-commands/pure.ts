@@ -1,13 +1,13 @@
-/** Commands that need no state. They can run in the state machine, as part of a transaction. */
+/** Commands that use no stored data. Inside a transaction, they run in the state machine. */
 import { notAnInteger, formatWrongArity } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import { CommandError, type StateCommand } from './command.ts';
 
-const pure = { kind: 'pure', keys: [0, 0, 0], flags: ['fast'], group: 'connection' } as const;
+const defaults = { kind: 'pure', keys: [0, 0, 0], flags: ['fast'], group: 'connection' } as const;
 
 export const pureCommands: readonly StateCommand[] = [
   {
-    ...pure,
+    ...defaults,
     name: 'ping',
     id: 2,
     arity: -1,
@@ -19,7 +19,7 @@ export const pureCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...pure,
+    ...defaults,
     name: 'echo',
     id: 3,
     arity: 2,
@@ -27,7 +27,7 @@ export const pureCommands: readonly StateCommand[] = [
     execute: (_, args, reply) => reply.bulk(args.text(0)),
   },
   {
-    ...pure,
+    ...defaults,
     name: 'unwatch',
     id: 5,
     arity: 1,
@@ -36,7 +36,7 @@ export const pureCommands: readonly StateCommand[] = [
     execute: (_, _args, reply) => reply.simple('OK'),
   },
   {
-    ...pure,
+    ...defaults,
     name: 'select',
     id: 4,
     arity: 2,

@@ -37,15 +37,16 @@ export const setStringCommand: StateCommand = {
 
 function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const options = parseOptions(args);
-  const expiry = parseExpiry(keyspace, args, options);
+  const expireAtMs = parseExpiry(keyspace, args, options);
   const key = args.text(0);
-  const current = keyspace.find(key);
-  const oldValue = options.returnsOldValue ? stringOf(current) : undefined;
-  const isSkipped = options.condition === (current === undefined ? 'XX' : 'NX');
+  const oldEntry = keyspace.find(key);
+  const oldValue = options.returnsOldValue ? stringOf(oldEntry) : undefined;
+  // NX skips the write if the key exists, and XX skips it if the key is missing.
+  const isSkipped = options.condition === (oldEntry === undefined ? 'XX' : 'NX');
   if (!isSkipped) {
-    if (current === undefined) checkKeyLimit(keyspace, 1);
+    if (oldEntry === undefined) checkKeyLimit(keyspace, 1);
     const entry = keyspace.put(key, args.text(1));
-    if (!options.keepsExpiry) keyspace.expiries.setExpiry(entry, expiry);
+    if (!options.keepsExpiry) keyspace.expiries.setExpiry(entry, expireAtMs);
   }
   if (oldValue !== undefined) reply.bulk(oldValue);
   else if (isSkipped || options.returnsOldValue) reply.null();
@@ -75,7 +76,7 @@ function parseOptions(args: Args): SetOptions {
   return options;
 }
 
-/** Returns false if option `i` is unknown or conflicts with an earlier option. */
+/** Returns false if the option at argument `i` is invalid or conflicts with an earlier option. */
 function applyOption(options: SetOptions, args: Args, i: number): boolean {
   if (args.is(i, 'NX') && options.condition !== 'XX') options.condition = 'NX';
   else if (args.is(i, 'XX') && options.condition !== 'NX') options.condition = 'XX';
@@ -87,8 +88,8 @@ function applyOption(options: SetOptions, args: Args, i: number): boolean {
 
 function applyExpiryOption(options: SetOptions, args: Args, i: number): boolean {
   const unitMs = args.is(i, 'EX') ? 1_000 : args.is(i, 'PX') ? 1 : 0;
-  const conflicts = options.expiryArgument !== 0 && options.expiryUnitMs !== unitMs;
-  if (unitMs === 0 || options.keepsExpiry || conflicts || i + 1 >= args.count) return false;
+  const hasOtherUnit = options.expiryArgument !== 0 && options.expiryUnitMs !== unitMs;
+  if (unitMs === 0 || options.keepsExpiry || hasOtherUnit || i + 1 >= args.count) return false;
   options.expiryArgument = i + 1;
   options.expiryUnitMs = unitMs;
   return true;

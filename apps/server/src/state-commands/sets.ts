@@ -6,12 +6,12 @@ import type { Keyspace } from '../state/keyspace.ts';
 import type { StateCommand } from './command.ts';
 import { upgradeSetIfLarge, setOf, checkItemLimit, checkKeyLimit } from './values.ts';
 
-const set = { keys: [1, 1, 1], group: 'set' } as const;
-const read = { ...set, kind: 'read' } as const;
+const setDefaults = { keys: [1, 1, 1], group: 'set' } as const;
+const readDefaults = { ...setDefaults, kind: 'read' } as const;
 
 export const setCommands: readonly StateCommand[] = [
   {
-    ...set,
+    ...setDefaults,
     name: 'sadd',
     id: 70,
     kind: 'write',
@@ -21,7 +21,7 @@ export const setCommands: readonly StateCommand[] = [
     execute: addMembers,
   },
   {
-    ...set,
+    ...setDefaults,
     name: 'srem',
     id: 71,
     kind: 'write',
@@ -31,7 +31,7 @@ export const setCommands: readonly StateCommand[] = [
     execute: removeMembers,
   },
   {
-    ...read,
+    ...readDefaults,
     name: 'smembers',
     id: 72,
     arity: 2,
@@ -44,7 +44,7 @@ export const setCommands: readonly StateCommand[] = [
     },
   },
   {
-    ...read,
+    ...readDefaults,
     name: 'scard',
     id: 73,
     arity: 2,
@@ -54,7 +54,7 @@ export const setCommands: readonly StateCommand[] = [
       reply.integer(setOf(keyspace.find(args.text(0)))?.size ?? 0),
   },
   {
-    ...read,
+    ...readDefaults,
     name: 'sismember',
     id: 74,
     arity: 3,

@@ -1,4 +1,4 @@
-/** All commands that can appear in the log or in a transaction. */
+/** Lists all commands that can appear in the replicated log or in a MULTI transaction. */
 import type { StateCommand } from './command.ts';
 import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';

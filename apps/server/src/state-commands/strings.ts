@@ -5,7 +5,7 @@ import { CommandError, type StateCommand } from './command.ts';
 import { setStringCommand } from './set-string.ts';
 import { checkKeyLimit, stringOf } from './values.ts';
 
-/** V8's overhead per concatenation. APPEND copies a string once the total exceeds its length. */
+/** V8's memory cost per concatenation. APPEND flattens a string when these outweigh its length. */
 const fragmentOverheadBytes = 32;
 
 export const stringCommands: readonly StateCommand[] = [

@@ -1,4 +1,4 @@
-/** Type and limit checks shared by the state commands. Each throws CommandError on failure. */
+/** Type and limit checks for commands that access the keyspace. A failure throws CommandError. */
 import type {
   ReadonlyEntry,
   HashValue,
@@ -15,7 +15,7 @@ import { type Integer, parseInteger } from '../state/integers.ts';
 import { stateLimits } from '../state/state-limits.ts';
 import { CommandError } from './command.ts';
 
-/** Each of these accessors returns undefined for a missing key, and throws for the wrong type. */
+// The four accessors below return undefined for a missing key, and throw for the wrong type.
 export function stringOf(entry: ReadonlyEntry | undefined): string | undefined {
   if (entry === undefined) return undefined;
   if (typeof entry.value !== 'string') throw new CommandError(wrongType);

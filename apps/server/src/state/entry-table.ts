@@ -1,4 +1,4 @@
-/** A dense array of all keyspace entries, which defines their order in a snapshot. */
+/** A dense array of all keyspace entries. Snapshots list the entries in this array's order. */
 import type { Entry } from './entry.ts';
 
 const shardBits = 10;
@@ -8,12 +8,12 @@ const shardEntries = 1 << shardBits;
  * New entries are appended, and the last entry fills the gap of a removed one. The order thus
  * depends only on the executed commands, and loading a snapshot reproduces it.
  *
- * The array is split into shards. `freeze` opens a point-in-time view that shares them, so a shard
- * is copied before its first change after a `freeze`.
+ * The array is split into shards. `freeze` opens a point-in-time view that shares the shards with
+ * the table, so the table copies a shard before changing it for the first time after a `freeze`.
  */
 export class EntryTable {
   #shards: Entry[][] = [];
-  /** For each shard, `#viewsOpened` at its creation. Only views opened later share the shard. */
+  /** The value of `#viewsOpened` when each shard was created. Only later views share the shard. */
   #generations: number[] = [];
   #size = 0;
   #viewsOpened = 0;
@@ -45,7 +45,7 @@ export class EntryTable {
     this.#size = 0;
   }
 
-  /** Returns the current shards. The generator drops its reference to each shard that it yields. */
+  /** Opens a view of the current shards. Each is released once yielded, so that it can be freed. */
   freeze(): Generator<readonly Entry[], void, undefined> {
     this.#viewsOpened++;
     return consume([...this.#shards]);

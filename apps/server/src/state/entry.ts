@@ -12,7 +12,7 @@ export type ReadonlyList = Pick<List, 'at' | 'length'>;
 export type ReadonlyHashValue = Pick<HashValue, 'get' | 'size'> & Iterable<[string, string]>;
 export type ReadonlySetValue = Pick<SetValue, 'has' | 'size'> & Iterable<string>;
 
-/** An entry that a snapshot in progress may share. To change it, call `Keyspace.makeWritable`. */
+/** An entry that a snapshot save may be reading. To modify it, call `Keyspace.makeWritable`. */
 export interface ReadonlyEntry {
   readonly key: string;
   readonly value: string | ReadonlyList | ReadonlyHashValue | ReadonlySetValue;
@@ -25,7 +25,7 @@ export class Entry implements ReadonlyEntry {
   value: Value;
   /** Increases whenever the key changes. WATCH uses it to detect changes. */
   version = 0;
-  /** When the key expires, by the timestamps in the log, or 0 for never. */
+  /** When the key expires, or 0 for never. Compared with log timestamps, not the local clock. */
   expireAtMs = 0;
   /** The index in the expiry heap, or −1 if the key does not expire. */
   heapIndex = -1;
@@ -33,7 +33,7 @@ export class Entry implements ReadonlyEntry {
   tableIndex = -1;
   /** The number of APPENDs since the string was last copied into one contiguous piece. */
   fragmentCount = 0;
-  /** The number of snapshots begun before this object was created. Only later ones share it. */
+  /** How many snapshots had begun when this object was created. Only later snapshots can see it. */
   readonly generation: number;
 
   constructor(key: string, value: Value, generation: number) {

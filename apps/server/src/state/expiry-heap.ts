@@ -1,4 +1,4 @@
-/** A binary min-heap of the entries that expire. */
+/** A binary min-heap of the entries that have an expiry time, ordered by that time. */
 import type { Entry } from './entry.ts';
 
 /** Ties are broken by key, so the expiry order does not depend on the order of insertion. */

@@ -2,7 +2,7 @@
 import { SnapshotMap } from '@rsl/snapshot';
 import type { Entry } from './entry.ts';
 
-/** A native Map is fastest, but resizing it beyond this size blocks the event loop for too long. */
+/** A single Map is fastest, but growing one beyond this size blocks the event loop for too long. */
 const defaultPrimarySizeMax = 2 ** 21;
 
 export class KeyIndex {

@@ -13,7 +13,7 @@ export class KeyspaceView {
   /** The sequence number of this view in its keyspace, starting at 1. */
   readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
-  /** Point-in-time copies of large hashes and sets, made at their first change or `itemsOf`. */
+  /** Copies of large hashes and sets, each made on the first call to `preserve` or `itemsOf`. */
   readonly #frozen = new Map<Entry, FrozenMap<string, string | true>>();
   readonly #onClose: () => void;
 

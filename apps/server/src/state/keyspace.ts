@@ -8,10 +8,10 @@ import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { stateLimits } from './state-limits.ts';
 
-/** Expired keys beyond this limit are hidden from commands, and removed by later batches. */
+/** Each batch removes at most this many expired keys. The rest stay hidden until later batches. */
 const expiredPerBatchMax = 10_000;
 
-/** Entries are changed in place, unless an open view shares them. Those are copied first. */
+/** Entries are changed in place, except that an entry shared with an open view is copied first. */
 export class Keyspace {
   readonly expiries = new ExpiryHeap();
   /** The timestamp of the last executed batch, which is the same on all replicas. */
@@ -22,8 +22,8 @@ export class Keyspace {
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
   #viewsOpened = 0;
-  /** The number of the newest open view, or 0. Entries with a lower `generation` are shared. */
-  #newestOpenView = 0;
+  /** The newest open view's generation, or 0. Entries of lower generations are shared with it. */
+  #openGeneration = 0;
 
   get size(): number {
     return this.#table.size;
@@ -43,10 +43,10 @@ export class Keyspace {
     return this.#find(key)?.version ?? 0;
   }
 
-  /** Returns an entry that is safe to change in place. Call it before a command's first change. */
+  /** Returns an entry that is safe to change in place. A command calls this before any change. */
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = current as Entry;
-    if (entry.generation >= this.#newestOpenView) return entry;
+    if (entry.generation >= this.#openGeneration) return entry;
     for (const view of this.#views) view.preserve(entry);
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
@@ -56,7 +56,7 @@ export class Keyspace {
     const current = this.#index.get(key);
     if (current !== undefined && !this.#isExpired(current)) {
       const entry =
-        current.generation >= this.#newestOpenView
+        current.generation >= this.#openGeneration
           ? current
           : this.#replace(current, current.withValue(value, this.#viewsOpened));
       entry.value = value;
@@ -114,10 +114,10 @@ export class Keyspace {
 
   /** Opens a view of the current state. It can be iterated once, and must then be closed. */
   freeze(): KeyspaceView {
-    this.#newestOpenView = ++this.#viewsOpened;
-    const view = new KeyspaceView(this, this.#table.freeze(), this.#newestOpenView, () => {
+    this.#openGeneration = ++this.#viewsOpened;
+    const view = new KeyspaceView(this, this.#table.freeze(), this.#openGeneration, () => {
       this.#views.delete(view);
-      this.#newestOpenView = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
+      this.#openGeneration = Math.max(0, ...[...this.#views].map(({ generation }) => generation));
     });
     this.#views.add(view);
     return view;

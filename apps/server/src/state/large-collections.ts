@@ -1,12 +1,12 @@
 /** Hashes and sets that are too large to copy whole while a snapshot is being saved. */
 import { type FrozenMap, SnapshotMap } from '@rsl/snapshot';
 
-/** A hash or set with more items becomes a LargeHash or LargeSet. */
+/** A hash or set with more items than this becomes a LargeHash or LargeSet. */
 export const smallItemsMax = 128;
 
 /**
- * A large hash never becomes small again, so replicas agree on which hashes are large. This matters
- * because the order of fields in replies differs: only small hashes use insertion order.
+ * A large hash never becomes small again, so replicas agree on which hashes are large. They must
+ * agree because replies list the fields of a small hash in insertion order, but not of a large one.
  */
 export class LargeHash extends SnapshotMap<string, string> {
   constructor(fields: Iterable<readonly [string, string]> = []) {

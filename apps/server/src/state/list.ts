@@ -3,7 +3,7 @@ import { Deque } from './deque.ts';
 
 const blockItems = 512;
 /** When the front or back reaches this size, one block of its items moves to the middle. */
-const endItemsMax = 2 * blockItems;
+const frontOrBackItemsMax = 2 * blockItems;
 
 /**
  * A list has a front, a middle and a back. The middle consists of immutable blocks that copies of
@@ -32,7 +32,7 @@ export class List {
 
   push(item: string): void {
     this.#back.push(item);
-    if (this.#back.length < endItemsMax) return;
+    if (this.#back.length < frontOrBackItemsMax) return;
     this.#front ??= new Deque();
     this.#middle ??= new Deque();
     const block: string[] = [];
@@ -43,7 +43,7 @@ export class List {
   unshift(item: string): void {
     const front = this.#front ?? this.#back;
     front.unshift(item);
-    if (front.length < endItemsMax) return;
+    if (front.length < frontOrBackItemsMax) return;
     const block: string[] = [];
     for (let i = 0; i < blockItems; i++) block.push(front.pop());
     block.reverse();
@@ -91,7 +91,7 @@ export class List {
     return (this.#front?.length ?? 0) + blockItems * (this.#middle?.length ?? 0);
   }
 
-  /** Returns to the short form, when `end` holds all remaining items. */
+  /** Switches back to using only `#back`. `end` is the deque that holds all remaining items. */
   #collapseTo(end: Deque<string> | undefined): void {
     this.#back = end ?? this.#back;
     this.#front = undefined;

@@ -6,7 +6,7 @@ import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 import { snapshotFormatVersion, snapshotEntryKinds } from './save.ts';
 
-/** Larger than any valid block: a nearly full block plus one item of the maximum size. */
+/** Exceeds the largest valid block, which is a nearly full block plus one maximum-size item. */
 const blockBytesMax = 128 * 1024 * 1024;
 
 /** Chunks may be split anywhere. Throws MalformedError if the snapshot is truncated or invalid. */
@@ -14,24 +14,24 @@ export async function loadKeyspace(chunks: AsyncIterable<Uint8Array>): Promise<K
   const loader = new Loader();
   let buffer = Buffer.alloc(0);
   let neededBytes = 4;
-  const parts: Uint8Array[] = [];
-  let partsBytes = 0;
+  const pendingChunks: Uint8Array[] = [];
+  let pendingBytes = 0;
   for await (const chunk of chunks) {
-    parts.push(chunk);
-    partsBytes += chunk.length;
-    if (buffer.length + partsBytes < neededBytes) continue;
-    buffer = Buffer.concat([buffer, ...parts.splice(0)]);
-    partsBytes = 0;
+    pendingChunks.push(chunk);
+    pendingBytes += chunk.length;
+    if (buffer.length + pendingBytes < neededBytes) continue;
+    buffer = Buffer.concat([buffer, ...pendingChunks.splice(0)]);
+    pendingBytes = 0;
     while (buffer.length >= (neededBytes = blockEnd(buffer))) {
       loader.readBlock(buffer, 4, neededBytes);
       buffer = buffer.subarray(neededBytes);
     }
   }
-  if (buffer.length + partsBytes > 0) throw new MalformedError('truncated block in snapshot');
+  if (buffer.length + pendingBytes > 0) throw new MalformedError('truncated block in snapshot');
   return loader.finish();
 }
 
-/** Returns the end of the first block, or 4 if its length prefix is incomplete. */
+/** Returns the offset where the first block ends, or 4 if the length prefix is incomplete. */
 function blockEnd(buffer: Buffer): number {
   if (buffer.length < 4) return 4;
   const length = buffer.readUInt32LE(0);
@@ -101,8 +101,8 @@ class Loader {
   }
 
   #readEnd(): void {
-    const keys = this.#cursor.readVarint();
-    if (keys !== this.#keyCount || keys !== this.#keyspace.size) {
+    const trailerKeyCount = this.#cursor.readVarint();
+    if (trailerKeyCount !== this.#keyCount || trailerKeyCount !== this.#keyspace.size) {
       throw new MalformedError(
         `expected ${this.#keyCount} keys in snapshot, got ${this.#keyspace.size}`,
       );

@@ -18,8 +18,7 @@ export const snapshotEntryKinds = {
 } as const;
 
 const blockBytes = 64 * 1024;
-/** Extra capacity for a block's last item, which may overrun `blockBytes`. */
-const spareBytes = 4 * 1024;
+const overrunBytes = 4 * 1024; // Extra capacity, since a block's last item may pass `blockBytes`.
 
 /**
  * Captures the keyspace at the time of the call, and encodes it lazily as blocks of about 64 KiB.
@@ -76,7 +75,7 @@ function* writeItems(
     if (typeof item === 'string') writer.text(item);
     else {
       writer.text(item[0]);
-      if (item[1] !== true) writer.text(item[1]);
+      if (item[1] !== true) writer.text(item[1]); // A large set maps each member to `true`.
     }
   }
 }
@@ -90,7 +89,7 @@ function kindOf(value: Value): number {
 }
 
 class BlockWriter {
-  #bytes = Buffer.allocUnsafe(blockBytes + spareBytes);
+  #bytes = Buffer.allocUnsafe(blockBytes + overrunBytes);
   /** The first four bytes are reserved for the length prefix. */
   #offset = 4;
 
@@ -113,14 +112,14 @@ class BlockWriter {
   take(): Uint8Array {
     this.#bytes.writeUInt32LE(this.#offset - 4, 0);
     const block = this.#bytes.subarray(0, this.#offset);
-    this.#bytes = Buffer.allocUnsafe(blockBytes + spareBytes);
+    this.#bytes = Buffer.allocUnsafe(blockBytes + overrunBytes);
     this.#offset = 4;
     return block;
   }
 
   #reserve(extra: number): void {
     if (this.#offset + extra <= this.#bytes.length) return;
-    const larger = Buffer.allocUnsafe(this.#offset + extra + spareBytes);
+    const larger = Buffer.allocUnsafe(this.#offset + extra + overrunBytes);
     this.#bytes.copy(larger, 0, 0, this.#offset);
     this.#bytes = larger;
   }

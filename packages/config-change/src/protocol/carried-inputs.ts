@@ -1,4 +1,4 @@
-/** Remembers pending reads and a full disk, for the next configuration's protocol instance. */
+/** Carries pending reads and the disk-full flag over to the next configuration's protocol. */
 import type { Input, ReadId } from '@rsl/core/protocol';
 
 export class CarriedInputs {

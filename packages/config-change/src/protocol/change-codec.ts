@@ -10,7 +10,7 @@ import {
 import type { LaggingMember } from '../api.ts';
 import type { ConfigMessage } from '../messages.ts';
 
-/** Part of the wire format: never renumber. */
+/** These numbers are part of the wire format and must never change. */
 export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
   status: 1,
   announce: 2,
@@ -28,25 +28,25 @@ const kindsByCode = new Map(
 
 /** The limit for each UTF-8 string in a `refused` message. */
 const textBytesMax = 1_024;
-/** Encodes an undefined `behindSlots`. No real lag is this large. */
+/** The wire value for a lag (`behindSlots`) that is unknown. No real lag is this large. */
 const unknownLag = Number.MAX_SAFE_INTEGER;
 
 export const createChangeCodec = (membersMax: number): LayerCodec => ({
   kindOf: (message) => messageCodes[(message as ConfigMessage).kind],
-  // Each peer has two ordered streams (lanes). Use the one for votes, not the one for bulk data.
+  // A peer has two ordered streams (lanes), 'votes' and 'bulk'. These messages are not bulk data.
   laneOf: () => 'votes',
-  write: (message, out) => write(message as ConfigMessage, out),
+  write: (message, out) => writeMessage(message as ConfigMessage, out),
   read(frame) {
     const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
-    const message = read(kind, frame, membersMax);
+    const message = readMessage(kind, frame, membersMax);
     frame.fields.end();
     frame.values.end();
     return message;
   },
 });
 
-function write(message: ConfigMessage, out: FrameWriter): void {
+function writeMessage(message: ConfigMessage, out: FrameWriter): void {
   const { fields } = out;
   switch (message.kind) {
     case 'announce':
@@ -76,7 +76,7 @@ function write(message: ConfigMessage, out: FrameWriter): void {
   }
 }
 
-function read(kind: ConfigMessage['kind'], frame: Frame, membersMax: number): ConfigMessage {
+function readMessage(kind: ConfigMessage['kind'], frame: Frame, membersMax: number): ConfigMessage {
   const { fields, values } = frame;
   switch (kind) {
     case 'announce':

@@ -40,8 +40,8 @@ export interface ChangeCoordinatorContext {
   propose(value: Value, nowMs: number): void;
 }
 
-/** Extra time, beyond `PeerTracker.silentMsMax`, before a silent peer causes a refusal. */
-const livenessMarginMs = 500;
+/** How long after `PeerTracker.silentMsMax` the leader waits before it refuses a change. */
+const refusalMarginMs = 500;
 const progressIntervalMs = 250;
 
 export class ChangeCoordinator {
@@ -51,9 +51,9 @@ export class ChangeCoordinator {
   #change: MembershipChange | undefined;
   #lagging: readonly LaggingMember[] = [];
   #leaderSinceMs = Infinity;
-  #lastProgressMs = -Infinity;
+  #progressSentAtMs = -Infinity;
   #lastSeenDecided: Slot = 0;
-  /** Removed members. The leader stays connected until they are not needed and have shut down. */
+  /** Removed members. The leader stays connected to each until it is retired and has shut down. */
   #removedPeers: readonly PeerAddress[] = [];
   /** Members that the current change adds. */
   #addedPeers: readonly PeerAddress[] = [];
@@ -74,7 +74,7 @@ export class ChangeCoordinator {
     return this.#change && { target: this.#change.target, lagging: this.#lagging };
   }
 
-  /** Returns true if more was decided since the last call, or on the first call as leader. */
+  /** True if more slots were decided since the last call, or on a new leader's first call. */
   checkForNewDecisions(decidedThrough: Slot): boolean {
     const hasAdvanced = decidedThrough > this.#lastSeenDecided;
     this.#lastSeenDecided = decidedThrough;
@@ -89,7 +89,7 @@ export class ChangeCoordinator {
     this.#setPeers(removed, []);
   }
 
-  /** Drops removed members that have shut down. Running ones need the leader for their clients. */
+  /** Disconnects removed members that have shut down. The rest still forward to the leader. */
   releaseRemovedPeers(nowMs: number): void {
     if (this.#removedPeers.length === 0) return;
     const { peers } = this.#context;
@@ -105,7 +105,7 @@ export class ChangeCoordinator {
   }
 
   onChangeRequest(from: ReplicaId, request: ChangeMessage, view: ReplicaView, nowMs: number): void {
-    if (view.role !== 'phase2') return;
+    if (view.role !== 'phase2') return; // Only the leader (the replica in phase 2) handles changes.
     const { requestId, target } = request;
     // The requester is still in an earlier configuration, so send it the current one.
     if (target.number <= view.membership.number) return this.#context.announce(from);
@@ -129,6 +129,7 @@ export class ChangeCoordinator {
     return validateMembership(target, this.#context.membersMax);
   }
 
+  /** `isQuorumCaughtUp` is true if a quorum has every slot of the earlier configurations. */
   onTick(view: ReplicaView, isQuorumCaughtUp: boolean, nowMs: number): void {
     if (view.role !== 'phase2') {
       this.#leaderSinceMs = Infinity;
@@ -147,9 +148,9 @@ export class ChangeCoordinator {
     const { nowMs } = context;
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
-    // Wait before refusing, because an idle group sends no heartbeats and contact times go stale.
+    // Wait before refusing: an idle group sends no heartbeats, so live peers may appear to be down.
     // Never refuse while a stop is in flight (`freeSlots` is 0), because it may still be decided.
-    const graceMs = context.peers.silentMsMax + livenessMarginMs;
+    const graceMs = context.peers.silentMsMax + refusalMarginMs;
     const canRefuse =
       context.freeSlots > 0 &&
       nowMs - Math.max(this.#leaderSinceMs, change.firstRequestedMs) >= graceMs;
@@ -158,8 +159,8 @@ export class ChangeCoordinator {
     if (isReady && context.freeSlots > 0) {
       return this.#context.propose(change.createStopValue(context), nowMs);
     }
-    if (nowMs - this.#lastProgressMs < progressIntervalMs) return;
-    this.#lastProgressMs = nowMs;
+    if (nowMs - this.#progressSentAtMs < progressIntervalMs) return;
+    this.#progressSentAtMs = nowMs;
     for (const [to, requestId] of change.requesters) {
       this.#context.send(to, { kind: 'progress', requestId, lagging: this.#lagging }, nowMs);
     }
@@ -193,13 +194,13 @@ export class ChangeCoordinator {
   /** Starts an automatic change for a member that has come back with a different store ID. */
   #replaceLostStore({ current, nowMs, peers, self }: ChangeContext): void {
     if (!this.#context.renewsLostStores) return;
-    const lost = current.members.find(({ id }) => {
+    const lostMember = current.members.find(({ id }) => {
       const store = peers.get(id)?.store;
       const hasNewStore = store !== undefined && memberOf(current, id, store) === undefined;
       return hasNewStore && peers.isUp(id, nowMs);
     });
-    if (lost === undefined) return;
-    const target = applyEdit(current, { renew: [lost.id] }, this.#context.membersMax);
+    if (lostMember === undefined) return;
+    const target = applyEdit(current, { renew: [lostMember.id] }, this.#context.membersMax);
     if (isRefusal(target)) return;
     this.#begin(new MembershipChange({ target, isForced: false, isAutomatic: true }), current);
     this.#change?.addRequester(self, 0, nowMs);

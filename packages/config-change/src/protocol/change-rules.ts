@@ -12,10 +12,10 @@ import {
 } from '@rsl/core/protocol';
 import type { MembersEdit, NewMember } from '../api.ts';
 
-/** Stands for the ID of a new member's store (its on-disk data), until the leader fills it in. */
+/** A placeholder for a new member's store ID (its disk's identity), which the leader fills in. */
 export const anyStore: StoreId = '0000000000000000';
 
-/** The rules that a change must satisfy. docs/guide/reconfiguration.md lists the remedies. */
+/** The rules for a change. docs/guide/reconfiguration.md says what to do when one is broken. */
 export const changeRules = {
   'known-member': 'only members can be removed, promoted, demoted, moved or renewed',
   'new-id': 'an added ID must not be a member already',
@@ -39,7 +39,7 @@ export interface Refusal {
 
 export const isRefusal = (result: Membership | Refusal): result is Refusal => 'rule' in result;
 
-/** Returns the target configuration. Its group, first slot and new store IDs are placeholders. */
+/** Returns the edited membership. Its `group`, `firstSlot` and new store IDs are placeholders. */
 export function applyEdit(
   current: Membership,
   edit: MembersEdit,
@@ -83,7 +83,7 @@ export function validateMembership(target: Membership, membersMax: number): Refu
   return refuse('cookie-size', `the cookie has ${cookieBytes} bytes; the limit is 8 KiB`);
 }
 
-/** Whether `next` equals `target`, where `anyStore` matches any store that is not in `current`. */
+/** Compares `next` with `target`, in which `anyStore` matches any store that `current` lacks. */
 export function matchesTarget(next: Membership, target: Membership, current: Membership): boolean {
   const members = target.members.map((member) => {
     const { id, store } = member;

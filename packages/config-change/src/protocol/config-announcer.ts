@@ -1,7 +1,7 @@
 /**
- * Announces a configuration until each member confirms that it has all earlier slots on disk. Until
- * then, the previous configuration's members must stay up to serve those slots. A restarted replica
- * announces again, in case no other replica is still announcing.
+ * Announces a configuration until each member confirms that it has all earlier slots (those of past
+ * configurations) on disk. Until then, the previous members must stay up to serve those slots. A
+ * replica resumes announcing after a restart, in case no other replica is still doing so.
  */
 import { ensures } from '@rsl/contracts';
 import { type Membership, memberOf, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
@@ -32,11 +32,11 @@ export class ConfigAnnouncer {
     this.#unconfirmed = new Set(members.map(({ id }) => id));
   }
 
-  /** A status from this configuration counts only if its store ID matches the member's. */
+  /** The sender must have the member's store ID, unless it is already in a later configuration. */
   onStatus({ from, number, store, through }: StatusReport): void {
-    const { firstSlot, number: current } = this.#membership;
-    const isMember = memberOf(this.#membership, from, store) !== undefined || number > current;
-    const isCaughtUp = isMember && number >= current && through >= firstSlot - 1;
+    const { firstSlot, number: ownNumber } = this.#membership;
+    const isMember = memberOf(this.#membership, from, store) !== undefined || number > ownNumber;
+    const isCaughtUp = isMember && number >= ownNumber && through >= firstSlot - 1;
     if (isCaughtUp) this.#unconfirmed.delete(from);
     ensures(
       () => !this.#unconfirmed.has(from),
@@ -45,27 +45,27 @@ export class ConfigAnnouncer {
     );
   }
 
-  /** Members that may still need the previous configuration's members. */
+  /** The members that have not confirmed, and so may still need slots from previous members. */
   get waitingFor(): readonly ReplicaId[] {
     return this.#unconfirmed.size === 0 ? [] : [...this.#unconfirmed];
   }
 
-  /** True once, when this replica has all earlier slots. It then sends itself a durable status. */
+  /** True only once, when this replica has all earlier slots and should send itself a status. */
   shouldAckSelf(through: Slot): boolean {
-    const hasAll = through >= this.#membership.firstSlot - 1;
-    if (this.#hasAckedSelf || !hasAll || !this.#unconfirmed.has(this.#self)) return false;
+    const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
+    if (this.#hasAckedSelf || !hasEarlierSlots || !this.#unconfirmed.has(this.#self)) return false;
     this.#hasAckedSelf = true;
     return true;
   }
 
-  /** A quorum has all earlier slots, so the next change may be proposed. */
+  /** True if a quorum has all earlier slots, so that the next change may be proposed. */
   get isQuorumCaughtUp(): boolean {
     const quorum = this.#quorum;
     if (this.#unconfirmed.size === 0) return quorum.voters.length > 0;
     return quorum.isMetBy(new Set(quorum.voters.filter((id) => !this.#unconfirmed.has(id))));
   }
 
-  /** The members to announce to now. Backs off exponentially. */
+  /** Returns the members to announce to now. The interval between announcements keeps doubling. */
   takeDueRecipients(nowMs: number): readonly ReplicaId[] {
     const others = this.waitingFor.filter((id) => id !== this.#self);
     if (others.length === 0 || nowMs - this.#announcedAtMs < this.#waitMs) return [];

@@ -1,6 +1,6 @@
 /**
  * Exchanges configuration messages with peers, and reports group state to the application. A "stop"
- * is the log value that ends a configuration; "dispatched" means decided and sent to execute.
+ * is the log value that ends a configuration. A "dispatched" slot is decided and queued to execute.
  */
 import {
   type Input,
@@ -36,7 +36,7 @@ export interface ConfigExchangeContext {
   /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
   stepProtocol(input: Input, nowMs: number): void;
-  /** Switches to `next` without waiting for the stop. Safe only for a non-voter. */
+  /** Switches to `next` without waiting to learn the stop. Safe only for a non-voter. */
   adoptConfiguration(next: Membership, nowMs: number): void;
 }
 
@@ -63,8 +63,8 @@ export class ConfigExchange {
   /** The last group view showed a change in progress, so a later view must report its end. */
   #isChangeReported = false;
   /** The last `change-status` received from the leader. */
-  #leaderChange: { readonly change: ActiveChange; readonly atMs: number } | undefined;
-  /** Every member has all earlier slots, so the previous members are not needed any more. */
+  #lastChangeStatus: { readonly change: ActiveChange; readonly atMs: number } | undefined;
+  /** Every member has the slots of earlier configurations, so removed members are not needed. */
   #areAllMembersCaughtUp = false;
 
   constructor(context: ConfigExchangeContext) {
@@ -106,7 +106,7 @@ export class ConfigExchange {
     this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
   }
 
-  /** Exchanges status, since either end may have missed a configuration and have no other peer. */
+  /** Sends status on connect: either end may have missed a configuration and have no other peer. */
   onConnection(peer: ReplicaId, up: boolean): void {
     if (!up) return this.#peers.onDisconnected(peer);
     this.#peers.onConnected(peer);
@@ -159,7 +159,7 @@ export class ConfigExchange {
         return this.#pending.onProgress(message.requestId, message.lagging);
       case 'change-status': {
         const { lagging, target } = message;
-        this.#leaderChange = { change: { target, lagging }, atMs: nowMs };
+        this.#lastChangeStatus = { change: { target, lagging }, atMs: nowMs };
         return;
       }
       case 'refused':
@@ -167,13 +167,13 @@ export class ConfigExchange {
     }
   }
 
-  /** Announces to a peer that is behind. Prompts a peer that is ahead to announce. */
-  #reconcileConfiguration(from: ReplicaId, number: number): void {
-    if (number < this.#membership.number) this.#announce(from);
-    else if (number > this.#membership.number) this.#sendStatus(from);
+  /** Sends our configuration to a peer that is behind, or requests that of a peer that is ahead. */
+  #reconcileConfiguration(from: ReplicaId, peerConfiguration: number): void {
+    if (peerConfiguration < this.#membership.number) this.#announce(from);
+    else if (peerConfiguration > this.#membership.number) this.#sendStatus(from);
   }
 
-  /** A voter must first learn up to the stop, as peers may need its votes. Others skip ahead. */
+  /** Non-voters switch at once. Voters wait to learn the stop, since peers may need their votes. */
   #onAnnounced(from: ReplicaId, next: Membership, nowMs: number): void {
     const context = this.#context;
     if (next.number > this.#membership.number) {
@@ -191,9 +191,9 @@ export class ConfigExchange {
     nowMs: number,
   ): void {
     if (this.#isMember) return;
-    const isKnown = ballot.configuration === this.#membership.number && ballot.proposer > 0;
-    const leader = isKnown ? { id: ballot.proposer, ballot } : undefined;
-    if (isKnown) this.#followTimer.onLeaderKnown();
+    const isLeaderKnown = ballot.configuration === this.#membership.number && ballot.proposer > 0;
+    const leader = isLeaderKnown ? { id: ballot.proposer, ballot } : undefined;
+    if (isLeaderKnown) this.#followTimer.onLeaderKnown();
     this.#context.stepProtocol({ kind: 'decided-hint', from, through, leader }, nowMs);
   }
 
@@ -216,7 +216,7 @@ export class ConfigExchange {
     this.#context.outbox.sendWhenDurable(to, { kind: 'status', number, store, through });
   }
 
-  /** A removed replica that is about to stop hides its store ID, so that it is not added again. */
+  /** A retired replica sends a placeholder store ID, so that the leader cannot add it again. */
   get #storeToSend(): StoreId {
     return this.#isRetired ? anyStore : this.#context.layerContext.store;
   }
@@ -275,7 +275,7 @@ export class ConfigExchange {
     const { layerContext, outbox } = this.#context;
     const isFirstReport = this.#reportedAtMs === -Infinity;
     const peers = this.#peers.statuses(nowMs);
-    const change = this.#broadcastChange() ?? this.#recentLeaderChange(nowMs);
+    const change = this.#broadcastChange() ?? this.#changeReportedByLeader(nowMs);
     this.#isChangeReported = change !== undefined;
     this.#reportedAtMs = nowMs;
     if (view.dispatchedThrough !== this.#reportedThrough || isFirstReport) {
@@ -299,8 +299,8 @@ export class ConfigExchange {
     return change;
   }
 
-  #recentLeaderChange(nowMs: number): ActiveChange | undefined {
-    const last = this.#leaderChange;
+  #changeReportedByLeader(nowMs: number): ActiveChange | undefined {
+    const last = this.#lastChangeStatus;
     if (last === undefined || nowMs - last.atMs >= changeStatusTtlMs) return undefined;
     return last.change.target.number > this.#membership.number ? last.change : undefined;
   }

@@ -3,9 +3,10 @@
  *
  *   configuration 1 … stop │ configuration 2, from the slot after the stop … stop │ …
  *
- * A stop is the log value that ends a configuration and names the next one's members. A voter
- * advances only by reaching the stop or loading a snapshot that includes it, because peers may need
- * its votes to learn what was decided. A non-voter switches as soon as a peer announces the change.
+ * A stop is the log value that ends a configuration and names the next one's members. A voter moves
+ * to the next configuration only by reaching the stop or loading a snapshot that includes it, since
+ * until then peers may need its votes to learn what was decided. A non-voter moves as soon as a
+ * peer announces the change.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -39,7 +40,7 @@ export interface ConfigurationChainOptions {
   readonly membership: Membership;
   readonly restored: RestoredState;
   readonly layerContext: LayerContext;
-  /** See `ChangeEngineOptions`. */
+  /** Whether to automatically re-add a member that returns with a different store ID. */
   readonly renewsLostStores: boolean;
 }
 
@@ -74,7 +75,7 @@ export class ConfigurationChain implements Protocol {
       renewsLostStores,
       view: () => this.#inner.view,
       stepProtocol: (input, nowMs) => this.#stepInner(input, nowMs),
-      adoptConfiguration: (next, nowMs) => this.#start(next, 0, nowMs),
+      adoptConfiguration: (next, nowMs) => this.#startConfiguration(next, 0, nowMs),
     });
   }
 
@@ -112,7 +113,7 @@ export class ConfigurationChain implements Protocol {
         return exchange.onConnection(input.peer, input.up);
       case 'snapshot-installed':
         if (input.membership.number > this.#membership.number) {
-          this.#start(input.membership, input.slot, nowMs);
+          this.#startConfiguration(input.membership, input.slot, nowMs);
         }
         return this.#stepInner(input, nowMs);
       case 'tick':
@@ -164,15 +165,15 @@ export class ConfigurationChain implements Protocol {
       ...(cookie === undefined ? {} : { cookie }),
       ...(initialState === undefined ? {} : { initialState }),
     };
-    this.#start(next, slot, nowMs);
+    this.#startConfiguration(next, slot, nowMs);
     // The leader named in the stop campaigns at once, because nothing is decided without a leader.
-    // If it reaches the stop late, it must not: it would depose any leader elected in the meantime.
+    // If it reaches the stop late, campaigning could depose a leader elected in the meantime.
     const reachedStopPromptly = wasLeader || hasRecentLeader;
     if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
   }
 
-  /** Switches to `next`. The state machine has applied, or will apply, slots to `stateThrough`. */
-  #start(next: Membership, stateThrough: Slot, nowMs: number): void {
+  /** Switches to `next`. The state machine gets, or already has, all slots up to `stateThrough`. */
+  #startConfiguration(next: Membership, stateThrough: Slot, nowMs: number): void {
     const { layerContext, createProtocol } = this.#options;
     const { view } = this.#inner;
     const { executedThrough, firstSlot, promised, dispatchedThrough, isVoter: wasVoter } = view;
@@ -183,14 +184,14 @@ export class ConfigurationChain implements Protocol {
       'chain-2 a voter advances only by its stop or a snapshot that includes it (R2)',
       () => wasVoter,
     );
-    // After a stop, the log holds every slot up to it, but possibly only as votes. The new
-    // configuration discards votes, so record those slots as decided. After a snapshot the log may
-    // hold none of them, so record nothing.
+    // After a stop, the log holds every slot up to the stop, but possibly only as votes. The new
+    // configuration discards votes, so record those slots as decided. After a snapshot install, the
+    // log may hold none of those slots, so do not record them as decided.
     this.#persistConfiguration(next, stateThrough === dispatchedThrough ? dispatchedThrough : 0);
     // Votes for slots after the stop are discarded.
     const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
-    // An existing store may have been rolled back, so a new voter waits for the rollback check.
+    // An existing store may be an outdated copy, so a new voter waits until peers rule that out.
     const isAwaitingAdmission =
       !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
     this.#inner = createProtocol(next, { ...votes, ...slots, isAwaitingAdmission });
@@ -205,7 +206,7 @@ export class ConfigurationChain implements Protocol {
     );
   }
 
-  /** The log writes in order, so `next` is durable before any promise or vote made in it. */
+  /** Log writes are ordered, so `next` is durable before any promise or vote made under `next`. */
   #persistConfiguration(next: Membership, through: Slot): void {
     const decided = through === 0 ? [] : [{ kind: 'decided-through', slot: through } as const];
     const records = [...decided, { kind: 'configuration', membership: next } as const];

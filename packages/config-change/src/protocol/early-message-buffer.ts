@@ -1,7 +1,7 @@
 /**
- * Buffers a leader's first messages of the next configuration, which may overtake the last ones of
- * the current configuration. Dropping them would cost an election timeout. Only 1a messages and
- * heartbeats are buffered, because the leader resends proposals.
+ * Buffers messages from the next configuration's leader that arrive before this replica has entered
+ * that configuration. Dropping them would cost an election timeout. Only 1a messages and heartbeats
+ * are buffered, because the leader resends proposals anyway.
  */
 import { fingerprintOf, type Input, type Membership, memberOf } from '@rsl/core/protocol';
 
@@ -20,7 +20,7 @@ export class EarlyMessageBuffer {
     if (this.#buffered.length > bufferedMax) this.#buffered.shift();
   }
 
-  /** Removes and returns the buffered messages that the members of `membership` sent within it. */
+  /** Returns members' messages for this configuration, and keeps those for later configurations. */
   drain(membership: Membership): readonly Input[] {
     const buffered = this.#buffered;
     if (buffered.length === 0) return [];

@@ -5,8 +5,8 @@ import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
   /**
-   * If a member's on-disk data was lost or rolled back, automatically re-adds it under its new
-   * store ID once it has caught up. Defaults to false, which requires a `change({ renew })` call.
+   * Whether a member whose data was lost or rolled back is re-added under its new store ID once it
+   * has caught up. Defaults to false, in which case the application must call `change({ renew })`.
    */
   readonly renewsLostStores: boolean;
 }

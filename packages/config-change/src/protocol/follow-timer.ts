@@ -1,34 +1,33 @@
 /**
- * Schedules the `follow` messages with which a non-member polls for decided slots, since it gets no
- * heartbeats. They go to every member, so that any future leader already knows of the non-member.
+ * Schedules the `follow` messages that a non-member, which gets no heartbeats, sends to poll for
+ * decided slots. It polls every member, so that any future leader already knows about it.
  */
 import type { Slot } from '@rsl/core/protocol';
 
-/** The poll intervals while idle, and while learning slots. */
 const idleIntervalMs = 1_000;
-const activeIntervalMs = 100;
+const learningIntervalMs = 100;
 
 export class FollowTimer {
   #sentAtMs = -Infinity;
   #sentThrough: Slot = 0;
-  /** A reply to the latest poll named a leader. */
+  /** True if a reply to the latest poll named a leader. */
   #isLeaderKnown = false;
   /** The poll interval while no leader is known. Doubles with each poll. */
-  #backoffMs = activeIntervalMs;
+  #backoffMs = learningIntervalMs;
 
   onLeaderKnown(): void {
     this.#isLeaderKnown = true;
-    this.#backoffMs = activeIntervalMs;
+    this.#backoffMs = learningIntervalMs;
   }
 
-  /** If this returns true, the caller must send `follow`: the timer restarts. */
-  isDue(through: Slot, nowMs: number): boolean {
-    const hasAdvanced = through > this.#sentThrough;
+  /** Restarts the timer and returns true if a poll is due. The caller must then send `follow`. */
+  isDue(learnedThrough: Slot, nowMs: number): boolean {
+    const hasAdvanced = learnedThrough > this.#sentThrough;
     const waitMs = this.#isLeaderKnown ? idleIntervalMs : this.#backoffMs;
-    if (nowMs - this.#sentAtMs < (hasAdvanced ? activeIntervalMs : waitMs)) return false;
+    if (nowMs - this.#sentAtMs < (hasAdvanced ? learningIntervalMs : waitMs)) return false;
     if (!this.#isLeaderKnown) this.#backoffMs = Math.min(idleIntervalMs, 2 * this.#backoffMs);
     this.#sentAtMs = nowMs;
-    this.#sentThrough = through;
+    this.#sentThrough = learnedThrough;
     this.#isLeaderKnown = false;
     return true;
   }

@@ -1,4 +1,4 @@
-/** Samples the leader's decided slot, to measure lag in time: lag in slots would vary with load. */
+/** Measures a replica's lag in time, since lag in slots varies with load. Used by the leader. */
 import type { Slot } from '@rsl/core/protocol';
 
 interface Sample {
@@ -21,7 +21,7 @@ export class LagTracker {
     if (this.#samples.length > samplesMax) this.#samples.shift();
   }
 
-  /** Whether a replica that had slots up to `through` at `atMs` lagged by at most `lagMsMax`. */
+  /** Whether a replica that reported slot `through` at `atMs` was at most `lagMsMax` behind. */
   isCaughtUp(through: Slot, atMs: number, decidedThrough: Slot): boolean {
     if (through >= decidedThrough) return true;
     const baseline = this.#samples.findLast((sample) => sample.atMs <= atMs - lagMsMax);

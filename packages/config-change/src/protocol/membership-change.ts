@@ -26,7 +26,7 @@ const requestTtlMs = 2_000;
 export interface MembershipChangeOptions {
   readonly target: Membership;
   readonly isForced: boolean;
-  /** The leader started the change itself. A requested change preempts it. */
+  /** True if the leader started the change itself. A caller's request preempts such a change. */
   readonly isAutomatic?: boolean;
 }
 
@@ -70,7 +70,7 @@ export class MembershipChange {
     return nowMs - this.#lastRequestedMs > requestTtlMs;
   }
 
-  /** Refuses the change if too many existing voters are down, even if all new ones catch up. */
+  /** Returns a refusal if so many existing voters are down that the target has no quorum up. */
   checkQuorum(context: ChangeContext): Refusal | undefined {
     if (this.isForced) return undefined;
     const { size, voters } = new Quorum(this.target);
@@ -111,7 +111,7 @@ export class MembershipChange {
     return sealStop({ members, cookie, nextLeader: chooseNextLeader(members, context) });
   }
 
-  /** Whether the target's member `id` is not a voter now, or is one under a different store ID. */
+  /** True unless `id` is already a voter with the store ID that the target specifies for it. */
   #isNewVoter(id: ReplicaId, { current }: ChangeContext): boolean {
     return memberOf(current, id, this.#targetStore(id) ?? anyStore)?.role !== 'voter';
   }
@@ -124,7 +124,7 @@ export class MembershipChange {
     return this.#isCaughtUp(id, context);
   }
 
-  /** The peer must have the store ID in the target: with other data, it is a different member. */
+  /** A peer with a store ID other than the target's has other data, so it does not count as up. */
   #isUp(id: ReplicaId, context: ChangeContext): boolean {
     const store = this.#targetStore(id);
     return id === context.self || context.peers.isUp(id, context.nowMs, store);
@@ -146,9 +146,9 @@ export class MembershipChange {
 }
 
 /**
- * The store ID to fill in for the `anyStore` placeholder. Undefined if the peer's store is already
- * a member, or the peer was removed and is shutting down. Also undefined if the peer is down: it
- * could return with a different store, and the member named in the stop would then never appear.
+ * Returns the store ID that replaces the `anyStore` placeholder. Returns undefined if the peer's
+ * store is already a member, or the peer was removed and is shutting down, or the peer is down. A
+ * peer that is down could return with another store, and the stop would name one that is gone.
  */
 function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): string | undefined {
   const store = peers.storeOf(id, nowMs);

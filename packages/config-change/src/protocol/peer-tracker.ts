@@ -6,19 +6,19 @@ import type { PeerStatus } from '../messages.ts';
 export interface PeerState {
   /** Undefined until the peer reports its status. */
   store: StoreId | undefined;
-  /** At `reportedAtMs`, the peer had every slot up to this one. */
+  /** At `reportedAtMs`, the peer had every slot up to and including this one. */
   through: Slot;
   reportedAtMs: number;
   lastContactMs: number;
-  /** The peer has not reported since it disconnected, and may return with a different store. */
+  /** True from a disconnect until the next report: the peer may return with a different store. */
   isStale: boolean;
-  /** When this replica last responded to a frame from another configuration. */
+  /** When this replica last replied to a frame that the peer sent in a different configuration. */
   lastMismatchReplyMs: number;
 }
 
-/** Includes non-members. Beyond this limit, the peer with the oldest contact is evicted. */
+/** The most peers to track, including non-members. The peer silent the longest is evicted first. */
 const peersMax = 256;
-/** The peer timeout is the minimum election timeout, but never less than this. */
+/** A peer times out after `electionTimeoutMsMin` or after this long, whichever is longer. */
 const peerTimeoutMsMin = 1_500;
 /** Rate-limits responses to a peer that sends frames from another configuration. */
 const mismatchReplyIntervalMs = 100;
@@ -76,7 +76,7 @@ export class PeerTracker {
     this.#nonMembers.add(id);
   }
 
-  /** Removes peers that just became members from `nonMembers`: they get heartbeats from now on. */
+  /** Removes new members from `nonMembers`, because they receive heartbeats from now on. */
   onConfigurationStarted({ members }: Membership): void {
     for (const { id, store } of members) {
       if (this.get(id)?.store === store) this.#nonMembers.delete(id);
@@ -95,7 +95,7 @@ export class PeerTracker {
     return this.#peers.get(id);
   }
 
-  /** If `store` is given, the peer must have that ID: with other data, it is a different member. */
+  /** True if the peer was in contact recently and, if `store` is given, reported that store ID. */
   isUp(id: ReplicaId, nowMs: number, store?: StoreId): boolean {
     const peer = this.#peers.get(id);
     if (peer === undefined || (store !== undefined && peer.store !== store)) return false;

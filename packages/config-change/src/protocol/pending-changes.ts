@@ -1,6 +1,6 @@
 /**
- * The `change` calls made on this replica. Each is resent to the current leader until this replica
- * sees the configuration change, so a lost reply is harmless.
+ * Tracks the `change` calls made on this replica. Each request is resent to the current leader
+ * until this replica sees a new configuration start, so a lost reply is harmless.
  */
 import { ensures } from '@rsl/contracts';
 import { type Ballot, type Membership, type ReplicaId, sameBallot } from '@rsl/core/protocol';
@@ -14,7 +14,7 @@ import type {
 } from '../messages.ts';
 import { applyEdit, matchesTarget, isRefusal } from './change-rules.ts';
 
-/** The leader abandons a change that is not requested regularly. */
+/** Requests must be repeated, because the leader abandons a change once they stop arriving. */
 const resendIntervalMs = 500;
 /** The limit on concurrent `change` calls on one replica. */
 export const pendingChangesMax = 64;
@@ -35,16 +35,16 @@ interface PendingChange {
   hasLeaderChanged?: boolean;
 }
 
-/** The configuration that was decided under the target's number, or undefined if it is unknown. */
+/** Returns the configuration that was decided with the number `target.number`, if it is known. */
 function findOutcome(latest: Membership, { base, target }: PendingChange): Membership | undefined {
   if (latest.number === target.number) return latest;
   if (latest.number !== target.number + 1) return undefined;
   const previous = { ...latest, members: latest.previous };
-  // `latest` records the previous members but not their cookie (opaque application data). So if
-  // the members match the target and only the cookie differs, the outcome is unknown.
-  const { cookie: _, ...rest } = target;
+  // `latest` records the previous members but not the previous cookie (opaque application data).
+  // If those members match the target but the cookie in `latest` does not, the outcome is unknown.
+  const { cookie: _, ...withoutCookie } = target;
   const { cookie } = latest;
-  const candidate = cookie === undefined ? rest : { ...rest, cookie };
+  const candidate = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
   const isAmbiguous = cookie !== target.cookie && matchesTarget(previous, candidate, base);
   return isAmbiguous ? undefined : previous;
 }
@@ -73,7 +73,7 @@ export class PendingChanges {
     this.#changes.set(requestId, { ...request, sentMs: -Infinity, lagging: [], isApplied: false });
   }
 
-  /** The requests to send now to the leader of `ballot`. */
+  /** Returns the requests that are due for the leader of `ballot`, and marks them as sent. */
   takeDueRequests(ballot: Ballot, nowMs: number): readonly ChangeMessage[] {
     if (this.#changes.size === 0) return [];
     const due = [...this.#changes.values()].filter((change) => {
@@ -100,7 +100,7 @@ export class PendingChanges {
     if (change === undefined || change.isApplied) return;
     this.#changes.delete(requestId);
     const { hasLeaderChanged, lagging } = change;
-    // An earlier leader may have proposed the change, and a later leader may still get it decided.
+    // A refusal is not final if an earlier leader may have proposed the change: it may be decided.
     if (hasLeaderChanged) this.#notify({ kind: 'unfinished', requestId, lagging });
     else this.#notify({ kind: 'refused', requestId, rule, reason });
   }
@@ -124,7 +124,7 @@ export class PendingChanges {
     }
   }
 
-  /** Ends the calls that have completed or timed out. */
+  /** Ends timed-out calls, and applied ones once no member is still catching up (`waitingFor`). */
   finishCalls(membership: Membership, waitingFor: readonly ReplicaId[], nowMs: number): void {
     for (const { deadlineMs, isApplied, lagging, requestId } of this.#changes.values()) {
       const isTimedOut = nowMs >= deadlineMs;

@@ -1,13 +1,13 @@
 /**
  * Remembers the membership changes that the leader recently refused. A retry that was already in
- * flight must not start the change, because the caller has been informed that nothing changed.
+ * flight must be refused too, because the refusal tells the caller that nothing changed.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '@rsl/core/protocol';
 import type { ChangeMessage } from '../messages.ts';
 import type { Refusal } from './change-rules.ts';
 
-/** Identifies a call, together with the requester's ID. */
+/** These fields and the ID of the requesting replica together identify a `change` call. */
 export type ChangeRequestKey = Pick<ChangeMessage, 'requestId' | 'target'>;
 
 /** Long enough for every retry sent before the refusal to have arrived. */

@@ -1,4 +1,4 @@
-/** Manages the state machine's side of each layer (protocol plug-in), keyed by channel number. */
+/** Runs the half of each layer (protocol plug-in) that works with the state machine. */
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type {
@@ -19,7 +19,7 @@ export interface ApplicationLayersOptions extends Omit<ApplicationLayerContext, 
 export class ApplicationLayers implements SnapshotSource {
   readonly #options: ApplicationLayersOptions;
   readonly #logger: Logger;
-  readonly #layers = new Map<number, ApplicationLayer>();
+  readonly #layers = new Map<number, ApplicationLayer>(); // Keyed by the layer's channel number.
 
   private constructor(options: ApplicationLayersOptions, logger: Logger) {
     this.#options = options;
@@ -47,6 +47,7 @@ export class ApplicationLayers implements SnapshotSource {
     return this.#layers.size === 0;
   }
 
+  /** Starts every layer. A layer that provides snapshots loads its latest one as it starts. */
   async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;

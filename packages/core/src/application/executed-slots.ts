@@ -1,6 +1,6 @@
 /**
- * Retains the most recently executed slots, up to `streamBytesMax` bytes, for the streams through
- * which users follow execution. A slow reader neither blocks the replica nor increases retention.
+ * Retains the most recently executed slots, up to `streamBytesMax` bytes, for `Replica.executed`
+ * streams. A slow reader neither blocks the replica nor makes it retain more slots.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -17,7 +17,7 @@ export interface RetainedSlot {
   readonly slot: Slot;
   /** Replicated time after this slot. */
   readonly timeMs: number;
-  /** The batch, or undefined if none of its commands executed. */
+  /** The batch of commands decided in this slot, or undefined if none of them executed. */
   readonly value: Value | undefined;
   /** The indexes in the batch of the commands that executed, or undefined if all did. */
   readonly positions: Uint32Array | undefined;

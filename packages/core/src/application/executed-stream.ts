@@ -22,25 +22,26 @@ export async function* streamExecutedSlots<C>(
   { clock, decode, from, signal }: StreamOptions<C>,
 ): AsyncGenerator<ExecutedSlot<C>, void, void> {
   const reader = new BatchReader();
-  let next = from;
-  let bytes = 0;
+  let nextSlot = from;
+  let bytesSinceYield = 0;
   for (;;) {
     if (signal?.aborted) throw new AbortedError(signal.reason);
-    const retained = slots.at(next);
+    const retained = slots.at(nextSlot);
     if (retained === undefined) {
       await slots.waitForChange(signal);
-    } else if (bytes >= bytesPerYield) {
-      bytes = 0;
+    } else if (bytesSinceYield >= bytesPerYield) {
+      bytesSinceYield = 0;
       await new Promise<void>((resolve) => clock.defer(resolve));
     } else {
-      requires(() => retained.slot === next, 'stream-1 slots are streamed once, in order');
-      bytes += retainedBytesOf(retained);
-      next += 1;
+      requires(() => retained.slot === nextSlot, 'stream-1 slots are streamed once, in order');
+      bytesSinceYield += retainedBytesOf(retained);
+      nextSlot += 1;
       yield decodeSlot(retained, reader, decode);
     }
   }
 }
 
+/** `positions` lists the indexes of the commands that executed, or is undefined if all did. */
 function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,
   reader: BatchReader,

@@ -1,12 +1,12 @@
 /**
- * The format of a snapshot image, which is all replicated state after one slot, serialized. Every
- * replica produces the same bytes for a slot if the state machine does. Fields are little-endian.
+ * The format of a snapshot image: the serialized replicated state as of one slot. All replicas
+ * produce identical images if the state machine saves identical bytes. Fields are little-endian.
  *
  *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
- *    8  header: u8 format (1); u64 slot; u64 replicated time in ms; the highest ballot of an
+ *    8  header: u8 format (1); u64 slot; u64 replicated time in ms; the highest ballot of any
  *       executed batch (u32 configuration, u32 round, u16 proposer); the client session table
- *       then the bytes saved by the state machine
+ *    …  body: the bytes saved by the state machine
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { crc32 } from '../codec/checksum.ts';
@@ -42,8 +42,7 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
   const header = out.peek().subarray(prefixBytes);
   out.patch32(0, header.length);
   out.patch32(4, crc32(header));
-  // No copy is needed, since the writer is not used again.
-  return out.peek();
+  return out.peek(); // No copy is needed, since the writer is not used again.
 }
 
 /** Splits an image into header and body. A bad header throws FrameError before the body is read. */
@@ -107,8 +106,8 @@ export class ImageReader {
 }
 
 /**
- * Converts a snapshot image so that a new group can be bootstrapped from it. Only the ballot is
- * reset, because ballots restart in a new group; equal inputs therefore give equal outputs.
+ * Converts a snapshot image so that a new group can be bootstrapped from it. The ballot is reset,
+ * because ballots restart in a new group. Nothing else changes, so the conversion is deterministic.
  * Throws FrameError if the input is not a valid image.
  */
 export async function* toInitialStateImage(

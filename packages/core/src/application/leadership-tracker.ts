@@ -7,7 +7,7 @@ import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../paxos/ba
 
 const hex = (value: number, digits: number): string => value.toString(16).padStart(digits, '0');
 
-/** Tokens have a fixed width, so they sort in ballot order as strings. */
+/** Formats a ballot as a fencing token. The fixed width makes string order match ballot order. */
 export const fencingTokenOf = ({ configuration, round, proposer }: Ballot): string =>
   `${hex(configuration, 8)}${hex(round, 8)}${hex(proposer, 4)}`;
 
@@ -38,7 +38,7 @@ export class LeadershipTracker implements LeadershipListener {
     this.#emit('leading', this.#current);
   }
 
-  /** Called once the leader has executed every slot inherited from earlier leaders. */
+  /** Emits `recovered`: this leader has executed every slot inherited from earlier leaders. */
   recover(ballot: Ballot): void {
     const current = this.#current;
     requires(
@@ -48,7 +48,7 @@ export class LeadershipTracker implements LeadershipListener {
     if (current !== undefined) this.#emit('recovered', current);
   }
 
-  /** Aborts the signal synchronously, so code that checks it stops before any event is emitted. */
+  /** Ends the leadership. The signal aborts synchronously, before any event reports the change. */
   end(): void {
     const controller = this.#controller;
     this.#current = undefined;

@@ -1,4 +1,4 @@
-/** Runs the state machine and serves callers. Its counterpart, the engine, runs the protocol. */
+/** Runs the state machine and serves callers, while the engine runs the protocol. */
 import { requires } from '@rsl/contracts';
 import type { CallOptions, CommandList, ResultListener } from '../api.ts';
 import { ClosedError, type RslError, StorageError } from '../errors/errors.ts';
@@ -75,7 +75,7 @@ export class LocalApplication implements Application, ProposalSink {
     return { commands: this.#proposals.pendingCount, bytes: this.#proposals.pendingBytes };
   }
 
-  /** True while a snapshot is being loaded or awaited. No slot may be executed meanwhile. */
+  /** True while the replica loads a snapshot or waits for one. No slot may execute meanwhile. */
   get isLoading(): boolean {
     return this.state.isLoading;
   }
@@ -118,11 +118,11 @@ export class LocalApplication implements Application, ProposalSink {
     return promise;
   }
 
-  /** Waits until the local state machine has executed `slot`. Needs no leader. */
+  /** Waits until the local state machine has executed `slot`. This works without a leader. */
   async barrierAtLeast(slot: Slot, deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const { executedThrough } = this.#runner;
-    // A partly loaded snapshot must not be read, and no later slot is reached until it has loaded.
+    // A partly loaded state must not be read. Waiting for a later slot also waits for the load.
     const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
     if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
@@ -154,7 +154,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#layers?.handleRequest(channel, request);
   }
 
-  /** The snapshot may cover slots that reads are waiting for. */
+  /** Resolves the reads that were waiting for slots that the snapshot covers. */
   onSnapshotInstalled(slot: Slot): void {
     requires(
       () => this.#runner.executedThrough >= slot,
@@ -176,7 +176,7 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#barriers.expire(nowMs);
   }
 
-  /** Nothing to do: on a single thread, events are not buffered here. */
+  /** Does nothing, because events are buffered only when the engine runs on a worker thread. */
   onTurnEnd(): void {}
 
   close(failure: RslError | undefined): void {

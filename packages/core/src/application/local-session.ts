@@ -12,14 +12,14 @@ const { sessionWindowMax } = sessionLimits;
 
 export class LocalSession<C, R> implements Session<C, R> {
   readonly id: SessionId;
-  readonly #ref: SessionRef;
+  readonly #session: SessionRef;
   readonly #api: ProposalApi<C, R>;
   readonly #relay: SessionRelay;
   readonly #clock: Clock;
   readonly #controller = new AbortController();
   readonly #stopTicks: () => void;
   readonly #ttlMs: number;
-  /** Sequence numbers above `#ref.acknowledged` whose commands have finished out of order. */
+  /** Sequence numbers above `#session.acknowledged` whose commands have finished out of order. */
   readonly #finished = new Set<number>();
   #nextSequence = 1;
   #lastUsedMs: number;
@@ -33,7 +33,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     clock: Clock,
   ) {
     this.id = id;
-    this.#ref = { ...(parseSessionId(id) as SessionKey), acknowledged: 0 };
+    this.#session = { ...(parseSessionId(id) as SessionKey), acknowledged: 0 };
     this.#api = api;
     this.#relay = relay;
     this.#clock = clock;
@@ -50,7 +50,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     let sequence = 0;
     const reserve = (): SessionTag => {
       sequence = this.#reserve(1);
-      return { session: this.#ref, firstSessionSequence: sequence };
+      return { session: this.#session, firstSessionSequence: sequence };
     };
     try {
       return await this.#api.propose(command, options, reserve);
@@ -80,7 +80,7 @@ export class LocalSession<C, R> implements Session<C, R> {
       },
     };
     try {
-      const tag = { session: this.#ref, firstSessionSequence };
+      const tag = { session: this.#session, firstSessionSequence };
       this.#api.proposeMany(commands, listener, options, tag);
     } catch (error) {
       for (let i = 0; i < commands.length; i += 1) this.#finish(firstSessionSequence + i);
@@ -117,7 +117,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   #reserve(count: number): number {
     if (this.ended.aborted) throw new SessionExpiredError('the session has ended; open a new one');
     const first = this.#nextSequence;
-    if (first + count - 1 - this.#ref.acknowledged > sessionWindowMax) {
+    if (first + count - 1 - this.#session.acknowledged > sessionWindowMax) {
       const reason = `too many pending session commands (sessionWindowMax = ${sessionWindowMax})`;
       throw new OverloadedError('sessionWindowMax', `${reason}; retry with backoff`);
     }
@@ -129,9 +129,9 @@ export class LocalSession<C, R> implements Session<C, R> {
   /** The caller has this command's outcome and will not resend it, so it can be acknowledged. */
   #finish(sequence: number): void {
     this.#finished.add(sequence);
-    while (this.#finished.delete(this.#ref.acknowledged + 1)) this.#ref.acknowledged += 1;
+    while (this.#finished.delete(this.#session.acknowledged + 1)) this.#session.acknowledged += 1;
     ensures(
-      () => this.#ref.acknowledged < this.#nextSequence,
+      () => this.#session.acknowledged < this.#nextSequence,
       'local-session-1 only proposed sequences are acknowledged (P9)',
     );
   }
@@ -143,7 +143,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   #onTick(): void {
     if (this.#clock.nowMs() - this.#lastUsedMs < this.#ttlMs / 3) return;
     this.#lastUsedMs = this.#clock.nowMs();
-    const { acknowledged } = this.#ref;
+    const { acknowledged } = this.#session;
     const timeoutMs = this.#ttlMs;
     this.#relay
       .keepAlive(this.id, acknowledged, { timeoutMs })

@@ -21,7 +21,7 @@ export class OfflineState {
     this.state = new LocalReplicatedState(runner, machine);
   }
 
-  /** Starts before slot 1. `skip` must list the slots that the replicas were configured to skip. */
+  /** Opens the state before slot 1. `skip` must match the `skip` option of the replicas. */
   static async open(
     machine: StateMachine,
     skip: ReadonlySet<Slot> = new Set(),

@@ -1,7 +1,7 @@
 /**
  * Tracks read barriers: calls that wait until the local state is recent enough to read.
  * Linearizable reads that arrive in one pass of the event loop share a single request to the
- * protocol (a `ReadId`). A read that names a minimum slot waits only for local execution.
+ * protocol (a `ReadId`). A read with a minimum slot only waits until that slot executes locally.
  */
 import {
   AbortedError,
@@ -31,8 +31,8 @@ export class ReadBarriers {
   readonly #limits: Limits;
   #queued: Waiter[] = [];
   readonly #inFlight = new Map<ReadId, Waiter[]>();
-  readonly #bySlot = new Map<Slot, Set<Waiter>>();
-  #lastRead: ReadId = 0;
+  readonly #waitersBySlot = new Map<Slot, Set<Waiter>>();
+  #lastReadId: ReadId = 0;
   #waiterCount = 0;
   #nextDeadlineMs = Infinity;
 
@@ -45,7 +45,7 @@ export class ReadBarriers {
   }
 
   get awaitedSlotCount(): number {
-    return this.#bySlot.size;
+    return this.#waitersBySlot.size;
   }
 
   /** Waits until a linearizable read is allowed. */
@@ -53,21 +53,21 @@ export class ReadBarriers {
     return this.#wait(undefined, deadlineMs, signal, (waiter) => this.#queued.push(waiter));
   }
 
-  /** `slot` must not have executed yet. */
+  /** Waits until `slot` has executed on this replica. It must not have executed yet. */
   waitForSlot(slot: Slot, deadlineMs: number, signal: AbortSignal | undefined): Promise<Slot> {
     return this.#wait(slot, deadlineMs, signal, (waiter) => {
-      const waiters = this.#bySlot.get(slot) ?? new Set();
-      this.#bySlot.set(slot, waiters.add(waiter));
+      const waiters = this.#waitersBySlot.get(slot) ?? new Set();
+      this.#waitersBySlot.set(slot, waiters.add(waiter));
     });
   }
 
-  /** Groups the waiters added since the last call into one read. Undefined if there are none. */
+  /** Groups the queued waiters into one read request. Returns its ID, or undefined if none wait. */
   takeRead(): ReadId | undefined {
     if (this.#queued.length === 0) return undefined;
-    this.#lastRead += 1;
-    this.#inFlight.set(this.#lastRead, this.#queued);
+    this.#lastReadId += 1;
+    this.#inFlight.set(this.#lastReadId, this.#queued);
     this.#queued = [];
-    return this.#lastRead;
+    return this.#lastReadId;
   }
 
   onReadReady(read: ReadId, slot: Slot): void {
@@ -78,17 +78,17 @@ export class ReadBarriers {
 
   /** Must be called for every slot, in order. */
   onExecuted(slot: Slot): void {
-    for (const waiter of this.#bySlot.get(slot) ?? []) this.#resolve(waiter, slot);
+    for (const waiter of this.#waitersBySlot.get(slot) ?? []) this.#resolve(waiter, slot);
   }
 
   /** Resolves the waiters for all slots up to `slot`, after a snapshot was installed. */
   resolveThrough(slot: Slot): void {
-    for (const [awaited, waiters] of this.#bySlot) {
+    for (const [awaited, waiters] of this.#waitersBySlot) {
       if (awaited <= slot) for (const waiter of waiters) this.#resolve(waiter, slot);
     }
   }
 
-  /** Fails waiters that are past their deadline. Returns the reads that have no waiters left. */
+  /** Fails overdue waiters. Returns the read requests that had no waiters left before this call. */
   expire(nowMs: number): readonly ReadId[] {
     const abandoned: ReadId[] = [];
     for (const [read, waiters] of this.#inFlight) {
@@ -162,16 +162,16 @@ export class ReadBarriers {
     if (waiter.atLeast !== undefined) this.#removeFromSlot(waiter.atLeast, waiter);
   }
 
-  /** Removes a settled waiter right away, because its slot may be far in the future. */
+  /** Removes a settled waiter now rather than when its slot executes, which may take very long. */
   #removeFromSlot(slot: Slot, waiter: Waiter): void {
-    const waiters = this.#bySlot.get(slot);
+    const waiters = this.#waitersBySlot.get(slot);
     waiters?.delete(waiter);
-    if (waiters?.size === 0) this.#bySlot.delete(slot);
+    if (waiters?.size === 0) this.#waitersBySlot.delete(slot);
   }
 
   *#all(): Iterable<Waiter> {
     for (const waiters of this.#inFlight.values()) yield* waiters;
-    for (const waiters of this.#bySlot.values()) yield* waiters;
+    for (const waiters of this.#waitersBySlot.values()) yield* waiters;
     yield* this.#queued;
   }
 }

@@ -1,4 +1,4 @@
-/** Saves and loads images: serialized snapshots of the state machine, sessions, time and ballot. */
+/** Saves and loads images. An image serializes the state machine, sessions, time and ballot. */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -19,7 +19,7 @@ export class LocalReplicatedState implements ReplicatedState {
     this.#machine = machine;
   }
 
-  /** While true, the state machine is invalid: it must not be read or execute commands. */
+  /** While true, the state machine is invalid and must not serve reads or execute commands. */
   get isLoading(): boolean {
     return this.#isLoading || this.#runner.isAwaitingSnapshot;
   }
@@ -36,7 +36,7 @@ export class LocalReplicatedState implements ReplicatedState {
     return !this.isLoading && !this.#runner.isMachineAhead;
   }
 
-  /** True if no session result is missing, so other replicas would save the same bytes. */
+  /** True if no session is missing a cached result, so other replicas would save the same bytes. */
   get isComparable(): boolean {
     return this.#runner.sessions.hasAllResults;
   }

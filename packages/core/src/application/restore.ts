@@ -13,8 +13,8 @@ const replayBytesMax = 1024 * 1024;
 /** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
 export interface SnapshotSource {
   /**
-   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if there is a gap between it
-   * and `firstSlot`, where the log starts, and a newer snapshot will be fetched from a peer.
+   * Loads the newest snapshot, if any. Resolves to `awaiting-snapshot` if slots are missing before
+   * `firstSlot` (the start of the log) and the layer will fetch a newer snapshot from a peer.
    */
   loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   onExecuted(slot: Slot, value: Value): void;
@@ -35,8 +35,8 @@ export async function openStateMachine(
   if (snapshots !== undefined) {
     runner.begin(0, appliedThrough);
     const result = await snapshots.loadLatest(firstSlot);
-    // `appliedThrough` cannot fill a gap: a state machine that persists its own state does not
-    // store the sessions, replicated time or ballot.
+    // Check for a gap even if the state machine has persisted its state through `appliedThrough`:
+    // that state does not include the sessions, the replicated time or the ballot.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;
     if (result !== 'awaiting-snapshot') throw new LogTruncatedError(executedThrough + 1, firstSlot);

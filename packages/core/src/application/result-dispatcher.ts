@@ -15,12 +15,12 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
-  /** True if the `skip` option lists any slot. A duplicate's original may then never have run. */
-  readonly #hasSkips: boolean;
+  /** True if any slot is configured to be skipped, so a duplicate may not have executed before. */
+  readonly #hasSkippedSlots: boolean;
   readonly #reader: BatchReader;
   readonly #plan: SlotPlan;
   readonly #proposals: ProposalQueue;
-  /** For each command in the batch, its sequence number in `#proposals`, or 0 if not local. */
+  /** For each command, its sequence number in `#proposals`, or 0 if no local caller awaits it. */
   #sequences = new Float64Array(16);
   #hasLocalCommands = false;
   resultCount = 0;
@@ -30,9 +30,9 @@ export class ResultDispatcher implements BatchResults {
     reader: BatchReader,
     plan: SlotPlan,
     proposals: ProposalQueue,
-    hasSkips = false,
+    hasSkippedSlots = false,
   ) {
-    this.#hasSkips = hasSkips;
+    this.#hasSkippedSlots = hasSkippedSlots;
     this.#self = self;
     this.#reader = reader;
     this.#plan = plan;
@@ -56,7 +56,7 @@ export class ResultDispatcher implements BatchResults {
     if (i < this.#plan.count && this.isWanted(i)) this.#plan.storeResult(i, result);
   }
 
-  /** `skipError` is set if the slot was skipped, and fails each command with no other outcome. */
+  /** Settles local proposals. In a skipped slot, those without an outcome get `skipError`. */
   dispatch(skipError?: RslError): void {
     if (!this.#hasLocalCommands) return;
     this.#hasLocalCommands = false;
@@ -74,7 +74,7 @@ export class ResultDispatcher implements BatchResults {
   #settle(sequence: number, outcome: CommandOutcome | RslError | undefined): void {
     if (outcome === undefined) return;
     if (outcome instanceof RslError) this.#proposals.reject(sequence, outcome);
-    else if (outcome === 'gone' && this.#hasSkips)
+    else if (outcome === 'gone' && this.#hasSkippedSlots)
       this.#proposals.reject(sequence, maybeSkippedError());
     else if (typeof outcome === 'string') this.#proposals.reject(sequence, rejectionError(outcome));
     else this.#proposals.resolve(sequence, outcome);
@@ -84,7 +84,7 @@ export class ResultDispatcher implements BatchResults {
     return this.#hasLocalCommands && (this.#sequences[position] as number) > 0;
   }
 
-  /** Finds the command segments (runs of commands) proposed here since the last restart. */
+  /** Fills `#sequences` for the commands that this replica proposed since it last started. */
   #findLocalCommands(): void {
     const { count, segments } = this.#reader;
     const { epoch } = this.#proposals;

@@ -1,6 +1,6 @@
-/** Streams a snapshot being saved: this library's header, then the state machine's chunks. */
+/** Streams an image (a snapshot's bytes): the library's header, then the state machine's data. */
 
-/** The maximum size of a yielded piece. Larger chunks from the state machine are sliced. */
+/** The size limit of a yielded chunk. Larger chunks from the state machine are split. */
 export const imageChunkBytes = 256 * 1024;
 
 type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
@@ -9,15 +9,15 @@ type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
 export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
   #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
-  #remaining: Uint8Array;
+  #remainingBytes: Uint8Array;
   #isDone = false;
 
-  constructor(header: Uint8Array, saved: Iterable<Uint8Array> | AsyncIterable<Uint8Array>) {
-    this.#remaining = header;
+  constructor(header: Uint8Array, chunks: Iterable<Uint8Array> | AsyncIterable<Uint8Array>) {
+    this.#remainingBytes = header;
     this.#chunks =
-      Symbol.asyncIterator in saved ? saved[Symbol.asyncIterator]() : saved[Symbol.iterator]();
-    // The body of a generator does not run until the first `next()`. Call it now, before another
-    // slot executes, or the generator would capture a later state than the header describes.
+      Symbol.asyncIterator in chunks ? chunks[Symbol.asyncIterator]() : chunks[Symbol.iterator]();
+    // A generator's body does not run until the first `next()`, so call `next()` before another
+    // slot executes. Otherwise the generator would capture a later state than the header describes.
     this.#firstChunk = this.#nextChunk();
     // A failure surfaces later, in `next` or `return`. Prevent an unhandled rejection until then.
     this.#firstChunk?.catch(() => {});
@@ -28,21 +28,21 @@ export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, 
   }
 
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
-    while (this.#remaining.length === 0) {
+    while (this.#remainingBytes.length === 0) {
       if (this.#isDone) return doneResult;
       const { done, value } = await (this.#takeFirstChunk() ?? this.#chunks.next());
       if (done === true) this.#isDone = true;
-      else this.#remaining = value;
+      else this.#remainingBytes = value;
     }
-    const value = this.#remaining.subarray(0, imageChunkBytes);
-    this.#remaining = this.#remaining.subarray(value.length);
+    const value = this.#remainingBytes.subarray(0, imageChunkBytes);
+    this.#remainingBytes = this.#remainingBytes.subarray(value.length);
     return { done: false, value };
   }
 
   async return(): Promise<IteratorResult<Uint8Array, undefined>> {
     const wasDone = this.#isDone;
     this.#isDone = true;
-    this.#remaining = noBytes;
+    this.#remainingBytes = noBytes;
     if (wasDone) return doneResult;
     const first = this.#takeFirstChunk();
     const hasMore = first === undefined || (await first).done !== true;

@@ -83,8 +83,8 @@ export class LocalSessionRelay implements SessionRelay {
 }
 
 /**
- * An undecodable command in the log would crash every replica, again after each restart. Reject it
- * before proposing: during execution, replicas of different versions could disagree about it.
+ * An undecodable command in the log would crash every replica on every start. The check precedes
+ * the proposal, because a check at execution could give different answers on different versions.
  */
 function checkDecodable(commands: CommandList, codec: Decoder): void {
   if (codec.decodeCommand === undefined) return;

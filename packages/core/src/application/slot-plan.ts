@@ -15,8 +15,8 @@ import type { SessionId } from '../sessions/session-key.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 
 /**
- * Why a command was not executed, which is the same on every replica. `gone`: a duplicate whose
- * result was discarded. `expired`, `window-full`: its session ended or retains too many results.
+ * Why a command was not executed; all replicas agree on it. `gone`: it is a duplicate whose result
+ * was discarded. `expired`: its session ended. `window-full`: its session has too many results.
  */
 export type RejectionReason = 'expired' | 'gone' | 'window-full' | 'too-many-sessions';
 export type CommandOutcome = Uint8Array | RejectionReason;
@@ -45,8 +45,8 @@ export class SlotPlan implements Batch {
   #hasResult = new Uint8Array(16);
   /** Session commands that execute or are duplicates. Usually a whole segment is one run. */
   #runs: Run[] = [];
-  /** For each position, its index in `#runs` plus one, or 0 if it is in no run. */
-  #runOf = new Uint32Array(16);
+  /** For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. */
+  #runNumbers = new Uint32Array(16);
   /** True if the slot involves no sessions, so every command executes. */
   #isPlain = true;
   /** Sessions closed in this slot, in order. */
@@ -94,7 +94,7 @@ export class SlotPlan implements Batch {
 
   // ---- before execution
 
-  /** Plans the batch that is open in the reader, and applies its session control commands. */
+  /** Plans the batch that the reader has open, and applies the batch's session control commands. */
   begin(slot: Slot, timeMs: number, live: boolean): void {
     this.slot = slot;
     this.timeMs = timeMs;
@@ -116,10 +116,10 @@ export class SlotPlan implements Batch {
     this.#outcomes.clear();
     this.#includedCount = 0;
     this.#runs = [];
-    this.#runOf.fill(0, 0, count);
+    this.#runNumbers.fill(0, 0, count);
     this.#hasResult.fill(0, 0, count);
     if (this.#included.length >= count) return;
-    this.#runOf = new Uint32Array(2 * count);
+    this.#runNumbers = new Uint32Array(2 * count);
     this.#hasResult = new Uint8Array(2 * count);
     this.#included = new Uint32Array(2 * count);
   }
@@ -146,7 +146,7 @@ export class SlotPlan implements Batch {
     }
   }
 
-  /** Returns the number of commands that it planned. */
+  /** Plans the next run, or rejects one command. Returns the number of commands consumed. */
   #planRun(session: SessionState, sequence: number, position: number, countMax: number): number {
     const status = session.statusOf(sequence);
     if (status === 'gone' || status === 'refused') {
@@ -156,13 +156,13 @@ export class SlotPlan implements Batch {
     const isNew = status === 'new';
     const count = isNew ? session.begin(sequence, countMax) : 1;
     this.#runs.push({ session, sequence, position, count, isDuplicate: !isNew });
-    this.#runOf.fill(this.#runs.length, position, position + count);
+    this.#runNumbers.fill(this.#runs.length, position, position + count);
     if (isNew) this.#include(position, count);
     return count;
   }
 
   #runAt(position: number): Run | undefined {
-    const runNumber = this.#runOf[position] as number;
+    const runNumber = this.#runNumbers[position] as number;
     return runNumber === 0 ? undefined : this.#runs[runNumber - 1];
   }
 
@@ -196,7 +196,7 @@ export class SlotPlan implements Batch {
 
   /** True if a session retains the result of command `i`. */
   isResultRetained(i: number): boolean {
-    return !this.#isPlain && this.#runOf[this.positionOf(i)] !== 0;
+    return !this.#isPlain && this.#runNumbers[this.positionOf(i)] !== 0;
   }
 
   storeResult(i: number, result: Uint8Array): void {
@@ -209,10 +209,10 @@ export class SlotPlan implements Batch {
   finish(hasResults: boolean): void {
     for (const run of this.#runs) if (!run.isDuplicate) this.#retainResults(run, hasResults);
     for (const run of this.#runs)
-      if (run.isDuplicate) this.#outcomes.set(run.position, this.#resultOf(run));
+      if (run.isDuplicate) this.#outcomes.set(run.position, this.#outcomeOfDuplicate(run));
   }
 
-  /** Results share buffers, because one object per result would be expensive. */
+  /** Packs the results into shared buffers, because one object per result would be expensive. */
   #retainResults({ count, position, sequence, session }: Run, hasResults: boolean): void {
     if (!this.#sessions.isOpen(session)) return;
     if (!hasResults) {
@@ -236,10 +236,10 @@ export class SlotPlan implements Batch {
     return this.#outcomes.get(position);
   }
 
-  #resultOf({ sequence, session }: Run): CommandOutcome {
+  #outcomeOfDuplicate({ sequence, session }: Run): CommandOutcome {
     const retained = session.resultOf(sequence);
     if (retained !== undefined) return retained;
-    // The original ran in this same slot, but the session has since dropped its result.
+    // The session has dropped the result, so copy it from the original command in this same slot.
     const isOriginal = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
     const run = this.#runs.find(isOriginal) as Run;

@@ -1,4 +1,4 @@
-/** Executes decided slots on the state machine and tracks the rest of the replicated state. */
+/** Executes decided slots on the state machine, and tracks replicated time and client sessions. */
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
 import { RslError, SlotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
@@ -30,7 +30,7 @@ export class StateMachineRunner {
   readonly #proposals: ProposalQueue;
   readonly sessions = new SessionTable();
   readonly executedSlots: ExecutedSlots;
-  readonly #skip: ReadonlySet<Slot>;
+  readonly #slotsToSkip: ReadonlySet<Slot>;
   /** The state machine's own durable state already includes the slots up to this one. */
   #appliedThrough: Slot = 0;
   #isAwaitingSnapshot = false;
@@ -39,7 +39,7 @@ export class StateMachineRunner {
   executedThrough: Slot = 0;
   /** Replicated time: the highest timestamp of any executed batch. */
   timeMs = 0;
-  /** The highest ballot whose leader created a batch that has executed. */
+  /** The highest ballot of any executed batch. Each batch carries its leader's ballot. */
   highestBatchBallot: Ballot = zeroBallot;
   commandsExecuted = 0;
   /** Batches ignored because they came from a superseded leader; see `execute`. */
@@ -59,7 +59,7 @@ export class StateMachineRunner {
     this.#proposals = proposals;
     const hasSkips = skip.size > 0;
     this.#dispatcher = new ResultDispatcher(self, this.#reader, this.#plan, proposals, hasSkips);
-    this.#skip = skip;
+    this.#slotsToSkip = skip;
     this.executedSlots = new ExecutedSlots(limits);
   }
 
@@ -86,7 +86,7 @@ export class StateMachineRunner {
     return this.#isAwaitingSnapshot;
   }
 
-  /** True if the state machine has applied slots that the runner has not reached yet. */
+  /** True if the state machine's own durable state includes slots after `executedThrough`. */
   get isMachineAhead(): boolean {
     return this.#appliedThrough > this.executedThrough;
   }
@@ -139,7 +139,7 @@ export class StateMachineRunner {
     );
     const live = isNew && slot > this.#replayThrough;
     const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
-    const isSkipped = this.#skip.has(slot);
+    const isSkipped = this.#slotsToSkip.has(slot);
     let isUsableBatch = false;
     try {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
@@ -150,7 +150,7 @@ export class StateMachineRunner {
         : new StateMachineFailedError(slot, error);
     }
     this.executedThrough = slot;
-    this.#retain(slot, isUsableBatch && !isSkipped ? value : undefined);
+    this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(() => this.timeMs >= before.timeMs, 'executed-2 replicated time never decreases (P10)');
     ensures(
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
@@ -159,8 +159,8 @@ export class StateMachineRunner {
     if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
   }
 
-  /** Records the slot for streams, which see only the commands that actually executed. */
-  #retain(slot: Slot, batch: Value | undefined): void {
+  /** Records the slot for command streams, which deliver only commands that actually executed. */
+  #recordExecuted(slot: Slot, batch: Value | undefined): void {
     const { timeMs } = this;
     const plan = this.#plan;
     const commands =
@@ -205,11 +205,11 @@ export class StateMachineRunner {
     }
     plan.finish(true);
     this.commandsExecuted += plan.count;
-    this.#notifyEnded(plan.closedSessions);
-    this.#notifyEnded(this.sessions.expire());
+    this.#notifySessionsEnded(plan.closedSessions);
+    this.#notifySessionsEnded(this.sessions.expire());
   }
 
-  #notifyEnded(sessions: readonly SessionState[]): void {
+  #notifySessionsEnded(sessions: readonly SessionState[]): void {
     const { live, slot, timeMs } = this.#plan;
     for (const { id } of sessions) this.#machine.sessionEnded?.(id, { slot, timeMs, live });
   }

@@ -5,8 +5,8 @@
 import type { ClientTimings } from './client-options.ts';
 
 /**
- * A connection that lasts this many cooldowns resets the backoff. With a factor of 1, a client that
- * two replicas keep redirecting to each other would reset it every time.
+ * The backoff resets once a connection has lasted this many times the previous cooldown. With a
+ * factor of 1, it would reset every time that two replicas redirect the client to each other.
  */
 const resetFactor = 4;
 

@@ -21,7 +21,6 @@ export const clientProtocolVersion = 1;
 export interface Hello {
   readonly kind: 'hello';
   readonly version: number;
-  /** The group's name. */
   readonly group: string;
 }
 
@@ -34,6 +33,7 @@ export interface LeaderHint {
 export interface Welcome {
   readonly kind: 'welcome';
   readonly replica: number;
+  /** The leader's client address, as in `LeaderHint`. */
   readonly leader: string;
   readonly commandBytesMax: number;
 }
@@ -57,7 +57,7 @@ export interface ClientResults {
   readonly segment: Uint8Array;
 }
 
-/** One command failed. `slot` and `offset` identify its session by where it was opened. */
+/** One command failed. Its session is identified by the `slot` and `offset` that opened it. */
 export interface CommandFailed {
   readonly kind: 'failed';
   readonly slot: number;
@@ -72,13 +72,13 @@ export interface WireError {
   readonly message: string;
 }
 
-/** Any request other than a command. The reply repeats its `number`. `body` is sent as JSON. */
+/** Any request other than a command. The reply carries the same `number`. `body` is JSON. */
 export interface ClientRequest {
   readonly kind: 'request';
   readonly number: number;
   readonly timeoutMs: number;
   readonly body: RequestBody;
-  /** The encoded query, or for `queries` a batch of them; see query-batch.ts. */
+  /** The encoded query, or a batch of queries if `body.what` is 'queries' (see query-batch.ts). */
   readonly bytes: Uint8Array;
 }
 

@@ -14,14 +14,14 @@ const MiB = 1024 * KiB;
 
 /** The default limits of a client. */
 export const defaultClientLimits = {
-  /** Finished commands count until all older ones have finished. At most `sessionWindowMax`. */
+  /** At most `sessionWindowMax`. A finished command counts until all older ones have finished. */
   pendingCommandsMax: sessionLimits.sessionWindowMax as number,
   pendingBytesMax: 16 * MiB,
   /** The size of one encoded command. The connected replica's limit applies if it is lower. */
   commandBytesMax: 1 * MiB,
   /** Queries and other requests that await a response. */
   pendingRequestsMax: 1_024,
-  /** The commands in one frame, by number and by size. A single command may exceed the size. */
+  /** The number and total size of the commands in one frame. A single command may be larger. */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
 } as const;
@@ -48,7 +48,7 @@ export const defaultClientTimings = {
   responseTimeoutMsMax: 8_000,
   /**
    * After disconnecting from an address, the client ignores redirects to it for this long. The
-   * cooldown doubles each time, up to the maximum. Staying connected for four cooldowns resets it.
+   * cooldown doubles each time, up to the maximum. It resets if a connection lasts 4 times as long.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,
@@ -65,14 +65,14 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
   /**
-   * With `leader`, the default, the client moves to whichever replica leads. With `any` it stays on
-   * the first replica that accepts it, and that replica forwards commands to the leader. Use `any`
-   * to spread `local` and `atLeast` queries across the replicas.
+   * With `leader`, the default, the client connects to the current leader. With `any`, it stays
+   * with the first replica that accepts the connection, which forwards commands to the leader. Use
+   * `any` to spread `local` and `atLeast` queries across the replicas.
    */
   readonly connectTo?: 'leader' | 'any';
   /** The state machine's codec, such as `typed(…).codec`. Defaults to raw bytes. */
   readonly codec?: CommandCodec<C, R>;
-  /** The session expires after this long unused: 1,000 to 86,400,000 ms. Defaults to 30,000. */
+  /** How long an unused session lasts: 1,000 to 86,400,000 ms. Defaults to 30,000. */
   readonly sessionTtlMs?: number;
   readonly limits?: Partial<ClientLimits>;
   readonly timings?: Partial<ClientTimings>;
@@ -85,8 +85,8 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
 /** Options for `Client.query` and `Client.queryMany`. */
 export interface QueryOptions extends CallOptions {
   /**
-   * Defaults to `linearizable`. The other levels refer to the connected replica. An `atLeast` query
-   * fails with RSL_SLOT_NOT_REACHED if that replica does not reach the slot before the timeout.
+   * Defaults to `linearizable`. The other levels read the state of the connected replica. An
+   * `atLeast` query fails with RSL_SLOT_NOT_REACHED if its slot is not reached by the timeout.
    */
   readonly level?: ReadLevel;
 }

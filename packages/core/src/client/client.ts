@@ -23,13 +23,13 @@ import { sendQueryBatch } from './query-batch.ts';
 /** A connection to a group. Call its methods only from the thread that created it. */
 export interface Client<C = Uint8Array, R = Uint8Array> {
   /**
-   * Executes a command once and resolves with its result. The client resends the command within its
-   * session until the timeout, across leader changes and reconnects. Rejects with
+   * Executes a command once and resolves with its result. The client resends the command across
+   * leader changes and reconnects, and its session prevents duplicates. Rejects with
    * RSL_OUTCOME_UNKNOWN on a timeout after the command was sent, RSL_SESSION_EXPIRED if the session
-   * ends first, or RSL_OVERLOADED beyond `pendingCommandsMax` pending commands.
+   * ends first, or RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`).
    */
   propose(command: C, options?: CallOptions): Promise<R>;
-  /** Proposes many encoded commands without a promise for each. If it throws, none is accepted. */
+  /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
@@ -45,8 +45,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options?: QueryOptions): void;
   /**
    * The highest slot reflected by any query result so far, or 0. Pass it as `level: { atLeast }` to
-   * get monotonic reads across replicas. To read your own writes, have each command return its slot
-   * and pass that instead.
+   * get monotonic reads across replicas. To read your own writes, make the state machine include
+   * the slot number in each command's result, and pass that slot instead.
    */
   readonly seenThrough: Slot;
   /** Fetches the status of the connected replica. */
@@ -55,7 +55,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   watch(listener: (status: ReplicaStatus) => void): () => void;
   /** The address of the connected replica, or undefined while disconnected. */
   readonly connectedTo: string | undefined;
-  /** The current session, opened by the first command. Replaced if it expires. */
+  /** The session's ID. The first command opens a session, and an expired session is replaced. */
   readonly session: SessionId | undefined;
   /** Closes the session if connected (waiting up to 1 s), then fails pending calls. Idempotent. */
   close(): Promise<void>;
@@ -200,7 +200,7 @@ class RunningClient<C, R> implements Client<C, R> {
 }
 
 function levelOf({ level = 'linearizable' }: QueryOptions): ReadLevel {
-  // JSON cannot represent NaN, so the replica would reject the whole frame as malformed.
+  // Validate here: JSON cannot encode NaN, so the replica would reject the frame as malformed.
   if (typeof level === 'object') checkInteger('atLeast', level.atLeast, 0, Number.MAX_SAFE_INTEGER);
   return level;
 }

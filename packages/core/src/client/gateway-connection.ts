@@ -50,12 +50,12 @@ export class GatewayConnection implements ClientConnectionEvents {
   readonly #results = new ResultQueue();
   /** Aborts pending reads when the connection closes. */
   readonly #abort = new AbortController();
-  /** Messages other than results that are waiting for space in the send queue. */
+  /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
   #backlog: ClientMessage[] = [];
   #hasHandshake = false;
   #isClosed = false;
-  #isPaused = false;
-  /** Whether some results are waiting for space in the send queue. */
+  #isReadingPaused = false;
+  /** Whether the last flush left results in `#results`, because the send queue was full. */
   #hasResultBacklog = false;
   #isFlushScheduled = false;
   #pendingCount = 0;
@@ -64,7 +64,7 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   constructor(context: GatewayContext) {
     this.#context = context;
-    // Each pending read adds a listener. `commandsMax` bounds them, so disable the leak warning.
+    // Each pending read adds a listener. `commandsMax` limits the reads, so this is not a leak.
     setMaxListeners(0, this.#abort.signal);
   }
 
@@ -124,7 +124,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader: leaderAddress(), commandBytesMax });
   }
 
-  /** `segment` is an encoded run of consecutive commands of one session. */
+  /** `segment` encodes consecutive commands of one session. */
   #onCommands({ segment, timeoutMs }: ClientCommands): void {
     const header = checkSegment(segment);
     const { session } = header;
@@ -150,7 +150,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#context.replica.relay.propose(range, commands, results, clampTimeout(timeoutMs));
     } catch (error) {
       const count = commandCountOf(commands);
-      // If one command is undecodable, propose each separately. Failing the readable ones as
+      // If any command is undecodable, propose each one separately. Failing the valid commands as
       // `not-executed` could be wrong, because an earlier attempt may have executed them.
       const hasUnreadable = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
       for (let i = 0; i < count; i += 1) {
@@ -183,7 +183,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   async #onRequest({ bytes, number, body, timeoutMs }: ClientRequest): Promise<void> {
     this.#addPending(1);
     try {
-      const response = await this.#handle(body, bytes, clampTimeout(timeoutMs));
+      const response = await this.#handleRequest(body, bytes, clampTimeout(timeoutMs));
       if (!this.#isClosed) this.#sendOrQueue({ kind: 'response', number, ...response });
     } catch (error) {
       if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
@@ -191,7 +191,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (!this.#isClosed) this.#addPending(-1);
   }
 
-  async #handle(
+  async #handleRequest(
     body: RequestBody,
     bytes: Uint8Array,
     options: { readonly timeoutMs: number },
@@ -226,7 +226,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
   }
 
-  /** Returns the result together with the exact slot that it reflects. */
+  /** Waits until a read at `level` is allowed. Returns the result and the slot that it reflects. */
   async #query(
     level: string | { readonly atLeast: number },
     options: { readonly timeoutMs: number },
@@ -236,7 +236,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
     await replica.barrier(parseLevel(level), { ...options, signal: this.#abort.signal });
     try {
-      // More slots may have executed during the `await`, and monotonic reads need the actual slot.
+      // Report the current slot, not the barrier's: more slots may have executed in the meantime.
       return { slot: replica.executedThrough, bytes: run(query) };
     } catch (error) {
       throw new QueryFailedError(String(error), { cause: error });
@@ -245,14 +245,14 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   // ---- flow control
 
-  /** Adjusts the pending count, and pauses or resumes reading. 0 only rechecks the backlogs. */
+  /** Adjusts the pending count (`delta` may be 0), then pauses or resumes reading as needed. */
   #addPending(delta: number): void {
     this.#pendingCount += delta;
     const { connection, commandsMax } = this.#context;
     const isFull =
       this.#pendingCount >= commandsMax || this.#backlog.length > 0 || this.#hasResultBacklog;
-    if (isFull === this.#isPaused) return;
-    this.#isPaused = isFull;
+    if (isFull === this.#isReadingPaused) return;
+    this.#isReadingPaused = isFull;
     if (isFull) connection.pause();
     else connection.resume();
   }
@@ -263,7 +263,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (this.#backlog.length > 0) this.#addPending(0);
   }
 
-  /** Returns false under backpressure. A response too large for a frame is sent as an error. */
+  /** Returns false under backpressure. Sends an error instead of a response that is too large. */
   #send(message: ClientMessage): boolean {
     const { connection } = this.#context;
     try {
@@ -281,7 +281,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context.defer(this.#runFlush);
   }
 
-  /** A field, because an inline closure would make every `#scheduleFlush` call allocate. */
+  /** This is a field so that `#scheduleFlush` does not allocate a closure on every call. */
   readonly #runFlush = (): void => {
     this.#isFlushScheduled = false;
     this.#flush();
@@ -297,13 +297,13 @@ export class GatewayConnection implements ClientConnectionEvents {
     const { connection } = this.#context;
     this.#results.flush(
       (parts) => connection.send(parts),
-      (result) => this.#onTooLarge(result),
+      (result) => this.#onResultTooLarge(result),
     );
     this.#hasResultBacklog = !this.#results.isEmpty;
     this.#addPending(0);
   }
 
-  #onTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
+  #onResultTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
     const error = new ResultGoneError(
       'the command executed, but its result does not fit in a frame',
     );

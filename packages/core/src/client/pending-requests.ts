@@ -1,4 +1,4 @@
-/** Tracks a client's requests other than commands, resending each until a response or timeout. */
+/** Tracks a client's non-command requests, and resends each until it is answered or times out. */
 import {
   AbortedError,
   NotLeaderError,
@@ -102,7 +102,7 @@ export class PendingRequests {
     return false;
   }
 
-  /** Fails overdue requests. If the client is disconnected, `cause` is the reason. */
+  /** Fails overdue requests. `cause` is the connection error, if the client is disconnected. */
   expire(nowMs: number, cause?: Error): void {
     for (const [number, { request, deadlineMs }] of this.#pending) {
       if (deadlineMs <= nowMs) this.#fail(number, timeoutError(request.body, cause));

@@ -1,7 +1,7 @@
 /**
- * Sends many queries in one frame and their results in another. Both reuse the segment format, a
- * header plus a list of byte strings, that was made for commands. A failed query has an empty
- * result, and its error is in a second segment that follows the results.
+ * Sends many queries in one frame and their results in another. Both frames use the segment format
+ * of commands: a header followed by a list of byte strings. A failed query has an empty result, and
+ * its error is in a second segment that follows the results.
  */
 import type { ResultListener } from '../api.ts';
 import {
@@ -16,18 +16,18 @@ import { FrameError, QueryFailedError, RslError } from '../errors/errors.ts';
 import { parseJsonObject } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
-/** The header fields that identify a proposer, which queries do not have. */
+/** In a segment of commands, these fields identify the sender. Queries do not use them. */
 const blankHeader = { origin: 0, epoch: 0, firstSequence: 0 } as const;
 const emptyBytes = new Uint8Array(0);
 
-/** Bounds on one response. The client resends the queries that were not answered. */
+/** Limits on one response. The client resends any queries whose results did not fit. */
 const resultsMax = 4_096;
 const responseBytesMax = 256 * 1024;
 const errorMessageLengthMax = 1_000;
 
 /**
- * Runs the queries in a segment, copying each result before the next call to `query`. Throws
- * FrameError if the segment is malformed or empty.
+ * Runs the queries in a segment and returns the encoded response. Results are copied, so `query`
+ * may reuse its buffer. Throws FrameError if the segment is malformed or empty.
  */
 export function executeQueryBatch(
   queries: Uint8Array,
@@ -68,8 +68,8 @@ export interface QueryBatch {
 }
 
 /**
- * Splits the queries into frames of at most `countMax` queries and `bytesMax` bytes; a larger query
- * gets its own frame. Resolves once every query has a result or an error, and never rejects.
+ * Sends the queries in frames of at most `countMax` queries and `bytesMax` bytes. A query larger
+ * than that is sent alone. Resolves once every query has a result or an error, and never rejects.
  */
 export async function sendQueryBatch(
   batch: QueryBatch,
@@ -101,7 +101,7 @@ async function sendRange(
   try {
     while (next < to) {
       const response = await request(encodeSegment(blankHeader, queries.slice(next, to)));
-      next += readResults(response, to - next, next, results);
+      next += deliverResults(response, to - next, next, results);
     }
   } catch (error) {
     const failure = error instanceof RslError ? error : new QueryFailedError(String(error));
@@ -109,11 +109,11 @@ async function sendRange(
   }
 }
 
-/** Delivers the results in a response, numbered from `first`, and returns their count. */
-function readResults(
+/** Delivers a response's results, the first of which has `firstIndex`. Returns their count. */
+function deliverResults(
   bytes: Uint8Array,
   countMax: number,
-  first: number,
+  firstIndex: number,
   results: Required<ResultListener>,
 ): number {
   const [header, failuresHeader] = checkSegments(bytes);
@@ -132,8 +132,8 @@ function readResults(
   }
   visitCommands(bytes, header, (i, start, end) => {
     const message = failures.get(i);
-    if (message === undefined) results.resultRange(first + i, bytes, start, end);
-    else results.error(first + i, new QueryFailedError(message));
+    if (message === undefined) results.resultRange(firstIndex + i, bytes, start, end);
+    else results.error(firstIndex + i, new QueryFailedError(message));
   });
   return header.count;
 }

@@ -43,9 +43,8 @@ export class ReplicaConnection {
   #address = '';
   /** If not empty, the address to dial next instead of a configured one. */
   #redirect = '';
-  /** The position in `addresses` to try next. */
   #nextIndex: number;
-  #failures = 0;
+  #failureCount = 0;
   #retryAtMs = 0;
   #handshakeDeadlineMs = Infinity;
   #upSinceMs = 0;
@@ -72,7 +71,7 @@ export class ReplicaConnection {
     return this.#isUp ? undefined : this.#lastError;
   }
 
-  /** Returns false if nothing was sent. A `drain` or `down` event then follows. */
+  /** Returns false, and sends nothing, if the connection is down or its send queue is full. */
   send(message: ClientMessage): boolean {
     return this.#isUp && (this.#connection?.send(encodeClientMessage(message)) ?? false);
   }
@@ -148,9 +147,9 @@ export class ReplicaConnection {
     this.#isUp = true;
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#handshakeDeadlineMs = Infinity;
-    this.#failures = 0;
+    this.#failureCount = 0;
     this.#options.on.up(message);
-    // Until the client reaches the leader, this replica forwards its commands.
+    // If the client cannot move to the leader yet, the connected replica forwards commands there.
     this.onLeaderHint(message.leader);
   }
 
@@ -166,8 +165,8 @@ export class ReplicaConnection {
     this.#connection = undefined;
     this.#isUp = false;
     this.#handshakeDeadlineMs = Infinity;
-    const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** this.#failures);
-    this.#failures = Math.min(16, this.#failures + 1);
+    const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** this.#failureCount);
+    this.#failureCount = Math.min(16, this.#failureCount + 1);
     this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
     if (wasUp) on.down(reason);
   }

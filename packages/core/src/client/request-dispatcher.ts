@@ -1,7 +1,7 @@
 /**
  * Sends a client's commands within its session, and resends unanswered ones after a reconnect. It
- * reuses a replica's ProposalQueue, which tags each sent command with a ballot. Each connection
- * gets a higher fake ballot, so that the queue can resend what was sent on earlier connections.
+ * uses the same ProposalQueue class as replicas, which tags each sent command with a ballot. Each
+ * connection gets a higher fake ballot, so the queue resends what was sent on earlier connections.
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -44,8 +44,8 @@ export interface RequestDispatcherOptions
   readonly onStatus: (bytes: Uint8Array) => void;
 }
 
-const pauseMsMin = 10;
-const pauseMsMax = 1_000;
+const backoffMsMin = 10;
+const backoffMsMax = 1_000;
 const emptyBytes = new Uint8Array(0);
 
 /** A command that fails with one of these codes is resent after a backoff. */
@@ -66,9 +66,8 @@ export class RequestDispatcher implements ProposalSink {
   readonly #responseTimeout: ResponseTimeout;
   /** `commandBytesMax` is the lower of the client's limit and the connected replica's. */
   readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
-  /** Identifies the session by where it was opened in the log. `slot` is 0 if there is none. */
+  /** Identifies the session by where it was opened in the log. `slot` is 0 without a session. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
-  /** How many connections have been established so far. */
   #connectionCount = 0;
   #isOpeningSession = false;
   #isWatching = false;
@@ -76,7 +75,7 @@ export class RequestDispatcher implements ProposalSink {
   #unsentFrame: ClientCommands | undefined;
   #sessionUsedMs = 0;
   #pausedUntilMs = 0;
-  #pauseMs = pauseMsMin;
+  #backoffMs = backoffMsMin;
   #isSendScheduled = false;
   #isClosed = false;
 
@@ -201,18 +200,18 @@ export class RequestDispatcher implements ProposalSink {
     }
   }
 
-  /** `segment` holds the results of consecutive commands, encoded like a run of commands. */
+  /** `segment` holds the results of consecutive commands, in the same format as the commands. */
   #onResults(segment: Uint8Array): void {
     const header = checkSegment(segment);
     const { session } = header;
     if (session === undefined) throw new FrameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
-    this.#pauseMs = pauseMsMin;
+    this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
     visitCommands(segment, header, (i, start, end) => {
-      this.#checkSent(firstSequence + i);
+      this.#checkWasSent(firstSequence + i);
       this.#proposals.resolve(firstSequence + i, segment, start, end);
     });
     this.#scheduleSend();
@@ -220,7 +219,7 @@ export class RequestDispatcher implements ProposalSink {
 
   #onFailed(message: CommandFailed): void {
     if (!this.#isCurrentSession(message)) return;
-    this.#checkSent(message.sequence);
+    this.#checkWasSent(message.sequence);
     const error = fromWireError(message.error);
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
     if (!retryableCodes.has(error.code)) {
@@ -239,7 +238,7 @@ export class RequestDispatcher implements ProposalSink {
     return new OutcomeUnknownError(`${reason}: ${error.message}`, { cause: error });
   }
 
-  #checkSent(sequence: number): void {
+  #checkWasSent(sequence: number): void {
     if (!this.#proposals.isUnsent(sequence)) return;
     throw new FrameError(`received a response for command ${sequence}, which was not sent`);
   }
@@ -340,7 +339,7 @@ export class RequestDispatcher implements ProposalSink {
     }
   }
 
-  /** After a reconnect the outcome is unknown: an earlier connection may have accepted it. */
+  /** After a reconnect, the outcome is unknown: an earlier attempt may have executed. */
   #tooLargeError(detail: string): RslError {
     const reason = `the command is too large for this connection: ${detail}`;
     if (this.#connectionCount > 1) return new OutcomeUnknownError(reason);
@@ -359,9 +358,9 @@ export class RequestDispatcher implements ProposalSink {
   #backOff(): void {
     const nowMs = this.#options.clock.nowMs();
     if (nowMs < this.#pausedUntilMs) return;
-    const half = Math.ceil(this.#pauseMs / 2);
+    const half = Math.ceil(this.#backoffMs / 2);
     this.#pausedUntilMs = nowMs + half + this.#options.random.nextInt(half);
-    this.#pauseMs = Math.min(pauseMsMax, 2 * this.#pauseMs);
+    this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);
     requires(() => this.#pausedUntilMs > nowMs, 'dispatcher-1 a backoff ends in the future (L6)');
   }
 }

@@ -3,7 +3,7 @@ import type { SegmentSession, SessionKey } from '../codec/segment.ts';
 import { encodeClientMessage } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
-/** The result bytes in one frame. A single large result may exceed this. */
+/** The limit on the result bytes in one frame. Only a single large result may exceed it. */
 const frameResultBytesMax = 256 * 1024;
 
 /** The results of consecutive commands of one session, which become one frame. */
@@ -23,7 +23,7 @@ class ResultRun extends SegmentBuilder {
 
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
-    // Results reuse the format of a run of commands. Its proposer fields are unused, and so 0.
+    // Results are encoded like a segment of commands. The fields that identify a proposer are 0.
     const header = { origin: 0, epoch: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }

@@ -1,6 +1,6 @@
 /**
- * Collects copies of command or query results, whose number is not known in advance, and encodes
- * them in the segment format of codec/segment.ts: a header followed by a list of byte strings.
+ * Accumulates copies of any number of command or query results, and encodes them as a segment: a
+ * header followed by a list of byte strings (see codec/segment.ts).
  */
 import { copyTo } from '../codec/bytes.ts';
 import { type SegmentOrigin, SegmentWriter } from '../codec/segment.ts';
@@ -25,11 +25,11 @@ export class SegmentBuilder {
   }
 
   /** Appends the results with indexes `[from, to)` to `other`. */
-  copyInto(other: Pick<SegmentBuilder, 'add'>, from: number, to: number): void {
+  copyInto(target: Pick<SegmentBuilder, 'add'>, from: number, to: number): void {
     let start = from === 0 ? 0 : (this.#endOffsets[from - 1] as number);
     for (let i = from; i < to; i += 1) {
       const end = this.#endOffsets[i] as number;
-      other.add(this.#bytes, start, end);
+      target.add(this.#bytes, start, end);
       start = end;
     }
   }

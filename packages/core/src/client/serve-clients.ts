@@ -16,7 +16,7 @@ export interface ServeClientsOptions {
   readonly listen: Port<ClientListener>;
   /** The state machine passed to `startReplica`. Without it, queries fail. */
   readonly stateMachine?: Pick<StateMachine, 'query'>;
-  /** A connection is not read while this many commands are pending: 1 to 2^20; default 16,384. */
+  /** Pauses a connection that has this many pending commands: 1 to 2^20; default 16,384. */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
   readonly clock?: Clock;
@@ -36,8 +36,8 @@ const statusIntervalMs = 500;
 
 /**
  * Serves client sessions, commands and queries through the public API of a local replica, until
- * that replica stops. Clients are redirected to the leader's `addresses.client`, so set it for each
- * member in `bootstrap`. Rejects with RSL_INVALID_OPTION or with the listener's error.
+ * that replica stops. Clients are redirected to the leader's `addresses.client`, so give every
+ * member that address in `bootstrap`. Rejects with RSL_INVALID_OPTION or the listener's error.
  */
 export async function serveClients<C, R>(
   replica: Replica<C, R>,
@@ -80,7 +80,7 @@ class Gateway<C, R> implements ClientServer {
     replica.on('following', onChange);
     replica.on('configuration', onChange);
     replica.on('stopped', () => void this.close());
-    const stopTicks = clock.everyMs(statusIntervalMs, () => this.#onTick());
+    const stopTicks = clock.everyMs(statusIntervalMs, () => this.#sendStatusToSubscribers());
     this.#unsubscribe = () => {
       stopTicks();
       replica.off('leading', onChange);
@@ -118,10 +118,10 @@ class Gateway<C, R> implements ClientServer {
     for (const connection of this.#connections) connection.sendLeaderHint(address);
   }
 
-  #onTick(): void {
-    const watching = [...this.#connections].filter(({ isWatching }) => isWatching);
-    if (watching.length === 0) return;
+  #sendStatusToSubscribers(): void {
+    const subscribers = [...this.#connections].filter(({ isWatching }) => isWatching);
+    if (subscribers.length === 0) return;
     const bytes = Buffer.from(JSON.stringify(this.#replica.status()));
-    for (const connection of watching) connection.sendStatus(bytes);
+    for (const connection of subscribers) connection.sendStatus(bytes);
   }
 }

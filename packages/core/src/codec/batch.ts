@@ -1,15 +1,15 @@
 /**
- * Encodes batches: a header followed by command segments (runs of commands from one replica), which
- * the leader concatenates without parsing. All fields are little-endian.
+ * A batch is a header followed by segments, each of which is a run of commands from one replica.
+ * The leader concatenates the segments without parsing them. All fields are little-endian.
  *
  *    0  u8   value kind, 1 (batch)
  *    1  u8   format, 1
  *    2  u16  segment count
  *    4  u32  command count
  *    8  u64  timestamp, ms since the Unix epoch
- *   16       ballot of the leader that built the batch: u32, u32, u16
+ *   16       ballot of the leader that built it: u32 configuration, u32 round, u16 proposer
  *   26  u16  reserved, 0
- *   28  u32  leader time: ms during which the leader could propose since its previous batch
+ *   28  u32  leader time (expires sessions): ms spent able to propose since the previous batch
  *   32  …    command segments
  */
 import { FrameError } from '../errors/errors.ts';
@@ -22,7 +22,7 @@ import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segmen
 const format = 1;
 export const batchHeaderBytes = 32;
 
-/** Builds an immutable, checksummed batch. One without segments only advances replicated time. */
+/** Builds an immutable, checksummed batch. An empty batch only advances the replicated time. */
 export function sealBatch(
   timestampMs: number,
   ballot: Ballot,
@@ -76,7 +76,7 @@ export class BatchReader {
     if (4 * count > reader.remaining) throw new FrameError('batch command count is too high');
     this.bytes = bytes;
     this.count = count;
-    this.#grow(count);
+    this.#ensureCapacity(count);
     this.segments = [];
     let offset = batchHeaderBytes;
     let i = 0;
@@ -102,18 +102,18 @@ export class BatchReader {
   }
 
   #indexCommands(segmentOffset: number, header: SegmentHeader, firstIndex: number): void {
-    const endOffsets = segmentOffset + segmentHeaderBytesOf(header);
-    const start = endOffsets + 4 * header.count;
+    const endOffsetTableStart = segmentOffset + segmentHeaderBytesOf(header);
+    const start = endOffsetTableStart + 4 * header.count;
     let previousEnd = start;
     for (let i = 0; i < header.count; i += 1) {
-      const end = start + u32At(this.bytes, endOffsets + 4 * i);
+      const end = start + u32At(this.bytes, endOffsetTableStart + 4 * i);
       this.#starts[firstIndex + i] = previousEnd;
       this.#ends[firstIndex + i] = end;
       previousEnd = end;
     }
   }
 
-  #grow(count: number): void {
+  #ensureCapacity(count: number): void {
     if (count <= this.#starts.length) return;
     this.#starts = new Uint32Array(count);
     this.#ends = new Uint32Array(count);

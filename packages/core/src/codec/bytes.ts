@@ -3,7 +3,7 @@ import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { isSlot, type Slot } from '../paxos/slot.ts';
 
-const two32 = 2 ** 32;
+const twoPow32 = 2 ** 32;
 
 /** Up to this size, copying in a loop is faster than calling `slice` or `set`. */
 const loopCopyBytesMax = 32;
@@ -50,7 +50,6 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** Discards the contents and keeps the buffer. */
   reset(): void {
     this.#length = 0;
   }
@@ -74,7 +73,7 @@ export class ByteWriter {
   u64(value: number): void {
     const offset = this.#reserve(8);
     this.#view.setUint32(offset, value >>> 0, true);
-    this.#view.setUint32(offset + 4, Math.floor(value / two32), true);
+    this.#view.setUint32(offset + 4, Math.floor(value / twoPow32), true);
   }
 
   big64(value: bigint): void {
@@ -119,7 +118,7 @@ export class ByteWriter {
   }
 }
 
-// These helpers avoid a DataView, which costs more to create than it saves on a few fields.
+// These helpers avoid a DataView, because creating one is too slow for just a few fields.
 
 export function put16(bytes: Uint8Array, offset: number, value: number): void {
   bytes[offset] = value;
@@ -133,7 +132,7 @@ export function put32(bytes: Uint8Array, offset: number, value: number): void {
 
 export function put64(bytes: Uint8Array, offset: number, value: number): void {
   put32(bytes, offset, value >>> 0);
-  put32(bytes, offset + 4, Math.floor(value / two32));
+  put32(bytes, offset + 4, Math.floor(value / twoPow32));
 }
 
 const scratchView = new DataView(new ArrayBuffer(8));
@@ -178,7 +177,7 @@ export class ByteReader {
 
   u64(): number {
     const offset = this.skip(8);
-    const value = u32At(this.#bytes, offset) + u32At(this.#bytes, offset + 4) * two32;
+    const value = u32At(this.#bytes, offset) + u32At(this.#bytes, offset + 4) * twoPow32;
     if (!Number.isSafeInteger(value)) throw new FrameError('integer exceeds 53 bits');
     return value;
   }

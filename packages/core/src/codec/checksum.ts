@@ -6,7 +6,7 @@ import { crc32 } from './crc32.ts';
 
 export { crc32 };
 
-/** Turns bytes into a value. The bytes must never be modified afterwards. */
+/** Pairs `bytes` with their checksum to form a Paxos value. Never modify the bytes afterwards. */
 export const sealValue = (bytes: Uint8Array): Value => ({ bytes, checksum: crc32(bytes) });
 
 /** Validates the kind and checksum of an untrusted value. Throws FrameError. */

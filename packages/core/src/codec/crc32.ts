@@ -19,8 +19,8 @@ const table3 = nextTable(table2);
 /** Returns the CRC-32 of `bytes[start, end)`, continuing from the checksum `initial`. */
 export function crc32(bytes: Uint8Array, initial = 0, start = 0, end = bytes.length): number {
   if (end - start > tableBytesMax) {
-    const isAll = start === 0 && end === bytes.length;
-    return crc32OfZlib(isAll ? bytes : bytes.subarray(start, end), initial);
+    const isWholeArray = start === 0 && end === bytes.length;
+    return crc32OfZlib(isWholeArray ? bytes : bytes.subarray(start, end), initial);
   }
   let crc = ~initial;
   let i = start;

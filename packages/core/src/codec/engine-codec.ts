@@ -15,7 +15,7 @@ export interface ForwardMessage {
   readonly ballot: Ballot;
   /** Counts from 1, and starts again when the ballot changes or the sender restarts. */
   readonly number: number;
-  /** One or more concatenated command segments (see segment.ts), all with the same `epoch`. */
+  /** One or more concatenated runs of commands (see segment.ts), all with the same `runId`. */
   readonly segments: Uint8Array;
 }
 
@@ -23,7 +23,7 @@ export interface ForwardMessage {
 export interface ForwardAck {
   readonly kind: 'forward-ack';
   readonly ballot: Ballot;
-  /** The random number that identifies the current run of the follower that is acknowledged. */
+  /** The random ID that the follower chose at startup, so it can ignore acks for earlier runs. */
   readonly epoch: number;
   readonly received: number;
 }
@@ -32,7 +32,7 @@ export interface ForwardAck {
 export interface QuiesceRequest {
   readonly kind: 'quiesce';
   readonly ballot: Ballot;
-  /** Counts requests within the ballot. The ack echoes it. */
+  /** Numbers the requests within the ballot. The ack echoes this number. */
   readonly round: number;
   /** The leader has proposed nothing after this slot. */
   readonly decidedThrough: Slot;
@@ -62,7 +62,7 @@ export interface BootstrapRequest {
   readonly membership: Membership;
 }
 
-/** The sender has durably agreed to bootstrap this group, and will never accept another. */
+/** The sender has durably agreed to the membership with ID `group`, and will accept no other. */
 export interface BootstrapAccepted {
   readonly kind: 'bootstrap-accepted';
   readonly group: string;
@@ -81,24 +81,25 @@ export interface BootstrappedMessage {
   readonly membership: Membership;
 }
 
-/** Like `bootstrapped`, and no member needs the previous configuration's members any more. */
+/** Like `bootstrapped`, but also reports that no member needs the previous members' logs. */
 export interface SettledMessage {
   readonly kind: 'settled';
   readonly membership: Membership;
 }
 
-/** The sender's store version (start count, start nonce, log position), now and at startup. */
+/** The version of the sender's store, now and at startup. Peers use it to detect a rollback. */
 export interface StoreVersionMessage {
   readonly kind: 'store-version';
   /** Asks the recipient to compare `atStartup` with the last version it recorded for the sender. */
   readonly wantsReply: boolean;
+  /** How many times the store was started. `nonce` is a random ID of the latest start. */
   readonly count: number;
   readonly nonce: number;
   readonly position: number;
   readonly atStartup: Omit<StoreVersion, 'store'>;
 }
 
-/** Reports the recorded version of the requester's store. `nonce` identifies the request. */
+/** Reports the last version recorded for the requester's store. `nonce` echoes the request's. */
 export interface StoreVersionReply {
   readonly kind: 'store-version-reply';
   readonly nonce: number;

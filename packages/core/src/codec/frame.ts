@@ -1,12 +1,13 @@
 /**
- * Encodes frames, the unit that is sent over a transport. All fields are little-endian.
+ * Encodes frames, the unit that is sent over a transport. A frame is a *head* (the 32-byte header
+ * and the message fields) followed by the bytes of its values. All fields are little-endian.
  *
  *   offset  bytes
  *        0      1  'R' (0x52)
  *        1      1  version, 1
  *        2      1  channel (message family): see `channels`; 16 and up are for protocol middleware
  *        3      1  message kind, within the channel
- *        4      4  CRC-32 of the head (this header plus the message fields), excluding this field
+ *        4      4  CRC-32 of the head, excluding these four bytes
  *        8      8  group ID; zero before bootstrap
  *       16      4  the sender's configuration number
  *       20      4  fingerprint (checksum) of that configuration
@@ -50,7 +51,7 @@ export interface Frame extends Envelope {
   readonly kind: number;
   /** The message fields, to be read in order. */
   readonly fields: ByteReader;
-  /** The values, to be read in the order of their fields. Each is returned as a copy. */
+  /** The values, in the order in which the message fields list them. Each is read as a copy. */
   readonly values: ValueReader;
 }
 
@@ -59,9 +60,8 @@ export class FrameWriter {
   readonly fields = new ByteWriter();
   #values: Uint8Array[] = [];
   #valueBytes = 0;
-  /** Caches the encoded group ID, which rarely changes. */
-  #group: GroupId = '';
-  #groupBytes = encodeGroupId('');
+  #cachedGroup: GroupId = '';
+  #cachedGroupBytes = encodeGroupId('');
 
   /** Starts a new frame, discarding any unfinished one. */
   begin(channel: number, kind: number, { group, configuration, fingerprint }: Envelope): void {
@@ -73,18 +73,18 @@ export class FrameWriter {
     this.fields.u8(channel);
     this.fields.u8(kind);
     this.fields.u32(0);
-    if (group !== this.#group) {
-      this.#group = group;
-      this.#groupBytes = encodeGroupId(group);
+    if (group !== this.#cachedGroup) {
+      this.#cachedGroup = group;
+      this.#cachedGroupBytes = encodeGroupId(group);
     }
-    this.fields.raw(this.#groupBytes);
+    this.fields.raw(this.#cachedGroupBytes);
     this.fields.u32(configuration);
     this.fields.u32(fingerprint);
     this.fields.u32(0);
     this.fields.u32(0);
   }
 
-  /** Writes the length and checksum as fields, and appends the bytes without copying them. */
+  /** Adds a value without copying its bytes. Its length and checksum become message fields. */
   value(value: Pick<Value, 'bytes' | 'checksum'>): void {
     this.fields.u32(value.bytes.length);
     this.fields.u32(value.checksum);
@@ -92,7 +92,7 @@ export class FrameWriter {
     this.#valueBytes += value.bytes.length;
   }
 
-  /** Like `value`, but computes the checksum. */
+  /** Adds raw bytes as a value. Unlike `value`, this method computes the checksum. */
   bytes(bytes: Uint8Array): void {
     this.value({ bytes, checksum: crc32(bytes) });
   }
@@ -175,7 +175,7 @@ const encodeGroupId = (id: GroupId): Uint8Array => Buffer.from(id, 'hex');
 /** Caches the last decoded group ID, because consecutive frames usually have the same one. */
 class GroupIdDecoder {
   readonly #bytes = Buffer.from(noGroup, 'hex');
-  #text: GroupId = noGroup;
+  #groupId: GroupId = noGroup;
 
   decode(bytes: Uint8Array, start: number): GroupId {
     let isSame = true;
@@ -185,8 +185,8 @@ class GroupIdDecoder {
       this.#bytes[i] = byte;
       isSame = false;
     }
-    if (!isSame) this.#text = this.#bytes.toString('hex');
-    return this.#text;
+    if (!isSame) this.#groupId = this.#bytes.toString('hex');
+    return this.#groupId;
   }
 }
 

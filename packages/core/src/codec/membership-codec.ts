@@ -49,7 +49,6 @@ export function decodeMembership(bytes: Uint8Array, membersMax: number): Members
   };
 }
 
-/** Requires at least one member and distinct IDs. */
 function toMemberSet(rows: unknown, membersMax: number): readonly Member[] {
   const members = toList(rows, membersMax).map(toMember);
   const ids = new Set(members.map(({ id }) => id));
@@ -62,13 +61,13 @@ function toMemberSet(rows: unknown, membersMax: number): readonly Member[] {
 /** The content of a stop value: the next configuration, which starts in the slot after the stop. */
 export interface Stop {
   readonly members: readonly Member[];
-  /** The member that campaigns immediately: the current leader, if it remains a voter. */
+  /** The member that starts an election at once: the current leader, if it remains a voter. */
   readonly nextLeader: ReplicaId;
   /** The application data for the next configuration; see `Membership.cookie`. */
   readonly cookie: string | undefined;
 }
 
-/** Encodes a stop as the value for the last slot of a configuration. */
+/** Encodes a stop as a checksummed Paxos value, for the last slot of a configuration. */
 export function sealStop({ cookie, nextLeader, members }: Stop): Value {
   const row = packr.pack([rowsOf(members), nextLeader, ...(cookie === undefined ? [] : [cookie])]);
   return sealValue(Uint8Array.from([stopByte, ...row]));
@@ -102,13 +101,13 @@ function unpack(bytes: Uint8Array): unknown {
   }
 }
 
-/** A checksum that distinguishes configurations with the same number. Ignores addresses. */
+/** Returns a checksum that tells apart configurations with the same number. Ignores addresses. */
 export function fingerprintOf(m: Membership): number {
   const members = m.members.map(({ id, store, role }) => [id, store, role]);
   return crc32(packr.pack([m.group, m.number, m.firstSlot, members]));
 }
 
-/** Hashes the group's name, its initial members and the snapshot that it starts from, if any. */
+/** Hashes the group's name, its initial members and its initial snapshot, if any. */
 export function groupIdOf(name: string, members: readonly Member[], state?: InitialState): string {
   const sorted = [...members].sort((a, b) => a.id - b.id).map((m) => [m.id, m.store]);
   return digest64(JSON.stringify([name, sorted, ...initialStateRowOf(state)]));
@@ -120,7 +119,7 @@ function initialStateRowOf(initialState: InitialState | undefined): readonly (nu
   return [slot, digest, ...(from === undefined ? [] : [from])];
 }
 
-/** Checks that `m` is the membership from which its group ID was derived. */
+/** Returns true if `m` is the group's first membership, from which the group ID was derived. */
 export const isInitialMembership = (name: string, m: Membership): boolean =>
   groupIdOf(name, m.members, m.initialState) === m.group &&
   m.firstSlot === (m.initialState?.slot ?? 0) + 1;
@@ -132,7 +131,7 @@ function toInitialState(row: unknown): InitialState {
   return { slot: toInteger(slot, 1, Number.MAX_SAFE_INTEGER - 1), digest, ...source };
 }
 
-/** Checks for a SHA-256 digest in hexadecimal. */
+/** Returns true if `value` is a SHA-256 digest in lowercase hexadecimal. */
 export const isDigest = (value: unknown): value is string =>
   typeof value === 'string' && /^[0-9a-f]{64}$/.test(value);
 

@@ -1,4 +1,4 @@
-/** Stores memberships as JSON, for readability on disk. Parsing validates every field. */
+/** Stores memberships as JSON, so that they are readable on disk. Parsing validates every field. */
 import type { Addresses, InitialState, Member, Membership } from '../paxos/membership.ts';
 import { isDigest } from './membership-codec.ts';
 
@@ -21,7 +21,7 @@ export function membershipToJsonObject(membership: Membership): object {
   );
 }
 
-/** Decodes UTF-8 JSON. Returns undefined unless it is a valid membership. */
+/** Decodes UTF-8 JSON. Returns undefined unless the bytes hold a valid membership. */
 export function membershipFromJson(bytes: Uint8Array): Membership | undefined {
   let parsed: unknown;
   try {

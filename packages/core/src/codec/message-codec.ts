@@ -1,4 +1,4 @@
-/** Encodes and decodes Paxos messages; see docs/reference/wire-format.md. */
+/** Encodes and decodes the messages in paxos/messages.ts; see docs/reference/wire-format.md. */
 import { FrameError } from '../errors/errors.ts';
 import type { Message, MessageKind, Phase1b, SlotReport } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -28,6 +28,7 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
 
 const kindOfCode = indexByWireCode(messageKinds);
 
+/** Indexed by wire code. 'lost' means that the acceptor voted but cannot read the value back. */
 const slotStates = ['voted', 'decided', 'lost'] as const;
 
 /** Writes the fields and values of `message`. Call `out.begin` first. */
@@ -42,14 +43,14 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case '1b':
       return write1b(message, out);
     case '2a':
-      fields.u64(message.base);
+      fields.u64(message.base); // The first slot that the leader proposes in this ballot.
       fields.u64(message.slot);
       fields.u64(message.decidedThrough);
       writeCookie(message.cookie, fields);
       return out.value(message.value);
     case '2b':
       fields.u64(message.through);
-      return fields.big64(message.payload);
+      return fields.big64(message.payload); // Application data that Paxos does not interpret.
     case 'nack':
       return fields.ballot(message.promised);
     case 'heartbeat':
@@ -174,9 +175,9 @@ function readHeartbeat(fields: ByteReader): Message {
 
 function readReadReply(fields: ByteReader): Message {
   const number = fields.u64();
-  const granted = fields.u8() === 1;
+  const isGranted = fields.u8() === 1;
   const slot = fields.slot();
-  return { kind: 'read-reply', number, slot: granted ? slot : undefined };
+  return { kind: 'read-reply', number, slot: isGranted ? slot : undefined };
 }
 
 function write1b(message: Phase1b, out: FrameWriter): void {
@@ -199,12 +200,12 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   const reports = new Array(readCount(fields, 17))
     .fill(undefined)
     .map((): SlotReport => readSlotReport(fields, values));
-  checkOrder(fromSlot, reports, nextSlot);
+  checkSlotOrder(fromSlot, reports, nextSlot);
   return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reports };
 }
 
 /** Slots must ascend within `[fromSlot, nextSlot)`. A 1b with a `nextSlot` must report a slot. */
-function checkOrder(
+function checkSlotOrder(
   fromSlot: Slot,
   reports: readonly SlotReport[],
   nextSlot: Slot | undefined,
@@ -238,9 +239,9 @@ function readSlotReport(fields: ByteReader, values: Frame['values']): SlotReport
 
 /** Checks an item count against the remaining bytes, so a bad count cannot exhaust memory. */
 function readCount(fields: ByteReader, itemBytesMin: number): number {
-  const items = fields.u32();
-  if (items * itemBytesMin > fields.remaining) throw new FrameError('item count exceeds the frame');
-  return items;
+  const count = fields.u32();
+  if (count * itemBytesMin > fields.remaining) throw new FrameError('item count exceeds the frame');
+  return count;
 }
 
 /** A cookie is an opaque field that the wire format reserves in a 1a and a 2a. */

@@ -5,22 +5,22 @@ const retainedBytesMax = 4 * 1024 * 1024;
 
 export class ScratchBuffer {
   #bytes = new Uint8Array(0);
-  #used = 0;
+  #usedBytes = 0;
 
   /** Invalidates all earlier allocations. */
   clear(): void {
-    this.#used = 0;
+    this.#usedBytes = 0;
     if (this.#bytes.length > retainedBytesMax) this.#bytes = new Uint8Array(0);
   }
 
   /** The returned bytes are not zeroed. */
-  allocate(bytes: number): Uint8Array {
-    const start = this.#used;
-    this.#used += bytes;
+  allocate(length: number): Uint8Array {
+    const start = this.#usedBytes;
+    this.#usedBytes += length;
     // Earlier allocations keep pointing into the old buffer, so nothing needs to be copied.
-    if (this.#used > this.#bytes.length) {
-      this.#bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.#used));
+    if (this.#usedBytes > this.#bytes.length) {
+      this.#bytes = new Uint8Array(Math.max(2 * this.#bytes.length, this.#usedBytes));
     }
-    return this.#bytes.subarray(start, this.#used);
+    return this.#bytes.subarray(start, this.#usedBytes);
   }
 }

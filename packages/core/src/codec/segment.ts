@@ -5,19 +5,19 @@
  *    0  u16  origin replica ID
  *    2  u16  kind: 0 commands, 1 commands of one session, 2 session control commands
  *    4  u32  command count
- *    8  u64  epoch: a random number that identifies one run of the origin
+ *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
  *   24  u32  segment length
  *   28  u32  reserved, 0
  *
  * Only for kind 1:
- *   32  u64  session key: the slot of the command that opened the session
+ *   32  u64  session key, part 1: the slot of the command that opened the session
  *   40  u64  the session's sequence number for the first command
- *   48  u64  the session's sequence number through which the client has all results
- *   56  u32  session key: the position of that opening command within its slot
+ *   48  u64  the client has received all results up to this session sequence number
+ *   56  u32  session key, part 2: the index of the opening command within its slot
  *   60  u32  reserved, 0
  *
- * Then a u32 end offset per command, relative to the first command, and then the commands.
+ * The header is followed by each command's end offset (u32, from the first command), then the data.
  */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -27,7 +27,7 @@ import { copyTo, put16, put32, put64, ByteReader, u32At } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
 
-/** Identifies a session by the position of the command that opened it, which is unique. */
+/** Identifies a session by the command that opened it: its slot and its index (`offset`) there. */
 export interface SessionKey {
   readonly slot: Slot;
   readonly offset: number;
@@ -43,7 +43,7 @@ export interface SegmentOrigin {
   /** Chosen at random on each start, so that sequence numbers from different runs never collide. */
   readonly epoch: number;
   readonly firstSequence: number;
-  /** The segment holds session control commands, which the state machine does not see. */
+  /** True for commands that open, keep alive or close sessions. The state machine sees none. */
   readonly isControl?: boolean;
   readonly session?: SegmentSession | undefined;
 }
@@ -169,11 +169,11 @@ export function checkSegments(bytes: Uint8Array): SegmentHeader[] {
 
 /** Yields the commands of a segment that has passed `checkSegment`. */
 export function* iterateCommands(segment: Uint8Array, header: SegmentHeader): Iterable<Uint8Array> {
-  const endOffsets = segmentHeaderBytesOf(header);
-  const start = endOffsets + 4 * header.count;
-  let previousEnd = start;
+  const endOffsetsStart = segmentHeaderBytesOf(header);
+  const commandsStart = endOffsetsStart + 4 * header.count;
+  let previousEnd = commandsStart;
   for (let i = 0; i < header.count; i += 1) {
-    const end = start + u32At(segment, endOffsets + 4 * i);
+    const end = commandsStart + u32At(segment, endOffsetsStart + 4 * i);
     yield segment.subarray(previousEnd, end);
     previousEnd = end;
   }
@@ -195,11 +195,11 @@ export function visitCommands(
   header: SegmentHeader,
   visit: (i: number, start: number, end: number) => void,
 ): void {
-  const endOffsets = segmentHeaderBytesOf(header);
-  const first = endOffsets + 4 * header.count;
-  let start = first;
+  const endOffsetsStart = segmentHeaderBytesOf(header);
+  const commandsStart = endOffsetsStart + 4 * header.count;
+  let start = commandsStart;
   for (let i = 0; i < header.count; i += 1) {
-    const end = first + u32At(segment, endOffsets + 4 * i);
+    const end = commandsStart + u32At(segment, endOffsetsStart + 4 * i);
     visit(i, start, end);
     start = end;
   }
@@ -219,12 +219,12 @@ function readSession(reader: ByteReader, count: number): SegmentSession {
 
 function checkCommands(
   reader: ByteReader,
-  available: number,
+  availableBytes: number,
   size: number,
   count: number,
   headerBytes: number,
 ): void {
-  if (size > available || size < headerBytes + 4 * count) {
+  if (size > availableBytes || size < headerBytes + 4 * count) {
     throw new FrameError(`invalid segment length ${size}`);
   }
   const commandBytes = size - headerBytes - 4 * count;

@@ -1,9 +1,9 @@
 /**
- * Allocates small, short-lived buffers from a shared slab. V8 allocates typed arrays over 64 bytes
- * outside its heap, which costs more than encoding a frame.
+ * Allocates small, short-lived buffers from a shared slab. V8 places each typed array over 64 bytes
+ * outside its heap, and that allocation takes longer than encoding a frame.
  */
 
-/** Retaining one allocation keeps its whole slab alive. */
+/** Slabs are small, because a single live allocation keeps its whole slab in memory. */
 const slabBytes = 16 * 1024;
 
 let slab = new ArrayBuffer(slabBytes);

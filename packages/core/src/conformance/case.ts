@@ -2,7 +2,7 @@
 
 /**
  * One requirement of a pluggable interface such as `LogStore`, as an executable check. Cases work
- * with any test runner or none. `Open` is the function that creates the implementation under test.
+ * with any test runner or none. `Open` is the type of a function that creates the implementation.
  */
 export interface ConformanceCase<Open> {
   /** The requirement, usable as a test title. */

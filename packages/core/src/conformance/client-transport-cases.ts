@@ -268,9 +268,9 @@ const connectCases: readonly ClientCase[] = [
   }),
   defineClientCase('accepts connections only after serve is called', async (fixture) => {
     const listener = await fixture.openListener();
-    const early = fixture.dial(listener.address);
-    await until(() => early.events.length > 0, 'the early client is refused');
-    assert.deepEqual(early.lifecycleEvents, ['closed']);
+    const earlyClient = fixture.dial(listener.address);
+    await until(() => earlyClient.events.length > 0, 'the early client is refused');
+    assert.deepEqual(earlyClient.lifecycleEvents, ['closed']);
     const probes: ConnectionProbe[] = [];
     listener.serve((connection) => {
       const probe = new ConnectionProbe();
@@ -278,8 +278,8 @@ const connectCases: readonly ClientCase[] = [
       probes.push(probe);
       return probe.on;
     });
-    const late = fixture.dial(listener.address);
-    await until(() => late.lifecycleEvents.includes('open'), 'the late client connects');
+    const lateClient = fixture.dial(listener.address);
+    await until(() => lateClient.lifecycleEvents.includes('open'), 'the late client connects');
     assert.equal(probes.length, 1);
     assert.throws(() => listener.serve(() => new ConnectionProbe().on));
   }),
@@ -302,10 +302,10 @@ const connectCases: readonly ClientCase[] = [
 ];
 
 const closeCases: readonly ClientCase[] = [
-  ...(['client', 'replica'] as const).map((closer) =>
-    defineClientCase(`close by the ${closer} flushes queued frames`, async (fixture) => {
+  ...(['client', 'replica'] as const).map((closingSide) =>
+    defineClientCase(`close by the ${closingSide} flushes queued frames`, async (fixture) => {
       const [client, replica] = await fixture.connectPair();
-      const [from, to] = closer === 'client' ? [client, replica] : [replica, client];
+      const [from, to] = closingSide === 'client' ? [client, replica] : [replica, client];
       for (let i = 0; i < 200; i++) assert.ok(from.connection.send([numberedFrame(i)]));
       from.connection.close();
       await until(() => to.isClosed, 'the other side closes');
@@ -315,10 +315,10 @@ const closeCases: readonly ClientCase[] = [
       assert.ok(!from.isClosed, 'the side that called close must not get a closed event');
     }),
   ),
-  ...(['client', 'replica'] as const).map((closer) =>
-    defineClientCase(`the ${closer} gets no events after it calls close`, async (fixture) => {
+  ...(['client', 'replica'] as const).map((closingSide) =>
+    defineClientCase(`the ${closingSide} gets no events after it calls close`, async (fixture) => {
       const [client, replica] = await fixture.connectPair();
-      const [from, to] = closer === 'client' ? [replica, client] : [client, replica];
+      const [from, to] = closingSide === 'client' ? [replica, client] : [client, replica];
       to.onEvent = () => to.frames.length === 3 && to.connection.close();
       for (let i = 0; i < 100; i++) from.connection.send([numberedFrame(i)]);
       await until(() => from.isClosed, 'the other side closes');
@@ -386,9 +386,9 @@ const closeCases: readonly ClientCase[] = [
     await until(() => pairs.every(([client]) => client.isClosed), 'all clients close');
     await fixture.runRoundTrips();
     for (const [, replica] of pairs) assert.deepEqual(replica.events, []);
-    const late = fixture.dial(server.listener.address);
-    await until(() => late.isClosed, 'a new client is refused');
-    assert.deepEqual(late.lifecycleEvents, ['closed']);
+    const lateClient = fixture.dial(server.listener.address);
+    await until(() => lateClient.isClosed, 'a new client is refused');
+    assert.deepEqual(lateClient.lifecycleEvents, ['closed']);
   }),
 ];
 

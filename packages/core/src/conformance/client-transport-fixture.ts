@@ -8,7 +8,7 @@ import type {
 import type { ConformanceCase } from './case.ts';
 import { bytesOf, textOf, until } from './transport-fixture.ts';
 
-/** Both sides of the client transport under test, for one case. */
+/** Both sides of the client transport under test, for one test case. */
 export interface ClientNetworkUnderTest {
   /** Opens a listener at `address`, or at an unused address by default. */
   listen(address?: string): Promise<ClientListener>;
@@ -38,7 +38,7 @@ export class ConnectionProbe {
 
   readonly on = {
     open: () => this.#record('open'),
-    // Frames must be plain Uint8Arrays. `slice` would not copy a Buffer, which exposes the mistake.
+    // Frames must not be Buffers: `Buffer.slice` does not copy, so reused memory would fail a test.
     frame: (frame: Uint8Array) => {
       this.frames.push(frame.slice());
       this.#record('frame');
@@ -81,7 +81,7 @@ export interface ServingListener {
   readonly probes: ConnectionProbe[];
 }
 
-/** Opens listeners and connections for one case, and closes them when it ends. */
+/** Opens listeners and connections for one test case, and closes them when the case ends. */
 export class ClientTransportFixture {
   readonly network: ClientNetworkUnderTest;
   readonly #listeners: ClientListener[] = [];
@@ -119,10 +119,10 @@ export class ClientTransportFixture {
 
   /** Connects a client. Returns the client's side and the replica's side. */
   async connect(server: ServingListener): Promise<readonly [ConnectionProbe, ConnectionProbe]> {
-    const before = server.probes.length;
+    const probeIndex = server.probes.length;
     const client = this.dial(server.listener.address);
     await until(() => client.lifecycleEvents.includes('open'), 'the client connects');
-    const replica = server.probes[before];
+    const replica = server.probes[probeIndex];
     if (replica === undefined) throw new Error('open was emitted before the replica accepted');
     return [client, replica];
   }
@@ -153,10 +153,10 @@ export class ClientTransportFixture {
 }
 
 /** Queues frames until one is refused. Returns the number accepted. */
-export function fillSendQueue(from: ConnectionProbe, frame: Uint8Array): number {
+export function fillSendQueue(sender: ConnectionProbe, frame: Uint8Array): number {
   const framesMax = 100_000;
   for (let sent = 0; sent < framesMax; sent++) {
-    if (!from.connection.send([frame])) return sent;
+    if (!sender.connection.send([frame])) return sent;
   }
   throw new Error(`${framesMax} frames were queued and none was refused`);
 }

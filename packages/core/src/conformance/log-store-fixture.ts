@@ -7,7 +7,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { LogStore, StoredValue } from '../ports/log-store.ts';
 
-/** Opens or reopens the store of the current case. Must not call `recover`. */
+/** Opens or reopens the store for the current test case, without calling its `recover` method. */
 export type OpenLogStore = () => Promise<LogStore>;
 
 /** A store whose writes can be made to fail. */
@@ -17,19 +17,19 @@ export interface FailingLogStore {
   fail(this: void): void;
 }
 
-/** Opens a new store for one case. Its disk works until `fail` is called. */
+/** Opens a new store for one test case. Its disk works until `fail` is called. */
 export type OpenFailingLogStore = () => Promise<FailingLogStore>;
 
 /** A store whose disk can be filled and freed again. */
 export interface FullLogStore {
   readonly log: LogStore;
-  /** Leaves no free space beyond what the store has already allocated. */
+  /** Fills the disk, so that the store can use only the space that it has already allocated. */
   fill(this: void): void;
   /** Makes free space available again. */
   free(this: void): void;
 }
 
-/** Opens a new store for one case. Its disk has free space until `fill` is called. */
+/** Opens a new store for one test case. Its disk has free space until `fill` is called. */
 export type OpenFullLogStore = () => Promise<FullLogStore>;
 
 export interface RecoveredLog {
@@ -120,7 +120,7 @@ export const storedDecision = (slot: Slot): StoredValue => ({
 
 export const slotsOf = (values: readonly StoredValue[]): Slot[] => values.map(({ slot }) => slot);
 
-/** Returns only the votes, ignoring any promise that a store adds in place of a truncated vote. */
+/** Returns only the votes. A store may add promise records when it truncates votes. */
 export const votesOf = (records: readonly LogRecord[]): LogRecord[] =>
   records.filter((record) => record.kind === 'vote');
 

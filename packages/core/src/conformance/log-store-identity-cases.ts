@@ -1,6 +1,6 @@
 /**
- * LogStore conformance cases: `position`, the records that survive truncation, and `renew`, which
- * gives a store a new ID. A store version is a start count and log position that reveal a rollback.
+ * LogStore conformance cases for `position`, `changeStoreId`, and records that survive truncation.
+ * One such record holds store versions: peers' start counts and positions, which reveal rollbacks.
  */
 import assert from 'node:assert/strict';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -156,12 +156,12 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1, 5), voteRecord(2, 5)]);
       await log.renew();
-      const second = (await reopenLog(log, open)).log;
-      await appendRecords(second, [voteRecord(1, 2), voteRecord(2, 2)]);
-      const { log: third, records } = await reopenLog(second, open);
+      const secondLog = (await reopenLog(log, open)).log;
+      await appendRecords(secondLog, [voteRecord(1, 2), voteRecord(2, 2)]);
+      const { log: thirdLog, records } = await reopenLog(secondLog, open);
       const votes = records.flatMap((r) => (r.kind === 'vote' ? [r.vote.ballot.round] : []));
       assert.deepEqual(votes, [2, 2]);
-      assert.deepEqual(await readValues(third, 1, 2, MiB), [storedVote(1, 2), storedVote(2, 2)]);
+      assert.deepEqual(await readValues(thirdLog, 1, 2, MiB), [storedVote(1, 2), storedVote(2, 2)]);
     },
   },
 ];

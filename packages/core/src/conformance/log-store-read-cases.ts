@@ -100,7 +100,7 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     name: 'truncate removes only the slots below its argument',
     async run(open) {
       const log = await openTestLog(open);
-      const retained: LogRecord[] = [
+      const metadataRecords: LogRecord[] = [
         { kind: 'bootstrap', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(1) },
         { kind: 'configuration', membership: membershipOf(2) },
@@ -109,11 +109,11 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
         { kind: 'decided-through', slot: 6 },
         { kind: 'lease', leaseMs: 250 },
       ];
-      await appendRecords(log, retained);
+      await appendRecords(log, metadataRecords);
       await appendRecords(log, voteRecords(1, 8));
       log.truncate(7);
       const reopened = await reopenLog(log, open);
-      assert.deepEqual(reopened.records, [...retained, voteRecord(7), voteRecord(8)]);
+      assert.deepEqual(reopened.records, [...metadataRecords, voteRecord(7), voteRecord(8)]);
       assert.deepEqual(slotsOf(await reopened.log.read(7, 9, MiB)), [7, 8]);
     },
   },
@@ -202,14 +202,14 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     name: 'close waits for every append, then unlocks the store',
     async run(open) {
       const log = await openTestLog(open);
-      let durable = 0;
+      let durableCount = 0;
       for (const slot of range(1, 30)) {
         log.append([voteRecord(slot, 1, 50_000)], (error) => {
-          if (error === undefined) durable += 1;
+          if (error === undefined) durableCount += 1;
         });
       }
       await log.close();
-      assert.equal(durable, 30);
+      assert.equal(durableCount, 30);
       const reopened = await openAndRecover(open);
       assert.equal(reopened.records.length, 30);
       await reopened.log.close();

@@ -128,18 +128,18 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     name: 'recover passes valid value bytes to visit, even for a large log',
     async run(open) {
       const log = await openTestLog(open);
-      const slots = 40;
-      for (let slot = 1; slot <= slots; slot++)
+      const slotCount = 40;
+      for (let slot = 1; slot <= slotCount; slot++)
         await appendRecords(log, [voteRecord(slot, 1, 128 * KiB)]);
       await log.close();
       const reopened = await open();
-      let visited = 0;
+      let visitedCount = 0;
       await reopened.recover((record) => {
-        visited += 1;
-        assert.deepEqual(record, voteRecord(visited, 1, 128 * KiB));
+        visitedCount += 1;
+        assert.deepEqual(record, voteRecord(visitedCount, 1, 128 * KiB));
       });
       await reopened.close();
-      assert.equal(visited, slots);
+      assert.equal(visitedCount, slotCount);
     },
   },
   {
@@ -199,14 +199,14 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     async run(open) {
       const log = await openTestLog(open);
       for (const records of [[voteRecord(1)], [], [voteRecord(2)]]) {
-        let returned = false;
+        let hasReturned = false;
         await new Promise<void>((resolve, reject) => {
           log.append(records, (error) => {
             if (error !== undefined) reject(error);
-            else if (returned) resolve();
+            else if (hasReturned) resolve();
             else reject(new assert.AssertionError({ message: 'done ran inside append' }));
           });
-          returned = true;
+          hasReturned = true;
         });
       }
       await log.close();
@@ -236,14 +236,14 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     name: 'an empty append waits for every earlier append',
     async run(open) {
       const log = await openTestLog(open);
-      let durable = 0;
+      let durableCount = 0;
       for (const slot of range(1, 50)) {
         log.append([voteRecord(slot, 1, 10_000)], () => {
-          durable += 1;
+          durableCount += 1;
         });
       }
       await appendRecords(log, []);
-      assert.equal(durable, 50);
+      assert.equal(durableCount, 50);
       await appendRecords(log, []);
       await log.close();
     },

@@ -26,9 +26,9 @@ const createCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
       const store = await open();
       for (const slot of [2, 9, 4]) await commitSnapshot(store, slot, 1_000 + slot);
       assert.deepEqual(slotsOf(await store.list()), [9, 4, 2]);
-      const before = await store.list();
+      const beforeRestart = await store.list();
       await store.close();
-      assert.deepEqual(await (await open()).list(), before);
+      assert.deepEqual(await (await open()).list(), beforeRestart);
     },
   },
   {
@@ -208,12 +208,12 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
       const store = await open();
       const meta = expectedMeta(7, 1_000);
       const content = sampleContent(1_000);
-      const changed = content.slice();
-      changed[500] = (changed[500] as number) ^ 1;
-      for (const wrong of [changed, content.slice(1), new Uint8Array(0)]) {
+      const corrupted = content.slice();
+      corrupted[500] = (corrupted[500] as number) ^ 1;
+      for (const wrongContent of [corrupted, content.slice(1), new Uint8Array(0)]) {
         const writer = await store.copy(meta);
         assert.equal(writer.bytes, 0);
-        await writeInChunks(writer, wrong);
+        await writeInChunks(writer, wrongContent);
         await assert.rejects(writer.commit(), { code: 'RSL_SNAPSHOT_CORRUPT' });
         assert.deepEqual(await store.list(), []);
       }
@@ -336,8 +336,8 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
 ];
 
 /**
- * The cases that every `SnapshotStore` must pass. Each case needs its own, initially empty storage,
- * and calls `open` again to simulate a restart.
+ * The cases that every `SnapshotStore` must pass. Each case must be given separate storage that is
+ * initially empty. A case may call `open` again to simulate a restart.
  */
 export const snapshotStoreCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
   ...createCases,
@@ -345,7 +345,7 @@ export const snapshotStoreCases: readonly ConformanceCase<OpenSnapshotStore>[] =
   ...readCases,
 ].map(withClosing);
 
-/** Additional cases for stores whose disk can be filled. */
+/** Additional cases for stores that can be tested with a full disk. */
 export const fullSnapshotStoreCases: readonly ConformanceCase<OpenFullSnapshotStore>[] = [
   {
     name: 'a full disk fails with RSL_STORAGE_FULL, spares old snapshots and is recoverable (S5)',

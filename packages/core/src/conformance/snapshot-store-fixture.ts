@@ -10,7 +10,7 @@ import type {
   SnapshotWriter,
 } from '../ports/snapshot-store.ts';
 
-/** Opens or reopens the store of the current case. */
+/** Opens or reopens the store of the current test case. */
 export type OpenSnapshotStore = () => Promise<SnapshotStore>;
 
 /** A store whose disk can be filled and freed again. */
@@ -18,11 +18,11 @@ export interface FullSnapshotStore {
   readonly store: SnapshotStore;
   /** Leaves only a few bytes of free space. */
   fill(this: void): void;
-  /** Frees enough space for everything that a case writes. */
+  /** Frees enough space for everything that a test case writes. */
   free(this: void): void;
 }
 
-/** Opens a new store for one case. Its disk has free space until `fill` is called. */
+/** Opens a new store for one test case. Its disk has free space until `fill` is called. */
 export type OpenFullSnapshotStore = () => Promise<FullSnapshotStore>;
 
 const membership: Membership = {

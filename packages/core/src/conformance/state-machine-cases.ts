@@ -8,11 +8,11 @@ import { SavedImage } from '../application/saved-image.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 import type { ConformanceCase } from './case.ts';
 
-/** A state machine and the commands to test it with. The more code they cover, the better. */
+/** A state machine and the commands to test it with, which should cover most of its code. */
 export interface StateMachineUnderTest {
   /** A new, empty state machine. */
   readonly machine: StateMachine;
-  /** At least 20 commands in a valid order, identical for every instance. */
+  /** At least 20 commands in a valid order. Every instance must get the same commands. */
   readonly commands: readonly Uint8Array[];
 }
 
@@ -52,17 +52,17 @@ function batchOf(slot: number, timeMs: number, commands: readonly Uint8Array[]):
   };
 }
 
-/** Executes `perSlot` commands per slot, with slots 1 ms apart. Returns all results. */
+/** Executes `batchSize` commands per slot, with timestamps 1 ms apart. Returns all results. */
 function executeAll(
   machine: StateMachine,
   commands: readonly Uint8Array[],
-  perSlot: number,
+  batchSize: number,
   firstSlot = 1,
 ): Buffer[] {
   const results: Buffer[] = [];
-  for (let first = 0, slot = firstSlot; first < commands.length; first += perSlot, slot += 1) {
+  for (let first = 0, slot = firstSlot; first < commands.length; first += batchSize, slot += 1) {
     const collector = new ResultCollector();
-    const batch = commands.slice(first, first + perSlot);
+    const batch = commands.slice(first, first + batchSize);
     machine.execute(batchOf(slot, startMs + slot, batch), collector);
     assert.equal(collector.results.length, batch.length, 'expected one result per command');
     results.push(...collector.results.map((bytes) => Buffer.from(bytes)));
@@ -76,7 +76,7 @@ async function saveState(machine: StateMachine): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-async function* inChunks(bytes: Uint8Array, size: number): AsyncIterable<Uint8Array> {
+async function* splitIntoChunks(bytes: Uint8Array, size: number): AsyncIterable<Uint8Array> {
   for (let i = 0; i < bytes.length; i += size) yield bytes.slice(i, i + size);
 }
 
@@ -121,9 +121,9 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands, commandsPerSlot);
       const state = await saveState(a.machine);
-      // Load over both an existing state and an empty one.
-      await b.machine.load(inChunks(state, 7));
-      await fresh.machine.load(inChunks(state, 1 << 20));
+      // Load the state into a machine that already has data (`b`) and into an empty one (`fresh`).
+      await b.machine.load(splitIntoChunks(state, 7));
+      await fresh.machine.load(splitIntoChunks(state, 1 << 20));
       const rest = a.commands.slice(half);
       const expected = executeAll(a.machine, rest, commandsPerSlot, half + 1);
       assert.deepEqual(executeAll(b.machine, rest, commandsPerSlot, half + 1), expected);
@@ -151,7 +151,7 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
     async run(open) {
       const { machine, commands } = open();
       executeAll(machine, commands, commandsPerSlot);
-      // The leader proposes an empty batch when `wakeAtMs` is due, and must not do so forever.
+      // The leader proposes empty batches while `wakeAtMs` is due, so it must not stay due forever.
       for (let slot = commands.length + 1, wakeUps = 0; wakeUps < 1_000; slot += 1, wakeUps += 1) {
         const wakeAtMs = machine.wakeAtMs?.();
         if (wakeAtMs === undefined) return;

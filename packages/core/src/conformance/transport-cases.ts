@@ -1,6 +1,7 @@
 /**
  * The Transport conformance suite. Two peers are connected by two ordered streams, called lanes:
- * `votes` for small messages and `bulk` for large ones. An instance ID is unique to each start.
+ * `votes` for small messages and `bulk` for large ones. A peer is identified by its replica ID,
+ * its `store` (the ID of its durable state) and its `instance` (a random number picked at startup).
  */
 import assert from 'node:assert/strict';
 import { type ConformanceCase, KiB } from './case.ts';
@@ -130,13 +131,13 @@ const queueCases: readonly TransportCase[] = [
   defineCase('send returns false if the queue is full; drain follows', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
     const [one, two] = await fixture.connectPair(limits);
-    const accepted = fillLane(one, 2, 'bulk', new Uint8Array(16 * KiB).fill(1));
+    const acceptedCount = fillLane(one, 2, 'bulk', new Uint8Array(16 * KiB).fill(1));
     assert.ok(!one.events.some((e) => e.kind === 'drain'), 'drain while the queue is full');
     await until(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
     assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('the last')]), true);
     await until(() => framesOf(two).some((f) => textOf(f) === 'the last'), 'the frame arrives');
     // The refused frame must be dropped, not sent later.
-    assert.ok(framesOf(two).length <= accepted + 1);
+    assert.ok(framesOf(two).length <= acceptedCount + 1);
   }),
   defineCase('queues at most sendQueueBytesMax per lane', async (fixture) => {
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
@@ -155,7 +156,7 @@ const queueCases: readonly TransportCase[] = [
     const [one, two] = await fixture.connectPair(limits);
     const half = new Uint8Array(32 * KiB);
     assert.equal(one.endpoint.send(2, 'votes', [half, half, bytesOf('x')]), false);
-    // A drain follows every refused send, so that a sender never waits forever.
+    // A drain event follows every refused send, so that a sender never waits forever.
     await until(() => one.events.some((e) => e.kind === 'drain'), 'drain fires');
     await sendAndWait(one, two, 'smaller');
     assert.deepEqual(
@@ -251,6 +252,7 @@ const refusalCases: readonly TransportCase[] = [
     const other = await fixture.openPeer({ id: 3, group: 'another' });
     setPeers(other, one, two);
     setPeers(one, two, other);
+    // The round trips give an unwanted connection time to appear. The cases below do the same.
     await runRoundTrips(one, two);
     assert.deepEqual(other.events, []);
     assert.ok(!isUp(one, 3) && !isUp(two, 3));
@@ -281,10 +283,10 @@ const refusalCases: readonly TransportCase[] = [
     await runRoundTrips(one, two);
     assert.deepEqual(duplicate.events, []);
     await two.transport.close();
-    // The replica ID is free again, even with another store ID. Transports ignore membership.
+    // Another store may now connect under this replica ID, because transports ignore membership.
     await waitUntilConnected(one, duplicate);
-    const last = one.events.findLast((event) => event.kind === 'up');
-    assert.equal(last?.kind === 'up' ? last.peer.store : '', storeOf(77));
+    const lastUp = one.events.findLast((event) => event.kind === 'up');
+    assert.equal(lastUp?.kind === 'up' ? lastUp.peer.store : '', storeOf(77));
   }),
   defineCase('refuses a second instance of a connected peer', async (fixture) => {
     const [one, two] = await fixture.connectPair();

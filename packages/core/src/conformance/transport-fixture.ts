@@ -19,8 +19,8 @@ export interface TransportUnderTest {
 }
 
 /**
- * Opens a transport. All transports of one case must be able to reach each other. `limits`
- * overrides the defaults. The case closes every transport that it opens.
+ * Opens a transport. All transports of one test case must be able to reach each other. `limits`
+ * overrides the defaults. The test case closes every transport that it opens.
  */
 export type OpenTransports = (limits?: Partial<Limits>) => Promise<TransportUnderTest>;
 
@@ -59,7 +59,7 @@ export async function until(condition: () => boolean, description: string): Prom
   }
 }
 
-/** Opens transports and peers for one case, and closes them when it ends. */
+/** Opens transports and peers for one test case, and closes them when the test case ends. */
 export class TransportFixture {
   readonly #open: OpenTransports;
   readonly #transports: Transport[] = [];
@@ -89,7 +89,7 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // Frames must be plain Uint8Arrays. `slice` would not copy a Buffer, which exposes the mistake.
+    // A transport must not deliver Buffers. `slice` does not copy a Buffer, so tests expose that.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),
@@ -170,7 +170,7 @@ export async function sendAndWait(
   }, `'${text}' from ${from.local.id} arrives at ${to.local.id}`);
 }
 
-/** Gives pending events of other peers time to arrive, by exchanging frames between `a` and `b`. */
+/** Exchanges frames between `a` and `b`, to give other peers' pending events time to arrive. */
 export async function runRoundTrips(a: TestPeer, b: TestPeer, times = 50): Promise<void> {
   for (let i = 0; i < times; i++) {
     await sendAndWait(a, b, `round trip ${i}`);

@@ -25,7 +25,7 @@ export interface BatcherOptions {
   readonly send: SendEngineMessage;
 }
 
-/** A longer gap between ticks is a stall, and only this much of it counts as leader time. */
+/** A gap between ticks adds at most this much leader time, because a longer gap is a stall. */
 const leaderTimeStepMsMax = 500;
 
 export class Batcher {
@@ -36,7 +36,7 @@ export class Batcher {
   readonly #scratch = new ScratchBuffer();
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
-  /** Alternates, so that local and forwarded commands take turns if a batch holds only one. */
+  /** Flips per batch, so local and forwarded commands take turns if `batchCommandsMax` is 1. */
   #preferForwarded = false;
   /** The leader time accumulated since the last batch. */
   #leaderTimeMs = 0;
@@ -111,7 +111,7 @@ export class Batcher {
     const { ballot } = view;
     const segments = this.#takeSegments(ballot);
     const timestampMs = Math.max(execution.timeMs, Math.floor(clock.wallMs()));
-    // Propose a ballot's first batch even if empty: after it, batches of older ballots are ignored.
+    // Propose a ballot's first batch even if empty, so that older ballots' commands can be resent.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
@@ -120,7 +120,7 @@ export class Batcher {
     return sealBatch(timestampMs, ballot, segments, leaderTimeMs);
   }
 
-  /** Shares the batch between local and forwarded commands, so that neither starves. */
+  /** Divides the batch's capacity between local and forwarded commands, so neither starves. */
   #takeSegments(ballot: Ballot): Uint8Array[] {
     const { batchBytesMax, batchCommandsMax } = this.#options.limits;
     this.#preferForwarded = !this.#preferForwarded;
@@ -141,7 +141,7 @@ export class Batcher {
     return [...local, ...this.#forwarded.take(Math.floor(batchCommandsMax / sources), bytesLeft)];
   }
 
-  /** True if a session expiry or timer is due and no batch in flight will advance the time. */
+  /** True if a session expiry or timer is due, and no batch is in flight that could trigger it. */
   #isTimerDue(view: ReplicaView, timestampMs: number): boolean {
     const { execution } = this.#options;
     if (view.proposedThrough > view.executedThrough) return false;

@@ -64,7 +64,7 @@ interface Attempt {
 export class Bootstrapper {
   readonly #context: BootstrapperContext;
   #membership: Membership | undefined;
-  /** The initial membership that this store has accepted. */
+  /** The initial membership that this store has accepted, even if other members have not yet. */
   #agreed: Membership | undefined;
   /** Identifies the backup that this replica's state was restored from, if any. */
   #initialState: InitialState | undefined;
@@ -72,7 +72,7 @@ export class Bootstrapper {
   #attempt: Attempt | undefined;
   #areAllCaughtUp = false;
   #lastDiscoverMs = -Infinity;
-  /** True while a record is being written. No other membership is accepted until then. */
+  /** True while a membership is being written to the log. No other is accepted meanwhile. */
   #isWriting = false;
 
   constructor(
@@ -91,12 +91,12 @@ export class Bootstrapper {
     this.#areAllCaughtUp = false;
   }
 
-  /** Called once all members have caught up, so the previous configuration is not needed. */
+  /** Called once all members have caught up, so that none needs the previous configuration. */
   onSettled(): void {
     this.#areAllCaughtUp = true;
   }
 
-  /** Declares that the state came from a backup. The replica joins only a group based on it. */
+  /** Declares that the state came from a backup, so only a group started from it may be joined. */
   setInitialState(initialState: InitialState): void {
     this.#initialState = initialState;
   }
@@ -157,7 +157,7 @@ export class Bootstrapper {
         return this.#onRefused(from, message);
       case 'bootstrapped':
         this.#onConfirmed(from, message.membership);
-        return this.#onBootstrapped(message);
+        return this.#onPeerConfiguration(message);
       case 'settled':
         return this.#skipAheadIfSafe(message.membership, 1);
       default:
@@ -236,8 +236,8 @@ export class Bootstrapper {
   }
 
   /**
-   * Resolves the `bootstrap` call once a quorum has stored the configuration. If fewer had and they
-   * failed, the rest would be stuck: bound to the membership, but unaware that all had accepted it.
+   * Resolves `bootstrap` once a quorum has stored the configuration. Any sooner, the members that
+   * stored it could all fail. The rest would be bound to it, but never learn that all had accepted.
    */
   #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
@@ -249,17 +249,17 @@ export class Bootstrapper {
     attempt.resolve('bootstrapped');
   }
 
-  #onBootstrapped({ membership }: BootstrappedMessage): void {
+  #onPeerConfiguration({ membership }: BootstrappedMessage): void {
     if (this.#membership !== undefined) return this.#skipAheadIfSafe(membership, 2);
     const { id, store } = this.#context.self;
     // A replica restored from a backup must never join a group with a different history.
     const restored = this.#initialState;
     if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
-    const isFirst = membership.number === 1;
-    if (isFirst && !isInitialMembership(this.#context.groupName, membership)) return;
-    // All initial members accepted, so a member with no record of that has been rolled back.
+    const isInitial = membership.number === 1;
+    if (isInitial && !isInitialMembership(this.#context.groupName, membership)) return;
+    // All initial members accepted the group. A member with no record of accepting was rolled back.
     const isMember = memberOf(membership, id, store) !== undefined;
-    if (isFirst && isMember && this.#agreed?.group !== membership.group) {
+    if (isInitial && isMember && this.#agreed?.group !== membership.group) {
       if (this.#agreed === undefined && !this.#isWriting) this.#context.onRollbackDetected();
       return;
     }
@@ -267,11 +267,11 @@ export class Bootstrapper {
   }
 
   /**
-   * Lets a replica that has not yet passed its rollback check skip to a later configuration, since
-   * the members that must confirm the check may be gone. Skipping is safe once the replica's votes
-   * are not needed: when the next configuration's members have all caught up (`stepsMin` = 1), or
-   * when the configuration after that exists (`stepsMin` = 2), because a change starts only after a
-   * quorum of the current configuration has all earlier slots.
+   * A starting replica may not vote until its peers confirm that its store was not rolled back. If
+   * those peers have been removed, it must skip to a later configuration. That is safe once its
+   * votes are not needed: when the next configuration's members have all caught up (`stepsMin` = 1)
+   * or the configuration after that exists (`stepsMin` = 2). The second case is safe because a
+   * change starts only after a quorum of the configuration being changed has all earlier slots.
    */
   #skipAheadIfSafe(later: Membership, stepsMin: number): void {
     const current = this.#membership;
@@ -286,7 +286,7 @@ export class Bootstrapper {
 
   #advance(attempt: Attempt): void {
     attempt.membership ??= this.#buildMembership(attempt.addresses);
-    // Prefer the copy accepted earlier, whose addresses are the ones that the others accepted.
+    // Reuse the membership accepted earlier: the other members accepted the addresses in it.
     if (this.#agreed?.group === attempt.membership?.group) attempt.membership = this.#agreed;
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;
@@ -306,7 +306,7 @@ export class Bootstrapper {
     if (missing.length === 0) this.#enterConfiguration(membership);
   }
 
-  /** Builds the initial membership. Undefined until every member is connected. */
+  /** Builds the initial membership. Returns undefined until every member is connected. */
   #buildMembership(addresses: readonly PeerAddress[]): Membership | undefined {
     const { self } = this.#context;
     const stores = new Map([[self.id, self.store]]);

@@ -1,7 +1,6 @@
 /**
- * Compares the log's free space with a reserve that is set aside for the writes of an election. As
- * space runs out, the leader rejects new commands before followers start rejecting values, so that
- * slots in flight can still be decided.
+ * Compares the log's free space with a reserve for the writes of an election. As space runs out,
+ * the leader rejects commands before followers reject values, so slots in flight can be decided.
  */
 import { ensures } from '@rsl/contracts';
 

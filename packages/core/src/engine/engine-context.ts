@@ -1,7 +1,7 @@
 /**
- * The services that `LocalEngine` offers its components, each of which picks those it needs. A
- * *turn* is one pass of the engine's event loop. A *store version* is the log's start count and
- * write position; peers remember it, to detect a log that was rolled back to an older copy.
+ * The services that `LocalEngine` offers its components. A *turn* is one pass of the engine's event
+ * loop. Each start of the replica is recorded in the log. A *store version* is the number of starts
+ * and the log's write position; peers remember it, to detect a rollback to an older copy.
  */
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
@@ -23,7 +23,7 @@ export interface EngineContext extends Instrumentation {
   readonly log: LogStore;
   /** The store version found in the log at startup, before this start was recorded. */
   readonly versionAtStart: StoreVersion;
-  /** The store version now: this start's count and nonce, and the log's durable position. */
+  /** The current store version: the count and nonce of this start, and the durable log position. */
   currentVersion(): StoreVersion;
   /** Undefined until the replica has joined its group, and after a rollback is detected. */
   protocol(): Protocol | undefined;
@@ -31,7 +31,7 @@ export interface EngineContext extends Instrumentation {
   /** Replaces the set of peers that the transport stays connected to. */
   connect(peers: readonly PeerAddress[]): void;
   readonly send: (to: ReplicaId, message: EngineMessage) => void;
-  /** Sends a Paxos message, possibly to this replica. Any write it depends on must be durable. */
+  /** Sends a Paxos message, possibly to this replica. Call it only once its writes are durable. */
   deliver(to: ReplicaId, message: Message): void;
   /** Appends a record at once, bypassing group commit. `then` runs when it is durable. */
   persist(record: LogRecord, then: () => void): void;
@@ -43,7 +43,7 @@ export interface EngineContext extends Instrumentation {
   wake(): void;
   /** False when disk space is low, so optional writes should be skipped. */
   hasFreeSpace(): boolean;
-  /** True if no caller, input, write or forwarded command is pending. */
+  /** True if no API call, input, write or forwarded command is pending. */
   isIdle(): boolean;
   /** True once the rollback check has passed and this start is recorded in the log. */
   hasPassedRollbackCheck(): boolean;
@@ -53,10 +53,10 @@ export interface EngineContext extends Instrumentation {
   flushRollbackDetector(): void;
   /** Called once the replica's configuration is known and durable. */
   onBootstrapped(membership: Membership): void;
-  /** Called if the log has lost writes. `position` is the log position a peer last saw, if any. */
+  /** Called if the log has lost writes. A peer that detects this supplies the `position` it saw. */
   onRollbackDetected(position?: number): void;
   /** Stops the ticks because the group is idle. */
   onQuiesce(): void;
-  /** Resumes the ticks. The protocol receives `woken` and then an immediate tick. */
+  /** Resumes the ticks. The protocol receives a `woken` input, followed at once by a tick. */
   onWake(): void;
 }

@@ -17,8 +17,8 @@ import type { CommandSource } from '../boundary.ts';
 
 export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 
-const resendMsMin = 200;
-const resendMsMax = 2_000;
+const resendDelayMsMin = 200;
+const resendDelayMsMax = 2_000;
 
 /** The follower's side. */
 export class Forwarder {
@@ -26,9 +26,9 @@ export class Forwarder {
   readonly #proposals: CommandSource;
   readonly #send: SendEngineMessage;
   #ballot: Ballot = zeroBallot;
-  #number = 0;
+  #number = 0; // The number of the newest frame.
   #unacknowledged: ForwardMessage[] = [];
-  #resendMs = resendMsMin;
+  #resendDelayMs = resendDelayMsMin;
   #sentAtMs = 0;
 
   constructor(limits: Limits, proposals: CommandSource, send: SendEngineMessage) {
@@ -41,8 +41,8 @@ export class Forwarder {
   pump(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
-    if (this.#unacknowledged.length > 0 && nowMs - this.#sentAtMs >= this.#resendMs) {
-      this.#resendMs = Math.min(resendMsMax, 2 * this.#resendMs);
+    if (this.#unacknowledged.length > 0 && nowMs - this.#sentAtMs >= this.#resendDelayMs) {
+      this.#resendDelayMs = Math.min(resendDelayMsMax, 2 * this.#resendDelayMs);
       this.#sentAtMs = nowMs;
       for (const forward of this.#unacknowledged) this.#send(leader.id, forward);
     }
@@ -72,10 +72,10 @@ export class Forwarder {
 
   onAck({ ballot, epoch, received }: ForwardAck, nowMs: number): void {
     if (!sameBallot(ballot, this.#ballot) || epoch !== this.#proposals.epoch) return;
-    const before = this.#unacknowledged.length;
+    const countBefore = this.#unacknowledged.length;
     this.#unacknowledged = this.#unacknowledged.filter((frame) => frame.number > received);
-    if (this.#unacknowledged.length === before) return;
-    this.#resendMs = resendMsMin;
+    if (this.#unacknowledged.length === countBefore) return;
+    this.#resendDelayMs = resendDelayMsMin;
     this.#sentAtMs = nowMs;
   }
 
@@ -83,11 +83,11 @@ export class Forwarder {
     this.#ballot = ballot;
     this.#number = 0;
     this.#unacknowledged = [];
-    this.#resendMs = resendMsMin;
+    this.#resendDelayMs = resendDelayMsMin;
   }
 }
 
-/** One run of a forwarding replica. `epoch` is a random number that changes with each restart. */
+/** A forwarding replica during one run. A restart gives it a new run ID, and so a new `Source`. */
 interface Source {
   readonly id: ReplicaId;
   readonly epoch: number;
@@ -117,7 +117,7 @@ export class ForwardQueue {
     return this.#bytes;
   }
 
-  /** Sets the ballot being led, or undefined if not leading. A change discards the queue. */
+  /** Sets the ballot that this replica leads, if any. A different ballot discards the queue. */
   setBallot(ballot: Ballot | undefined): void {
     if (ballot === this.#ballot) return;
     if (ballot !== undefined && this.#ballot !== undefined && sameBallot(ballot, this.#ballot))
@@ -138,16 +138,16 @@ export class ForwardQueue {
         `commands forwarded by replica ${from} have another origin or are empty`,
       );
     }
-    checkControls(segments, headers);
-    const source = this.#sourceOf(from, first.epoch);
+    checkControlCommands(segments, headers);
+    const source = this.#getOrAddSource(from, first.epoch);
     if (source === undefined) return;
     source.needsAck = true;
     // Drop a frame that is out of order or does not fit. The sender will resend it.
     if (number !== source.received + 1) return;
     if (this.#bytes + segments.length > this.#limits.forwardedBytesMax) return;
     source.received = number;
-    // A sender with larger limits may send a segment too large to replicate. Drop its frame, but
-    // count the frame as received, or every later frame would be blocked forever.
+    // A sender configured with higher limits may send a segment that is too large to replicate.
+    // Drop the frame but count it as received, or it would block all later frames forever.
     const bytesMax = (this.#limits.frameBytesMax - frameOverheadBytes) / 2;
     if (headers.some(({ bytes }) => bytes > bytesMax)) return;
     let offset = 0;
@@ -159,7 +159,7 @@ export class ForwardQueue {
     ensures(() => this.#bytes <= this.#limits.forwardedBytesMax, 'forward-2 the queue is bounded');
   }
 
-  /** Removes segments up to the given limits, but at least one if the queue is not empty. */
+  /** Dequeues segments up to the given limits, but always at least one if any are queued. */
   take(commandsMax: number, bytesMax: number): Uint8Array[] {
     let count = 0;
     let bytes = 0;
@@ -191,7 +191,7 @@ export class ForwardQueue {
     }
   }
 
-  #sourceOf(id: ReplicaId, epoch: number): Source | undefined {
+  #getOrAddSource(id: ReplicaId, epoch: number): Source | undefined {
     const key = `${id}:${epoch}`;
     const existing = this.#sources.get(key);
     if (existing !== undefined || this.#sources.size >= sourcesMax) return existing;
@@ -204,8 +204,8 @@ export class ForwardQueue {
 const isFrom = (header: SegmentHeader, from: ReplicaId, epoch: number): boolean =>
   header.origin === from && header.epoch === epoch && header.count > 0;
 
-/** Rejects undecodable session control commands, which would crash every replica if decided. */
-function checkControls(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
+/** Throws on an undecodable session control command. If decided, it would crash every replica. */
+function checkControlCommands(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
   let offset = 0;
   for (const header of headers) {
     if (header.isControl) {

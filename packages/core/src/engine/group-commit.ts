@@ -18,12 +18,12 @@ export class GroupCommit {
   readonly #metrics: Metrics | undefined;
   #records: LogRecord[] = [];
   #sends: Send<DurableMessage>[] = [];
-  #bytes = 0;
-  #dirty = false;
+  #queuedBytes = 0;
+  #needsFlush = false;
   #callbacks: (() => void)[] = [];
-  /** `#completed` and `#failed` are used only by runtime assertions (`CONTRACTS`). */
-  #completed = 0;
-  #failed = false;
+  /** `#completedAppends` and `#hasFailed` are used only by runtime assertions (`CONTRACTS`). */
+  #completedAppends = 0;
+  #hasFailed = false;
   appends = 0;
   #appendsInFlight = 0;
   /** Bytes of values appended but not yet durable. Grows while the disk is stalled. */
@@ -43,28 +43,28 @@ export class GroupCommit {
 
   /** True if no append is queued or in flight. */
   get isIdle(): boolean {
-    return !this.#dirty && this.#appendsInFlight === 0;
+    return !this.#needsFlush && this.#appendsInFlight === 0;
   }
 
   /** Queues records for the next `flush`, and messages to send once the records are durable. */
   add(records: readonly LogRecord[], sends: readonly Send<DurableMessage>[]): void {
     for (const record of records) {
       this.#records.push(record);
-      this.#bytes += valueBytesOf(record);
+      this.#queuedBytes += valueBytesOf(record);
     }
     for (const send of sends) this.#queueSend(send);
-    this.#dirty = true;
+    this.#needsFlush = true;
   }
 
   flush(): void {
-    if (!this.#dirty) return;
+    if (!this.#needsFlush) return;
     const sends = this.#sends;
     const callbacks = this.#callbacks;
     const records = this.#records;
-    const bytes = this.#bytes;
+    const bytes = this.#queuedBytes;
     this.pendingBytes += bytes;
-    this.#bytes = 0;
-    this.#dirty = false;
+    this.#queuedBytes = 0;
+    this.#needsFlush = false;
     this.#records = [];
     this.#sends = [];
     this.#callbacks = [];
@@ -76,15 +76,15 @@ export class GroupCommit {
       this.pendingBytes -= bytes;
       this.#appendsInFlight -= 1;
       this.#metrics?.onAppendEnd(startedMs, records.length, bytes);
-      if (CONTRACTS) this.#completed += 1;
-      requires(() => this.#completed === appends, 'commit-1 appends complete in order (P2)');
+      if (CONTRACTS) this.#completedAppends += 1;
+      requires(() => this.#completedAppends === appends, 'commit-1 appends complete in order (P2)');
       requires(
-        () => !this.#failed,
+        () => !this.#hasFailed,
         'commit-2 no append succeeds after one has failed (P2, S4)',
         () => error === undefined,
       );
       invariant(() => this.pendingBytes >= 0, 'commit-3 pending bytes are never negative');
-      if (CONTRACTS && error !== undefined) this.#failed = true;
+      if (CONTRACTS && error !== undefined) this.#hasFailed = true;
       if (error !== undefined) return this.#fail(error);
       for (const send of sends) this.#deliver(send);
       for (const run of callbacks) run();
@@ -94,18 +94,18 @@ export class GroupCommit {
   /** Calls `run` once all records up to and including the next `flush` are durable. */
   whenDurable(run: () => void): void {
     this.#callbacks.push(run);
-    this.#dirty = true;
+    this.#needsFlush = true;
   }
 
-  /** A 2b is cumulative, so it replaces a queued 2b with the same recipient and ballot. */
+  /** A 2b (vote) is cumulative, so it replaces a queued 2b with the same recipient and ballot. */
   #queueSend(send: Send<DurableMessage>): void {
     const { message, to } = send;
     if (message.kind === '2b') {
-      const earlier = this.#sends.findIndex(
+      const earlierIndex = this.#sends.findIndex(
         (s) =>
           s.to === to && s.message.kind === '2b' && sameBallot(s.message.ballot, message.ballot),
       );
-      if (earlier >= 0) this.#sends.splice(earlier, 1);
+      if (earlierIndex >= 0) this.#sends.splice(earlierIndex, 1);
     }
     this.#sends.push(send);
     ensures(

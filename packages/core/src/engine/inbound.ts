@@ -13,16 +13,16 @@ type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-confi
 export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
-  /** For a layer (protocol plug-in): its own message, or one from another configuration. */
+  /** For the layers (protocol plug-ins): a layer's message, or one from another configuration. */
   | { readonly to: 'layer'; readonly input: LayerInput }
   /** The frame is dropped. `reason` names the counter to increment. */
   | { readonly to: 'none'; readonly reason: string };
 
 /**
  * Votes, promises and heartbeats are accepted only from members of the current configuration.
- * Catch-up messages and requests are accepted from any replica of the group, and bootstrap messages
- * from any peer. `envelope` identifies the local group and configuration. Throws FrameError for a
- * malformed frame.
+ * Bootstrap messages are accepted from any peer. The rest, such as catch-up messages and forwarded
+ * commands, are accepted from any replica of the group. `envelope` identifies the local group and
+ * configuration. Throws FrameError for a malformed frame.
  */
 export function routeFrame(
   from: PeerIdentity,
@@ -82,7 +82,7 @@ function routeCrossConfig(
 
 const noLayers: ReadonlyMap<number, LayerCodec> = new Map();
 
-/** These messages may be sent only by the proposer that owns their ballot. */
+/** The message kinds listed here may be sent only by the proposer that owns their ballot. */
 function isWrongProposer(message: Message, from: ReplicaId): boolean {
   switch (message.kind) {
     case '1a':

@@ -49,7 +49,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
   readonly application: Application;
-  /** The message codec of each layer, keyed by the layer's ID in frame headers (its channel). */
+  /** The message codec of each layer, keyed by channel (the layer's ID in frame headers). */
   readonly layers: ReadonlyMap<number, LayerCodec>;
   readonly makeProtocol: ProtocolFactory;
   readonly peers: readonly PeerAddress[];
@@ -64,7 +64,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #clock: Clock;
   readonly #application: Application;
   readonly #outbound = new Outbound(() => this.#endpoint);
-  readonly #commit: GroupCommit;
+  readonly #groupCommit: GroupCommit;
   readonly #catchUpServer: CatchUpServer;
   readonly #diskSpace: DiskSpaceMonitor;
   readonly #batcher: Batcher;
@@ -81,12 +81,12 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Layer responses that arrived before the protocol was created. */
   readonly #deferredInputs: Input[] = [];
   #restored: RestoredState;
-  /** The highest executed slot that the protocol knows about. */
+  /** The highest slot that has been reported to the protocol as executed. */
   #reportedThrough: Slot = 0;
-  #turnDue = false;
-  #tickDue = false;
+  #isTurnScheduled = false;
+  #isTickDue = false;
   #stopped = false;
-  /** The log was rolled back to an older copy. It gets a new store ID, then the engine fails. */
+  /** The log was rolled back to an older copy. The engine changes the store ID and then fails. */
   #isRolledBack = false;
   #failure: RslError | undefined;
 
@@ -99,7 +99,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application = application;
     this.#restored = recovered.restored;
     const context = this.#createContext();
-    this.#commit = new GroupCommit(
+    this.#groupCommit = new GroupCommit(
       log,
       ({ to, message }) => this.#deliver(to, message),
       (error) => this.fail(error),
@@ -157,7 +157,6 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#protocol;
   }
 
-  /** The last slot that the application has reported as executed. */
   get executedThrough(): Slot {
     return this.#application.progress.executedThrough;
   }
@@ -181,22 +180,22 @@ export class LocalEngine implements Engine, TransportEvents {
   wake(): void {
     if (this.#stopped) return;
     this.#quiescence.wake();
-    this.#schedule();
+    this.#scheduleTurn();
   }
 
   /** Calls `run` once every slot passed to the application so far is durable in the log. */
   whenDurable(run: () => void): void {
-    this.#commit.whenDurable(() => {
+    this.#groupCommit.whenDurable(() => {
       if (!this.#stopped) run();
     });
-    this.#schedule();
+    this.#scheduleTurn();
   }
 
   get refusesCommands(): boolean {
     return this.#diskSpace.isLow && this.#protocol?.view.role === 'phase2';
   }
 
-  /** Lets the application describe the snapshot that it has loaded, before `start`. */
+  /** Before `start`, receives the membership and initial state from a snapshot that was loaded. */
   get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setMembership'> {
     return this.#bootstrapper;
   }
@@ -209,7 +208,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#stopped) return;
     const input = { kind: 'layer-response', channel, response } as const;
     if (this.#protocol === undefined) this.#deferredInputs.push(input);
-    else this.#wakeWith(input);
+    else this.#wakeWithInput(input);
   }
 
   // ---- transport events
@@ -222,15 +221,15 @@ export class LocalEngine implements Engine, TransportEvents {
     const routed = routeFrame(from, bytes, envelope, membership, limits.membersMax, layers);
     if (routed.to === 'none') return counters.increment(routed.reason);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
-    if (routed.to === 'layer') return this.#wakeWith(routed.input);
+    if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
     if (this.#isLogFull() && carriesValues(routed.message))
       return counters.increment('framesDroppedLogFull');
     this.#quiescence.onPaxosMessage(from.id, routed.message.kind);
     this.#inputs.push({ kind: 'message', from: from.id, message: routed.message });
-    this.#schedule();
+    this.#scheduleTurn();
   }
 
-  /** A malformed `forward` throws FrameError to the transport; the replica keeps running. */
+  /** A malformed `forward` message makes this throw FrameError, which the transport handles. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
     switch (message.kind) {
       case 'forward':
@@ -238,12 +237,12 @@ export class LocalEngine implements Engine, TransportEvents {
         return this.wake();
       case 'forward-ack':
         this.#batcher.onMessage(from.id, message);
-        return this.#schedule();
+        return this.#scheduleTurn();
       case 'quiesce':
       case 'quiesce-ack':
       case 'wake':
         this.#quiescence.onQuiescenceMessage(from, message);
-        return this.#schedule();
+        return this.#scheduleTurn();
       case 'store-version':
         return this.#runOrFail(() => this.#rollbackDetector.onStoreVersion(from, message));
       case 'store-version-reply':
@@ -266,35 +265,35 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   drain(): void {
-    this.#schedule();
+    this.#scheduleTurn();
   }
 
   // ---- the loop
 
   /** Queues an input, and restarts the ticks if they were stopped because the group was idle. */
-  #wakeWith(input: Input): void {
+  #wakeWithInput(input: Input): void {
     this.#quiescence.wake();
     this.#inputs.push(input);
-    this.#schedule();
+    this.#scheduleTurn();
   }
 
-  #schedule(): void {
-    if (this.#turnDue || this.#stopped) return;
-    this.#turnDue = true;
+  #scheduleTurn(): void {
+    if (this.#isTurnScheduled || this.#stopped) return;
+    this.#isTurnScheduled = true;
     this.#clock.defer(this.#runTurn);
   }
 
   readonly #runTurn = (): void => {
-    this.#turnDue = false;
+    this.#isTurnScheduled = false;
     if (!this.#stopped) this.#runOrFail(() => this.#turn());
   };
 
   #scheduleTick(): void {
-    this.#tickDue = true;
-    this.#schedule();
+    this.#isTickDue = true;
+    this.#scheduleTurn();
   }
 
-  /** An exception, such as a failed assertion, stops this replica rather than the process. */
+  /** If `run` throws, as on a failed assertion, stops this replica rather than the process. */
   #runOrFail(run: () => void): void {
     try {
       run();
@@ -304,7 +303,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #turn(): void {
-    const isTick = this.#tickDue;
+    const isTick = this.#isTickDue;
     if (isTick) this.#tick();
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
@@ -322,7 +321,7 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#drainInputs();
       this.#batcher.sendAcks();
     }
-    this.#commit.flush();
+    this.#groupCommit.flush();
     this.#quiescence.onTurnEnd();
     this.#outbound.onTurnEnd();
     this.#application.onTurnEnd();
@@ -332,16 +331,17 @@ export class LocalEngine implements Engine, TransportEvents {
   /** True if the disk is full or too many writes are pending. No new values are accepted then. */
   #isLogFull(): boolean {
     const { logQueueBytesMax } = this.#options.limits;
-    return this.#diskSpace.isExhausted || this.#commit.pendingBytes > logQueueBytesMax;
+    return this.#diskSpace.isExhausted || this.#groupCommit.pendingBytes > logQueueBytesMax;
   }
 
   #isIdle(): boolean {
-    if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#commit.isIdle) return false;
+    if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#groupCommit.isIdle)
+      return false;
     return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
   #tick(): void {
-    this.#tickDue = false;
+    this.#isTickDue = false;
     const nowMs = this.#clock.nowMs();
     this.#options.metrics.onTurnStart(nowMs);
     for (const read of this.#application.expire(nowMs))
@@ -356,7 +356,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
   }
 
-  /** Loops because effects can produce more inputs, such as a report of an executed slot. */
+  /** Feeds all inputs to the protocol. Repeats, since effects can queue inputs or execute slots. */
   #drainInputs(): void {
     for (;;) {
       const inputs = this.#inputs;
@@ -391,7 +391,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { application, counters, log, logger, metrics } = this.#options;
     switch (effect.kind) {
       case 'persist':
-        return this.#commit.add(effect.records, effect.then);
+        return this.#groupCommit.add(effect.records, effect.then);
       case 'send':
         return this.#outbound.sendPaxosMessage(effect.to, effect.message);
       case 'execute':
@@ -402,7 +402,7 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'read-ready':
         return application.onReadReady(effect.read);
       case 'serve':
-        return this.#afterCommit(() => this.#catchUpServer.serve(effect));
+        return this.#afterDurable(() => this.#catchUpServer.serve(effect));
       case 'behind':
         return counters.increment('behind');
       case 'stopped':
@@ -414,8 +414,8 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'add-peers':
         return this.#membershipTracker.setExtraPeers(effect.peers);
       case 'truncate-log':
-        // Truncate now, before any later append. Otherwise a later decided-through record could
-        // mark slots as decided whose values the log lacks, because a snapshot skipped them.
+        // Truncate before any later append. The log lacks the values of slots that a snapshot
+        // skipped, so a later decided-through record could otherwise mark those slots as decided.
         return log.truncate(effect.before);
       case 'leading':
         counters.increment('leading');
@@ -435,7 +435,7 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'layer-send':
         return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
       case 'layer-send-durable':
-        return this.#afterCommit(() => this.#deliverLayerMessage(effect));
+        return this.#afterDurable(() => this.#routeLayerMessage(effect));
       case 'layer-request':
         return application.handleLayerRequest(effect.channel, effect.request);
       default:
@@ -444,8 +444,8 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   /** Calls `run` once this turn's writes are durable, unless the engine is shutting down. */
-  #afterCommit(run: () => void): void {
-    this.#commit.whenDurable(() => {
+  #afterDurable(run: () => void): void {
+    this.#groupCommit.whenDurable(() => {
       if (!this.#stopped && !this.#isRolledBack) run();
     });
   }
@@ -456,17 +456,17 @@ export class LocalEngine implements Engine, TransportEvents {
     if (codec !== undefined) this.#outbound.sendLayerMessage(to, channel, codec, message);
   }
 
-  /** A layer sends a message to its own replica to find out when a write is durable. */
-  #deliverLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
+  /** A layer may address the message to its own replica, to find out when a write is durable. */
+  #routeLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
     if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
-    this.#wakeWith({ kind: 'layer-message', channel, from: to, message });
+    this.#wakeWithInput({ kind: 'layer-message', channel, from: to, message });
   }
 
   #deliver(to: ReplicaId, message: Message): void {
     if (this.#stopped || this.#isRolledBack) return;
     if (to !== this.#options.self) return this.#outbound.sendPaxosMessage(to, message);
     this.#inputs.push({ kind: 'message', from: to, message });
-    this.#schedule();
+    this.#scheduleTurn();
   }
 
   #persist(record: LogRecord, then: () => void): void {
@@ -480,8 +480,8 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- membership and the rollback check
 
   #onBootstrapped(membership: Membership): void {
-    // A slow write can finish after the protocol has started. The protocol then reaches this
-    // configuration by itself, and `#onConfigured` repeats the rollback check if it is needed.
+    // If the write of `membership` was slow, the protocol may be running already. It then reaches
+    // this configuration by itself, and `#onConfigured` repeats the rollback check if necessary.
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
     this.#rollbackDetector.start(membership, this.#options.recovered.info.created);
@@ -499,12 +499,12 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.emit('configuration', { membership });
   }
 
-  /** The rollback check has passed: records this start in the log, then lets the replica vote. */
+  /** Once the rollback check passes, records this start in the log and lets the replica vote. */
   #admit(): void {
     const { epoch: nonce, recovered } = this.#options;
     this.#persist({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
       this.#rollbackDetector.onAdmitted();
-      if (this.#protocol !== undefined) this.#wakeWith({ kind: 'admitted' });
+      if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'admitted' });
       else if (!this.#isRolledBack) this.#startProtocol();
     });
   }
@@ -519,7 +519,7 @@ export class LocalEngine implements Engine, TransportEvents {
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
     }
     if (this.#diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
-    this.#schedule();
+    this.#scheduleTurn();
   }
 
   /** A rolled-back store may have forgotten promises, so it must rejoin under a new store ID. */
@@ -546,7 +546,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.stop();
   }
 
-  /** Rejects all pending calls. The code that opened the log and transport must close them. */
+  /** Rejects all pending calls. Does not close the log or the transport; their owner does that. */
   stop(): void {
     if (this.#stopped) return;
     this.#stopped = true;
@@ -586,14 +586,14 @@ export class LocalEngine implements Engine, TransportEvents {
     };
   }
 
-  /** Always undefined: the caller reads the `Metrics` that it passed to the constructor. */
+  /** Always returns undefined, since the caller can read `options.metrics` directly. */
   metrics(): EngineMetrics | undefined {
     return undefined;
   }
 
   counters(): Record<string, number> {
     const { sent: framesSent, dropped: framesDropped } = this.#outbound;
-    const { appends } = this.#commit;
+    const { appends } = this.#groupCommit;
     return { ...this.#options.counters.counts, framesSent, framesDropped, appends };
   }
 }

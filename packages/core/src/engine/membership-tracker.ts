@@ -27,7 +27,7 @@ export class MembershipTracker {
     this.#connect();
   }
 
-  /** If a member is also an extra peer, its address in the configuration wins. */
+  /** If a member is also an extra peer, the address from the configuration is used. */
   #connect(): void {
     const peers = new Map<ReplicaId, PeerAddress>();
     for (const peer of [...this.#extraPeers, ...this.#membership.members]) peers.set(peer.id, peer);

@@ -13,7 +13,6 @@ import { LocalEngine } from './local-engine.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
 
-/** A `Port<T>` is a factory that opens a `T`. */
 export interface EngineFactories {
   readonly log: Port<LogStore>;
   readonly transport: Port<Transport>;
@@ -21,7 +20,6 @@ export interface EngineFactories {
   readonly layers: readonly Pick<Layer, 'channel' | 'engine'>[];
 }
 
-/** The instances opened from `EngineFactories`. */
 export interface EngineResources {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
@@ -33,10 +31,10 @@ export interface EngineResources {
 
 /** Opens and recovers the log, then opens layers and transport. Closes the log on failure. */
 export async function openEngineResources(
-  ports: EngineFactories,
+  factories: EngineFactories,
   context: PortContext,
 ): Promise<EngineResources> {
-  const { log, recovered } = await openLog(ports.log, context);
+  const { log, recovered } = await openLog(factories.log, context);
   const warnOnFailure = (name: string, closing: Promise<void>): Promise<void> =>
     closing.catch((error: unknown) => {
       context.logger.warn({ err: error }, `failed to close the ${name}`);
@@ -44,8 +42,9 @@ export async function openEngineResources(
   const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
     const layers = new Map<number, EngineLayer>();
-    for (const { channel, engine } of ports.layers) layers.set(channel, await engine.open(context));
-    const transport = await ports.transport.open(context);
+    for (const { channel, engine } of factories.layers)
+      layers.set(channel, await engine.open(context));
+    const transport = await factories.transport.open(context);
     const close = async (): Promise<void> => {
       await warnOnFailure('transport', transport.close());
       await closeLog();
@@ -57,7 +56,7 @@ export async function openEngineResources(
   }
 }
 
-/** Opens and recovers the log. If its files are a copy, it first gets a new identity (store ID). */
+/** Opens and recovers the log. If its files were copied, gives it a new store ID and reopens it. */
 async function openLog(
   factory: Port<LogStore>,
   context: PortContext,
@@ -65,12 +64,12 @@ async function openLog(
   const log = await factory.open(context);
   try {
     const recovered = await recoverLog(log);
-    const { copied, store } = recovered.info;
+    const { copied, store } = recovered.info; // `store` is the store ID, the log's identity.
     if (copied === 'device') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
     if (copied !== 'files') return { log, recovered };
-    // Another process may still be voting with the original files.
+    // The original files may still be in use, and two voters must never share a store ID.
     await log.renew();
     await log.close();
     context.logger.warn({ store }, 'log files were copied; rejoining as a new, non-voting store');
@@ -94,19 +93,20 @@ export function createEngine(
   { timings, peers, lease, epoch }: EngineOptions,
   context: PortContext,
   { layers, log, recovered }: EngineResources,
-  wiring: Instrumentation & { readonly application: Application },
+  deps: Instrumentation & { readonly application: Application },
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
-  const { created: isNewStore, store } = recovered.info;
+  const { created: isNewStore, store: storeId } = recovered.info;
   const makePaxos: ProtocolFactory = (membership, restored) => {
-    // No layer is fetching the missing snapshot, and starting from an empty state would diverge.
+    // The snapshot that precedes the log is missing. A snapshot layer would have fetched it before
+    // calling this factory, so there is no such layer. Starting from an empty state would diverge.
     if (restored.isAwaitingSnapshot) throw new LogTruncatedError(1, restored.firstSlot);
-    const shared = { self, store, limits, timings, random };
-    const settings = lease === undefined ? shared : { ...shared, lease };
+    const baseSettings = { self, store: storeId, limits, timings, random };
+    const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
     return new MultiPaxos(membership, restored, settings, clock.nowMs());
   };
   const randomInt = (limit: number): number => random.nextInt(limit);
-  const layerContext = { self, store, isNewStore, limits, timings, randomInt };
+  const layerContext = { self, store: storeId, isNewStore, limits, timings, randomInt };
   const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
     (inner, layer) => layer.wrap(inner, layerContext),
     makePaxos,
@@ -114,7 +114,7 @@ export function createEngine(
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
   const common = { group, self, limits, timings, clock, logger, peers, epoch, layers: codecs };
   const detectSuspends = lease !== undefined;
-  return new LocalEngine({ ...common, ...wiring, log, recovered, makeProtocol, detectSuspends });
+  return new LocalEngine({ ...common, ...deps, log, recovered, makeProtocol, detectSuspends });
 }
 
 /** Connects the engine to its peers. The state machine must already have been restored. */
@@ -129,7 +129,7 @@ export function startEngine(
   // If the snapshot is ahead of the log, the slots between are missing or hold unconfirmed votes.
   // Truncate them, or a later decided-through record would turn those votes into decisions.
   if (executedThrough > restored.decidedThrough) log.truncate(executedThrough + 1);
-  const local = { group, id: self, store: info.store, instance: epoch };
+  const identity = { group, id: self, store: info.store, instance: epoch };
   const state = advanceToSnapshot(restored, executedThrough);
-  engine.start((events) => transport.open(local, events), state);
+  engine.start((events) => transport.open(identity, events), state);
 }

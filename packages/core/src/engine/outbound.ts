@@ -30,7 +30,7 @@ export class Outbound {
     return this.#envelope;
   }
 
-  /** Sets the group, configuration and fingerprint that later frames carry. */
+  /** Sets the group ID, configuration number and membership fingerprint that later frames carry. */
   setMembership(membership: Membership): void {
     const { group, number: configuration } = membership;
     this.#envelope = { group, configuration, fingerprint: fingerprintOf(membership) };
@@ -48,7 +48,7 @@ export class Outbound {
     this.#send(to, carriesValues(message) ? 'bulk' : 'votes', this.#lastFrame);
   }
 
-  /** Called after each event loop pass. Drops the cached frame so that it can be collected. */
+  /** Called after each event loop pass. Drops the cached frame so it can be garbage collected. */
   onTurnEnd(): void {
     if (this.#lastFrame.length === 0) return;
     this.#lastMessage = undefined;
@@ -76,7 +76,7 @@ export class Outbound {
   }
 }
 
-/** These large messages use the transport's `bulk` queue, so heartbeats and votes can pass them. */
+/** Messages with values can be large. They use the `bulk` queue so as not to delay votes. */
 export function carriesValues({ kind }: Message): boolean {
   return kind === '2a' || kind === '1b' || kind === 'learn-reply';
 }

@@ -40,7 +40,7 @@ export type QuiescenceContext = Pick<
 
 type QuiescenceTimings = Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
 
-/** Replies to earlier messages, which do not count as activity. */
+/** These messages only reply to earlier ones, so they do not count as activity. */
 const replyKinds: ReadonlySet<MessageKind> = new Set(['heartbeat-reply', '2b', 'lease-grant']);
 
 /** One attempt by the leader to quiesce the group. */
@@ -49,7 +49,6 @@ interface Attempt {
   /** Numbers the attempts. Unrelated to the round of a ballot. */
   readonly round: number;
   readonly untilMs: number;
-  /** Members that have not acknowledged yet. */
   readonly unacked: Set<ReplicaId>;
 }
 
@@ -67,7 +66,7 @@ export class Quiescence {
   /** On the leader: the attempt in progress. Ticks pause until it completes or times out. */
   #attempt: Attempt | undefined;
   /** On a follower: the leader's request, to be acknowledged as soon as possible. */
-  #pending: PendingRequest | undefined;
+  #pendingRequest: PendingRequest | undefined;
 
   constructor(context: QuiescenceContext, timings: QuiescenceTimings) {
     this.#context = context;
@@ -85,13 +84,13 @@ export class Quiescence {
 
   // ---- waking
 
-  /** Records activity and leaves quiescence. `by` is the peer that caused it, if any. */
-  wake(by?: ReplicaId): void {
+  /** Records activity and leaves quiescence. `source` is the peer that caused the activity. */
+  wake(source?: ReplicaId): void {
     if (!this.#isEnabled()) return;
     this.#lastActiveMs = this.#context.clock.nowMs();
     this.#attempt = undefined;
-    this.#pending = undefined;
-    if (this.#isQuiescent) this.#resume(by);
+    this.#pendingRequest = undefined;
+    if (this.#isQuiescent) this.#resume(source);
   }
 
   /** Must be called before the protocol receives the message. */
@@ -99,15 +98,15 @@ export class Quiescence {
     if (!this.#isEnabled() || replyKinds.has(kind)) return;
     // A heartbeat is not activity. It only shows that the leader is awake.
     if (kind !== 'heartbeat' || this.#isQuiescent) this.wake(from);
-    else this.#pending = undefined;
+    else this.#pendingRequest = undefined;
   }
 
   /** Also wakes the leader, unless the leader caused the wakeup. */
-  #resume(by: ReplicaId | undefined): void {
+  #resume(source: ReplicaId | undefined): void {
     this.#isQuiescent = false;
     const leader = this.#context.protocol()?.view.leader;
     this.#context.onWake();
-    if (leader === undefined || leader.id === this.#context.self.id || leader.id === by) return;
+    if (leader === undefined || leader.id === this.#context.self.id || leader.id === source) return;
     this.#context.send(leader.id, { kind: 'wake', ballot: leader.ballot });
   }
 
@@ -123,7 +122,7 @@ export class Quiescence {
     return true;
   }
 
-  /** These messages do not reset the idle timer, except a `wake` that reaches the leader. */
+  /** Of these messages, only a `wake` that reaches the leader resets the idle timer. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':
@@ -142,7 +141,7 @@ export class Quiescence {
     const protocol = this.#context.protocol();
     if (!this.#isEnabled() || protocol === undefined) return;
     const nowMs = this.#context.clock.nowMs();
-    if (this.#pending !== undefined) this.#tryAck(this.#pending, protocol, nowMs);
+    if (this.#pendingRequest !== undefined) this.#tryAck(this.#pendingRequest, protocol, nowMs);
     else if (this.#attempt !== undefined) this.#quiesceIfAcked(this.#attempt, protocol);
     else this.#startAttemptIfDue(protocol, nowMs);
   }
@@ -162,7 +161,7 @@ export class Quiescence {
     const round = this.#attemptCount;
     // Time out well before followers would start an election for lack of heartbeats.
     this.#attempt = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, unacked };
-    // `dispatchedThrough` is the last decided slot: an idle leader has executed all it proposed.
+    // An idle leader has dispatched all decided slots, so `dispatchedThrough` is the last of them.
     const request = { ballot, round, decidedThrough: dispatchedThrough };
     for (const to of unacked) this.#context.send(to, { kind: 'quiesce', ...request });
     this.#quiesceIfAcked(this.#attempt, protocol);
@@ -181,20 +180,20 @@ export class Quiescence {
     if (!this.#isEnabled() || request.ballot.proposer !== from.id) return;
     // Ignore the request if this replica was active recently.
     if (!this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2) return;
-    this.#pending = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
+    this.#pendingRequest = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
   }
 
-  /** Retried on each pass until the request expires, since writes may have to finish first. */
+  /** Called on each pass until the request expires, as log writes may have to finish first. */
   #tryAck({ request, untilMs }: PendingRequest, protocol: Protocol, nowMs: number): void {
     if (nowMs >= untilMs) {
-      this.#pending = undefined;
+      this.#pendingRequest = undefined;
       return;
     }
     const { executedThrough, leader } = protocol.view;
     const { ballot, round, decidedThrough } = request;
     if (leader === undefined || !sameBallot(leader.ballot, ballot)) return;
     if (executedThrough !== decidedThrough || !this.#canQuiesce(protocol)) return;
-    this.#pending = undefined;
+    this.#pendingRequest = undefined;
     this.#context.flushRollbackDetector();
     this.#context.send(leader.id, { kind: 'quiesce-ack', ballot, round });
     if (!this.#isQuiescent) this.#quiesce(protocol);

@@ -15,7 +15,7 @@ import { unreachable } from '../unreachable.ts';
 export interface RecoveredState {
   readonly info: LogInfo;
   readonly restored: RestoredState;
-  /** The newest configuration, if this store has ever belonged to one. */
+  /** The newest configuration, if this store (the replica's data) has ever belonged to one. */
   readonly membership: Membership | undefined;
   /** The initial membership that this store accepted. A store accepts at most one. */
   readonly bootstrapMembership: Membership | undefined;
@@ -23,7 +23,7 @@ export interface RecoveredState {
   readonly startCount: number;
   /** The random nonce of the previous start, or 0 if there was none. */
   readonly lastStartNonce: number;
-  /** Each peer's last reported start count and log position, used to detect a rollback. */
+  /** Each peer's last reported start count and log position, to detect a rollback of its store. */
   readonly storeVersions: readonly StoreVersion[];
 }
 
@@ -32,8 +32,8 @@ const readBytesMax = 1024 * 1024;
 const repairBytesMax = 256 * 1024 * 1024;
 
 /**
- * Scans the log and loads the votes and values of the slots above its decided prefix. If a slot in
- * that prefix is corrupt, the prefix ends before that slot, which is then fetched from a peer.
+ * Scans the log and loads the votes and values of the slots above its decided prefix. A corrupt
+ * slot cuts that prefix short, so that the replica later fetches the slot from a peer.
  */
 export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
@@ -43,12 +43,12 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
   // Truncated slots were decided, even if the record that marked them so never became durable.
   scan.decideThrough(firstSlot - 1);
   const { votes, decided, decidedThrough, leaseMs, membership, bootstrapMembership } = scan;
-  // A corrupt vote was still cast, so its ballot still counts as promised.
+  // A vote with a corrupt value was still cast, so its ballot counts as promised.
   const promised = [...info.damaged.values()].reduce(higherBallot, scan.promised);
   const lost = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
   let gapSlot = decidedThrough + 1;
   for (const slot of lost.keys()) gapSlot = Math.min(gapSlot, slot);
-  for (const { slot, value } of await readIntact(log, gapSlot + 1, decidedThrough, lost)) {
+  for (const { slot, value } of await readIntactValues(log, gapSlot + 1, decidedThrough, lost)) {
     decided.set(slot, value);
   }
   const { startCount, lastStartNonce, storeVersions } = scan;
@@ -90,7 +90,7 @@ class RecoveryScan {
       case 'decided-through':
         return this.decideThrough(record.slot);
       case 'configuration':
-        this.membership = newer(this.membership, record.membership);
+        this.membership = newerMembership(this.membership, record.membership);
         return;
       case 'bootstrap':
         this.bootstrapMembership = record.membership;
@@ -111,7 +111,7 @@ class RecoveryScan {
     }
   }
 
-  /** Drops the values up to `slot` from memory, since they can be read from the log. */
+  /** Marks the slots up to `slot` as decided and drops their values, which the log still has. */
   decideThrough(slot: Slot): void {
     this.decidedThrough = Math.max(this.decidedThrough, slot);
     for (const bySlot of [this.votes, this.decided]) {
@@ -129,7 +129,7 @@ class RecoveryScan {
  * Reads the decided values that follow a corrupt slot. They stay in memory, and are reported in 1b
  * messages, until the corrupt slot has been learned again.
  */
-async function readIntact(
+async function readIntactValues(
   log: Pick<LogStore, 'read'>,
   from: Slot,
   through: Slot,
@@ -180,6 +180,6 @@ export function advanceToSnapshot(restored: RestoredState, slot: Slot): Restored
 /** Copies a value, because the log reuses its bytes after the visitor returns. */
 const copyValue = ({ bytes, checksum }: Value): Value => ({ bytes: copyBytes(bytes), checksum });
 
-function newer(a: Membership | undefined, b: Membership): Membership {
+function newerMembership(a: Membership | undefined, b: Membership): Membership {
   return a === undefined || b.number > a.number ? b : a;
 }

@@ -1,12 +1,12 @@
 /**
  * Detects a store (a replica's log) that was rolled back to an earlier copy, and has therefore
  * forgotten promises and votes that it sent. Every replica periodically reports its *store
- * version*: how often it has started, a random nonce for the current start, and its log position.
- * Its peers persist that version. A starting replica is *admitted* (allowed to vote) only when a
- * quorum and every connected voter confirm that they know no later version. Its start count is
- * raised only then, so a rolled-back store cannot reach the reported count by restarting.
+ * version*: its start count, a random nonce for the current start, and its log position. Its peers
+ * persist that version. A starting replica is *admitted* (allowed to vote) only when a quorum and
+ * all connected voters confirm that they have seen no later version of its store. The start count
+ * grows only on admission, so repeated restarts cannot make a rolled-back store look up to date.
  *
- * A rollback that only unreachable members can see goes undetected until one of them reconnects.
+ * If only unreachable members have seen a later version, the rollback is missed until one returns.
  */
 import { ensures } from '@rsl/contracts';
 import type { StoreVersionReply, StoreVersionMessage } from '../codec/engine-codec.ts';
@@ -35,64 +35,64 @@ type RollbackDetectorContext = Pick<
   | 'versionAtStart'
 >;
 
-/** How many stores are tracked. The least recently reported one is evicted first. */
+/** The most stores to track. The store whose last report is oldest is evicted first. */
 const storesMax = 256;
-/** Peers' versions are persisted, at most once per interval, when `#growth` reaches this. */
+/** Peers' versions are persisted when `#positionGrowth` reaches this, at most once an interval. */
 const growthMin = 128;
 const persistIntervalMs = 10_000;
-/** The same for a quiet group. Persisting the versions also grows logs, but by less than this. */
+/** A lower threshold for quiet groups. It exceeds the growth caused by persisting the versions. */
 const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
 
 export class RollbackDetector {
   readonly #context: RollbackDetectorContext;
-  readonly #intervalMs: number;
+  readonly #reportEveryMs: number;
   readonly #versions = new Map<StoreId, StoreVersion>();
   /** Voters that have confirmed this store's version. */
-  readonly #confirmed = new Set<ReplicaId>();
+  readonly #confirmingVoters = new Set<ReplicaId>();
   #membership: Membership | undefined;
   #state: 'checking' | 'admitting' | 'admitted' | 'rolled-back' = 'checking';
   #reportedPosition = -1;
   #reportedAtMs = -Infinity;
   #persistedAtMs = -Infinity;
   /** How far the peers' log positions have advanced, in total, since versions were persisted. */
-  #growth = 0;
+  #positionGrowth = 0;
 
   constructor(
     context: RollbackDetectorContext,
-    intervalMs: number,
-    known: readonly StoreVersion[],
+    reportEveryMs: number,
+    persistedVersions: readonly StoreVersion[],
   ) {
     this.#context = context;
-    this.#intervalMs = intervalMs;
-    for (const version of known) this.#versions.set(version.store, version);
+    this.#reportEveryMs = reportEveryMs;
+    for (const version of persistedVersions) this.#versions.set(version.store, version);
   }
 
   /** Starts the check. A new store or a non-voter is admitted immediately. */
   start(membership: Membership, isNewStore: boolean): void {
     this.#membership = membership;
-    this.#confirmed.clear();
+    this.#confirmingVoters.clear();
     const { id, store } = this.#context.self;
     if (isNewStore || memberOf(membership, id, store)?.role !== 'voter') this.#admit();
     else this.#admitIfConfirmed();
   }
 
   /**
-   * Switches to a later configuration. If this store becomes a voter, the check is repeated: it may
-   * already have voted in that configuration before being rolled back.
+   * Switches to a later configuration. If this store becomes a voter, the rollback check runs
+   * again, because the store may have voted in that configuration before it was rolled back.
    */
   onConfigured(membership: Membership, isNewStore: boolean): void {
     const { id: self, store } = this.#context.self;
-    const hadVote = this.#membership !== undefined && isVoter(this.#membership, { self, store });
+    const wasVoter = this.#membership !== undefined && isVoter(this.#membership, { self, store });
     this.#membership = membership;
-    this.#confirmed.clear();
-    const gainsVote = !hadVote && isVoter(membership, { self, store });
-    if (gainsVote && !isNewStore && this.isAdmitted) this.#state = 'checking';
+    this.#confirmingVoters.clear();
+    const becomesVoter = !wasVoter && isVoter(membership, { self, store });
+    if (becomesVoter && !isNewStore && this.isAdmitted) this.#state = 'checking';
     for (const peer of this.#context.connectedPeers()) this.#report(peer.id);
     this.#admitIfConfirmed();
   }
 
-  /** Called once this start is durable. Peers get the new version before any Paxos message. */
+  /** Called once the new start count is durable. Reports it before any Paxos message is sent. */
   onAdmitted(): void {
     if (this.#state !== 'admitting') return;
     this.#state = 'admitted';
@@ -104,7 +104,7 @@ export class RollbackDetector {
   }
 
   onTick(nowMs: number): void {
-    if (this.#membership === undefined || nowMs - this.#reportedAtMs < this.#intervalMs) return;
+    if (this.#membership === undefined || nowMs - this.#reportedAtMs < this.#reportEveryMs) return;
     this.#reportedAtMs = nowMs;
     this.#admitIfConfirmed();
     this.#reportIfChanged();
@@ -115,23 +115,23 @@ export class RollbackDetector {
     return this.#state === 'admitted';
   }
 
-  /** Reports and persists versions immediately, because the ticks are about to stop. */
+  /** Reports and persists versions now, because an idle replica is about to stop its ticks. */
   flush(nowMs: number): void {
     if (!this.isAdmitted) return;
     this.#reportIfChanged();
-    if (this.#growth >= quietGrowthMin && this.#context.hasFreeSpace())
+    if (this.#positionGrowth >= quietGrowthMin && this.#context.hasFreeSpace())
       this.#persistVersions(nowMs);
   }
 
   onStoreVersion(from: PeerIdentity, message: StoreVersionMessage): void {
     const { wantsReply, count, nonce, position, atStartup } = message;
-    const known = this.#versions.get(from.store);
-    const isSameStart = known?.count === count && known.nonce === nonce;
-    const isRollback = known !== undefined && !isSameStart && isLater(known, atStartup);
+    const lastSeen = this.#versions.get(from.store);
+    const isSameStart = lastSeen?.count === count && lastSeen.nonce === nonce;
+    const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);
     // A peer that wants a reply is not admitted yet, so its version must not be tracked.
     if (!isRollback && !wantsReply) this.#track({ store: from.store, count, nonce, position });
     if (!wantsReply && !isRollback) return;
-    const reply = { nonce, isRollback, position: known?.position ?? 0 };
+    const reply = { nonce, isRollback, position: lastSeen?.position ?? 0 };
     this.#context.send(from.id, { kind: 'store-version-reply', ...reply });
   }
 
@@ -144,22 +144,22 @@ export class RollbackDetector {
       this.#state = 'rolled-back';
       return this.#context.onRollbackDetected(position);
     }
-    this.#confirmed.add(from.id);
+    this.#confirmingVoters.add(from.id);
     this.#admitIfConfirmed();
   }
 
   /** Persists the peers' latest versions on a clean shutdown. */
   close(): void {
-    if (this.#growth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);
+    if (this.#positionGrowth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);
   }
 
   #admitIfConfirmed(): void {
     if (this.#membership === undefined || this.#state !== 'checking') return;
     const isUnconfirmed = (peer: PeerIdentity): boolean =>
-      this.#isVoter(peer) && !this.#confirmed.has(peer.id);
+      this.#isVoter(peer) && !this.#confirmingVoters.has(peer.id);
     if ([...this.#context.connectedPeers()].some(isUnconfirmed)) return;
     const quorum = new Quorum(this.#membership);
-    if (quorum.isMetBy(new Set([...this.#confirmed, this.#context.self.id]))) this.#admit();
+    if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id]))) this.#admit();
   }
 
   #isVoter({ id, store }: PeerIdentity): boolean {
@@ -196,11 +196,11 @@ export class RollbackDetector {
   }
 
   #track(version: StoreVersion): void {
-    const known = this.#versions.get(version.store);
-    const isSameStart = known?.count === version.count && known.nonce === version.nonce;
-    const position = isSameStart ? Math.max(known.position, version.position) : version.position;
-    // A peer's restart counts as enough growth to be persisted.
-    this.#growth += isSameStart ? position - known.position : growthMin;
+    const previous = this.#versions.get(version.store);
+    const isSameStart = previous?.count === version.count && previous.nonce === version.nonce;
+    const position = isSameStart ? Math.max(previous.position, version.position) : version.position;
+    // A peer's restart adds a full threshold, so that its new version is persisted soon.
+    this.#positionGrowth += isSameStart ? position - previous.position : growthMin;
     this.#versions.delete(version.store);
     this.#versions.set(version.store, { ...version, position });
     for (const store of this.#versions.keys()) {
@@ -213,12 +213,12 @@ export class RollbackDetector {
   #shouldPersist(nowMs: number): boolean {
     if (this.#state !== 'admitted' || !this.#context.hasFreeSpace()) return false;
     const sinceMs = nowMs - this.#persistedAtMs;
-    if (this.#growth >= growthMin) return sinceMs >= persistIntervalMs;
-    return this.#growth >= quietGrowthMin && sinceMs >= quietPersistIntervalMs;
+    if (this.#positionGrowth >= growthMin) return sinceMs >= persistIntervalMs;
+    return this.#positionGrowth >= quietGrowthMin && sinceMs >= quietPersistIntervalMs;
   }
 
   #persistVersions(nowMs: number): void {
-    this.#growth = 0;
+    this.#positionGrowth = 0;
     this.#persistedAtMs = nowMs;
     const storeVersions = [...this.#versions.values()];
     this.#context.persist({ kind: 'store-versions', storeVersions }, () => {});
@@ -226,10 +226,10 @@ export class RollbackDetector {
 }
 
 /**
- * True if `known`, a store's last reported version, is later than the version that the store found
- * at startup. Start count and position never decrease, and each start has exactly one nonce.
+ * True if a store's last reported version is later than the version that its log held at startup.
+ * Without a rollback, the start count and position never decrease, and each start has one nonce.
  */
-function isLater(known: StoreVersion, atStartup: Omit<StoreVersion, 'store'>): boolean {
-  if (known.count > atStartup.count || known.position > atStartup.position) return true;
-  return known.count === atStartup.count && known.nonce !== atStartup.nonce;
+function isLater(lastSeen: StoreVersion, atStartup: Omit<StoreVersion, 'store'>): boolean {
+  if (lastSeen.count > atStartup.count || lastSeen.position > atStartup.position) return true;
+  return lastSeen.count === atStartup.count && lastSeen.nonce !== atStartup.nonce;
 }

@@ -49,8 +49,8 @@ export class Ticker {
   }
 
   /**
-   * Wakes a quiescent leader when a session expires or a state machine timer is due. It polls,
-   * because `Batcher` treats a long gap between calls as a stall, during which sessions do not age.
+   * Wakes a quiescent leader when a session expires or a state machine timer is due. Polling is
+   * necessary: `Batcher` treats a long gap between ticks as a stall, in which sessions do not age.
    */
   #checkTimers(): void {
     this.stop();

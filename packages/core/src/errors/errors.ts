@@ -55,7 +55,7 @@ export class AbortedError extends RslError {
   }
 }
 
-/** An `atLeast` read timed out before the replica had executed `slot`. */
+/** A read with the `atLeast` option timed out before the replica had executed `slot`. */
 export class SlotNotReachedError extends RslError {
   override readonly name = 'SlotNotReachedError';
   readonly slot: number;
@@ -133,7 +133,7 @@ export class StorageError extends RslError {
   }
 }
 
-/** The replica's data was replaced by an older copy, so it has been given a new store ID. */
+/** The replica's store (its data on disk) was replaced by an older copy, and now has a new ID. */
 export class StoreRollbackError extends RslError {
   override readonly name = 'StoreRollbackError';
   constructor(position: number, peerPosition: number) {
@@ -207,7 +207,7 @@ export class ApplicationError extends Error {
 /** The command executed, and the state machine threw an ApplicationError. */
 export class CommandFailedError extends RslError {
   override readonly name = 'CommandFailedError';
-  /** The `code` of the ApplicationError; `data` is also copied from it. */
+  /** `applicationCode` and `data` are the ApplicationError's `code` and `data`. */
   readonly applicationCode: string;
   readonly data: unknown;
 
@@ -250,7 +250,7 @@ export class LoadFailedError extends RslError {
   }
 }
 
-/** The worker thread of `isolation: 'thread'` exited unexpectedly, and the replica stopped. */
+/** The worker thread (see `isolation: 'thread'`) exited unexpectedly, and the replica stopped. */
 export class EngineFailedError extends RslError {
   override readonly name = 'EngineFailedError';
   constructor(cause: unknown) {
@@ -290,7 +290,7 @@ export class DivergedError extends RslError {
   }
 }
 
-/** The session has ended. An earlier attempt to send the command may have executed. */
+/** The client's session has ended. The command may have executed on an earlier attempt. */
 export class SessionExpiredError extends RslError {
   override readonly name = 'SessionExpiredError';
   constructor(message: string) {

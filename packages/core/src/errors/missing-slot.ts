@@ -1,4 +1,4 @@
-/** The error for a decided slot that the log does not return, shared by all readers of the log. */
+/** The error that any reader of the log throws when the value of a decided slot is missing. */
 import type { Slot } from '../paxos/slot.ts';
 import { CorruptionError } from './errors.ts';
 

@@ -1,6 +1,6 @@
 /**
- * One group's endpoint on two transports, one per lane (class of traffic: votes or bulk data). It
- * routes each frame to a transport, and merges the up and down events of the two.
+ * One group's endpoint over two transports, one for each lane (traffic class): votes and bulk data.
+ * It routes each frame to a transport, and merges the peer up and down events of both transports.
  */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -22,11 +22,11 @@ const tickMs = 250;
 const waitTicksMax = 4;
 
 export class LanesEndpoint implements Endpoint {
-  readonly #on: TransportEvents;
+  readonly #events: TransportEvents;
   readonly #clock: Clock;
   readonly #onClosed: (endpoint: LanesEndpoint) => void;
   readonly #routes = new Map<ReplicaId, PeerRoutes>();
-  /** Peers with a refused `send`. They get a `drain` from here when they come up. */
+  /** Peers for which `send` returned false. Each gets a `drain` event when it next comes up. */
   readonly #needDrain = new Set<ReplicaId>();
   readonly #endpoints: Readonly<Record<Lane, Endpoint>>;
   #stopTicks: (() => void) | undefined;
@@ -39,7 +39,7 @@ export class LanesEndpoint implements Endpoint {
     clock: Clock,
     onClosed: (endpoint: LanesEndpoint) => void,
   ) {
-    this.#on = on;
+    this.#events = on;
     this.#clock = clock;
     this.#onClosed = onClosed;
     const votesEndpoint = votes.open(local, this.#createEvents('votes'));
@@ -91,7 +91,7 @@ export class LanesEndpoint implements Endpoint {
       frame: (from, frame) => this.#onFrame(transport, from, frame),
       peer: (peer, up) => this.#onPeer(transport, peer, up),
       drain: (to) => {
-        if (this.#routes.get(to)?.activePeer !== undefined) this.#on.drain(to);
+        if (this.#routes.get(to)?.activePeer !== undefined) this.#events.drain(to);
       },
     };
   }
@@ -103,10 +103,10 @@ export class LanesEndpoint implements Endpoint {
     if (routes.activePeer === undefined) this.#markUp(routes, routes.peerByTransport[transport]);
     if (this.#isDetached) return;
     if (!routes.isActiveOn(transport)) {
-      // The sender is a duplicate of the replica, or another run. Throwing closes the connection.
+      // The other transport reaches another process with this ID. Throwing closes the connection.
       throw new FrameError(`replica ${from.id} is already connected as another store or instance`);
     }
-    this.#on.frame(from, frame);
+    this.#events.frame(from, frame);
   }
 
   #onPeer(transport: Lane, peer: ConnectedPeer, isUp: boolean): void {
@@ -118,12 +118,12 @@ export class LanesEndpoint implements Endpoint {
     routes.peerByTransport[transport] = isUp ? peer : undefined;
     if (isLost) routes.activePeer = undefined;
     routes.updateRoutes();
-    if (isLost && activePeer !== undefined) this.#on.peer(activePeer, false);
-    if (routes.activePeer === undefined) this.#awaitBoth(peer, routes);
+    if (isLost && activePeer !== undefined) this.#events.peer(activePeer, false);
+    if (routes.activePeer === undefined) this.#markUpOrWait(peer, routes);
   }
 
   /** Reports the peer as up if both transports reach it, or else waits for the second one. */
-  #awaitBoth(peer: ConnectedPeer, routes: PeerRoutes): void {
+  #markUpOrWait(peer: ConnectedPeer, routes: PeerRoutes): void {
     const { votes, bulk } = routes.peerByTransport;
     if (routes.isSamePeerOnBoth) this.#markUp(routes, peer);
     else if (votes === undefined && bulk === undefined) this.#routes.delete(peer.id);
@@ -135,11 +135,11 @@ export class LanesEndpoint implements Endpoint {
     routes.activePeer = peer;
     routes.ticksWaited = 0;
     routes.updateRoutes();
-    this.#on.peer(peer, true);
-    if (this.#needDrain.delete(peer.id)) this.#on.drain(peer.id);
+    this.#events.peer(peer, true);
+    if (this.#needDrain.delete(peer.id)) this.#events.drain(peer.id);
   }
 
-  /** Counts ticks rather than time, so that a local stall does not use up the wait. */
+  /** Counts ticks, not elapsed time, so that an event loop stall does not cut the wait short. */
   #tick(): void {
     let isWaiting = false;
     for (const routes of this.#routes.values()) {

@@ -17,9 +17,9 @@ export interface LanesTransport<
   Votes extends Transport = Transport,
   Bulk extends Transport = Transport,
 > extends Transport {
-  /** The address of `votes`. Peers also need the address of `bulk`. */
+  /** The address of the `votes` transport. Peers also need the address of the `bulk` transport. */
   readonly address: string;
-  /** Exposed for diagnostics, such as `counters()` on TCP. Both are closed with this transport. */
+  /** `votes` and `bulk` are exposed for diagnostics. Closing this transport closes both. */
   readonly votes: Votes;
   readonly bulk: Bulk;
 }
@@ -32,11 +32,11 @@ const workerModuleUrl = new URL(
 /**
  * Sends votes over one transport and bulk data over another.
  *
- * A peer is up as soon as both transports reach it, or after one second if only one does. That
- * transport then carries all traffic, which allows a rolling migration between transports. When the
- * other one connects, it takes over its share, and frames may be reordered at that moment. If a
- * transport in use fails, the peer is reported down, and then up again under the rule above. If
- * either transport fails to open, neither is left open.
+ * A peer is reported up as soon as both transports reach it, or after one second if only one does.
+ * That transport then carries all traffic, which allows a rolling migration between transports.
+ * When the second transport connects, its lane switches back to it, which may reorder frames. If a
+ * transport in use fails, the peer is reported down, and then up again under the same conditions.
+ * If either transport fails to open, neither is left open.
  */
 export function lanes<Votes extends Transport, Bulk extends Transport>({
   votes,
@@ -76,8 +76,8 @@ class CombinedTransport<Votes extends Transport, Bulk extends Transport>
     return this.votes.address;
   }
 
-  open(local: LocalIdentity, on: TransportEvents): Endpoint {
-    const endpoint = new LanesEndpoint(local, on, this, this.#clock, (closed) => {
+  open(local: LocalIdentity, events: TransportEvents): Endpoint {
+    const endpoint = new LanesEndpoint(local, events, this, this.#clock, (closed) => {
       this.#endpoints.delete(closed);
     });
     this.#endpoints.add(endpoint);

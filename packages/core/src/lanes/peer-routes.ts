@@ -1,4 +1,4 @@
-/** Tracks how the `votes` and `bulk` transports reach one peer, and which carries what traffic. */
+/** Tracks one peer's connections on the `votes` and `bulk` transports, and routes its traffic. */
 import type { ConnectedPeer, Lane } from '../ports/transport.ts';
 
 /** A `Lane` names a class of traffic, and also the transport that normally carries that class. */
@@ -9,9 +9,9 @@ export class PeerRoutes {
   };
   /** Which transport currently carries each lane. Undefined while the peer is down. */
   readonly transportByLane: Record<Lane, Lane | undefined> = { votes: undefined, bulk: undefined };
-  /** The store and process instance that this peer was reported up with. Undefined while down. */
+  /** The peer's store ID and process instance when it was reported as up. Undefined while down. */
   activePeer: ConnectedPeer | undefined;
-  /** Ticks spent waiting for the second transport. */
+  /** How long the peer has been connected on one transport while waiting for the other. */
   ticksWaited = 0;
 
   /** Whether `transport` is connected to the same instance as `activePeer`. */

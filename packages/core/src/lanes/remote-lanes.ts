@@ -1,4 +1,4 @@
-/** Recreates the transport factory that `lanes` returns on a worker thread; see `Port.remote`. */
+/** Lets a worker thread recreate the transport factory that `lanes` returned. */
 import type { Port, ProcessContext } from '../ports/port.ts';
 import { portFromSpec, type PortSpec } from '../ports/port-spec.ts';
 import type { Lane, Transport } from '../ports/transport.ts';

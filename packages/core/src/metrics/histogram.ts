@@ -21,7 +21,7 @@ export class Histogram {
   /** Values below 1 count as 1. */
   record(value: number): void {
     const clamped = Math.min(valueMax, Math.max(1, Math.round(value)));
-    // Below 2^11, each value has its own bucket. Above, bucket width doubles per power of two.
+    // Values below 2^11 get one bucket each. After that, bucket width doubles at each power of two.
     const shift = Math.max(0, 31 - bucketBits - Math.clz32(clamped));
     const bucket = (shift << bucketBits) + (clamped >>> shift);
     const page = this.#pages[bucket >>> pageBits] ?? this.#allocatePage(bucket >>> pageBits);
@@ -65,7 +65,7 @@ export class Histogram {
     return page;
   }
 
-  /** Uses the nearest-rank method. Returns the bucket's upper bound, capped at the maximum. */
+  /** Finds the bucket by nearest rank. Returns its upper bound, or `#max` if that is smaller. */
   #percentile(percent: number): number {
     let remaining = Math.max(1, Math.floor((percent / 100) * this.#count + 0.5));
     // The inner loop avoids an iterator, which would allocate for every bucket on every poll.

@@ -1,7 +1,7 @@
 /**
- * Latency and size distributions since startup or the last reset. To stay cheap, this reads the
- * clock only once per append and twice per executed slot, and otherwise reuses `nowMs`. A *turn* is
- * one pass of the replica's event loop, and a *tick* is its periodic timer.
+ * Latency and size distributions since startup or the last reset. Reading the clock is costly, so
+ * proposals, decisions and the start of an append use the cached `nowMs`. A *turn* is one pass of
+ * the replica's event loop, and a *tick* is one firing of the replica's periodic timer.
  */
 import type { ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -19,7 +19,7 @@ const slotsMeasuredMax = 4_096;
 
 export class Metrics {
   readonly #clock: Clock;
-  readonly #slow: SlowWarnings;
+  readonly #warnings: SlowWarnings;
   readonly #commandUs = new Histogram();
   readonly #decideUs = new Histogram();
   readonly #appendUs = new Histogram();
@@ -28,57 +28,57 @@ export class Metrics {
   readonly #turnDelayUs = new Histogram();
   readonly #batchCommands = new Histogram();
   readonly #batchBytes = new Histogram();
-  readonly #proposed: ProposedSlots;
+  readonly #proposalTimes: ProposalTimes;
   readonly #tickMs: number;
-  /** The time of the latest protocol step. Set by `LocalEngine`. */
+  /** A cached clock reading, which `LocalEngine` updates at each protocol step. */
   nowMs: number;
   /** Starts at infinity, so that the first tick is never late. */
-  #tickedAtMs = Infinity;
+  #lastTickMs = Infinity;
   #turnStartedMs = 0;
   #tickDelayMs = 0;
-  /** The number of commands to pass over before the next sample. */
-  #untilSample = 0;
+  /** The number of commands to skip before the next sample. */
+  #commandsUntilSample = 0;
   #pendingAppends = 0;
   /** When an append last completed, or was started while none was pending. */
   #logProgressMs = 0;
-  #sinceMs: number;
+  #resetAtMs: number;
 
-  constructor(clock: Clock, slow: SlowWarnings, slotsInFlightMax: number, tickMs: number) {
+  constructor(clock: Clock, warnings: SlowWarnings, slotsInFlightMax: number, tickMs: number) {
     this.#clock = clock;
-    this.#slow = slow;
-    this.#proposed = new ProposedSlots(Math.min(slotsInFlightMax, slotsMeasuredMax));
+    this.#warnings = warnings;
+    this.#proposalTimes = new ProposalTimes(Math.min(slotsInFlightMax, slotsMeasuredMax));
     this.#tickMs = tickMs;
     this.nowMs = clock.nowMs();
-    this.#sinceMs = this.nowMs;
+    this.#resetAtMs = this.nowMs;
   }
 
   // ---- commands
 
-  /** Returns undefined if none of the call's `count` commands is sampled. */
+  /** Starts timing a call that submits `count` commands. Returns undefined if none is sampled. */
   sample(count: number): CommandSample | undefined {
-    if (this.#untilSample >= count) {
-      this.#untilSample -= count;
+    if (this.#commandsUntilSample >= count) {
+      this.#commandsUntilSample -= count;
       return undefined;
     }
-    const first = this.#untilSample;
-    this.#untilSample = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
+    const first = this.#commandsUntilSample;
+    this.#commandsUntilSample = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
     return new CommandSample(first, this.#clock, this.#commandUs);
   }
 
   // ---- slots proposed by this replica
 
   onProposed(slot: Slot): void {
-    this.#proposed.add(slot, this.nowMs);
+    this.#proposalTimes.add(slot, this.nowMs);
   }
 
   onDecided(slot: Slot): void {
-    const proposedAtMs = this.#proposed.take(slot);
+    const proposedAtMs = this.#proposalTimes.take(slot);
     if (proposedAtMs !== undefined) this.#decideUs.record(1_000 * (this.nowMs - proposedAtMs));
   }
 
   /** Stops measuring the slots in flight, since another leader may decide them. */
   onLeadershipLost(): void {
-    this.#proposed.clear();
+    this.#proposalTimes.clear();
   }
 
   // ---- the log
@@ -97,7 +97,7 @@ export class Metrics {
     // An empty append writes nothing; it only waits for earlier appends.
     if (records === 0) return;
     this.#appendUs.record(1_000 * (nowMs - startedMs));
-    this.#slow.checkAppend(nowMs - startedMs, bytes);
+    this.#warnings.checkAppend(nowMs - startedMs, bytes);
   }
 
   // ---- execution
@@ -105,7 +105,7 @@ export class Metrics {
   onExecuted(slot: Slot, startedMs: number, commands: number, bytes: number): void {
     const ms = this.#clock.nowMs() - startedMs;
     this.#executeUs.record(1_000 * ms);
-    this.#slow.checkExecute(slot, ms);
+    this.#warnings.checkExecute(slot, ms);
     if (commands === 0) return;
     this.#batchCommands.record(commands);
     this.#batchBytes.record(bytes);
@@ -113,32 +113,32 @@ export class Metrics {
 
   // ---- turns
 
-  /** Called when the tick timer fires. Its lateness measures event loop delay. */
+  /** Called when the tick timer fires. The timer's lateness is a measure of event loop delay. */
   onTick(): void {
     const nowMs = this.#clock.nowMs();
-    this.#tickDelayMs = Math.max(0, nowMs - this.#tickedAtMs - this.#tickMs);
-    this.#tickedAtMs = nowMs;
+    this.#tickDelayMs = Math.max(0, nowMs - this.#lastTickMs - this.#tickMs);
+    this.#lastTickMs = nowMs;
   }
 
   /** Called when ticks resume after an idle period, so that the pause does not count as delay. */
   onTicksResumed(): void {
-    this.#tickedAtMs = Infinity;
+    this.#lastTickMs = Infinity;
     this.onTick();
   }
 
-  /** Only turns that include a tick are measured. */
+  /** Called only for turns that handle a tick; other turns are not measured. */
   onTurnStart(nowMs: number): void {
     this.#turnStartedMs = nowMs;
-    this.#tickDelayMs += nowMs - this.#tickedAtMs;
+    this.#tickDelayMs += nowMs - this.#lastTickMs;
     this.#turnDelayUs.record(1_000 * this.#tickDelayMs);
-    // Warn about a stalled log during the stall, since the append may never complete.
-    if (this.#pendingAppends > 0) this.#slow.checkPendingAppend(nowMs - this.#logProgressMs);
+    // Warn about a stalled log without waiting for the append, which may never complete.
+    if (this.#pendingAppends > 0) this.#warnings.checkPendingAppend(nowMs - this.#logProgressMs);
   }
 
   onTurnEnd(): void {
     const tookMs = this.#clock.nowMs() - this.#turnStartedMs;
     this.#turnUs.record(1_000 * tookMs);
-    this.#slow.checkTurn(this.#tickDelayMs, tookMs);
+    this.#warnings.checkTurn(this.#tickDelayMs, tookMs);
   }
 
   snapshot(counters: Readonly<Record<string, number>>, reset: boolean): ReplicaMetrics {
@@ -156,16 +156,16 @@ export class Metrics {
     const distributions = Object.fromEntries(
       Object.entries(histograms).map(([name, histogram]) => [name, histogram.distribution()]),
     ) as { [K in keyof typeof histograms]: ReturnType<Histogram['distribution']> };
-    const elapsedMs = nowMs - this.#sinceMs;
+    const elapsedMs = nowMs - this.#resetAtMs;
     if (reset) {
       for (const histogram of Object.values(histograms)) histogram.reset();
-      this.#sinceMs = nowMs;
+      this.#resetAtMs = nowMs;
     }
     return { elapsedMs, counters, ...distributions };
   }
 }
 
-/** Measures command `first` of a call, and every 64th after it, from the call to the result. */
+/** Times one call's sampled commands: the one at index `first`, and every 64th after that one. */
 export class CommandSample {
   readonly #first: number;
   readonly #clock: Clock;
@@ -185,8 +185,8 @@ export class CommandSample {
   }
 }
 
-/** A ring of the times at which the slots in flight were proposed. */
-class ProposedSlots {
+/** A ring buffer of the times at which the slots in flight were proposed. */
+class ProposalTimes {
   readonly #slots: Float64Array;
   readonly #atMs: Float64Array;
 

@@ -41,7 +41,7 @@ export class SlowWarnings {
     if (ms >= this.#thresholds.appendMs) this.#onSlow('append', { ms: Math.round(ms), bytes });
   }
 
-  /** Warns about an append that is still pending. `slowAppends` is raised only on completion. */
+  /** Warns about a pending append. The `slowAppends` counter counts it only once it completes. */
   checkPendingAppend(ms: number): void {
     if (ms < this.#thresholds.appendMs || this.#isRateLimited('append')) return;
     this.#warn('append', { ms: Math.round(ms), outstanding: true });

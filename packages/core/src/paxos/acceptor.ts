@@ -22,9 +22,9 @@ export interface AcceptorOptions {
   readonly self: ReplicaId;
   readonly firstSlot: Slot;
   readonly promised: Ballot;
-  /** Restored votes from any other configuration are discarded. */
+  /** The number of the current configuration. Restored votes from any other one are discarded. */
   readonly configuration: number;
-  /** The first slot of that configuration. Defaults to 1. */
+  /** The first slot of the current configuration. Defaults to 1. */
   readonly configurationFirstSlot?: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
   readonly lost: ReadonlyMap<Slot, Ballot>;
@@ -39,7 +39,7 @@ export class Acceptor {
   /** The newest vote in each slot above `learner.dispatchedThrough`. */
   readonly #votes: Map<Slot, Vote>;
   /** The ballots of lost votes: votes whose values cannot be read from the log. */
-  readonly #lost: Map<Slot, Ballot>;
+  readonly #lostVotes: Map<Slot, Ballot>;
   #promised: Ballot;
   #firstSlot: Slot;
   #forgottenThrough = 0;
@@ -55,7 +55,7 @@ export class Acceptor {
     this.#firstSlot = options.firstSlot;
     const isCurrent = (ballot: Ballot): boolean => ballot.configuration === options.configuration;
     this.#votes = new Map([...options.votes].filter(([, vote]) => isCurrent(vote.ballot)));
-    this.#lost = new Map([...options.lost].filter(([, ballot]) => isCurrent(ballot)));
+    this.#lostVotes = new Map([...options.lost].filter(([, ballot]) => isCurrent(ballot)));
     this.forgetDispatched();
   }
 
@@ -72,19 +72,19 @@ export class Acceptor {
   }
 
   get lost(): ReadonlyMap<Slot, Ballot> {
-    return this.#lost;
+    return this.#lostVotes;
   }
 
   /**
-   * Promises a higher ballot and reports the votes and decisions held here. A repeated 1a for the
-   * promised ballot gets another 1b once earlier writes are durable. Returns false on a nack.
+   * Promises a higher ballot and reports the local votes and decided values. Answers a repeated 1a
+   * with another 1b, once earlier writes are durable. Returns false if it sent a nack instead.
    */
   on1a(from: ReplicaId, message: Phase1a, out: Outbox): boolean {
     const before = old(() => this.#capture());
-    const mark = old(() => out.length);
+    const outboxStart = old(() => out.length);
     const isPromised = this.#handle1a(from, message, out);
     ensuresAll(on1aClauses, () => {
-      return { message, before, after: this.#capture(), effects: out.since(mark) };
+      return { message, before, after: this.#capture(), effects: out.since(outboxStart) };
     });
     return isPromised;
   }
@@ -102,8 +102,8 @@ export class Acceptor {
   }
 
   /**
-   * Promises this replica's own ballot, and sends the 1a messages once the promise is durable. The
-   * 1b to itself also waits for that write, but has no size limit: it does not cross the network.
+   * Promises this replica's own ballot. Once the promise is durable, sends the 1a to `others` and a
+   * 1b to this replica. That 1b has no size limit, because it does not cross the network.
    */
   promiseOwnBallot(message: Phase1a, others: readonly ReplicaId[], out: Outbox): void {
     const { configuration, self } = this.#options;
@@ -112,9 +112,9 @@ export class Acceptor {
     requires(() => ballot.proposer === self, 'campaign-2 the ballot is this replica’s own');
     requires(() => ballot.configuration === configuration, 'campaign-3 same configuration (R6)');
     this.#promised = ballot;
-    const then: Send<DurableMessage>[] = others.map((to) => ({ to, message }));
-    then.push(this.#create1b(ballot, fromSlot, Infinity));
-    out.persist([{ kind: 'promise', ballot }], then);
+    const sendsAfterWrite: Send<DurableMessage>[] = others.map((to) => ({ to, message }));
+    sendsAfterWrite.push(this.#create1b(ballot, fromSlot, Infinity));
+    out.persist([{ kind: 'promise', ballot }], sendsAfterWrite);
     ensures(() => sameBallot(this.#promised, ballot), 'campaign-4 the ballot is promised (P1)');
   }
 
@@ -126,11 +126,11 @@ export class Acceptor {
     requires(() => slot >= base, '2a-25 the slot is not below the base (P6)');
     const before = old(() => this.#capture());
     const decided = old(() => this.#learner.valueOf(slot));
-    const mark = old(() => out.length);
+    const outboxStart = old(() => out.length);
     const slotMax = this.#slotMax(message);
     this.#handle2a(from, message, slotMax, out);
     ensuresAll(on2aClauses, () => {
-      const effects = out.since(mark);
+      const effects = out.since(outboxStart);
       return { message, decided, slotMax, before, after: this.#capture(), effects };
     });
   }
@@ -141,14 +141,14 @@ export class Acceptor {
       out.send(from, { kind: 'nack', ballot, promised: this.#promised });
       return;
     }
-    if (this.#learner.isDecided(slot)) this.#handleDecided2a(from, message, out);
+    if (this.#learner.isDecided(slot)) this.#on2aWhenDecided(from, message, out);
     else if (slot <= slotMax) this.vote(ballot, base, slot, value, out);
   }
 
   /**
-   * The highest slot to vote in: `voteAheadSlotsMax` past the last dispatched slot, or past the
-   * start of the configuration, so that a new member can vote before it has caught up. Slots that
-   * this 2a reports as decided and that have a vote here count as dispatched, as they soon will be.
+   * The highest slot to vote in is `voteAheadSlotsMax` past the last dispatched slot. Slots of
+   * earlier configurations count as dispatched, so that a new member can vote while it catches up.
+   * Slots whose local vote this 2a reports as decided count too, as they will be dispatched soon.
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
@@ -166,28 +166,28 @@ export class Acceptor {
     );
     requires(() => !this.#learner.isDecided(slot), 'vote-2 not in a decided slot (P1)');
     requires(() => slot >= base, 'vote-3 not below the base (P6)');
-    const voted = this.#votes.get(slot);
-    if (voted !== undefined && sameBallot(voted.ballot, ballot)) {
-      if (sameValue(voted.value, value)) return this.acknowledge(ballot, base, out);
+    const previousVote = this.#votes.get(slot);
+    if (previousVote !== undefined && sameBallot(previousVote.ballot, ballot)) {
+      if (sameValue(previousVote.value, value)) return this.acknowledge(ballot, base, out);
       const reason = `rejected a second value for slot ${slot} in the same ballot`;
       return out.add({ kind: 'alarm', reason });
     }
-    // Voting raises the promise; otherwise a later 1a below this vote could still be promised.
+    // Voting raises the promise. Otherwise the acceptor could later promise a lower ballot.
     const vote: Vote = { ballot, value };
     this.#promised = ballot;
     this.#votes.set(slot, vote);
-    this.#lost.delete(slot);
+    this.#lostVotes.delete(slot);
     out.persist([{ kind: 'vote', slot, vote }], [this.#create2b(ballot, base)]);
     ensures(() => sameBallot(this.#promised, ballot), 'vote-4 a vote raises the promise (P1)');
     ensures(() => this.#votes.get(slot)?.value === value, 'vote-5 the vote is retained');
   }
 
-  /** Sends a 2b once all earlier writes are durable, for a heartbeat or a repeated 2a. */
+  /** Answers a heartbeat or a repeated 2a with a 2b, once all earlier writes are durable. */
   acknowledge(ballot: Ballot, base: Slot, out: Outbox): void {
     out.persist([], [this.#create2b(ballot, base)]);
   }
 
-  /** The slot to report in a 2b: all slots from `base` to it are decided or voted in `ballot`. */
+  /** Returns a 2b's `through`: each slot from `base` to it is decided or has a vote in `ballot`. */
   watermark(ballot: Ballot, base: Slot): Slot {
     const isCached =
       sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;
@@ -206,7 +206,7 @@ export class Acceptor {
   forget(slot: Slot): void {
     requires(() => this.#learner.isDecided(slot), 'forget-1 the slot is decided (P11)');
     this.#votes.delete(slot);
-    this.#lost.delete(slot);
+    this.#lostVotes.delete(slot);
   }
 
   /** Drops the votes in dispatched slots, whose values are in the log and the learner's cache. */
@@ -217,21 +217,21 @@ export class Acceptor {
     } else {
       for (const s of this.#votes.keys()) if (s <= through) this.#votes.delete(s);
     }
-    if (this.#lost.size > 0) {
-      for (const s of this.#lost.keys()) if (s <= through) this.#lost.delete(s);
+    if (this.#lostVotes.size > 0) {
+      for (const s of this.#lostVotes.keys()) if (s <= through) this.#lostVotes.delete(s);
     }
     this.#forgottenThrough = through;
     ensures(
-      () => [...this.#votes.keys(), ...this.#lost.keys()].every((s) => s > through),
+      () => [...this.#votes.keys(), ...this.#lostVotes.keys()].every((s) => s > through),
       'forget-2 no votes remain for dispatched slots',
     );
   }
 
-  truncate(before: Slot): void {
+  truncate(newFirstSlot: Slot): void {
     const { dispatchedThrough } = this.#learner;
-    requires(() => before <= dispatchedThrough + 1, 'truncate-1 only dispatched slots (P11)');
+    requires(() => newFirstSlot <= dispatchedThrough + 1, 'truncate-1 only dispatched slots (P11)');
     const previous = old(() => this.#capture());
-    this.#firstSlot = Math.max(this.#firstSlot, before);
+    this.#firstSlot = Math.max(this.#firstSlot, newFirstSlot);
     ensures(() => this.#firstSlot >= previous.firstSlot, 'truncate-2 firstSlot never decreases');
     ensures(
       () => this.#isUnchangedAbove(previous, previous.dispatchedThrough),
@@ -258,13 +258,13 @@ export class Acceptor {
 
   #isUnchangedAbove({ lost, promised, votes }: AcceptorState, through: Slot): boolean {
     const isUnchanged = (slot: Slot): boolean =>
-      this.#votes.get(slot) === votes.get(slot) && this.#lost.get(slot) === lost.get(slot);
+      this.#votes.get(slot) === votes.get(slot) && this.#lostVotes.get(slot) === lost.get(slot);
     const later = [...votes.keys(), ...lost.keys()].filter((slot) => slot > through);
     return sameBallot(this.#promised, promised) && later.every(isUnchanged);
   }
 
-  /** Acknowledges a 2a that matches the decided value; otherwise replies with that value. */
-  #handleDecided2a(from: ReplicaId, { ballot, base, slot, value }: Phase2a, out: Outbox): void {
+  /** Handles a 2a for a decided slot. If the values differ, replies with the decided value. */
+  #on2aWhenDecided(from: ReplicaId, { ballot, base, slot, value }: Phase2a, out: Outbox): void {
     const decided = this.#learner.valueOf(slot);
     if (decided !== undefined && !sameValue(decided, value)) {
       const decidedThrough = this.#learner.dispatchedThrough;
@@ -300,7 +300,7 @@ export class Acceptor {
   /** Builds a 1b that reports the slots from `fromSlot` on, up to `bytesMax` bytes of values. */
   #create1b(ballot: Ballot, fromSlot: Slot, bytesMax: number): Send<DurableMessage> {
     const allReports = this.#collectReports(fromSlot);
-    const reports = allReports.slice(0, countWithin(allReports, bytesMax));
+    const reports = allReports.slice(0, countReportsThatFit(allReports, bytesMax));
     const message: Phase1b = {
       kind: '1b',
       ballot,
@@ -316,9 +316,9 @@ export class Acceptor {
   #collectReports(fromSlot: Slot): SlotReport[] {
     const first = Math.max(fromSlot, this.#learner.dispatchedThrough + 1);
     const bySlot = new Map<Slot, SlotReport>();
-    for (const [slot, ballot] of this.#lost) bySlot.set(slot, { slot, state: 'lost', ballot });
+    for (const [slot, ballot] of this.#lostVotes) bySlot.set(slot, { slot, state: 'lost', ballot });
     for (const [slot, { ballot, value }] of this.#votes) {
-      const lost = this.#lost.get(slot);
+      const lost = this.#lostVotes.get(slot);
       // An older vote must not hide a lost one, whose value may have been different.
       if (lost !== undefined && compareBallots(ballot, lost) < 0) continue;
       bySlot.set(slot, { slot, state: 'voted', ballot, value });
@@ -331,8 +331,8 @@ export class Acceptor {
   }
 }
 
-/** Counts the leading reports whose values fit in `bytesMax`. The first one always fits. */
-function countWithin(reports: readonly SlotReport[], bytesMax: number): number {
+/** Counts the leading reports whose values fit in `bytesMax`. Always includes the first report. */
+function countReportsThatFit(reports: readonly SlotReport[], bytesMax: number): number {
   let bytes = 0;
   const firstExcess = reports.findIndex((report, i) => {
     bytes += report.state === 'lost' ? 0 : report.value.bytes.length;

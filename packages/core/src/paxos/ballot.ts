@@ -12,7 +12,7 @@ export interface Ballot {
   readonly proposer: ReplicaId;
 }
 
-/** The current leader as a replica sees it, which may be the replica itself. */
+/** The current leader as one replica sees it. The leader may be that replica itself. */
 export interface LeaderView {
   readonly id: ReplicaId;
   readonly ballot: Ballot;

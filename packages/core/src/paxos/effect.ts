@@ -18,7 +18,7 @@ export interface Send<M> {
  * it, so the types allow a 1a, 1b, 2b or lease-grant only in `persist.then`.
  */
 export type Effect =
-  /** Append `records` (possibly none). Once the log is durable up to here, send those in `then`. */
+  /** Append `records`, if any. Once the log is durable up to here, send the messages in `then`. */
   | {
       readonly kind: 'persist';
       readonly records: readonly LogRecord[];
@@ -45,15 +45,15 @@ export type Effect =
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
     }
-  /** `peer` has truncated `neededSlot`, which this replica still has to learn. */
+  /** This replica needs a snapshot: it has not learned `neededSlot`, which `peer` has truncated. */
   | { readonly kind: 'behind'; readonly neededSlot: Slot; readonly peer: ReplicaId }
   /** This slot, just passed to the state machine, holds the value that ends the configuration. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
   /** The replica entered this configuration: put it in frame headers and connect to its members. */
   | { readonly kind: 'configured'; readonly membership: Membership }
-  /** Every member has the slots of earlier configurations, so former members are not needed. */
+  /** All members have caught up with this configuration, so removed members can be shut down. */
   | { readonly kind: 'settled' }
-  /** Also stay connected to these peers. Replaces the list from the previous `add-peers`. */
+  /** Stay connected to these peers as well as to the members. Replaces the previous list. */
   | { readonly kind: 'add-peers'; readonly peers: readonly PeerAddress[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
@@ -65,10 +65,7 @@ export type Effect =
       readonly to: ReplicaId;
       readonly message: object;
     }
-  /**
-   * Like `layer-send`, but waits until all earlier records are durable, so the message may depend
-   * on them. A message that this replica addresses to itself waits in the same way.
-   */
+  /** Like `layer-send`, but delivered (even to this replica) once earlier records are durable. */
   | {
       readonly kind: 'layer-send-durable';
       readonly channel: number;
@@ -77,10 +74,10 @@ export type Effect =
     }
   /** Pass a request to the part of the layer that runs on the state machine's thread, in order. */
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: object }
-  /** This replica became leader and may propose. `recovered` or `following` comes later. */
+  /** This replica became leader and may propose. It later emits `recovered` or `following`. */
   | { readonly kind: 'leading'; readonly ballot: Ballot }
   /** The leader has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'following'; readonly leader: ReplicaId | undefined }
-  /** A safety violation was detected and rejected. The engine counts and logs it. */
+  /** The protocol ignored a message that would violate safety. The engine counts and logs this. */
   | { readonly kind: 'alarm'; readonly reason: string };

@@ -32,8 +32,8 @@ export class Executor {
   }
 
   /**
-   * Where this configuration ended, if it has: the slot of its final value (the stop), or of an
-   * installed snapshot from a later configuration. Nothing is dispatched afterwards.
+   * The slot at which this configuration ended, if any: the slot of its final value (the stop), or
+   * of an installed snapshot from a later configuration. No later slot is dispatched.
    */
   get stoppedAt(): Slot | undefined {
     return this.#stoppedAt;
@@ -58,10 +58,7 @@ export class Executor {
     ensures(() => this.#executedThrough >= before, 'execute-4 progress is never undone (P7)');
   }
 
-  /**
-   * Handles the membership of an installed snapshot. If that is a later configuration, the snapshot
-   * has skipped over the current configuration's stop, so the current configuration ends here.
-   */
+  /** Ends this configuration if an installed snapshot has skipped past its stop into `next`. */
   onSnapshotMembership(next: Membership, out: Outbox): void {
     if (next.number <= this.#membership.number) return;
     this.#stoppedAt = this.#dispatchedThrough;

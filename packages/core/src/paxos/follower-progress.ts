@@ -7,7 +7,7 @@ const resendMsMax = 2_000;
 
 export class FollowerProgress {
   readonly id: ReplicaId;
-  /** The follower's watermark: it has durably accepted this ballot's slots up to this one. */
+  /** The watermark: the follower has durably accepted this ballot's proposals up to this slot. */
   acceptedThrough: Slot;
   /** The next slot to send. */
   nextSlot: Slot;
@@ -18,9 +18,9 @@ export class FollowerProgress {
   /** The 64 bits of application data in the follower's latest 2b. */
   payload = 0n;
   readonly #resendMsMin: number;
-  #resendMs: number;
-  #progressAtMs: number;
-  /** When the current wait for a 2b began. Retransmission does not reset it. */
+  #resendTimeoutMs: number;
+  #resendTimerAtMs: number;
+  /** When the current wait for a 2b began. Retransmission does not reset this time. */
   #outstandingSinceMs: number | undefined;
 
   constructor(id: ReplicaId, base: Slot, resendMsMin: number, nowMs: number) {
@@ -28,8 +28,8 @@ export class FollowerProgress {
     this.acceptedThrough = base - 1;
     this.nextSlot = base;
     this.#resendMsMin = resendMsMin;
-    this.#resendMs = resendMsMin;
-    this.#progressAtMs = nowMs;
+    this.#resendTimeoutMs = resendMsMin;
+    this.#resendTimerAtMs = nowMs;
   }
 
   on2b(through: Slot, nowMs: number): void {
@@ -39,8 +39,8 @@ export class FollowerProgress {
     this.acceptedThrough = through;
     ensures(() => this.acceptedThrough > before, 'progress-5 the watermark only increases (P6)');
     this.nextSlot = Math.max(this.nextSlot, through + 1);
-    this.#resendMs = this.#resendMsMin;
-    this.#progressAtMs = nowMs;
+    this.#resendTimeoutMs = this.#resendMsMin;
+    this.#resendTimerAtMs = nowMs;
     this.#outstandingSinceMs = this.nextSlot === through + 1 ? undefined : nowMs;
     ensures(
       () => this.nextSlot > this.acceptedThrough,
@@ -50,7 +50,7 @@ export class FollowerProgress {
 
   markSent(slot: Slot, nowMs: number): void {
     requires(() => slot === this.nextSlot, 'progress-2 slots are sent in order (P6)');
-    if (this.nextSlot === this.acceptedThrough + 1) this.#progressAtMs = nowMs;
+    if (this.nextSlot === this.acceptedThrough + 1) this.#resendTimerAtMs = nowMs;
     this.#outstandingSinceMs ??= nowMs;
     this.nextSlot = slot + 1;
   }
@@ -66,12 +66,12 @@ export class FollowerProgress {
    */
   shouldResend(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
-    if (nowMs - this.#progressAtMs < this.#resendMs) return false;
+    if (nowMs - this.#resendTimerAtMs < this.#resendTimeoutMs) return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
     this.nextSlot = this.acceptedThrough + 1;
-    this.#progressAtMs = nowMs;
-    this.#resendMs = Math.min(resendMsMax, 2 * this.#resendMs);
-    ensures(() => this.#resendMs <= resendMsMax, 'progress-4 the backoff is bounded (L6)');
+    this.#resendTimerAtMs = nowMs;
+    this.#resendTimeoutMs = Math.min(resendMsMax, 2 * this.#resendTimeoutMs);
+    ensures(() => this.#resendTimeoutMs <= resendMsMax, 'progress-4 the backoff is bounded (L6)');
     return true;
   }
 }

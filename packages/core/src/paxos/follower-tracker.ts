@@ -73,7 +73,7 @@ export class FollowerTracker {
     }
   }
 
-  /** Sends unsent slots, within a window. Stops at an evicted value, which the follower fetches. */
+  /** Sends unsent slots. Stops at a value that is not in memory; the follower must fetch that. */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
     const { ballot, base, cookie, proposedThrough } = this.#leader;
     const { slotsInFlightMax } = this.#settings.limits;

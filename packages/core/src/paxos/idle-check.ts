@@ -1,4 +1,4 @@
-/** Determines when a replica is idle enough to suspend its timer ticks, and handles resuming. */
+/** Decides whether a replica is idle enough to suspend its timers, and restarts them later. */
 import { ensures } from '@rsl/contracts';
 import { compareBallots, type LeaderView } from './ballot.ts';
 import type { DecidedThroughWriter } from './learning/decided-through-writer.ts';
@@ -17,7 +17,7 @@ export class IdleCheck {
     this.#context = context;
   }
 
-  /** True if the replica has no pending work under `leader`, which may be the replica itself. */
+  /** True if the replica has a leader (possibly itself) and no pending work. */
   isIdle(leader: LeaderView | undefined): boolean {
     const { acceptor, decidedThroughWriter, executor, learner, proposer } = this.#context;
     const { executedThrough, dispatchedThrough, stoppedAt } = executor;
@@ -33,7 +33,7 @@ export class IdleCheck {
     );
   }
 
-  /** Restarts the timers. While they were suspended, the transport checked that peers are alive. */
+  /** Restarts the timers from now, because the transport monitored the peers in the meantime. */
   onWoken(nowMs: number): void {
     const { election, proposer } = this.#context;
     election.onLeaderContact(nowMs);

@@ -1,4 +1,4 @@
-/** The inputs of the protocol. Its caller, the engine, does all I/O and delivers them. */
+/** The inputs of the Paxos protocol. The engine, which does all I/O, delivers them to `step`. */
 import type { LeaderView } from './ballot.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
 import type { Message } from './messages.ts';
@@ -15,8 +15,8 @@ export type Input =
   /** A message from a member. The engine has checked the sender's replica ID and store ID. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
   /**
-   * A message from another configuration of this group, possibly a later one, for the layer
-   * (protocol middleware) that changes configurations. The other fields describe the sender.
+   * A message from a replica in an earlier or later configuration of this group. It is handled by
+   * the reconfiguration layer (a protocol plug-in). The other fields describe the sender.
    */
   | {
       readonly kind: 'cross-config-message';
@@ -27,8 +27,8 @@ export type Input =
       readonly message: Message;
     }
   /**
-   * `from` can serve the decided value of every slot up to `through`, regardless of configuration.
-   * Replicas that cannot vote receive no heartbeats, so this hint also names the leader for them.
+   * Replica `from` can serve all decided values up to `through`, from any configuration. The hint
+   * also names the leader, because replicas that cannot vote receive no heartbeats.
    */
   | {
       readonly kind: 'decided-hint';
@@ -36,7 +36,7 @@ export type Input =
       readonly through: Slot;
       readonly leader: LeaderView | undefined;
     }
-  /** Rejected unless this replica is the leader and `view.freeSlots > 0`. */
+  /** Rejected unless this replica is the leader and has a free slot (`view.freeSlots > 0`). */
   | { readonly kind: 'propose'; readonly value: Value }
   | { readonly kind: 'read'; readonly read: ReadId }
   /** The caller has stopped waiting for this read. */
@@ -47,9 +47,9 @@ export type Input =
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
   /** Peers confirmed that this replica's store is not an outdated copy, so it may vote. */
   | { readonly kind: 'admitted' }
-  /** Ticks resume after having been suspended while the group was idle. */
+  /** Ticks have resumed. They were stopped while the group was idle. */
   | { readonly kind: 'woken' }
-  /** The machine was asleep since the last step, and its monotonic clock did not count that. */
+  /** The host was suspended since the last step, and the monotonic clock missed that time. */
   | { readonly kind: 'suspended' }
   /** This pass of the event loop has no more inputs, so deferred messages can be sent. */
   | { readonly kind: 'turn-end' }
@@ -65,7 +65,7 @@ export type Input =
       readonly from: ReplicaId;
       readonly message: object;
     }
-  /** A response from the part of that layer that runs on the state machine's thread. */
+  /** A response from the layer's other half, which runs on the state machine's thread. */
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
   /** A connection to a replica of the group, member or not, was established or lost. */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

@@ -8,7 +8,7 @@ import { sameValue, type Value } from './value.ts';
 import { ValueCache } from './learning/value-cache.ts';
 import type { Vote } from './vote.ts';
 
-/** A leader's announcement that the votes of its ballot in `base` … `through` are decided. */
+/** The leader of `ballot` announced its proposals for slots `base` to `through` as decided. */
 interface Announcement {
   readonly ballot: Ballot;
   readonly base: Slot;
@@ -29,7 +29,7 @@ export class Learner {
     this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
     this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
     this.#knownThrough = executor.dispatchedThrough;
-    // No `Math.max(...keys)`: the slots after an unreadable one can exceed the argument limit.
+    // Not `Math.max(...keys)`: after a corrupt slot, there can be too many keys for one call.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
   }
 
@@ -62,18 +62,18 @@ export class Learner {
 
   /** Records a decision. The caller has counted a quorum or received the value from a peer. */
   decide(slot: Slot, value: Value): void {
-    const known = this.valueOf(slot);
+    const knownValue = this.valueOf(slot);
     requires(
-      () => known === undefined || sameValue(known, value),
+      () => knownValue === undefined || sameValue(knownValue, value),
       'decide-1 a slot has one decided value (P5)',
     );
     this.#knownThrough = Math.max(this.#knownThrough, slot);
-    if (slot > this.dispatchedThrough && known === undefined) this.#decided.set(slot, value);
+    if (slot > this.dispatchedThrough && knownValue === undefined) this.#decided.set(slot, value);
     ensures(() => this.isDecided(slot), 'decide-2 a decided slot stays decided');
     ensures(() => this.#knownThrough >= slot, 'decide-3 knownThrough covers the slot (L6)');
   }
 
-  /** Records that the leader of `ballot` announced all slots up to `through` as decided. */
+  /** Records an announcement. `base` is the first slot that the leader proposes in `ballot`. */
   onLeaderDecided(ballot: Ballot, base: Slot, through: Slot): void {
     const before = old(() => this.#announcement);
     this.#knownThrough = Math.max(this.#knownThrough, through);
@@ -91,7 +91,7 @@ export class Learner {
     );
   }
 
-  /** Records that some replica has decided values up to `through`. */
+  /** Records that some replica knows the slots up to `through` to be decided. */
   noteDecidedThrough(through: Slot): void {
     const before = old(() => this.#knownThrough);
     this.#knownThrough = Math.max(this.#knownThrough, through);
@@ -121,12 +121,12 @@ export class Learner {
   /** Called after a snapshot of `slot` has been loaded into the state machine. */
   onInstalled(slot: Slot): void {
     requires(() => this.dispatchedThrough === slot, 'install-4 the executor installs first (R8)');
-    const later = old(() => [...this.#decided.keys()].filter((s) => s > slot));
+    const laterSlots = old(() => [...this.#decided.keys()].filter((s) => s > slot));
     for (const s of this.#decided.keys()) if (s <= slot) this.#decided.delete(s);
     this.#cache.skipTo(slot);
     this.#knownThrough = Math.max(this.#knownThrough, slot);
     ensures(
-      () => later.every((s) => this.#decided.has(s)),
+      () => laterSlots.every((s) => this.#decided.has(s)),
       'install-5 decisions after the snapshot are retained (P11)',
     );
   }

@@ -11,19 +11,19 @@ export type LogRecord =
   | { readonly kind: 'vote'; readonly slot: Slot; readonly vote: Vote }
   /** A value learned to be decided. Takes precedence over any vote in the slot. */
   | { readonly kind: 'decided'; readonly slot: Slot; readonly value: Value }
-  /** The newest stored value of every slot up to `slot` is the decided value. */
+  /** For every slot up to `slot`, the value most recently written to the log is the decided one. */
   | { readonly kind: 'decided-through'; readonly slot: Slot }
   | { readonly kind: 'configuration'; readonly membership: Membership }
   /** The initial membership that this store agreed to. It will never agree to a different one. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
-  /** Written each time the replica starts in a group: a start count and a random 48-bit nonce. */
+  /** Written at each start in a group. `count` numbers the starts; `nonce` is 48 random bits. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
-  /** The longest lease ever granted. A restarted replica makes no promise for this long. */
+  /** The longest lease this replica has granted. After a restart, it waits this long to promise. */
   | { readonly kind: 'lease'; readonly leaseMs: number };
 
-/** A store's latest `start` record and log position. Peers use it to detect an outdated copy. */
+/** A store's latest `start` record and log position. Peers use it to detect a rolled-back store. */
 export interface StoreVersion {
   readonly store: StoreId;
   readonly count: number;

@@ -61,7 +61,7 @@ export const sameInitialState = (
   b: InitialState | undefined,
 ): boolean => a?.slot === b?.slot && a?.digest === b?.digest;
 
-/** The group ID of a replica that has not been bootstrapped. */
+/** The placeholder group ID that a replica uses until it has been bootstrapped. */
 export const noGroup: GroupId = '0000000000000000';
 
 /** The membership of a replica that knows no configuration yet and so cannot learn or vote. */

@@ -28,7 +28,7 @@ export interface Phase1a {
   readonly ballot: Ballot;
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
-  /** A ballot whose leader gave up its lease, which no longer blocks a promise; or `zeroBallot`. */
+  /** The ballot of a leader that gave up its lease to transfer leadership, or `zeroBallot`. */
   readonly releasedLease: Ballot;
   /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
   readonly cookie: Uint8Array;
@@ -40,17 +40,17 @@ export interface Phase1b {
   readonly ballot: Ballot;
   /** The first slot that this part covers, as requested in the 1a. */
   readonly fromSlot: Slot;
-  /** The first known slot that did not fit, if any. The proposer requests the rest from there. */
+  /** The first slot whose report did not fit, if any. The proposer requests the rest from there. */
   readonly nextSlot: Slot | undefined;
   /** The acceptor has truncated all earlier slots: they are decided, but it cannot serve them. */
   readonly firstSlot: Slot;
   /** All slots up to this one are decided. The acceptor can serve those from `firstSlot` on. */
   readonly decidedThrough: Slot;
-  /** Every known slot from max(fromSlot, decidedThrough + 1) up to, but excluding, `nextSlot`. */
+  /** One per known slot from max(fromSlot, decidedThrough + 1) up to, but excluding, `nextSlot`. */
   readonly reports: readonly SlotReport[];
 }
 
-/** Accepted: the sender has a durable vote or decision in each slot from `base` to `through`. */
+/** Accepted: each slot from the 2a's `base` to `through` has a durable vote or decided value. */
 export interface Phase2b {
   readonly kind: '2b';
   readonly ballot: Ballot;
@@ -60,8 +60,8 @@ export interface Phase2b {
 }
 
 /**
- * The sender will not promise to another proposer, or campaign itself, for the `leaseMs` that
- * heartbeat `round` requested, counted from its arrival. This also holds across a restart.
+ * The sender will neither campaign nor promise another proposer's ballot until `leaseMs` after it
+ * received heartbeat `round`, which specified that duration. The grant survives a restart.
  */
 export interface LeaseGrant {
   readonly kind: 'lease-grant';
@@ -69,7 +69,7 @@ export interface LeaseGrant {
   readonly round: number;
 }
 
-/** Messages that reveal persistent state, and so are sent only after that state is durable. */
+/** Messages that report persistent state, and so are sent only after that state is durable. */
 export type DurableMessage = Phase1a | Phase1b | Phase2b | LeaseGrant;
 
 /** Accept: requests a vote for `value` in `slot`. Also resets the receiver's election timer. */
@@ -144,7 +144,7 @@ export interface TimeoutNow {
 export interface LearnRequest {
   readonly kind: 'learn-request';
   readonly fromSlot: Slot;
-  /** Limits the value bytes in the reply, which still includes at least one value if it can. */
+  /** Limits the total size of the values in the reply. The first value may exceed the limit. */
   readonly bytesMax: number;
 }
 /** Carries only decided values, so it is valid across ballots and configurations. */
@@ -157,7 +157,7 @@ export interface LearnReply {
   readonly decidedThrough: Slot;
 }
 
-/** Asks the leader for a slot at which reads that began before this request are linearizable. */
+/** Asks the leader for a read index (a slot), for all reads that began before this request. */
 export interface ReadRequest {
   readonly kind: 'read-request';
   readonly number: number;
@@ -166,7 +166,7 @@ export interface ReadRequest {
 export interface ReadReply {
   readonly kind: 'read-reply';
   readonly number: number;
-  /** The slot to execute through before reading. Undefined if rejected; the requester retries. */
+  /** The slot to execute through before reading, or undefined if the requester must retry. */
   readonly slot: Slot | undefined;
 }
 

@@ -48,7 +48,7 @@ export class MultiPaxos implements Protocol {
   #maxRound: number;
   #leader: LeaderView | undefined;
   #isDiskFull = false;
-  /** The last ballot for which `recovered` was emitted. */
+  /** The last ballot for which the `recovered` effect was emitted; see `#emitIfRecovered`. */
   #recoveredBallot = zeroBallot;
 
   constructor(
@@ -156,15 +156,15 @@ export class MultiPaxos implements Protocol {
 
   /** Runs after every input: passes decided slots to the state machine and advances reads. */
   #finishStep(nowMs: number): void {
-    const before = this.executor.dispatchedThrough;
+    const dispatchedBefore = this.executor.dispatchedThrough;
     if (this.executor.stoppedAt === undefined) {
       this.learner.dispatchDecided(this.acceptor.votes, this.#out);
     }
-    if (this.executor.dispatchedThrough > before) {
+    if (this.executor.dispatchedThrough > dispatchedBefore) {
       this.acceptor.forgetDispatched();
       this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     }
-    // The stop value ends the configuration. A leader announces that decision and then steps down.
+    // A decided stop value ends this configuration. The leader announces it, then steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
       this.proposer.onTurnEnd(this.#out);
       this.#follow(undefined);
@@ -203,7 +203,7 @@ export class MultiPaxos implements Protocol {
     this.#logRepair.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
-    // The 1a messages wait for this replica's own promise. A new campaign would make them stale.
+    // No 1a is sent until our own promise is durable. Campaigning again would waste that write.
     if (!this.election.isDue(nowMs) || this.proposer.isPersistingPromise) return;
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
@@ -213,7 +213,7 @@ export class MultiPaxos implements Protocol {
   #onLeaderTick(nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (!this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs)) {
-      // Another replica may already lead, so step down, which also notifies local callers.
+      // Another replica may already be the leader. Stepping down also notifies local callers.
       this.election.onSteppedDown(nowMs);
       return this.#follow(undefined);
     }
@@ -246,17 +246,17 @@ export class MultiPaxos implements Protocol {
     this.#readIndex.rejectAll(this.#out);
     this.proposer.stepDown();
     this.#preVote.end();
-    const changed = this.#leader?.id !== leader?.id;
+    const isNewLeader = this.#leader?.id !== leader?.id;
     this.#leader = leader;
-    if (wasLeading || changed) this.#out.add({ kind: 'following', leader: leader?.id });
+    if (wasLeading || isNewLeader) this.#out.add({ kind: 'following', leader: leader?.id });
   }
 
-  /** Handles any message from a leader whose ballot is at or above the promise. */
+  /** Called for messages from a leader whose ballot is at least our promised ballot. */
   #onLeaderContact(from: ReplicaId, ballot: Ballot, nowMs: number): void {
     if (from === this.#settings.self) return;
     this.election.onLeaderContact(nowMs);
-    const isActive = this.#role() !== 'follower';
-    if (isActive && compareBallots(ballot, this.proposer.ballot) >= 0) this.#follow(this.#leader);
+    const isRival = this.#role() !== 'follower';
+    if (isRival && compareBallots(ballot, this.proposer.ballot) >= 0) this.#follow(this.#leader);
   }
 
   // ---- messages
@@ -356,7 +356,7 @@ export class MultiPaxos implements Protocol {
     this.#maxRound = Math.max(this.#maxRound, promised.round);
     if (!sameBallot(ballot, this.proposer.ballot)) return;
     if (this.proposer.isLeading) {
-      // If we still have a quorum, retry with a higher ballot, unless transferring leadership.
+      // Retry with a higher ballot if we still have a quorum and are not transferring leadership.
       const { electionTimeoutMsMin } = this.#settings.timings;
       const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
       if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);
@@ -384,7 +384,7 @@ export class MultiPaxos implements Protocol {
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }
 
-  /** A hint reports a peer's progress and leader. Voters rely on heartbeats for the leader. */
+  /** A hint reports a peer's progress and its leader. Only non-voters adopt that leader. */
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logRepair.onDecidedHint(from, through);
     if (leader !== undefined && !this.#isVoter) this.#updateLeader(leader);

@@ -1,10 +1,10 @@
-/** Collects the effects of one step, in order. */
+/** Collects, in order, the effects (sends, log writes and so on) of one protocol step. */
 import type { Effect, Send } from './effect.ts';
 import type { LogRecord } from './log-record.ts';
 import type { ReplicaId } from './membership.ts';
 import type { DurableMessage, VolatileMessage } from './messages.ts';
 
-/** The shared result of steps without effects, which avoids an allocation. */
+/** Steps without effects all return this array, to avoid an allocation. */
 export const noEffects: readonly Effect[] = [];
 
 export class Outbox {
@@ -22,13 +22,13 @@ export class Outbox {
     this.#effects.push({ kind: 'persist', records, then });
   }
 
-  /** The number of effects so far, usable as a mark for `since`. */
+  /** The number of effects so far. Pass it to `since` later to get the effects added meanwhile. */
   get length(): number {
     return this.#effects.length;
   }
 
-  since(mark: number): readonly Effect[] {
-    return this.#effects.slice(mark);
+  since(earlierLength: number): readonly Effect[] {
+    return this.#effects.slice(earlierLength);
   }
 
   /** Returns the collected effects and empties the outbox. */

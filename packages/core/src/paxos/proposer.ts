@@ -44,7 +44,7 @@ export class Proposer implements LeaderState {
   #stopProposed = false;
   /** The leader's own watermark. Its votes count only once they are durable. */
   #ownWatermark: Slot = 0;
-  /** When the leader's own log last completed a vote, or started one while it had none pending. */
+  /** When the leader's own vote last became durable, or a vote began while none was pending. */
   #ownProgressAtMs = 0;
   #heartbeatAtMs = 0;
   #announcedThrough: Slot = 0;
@@ -99,7 +99,7 @@ export class Proposer implements LeaderState {
     if (!this.isLeading || this.#stopProposed) return 0;
     const { learner, settings } = this.#options;
     const { slotsInFlightMax, voteAheadSlotsMax } = settings.limits;
-    // Decided slots that wait for an earlier slot to be learned also take memory.
+    // `ahead` includes decided slots that wait for an earlier slot, because they take memory too.
     const ahead = this.#nextSlot - Math.max(learner.dispatchedThrough + 1, this.#base);
     return Math.max(0, Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead));
   }
@@ -109,7 +109,7 @@ export class Proposer implements LeaderState {
     return this.#proposed.get(slot) ?? this.#options.learner.valueOf(slot);
   }
 
-  /** `round` must exceed every round seen. For `releasedLease`, see `Phase1a`. */
+  /** `round` must exceed every round seen. The last argument is copied into the 1a. */
   startPhase1(round: number, nowMs: number, out: Outbox, releasedLease = zeroBallot): void {
     const { acceptor, learner, membership, quorum, settings } = this.#options;
     const before = old(() => this.#ballot);
@@ -147,8 +147,8 @@ export class Proposer implements LeaderState {
   }
 
   /**
-   * True if this replica has since learned a decided value that the promises do not include. A
-   * higher ballot must have decided it, and proposing anything else in that slot would be unsafe.
+   * True if this replica has learned a decided value that the promises did not report. A higher
+   * ballot must have decided that value, so proposing anything else in its slot would be unsafe.
    */
   #isOutdated({ base, values }: Adoption): boolean {
     for (const [slot, decided] of this.#options.learner.undispatched) {
@@ -173,7 +173,7 @@ export class Proposer implements LeaderState {
     this.#nextSlot = slot + 1;
     if (valueKindOf(value) === 'stop') {
       this.#stopProposed = true;
-      // Once the stop is decided, the next configuration can elect a leader despite this lease.
+      // After the stop, the next configuration may elect a leader without waiting for this lease.
       this.#reads?.lease.relinquish();
     }
     this.#proposed.set(slot, value);
@@ -287,7 +287,7 @@ export class Proposer implements LeaderState {
     return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
   }
 
-  /** The responsive voters that hold every slot dispatched here. */
+  /** The voters that could take over: they replied recently and hold every dispatched slot. */
   transferCandidates(nowMs: number): FollowerProgress[] {
     const { learner, quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
@@ -300,12 +300,12 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** True if the leader cannot learn the slots below its base and has to campaign again. */
+  /** True if the leader cannot learn the slots below `base` and has to campaign again. */
   isLearningStalled(nowMs: number): boolean {
     return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;
   }
 
-  /** Time since the leader last learned a missing slot below its base; 0 if none is missing. */
+  /** Time since the leader last learned a missing slot below `base`; 0 if none is missing. */
   learnStalledMs(nowMs: number): number {
     if (!this.isLeading || this.#options.learner.dispatchedThrough + 1 >= this.#base) return 0;
     return nowMs - this.#learningSinceMs;
@@ -349,7 +349,6 @@ export class Proposer implements LeaderState {
     this.#ownWatermark = 0;
   }
 
-  /** Exposes a follower's progress for status reports. */
   progressOf(id: ReplicaId): FollowerProgress | undefined {
     return this.#followers.get(id);
   }

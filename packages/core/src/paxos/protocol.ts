@@ -1,4 +1,4 @@
-/** The interface between the protocol and the engine, which drives it and does all of its I/O. */
+/** The interface through which the engine, which does all of the I/O, drives the protocol. */
 import { type Ballot, type LeaderView, zeroBallot } from './ballot.ts';
 import type { Effect } from './effect.ts';
 import type { Input } from './input.ts';
@@ -18,7 +18,7 @@ export interface Protocol {
    */
   step(input: Input, nowMs: number): readonly Effect[];
   readonly view: ReplicaView;
-  /** True if the replica has a leader (or is one) and no pending work, so it needs no ticks. */
+  /** True if the replica knows a leader (or is one) and has no work, so it needs no timer ticks. */
   readonly isIdle: boolean;
 }
 
@@ -28,13 +28,14 @@ export type Role = 'follower' | 'pre-candidate' | 'phase1' | 'phase2';
 /** The protocol state that the engine can read. Valid until the next `step`. */
 export interface ReplicaView {
   readonly role: Role;
-  /** The ballot that this replica campaigns or leads in, or else the last one it used. */
+  /** The ballot in which this replica is campaigning or leading, or else the last one it used. */
   readonly ballot: Ballot;
   readonly promised: Ballot;
-  /** False if this store may not vote, in which case the replica only learns and executes. */
+  /** False if this replica may not vote, in which case it only learns and executes. */
   readonly isVoter: boolean;
   readonly leader: LeaderView | undefined;
   readonly membership: Membership;
+  /** The first slot that has not been truncated from the log. */
   readonly firstSlot: Slot;
   /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
@@ -49,26 +50,26 @@ export interface ReplicaView {
 /** The protocol state recovered from the log at startup. */
 export interface RestoredState {
   readonly promised: Ballot;
-  /** The newest vote in each slot above `decidedThrough`. */
+  /** The latest vote in each slot above `decidedThrough`. */
   readonly votes: ReadonlyMap<Slot, Vote>;
   /** The decided values above `decidedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
-  /** The ballots of votes whose values cannot be read. */
+  /** For each vote whose value can no longer be read from the log, the ballot of that vote. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly firstSlot: Slot;
   /** Every slot up to this one is decided and has been passed to the state machine. */
   readonly decidedThrough: Slot;
-  /** The last slot that the state machine has finished. Defaults to `decidedThrough`. */
+  /** The last slot that the state machine has executed. Defaults to `decidedThrough`. */
   readonly executedThrough?: Slot;
   /** The longest lease ever granted, in milliseconds; 0 if none. */
   readonly leaseMs: number;
   /**
-   * The store became a voter after startup and may be an outdated copy. It must not promise or vote
-   * until peers have ruled that out, which the `admitted` input reports.
+   * True if the replica became a voter after startup and its store may be an outdated copy. The
+   * replica must not promise or vote until the `admitted` input reports that peers ruled this out.
    */
   readonly isAwaitingAdmission?: boolean;
   /**
-   * The snapshot that precedes the log is missing, so nothing has been executed, regardless of
+   * Set if the snapshot that precedes the log is missing. Nothing has been executed then, despite
    * `decidedThrough`. A layer must fetch a snapshot before it creates the protocol that it wraps.
    */
   readonly isAwaitingSnapshot?: true;
@@ -85,7 +86,7 @@ export const emptyRestoredState: RestoredState = {
   leaseMs: 0,
 };
 
-/** Identifies a replica. `store` changes when the store is given a new ID (`LogStore.renew`). */
+/** Identifies a replica and its store. `LogStore.changeStoreId` changes `store`. */
 export interface Identity {
   readonly id: ReplicaId;
   readonly store: StoreId;

@@ -4,7 +4,7 @@ import { type Membership, type ReplicaId, votersOf } from './membership.ts';
 /** The size of a majority of `count` voters. Any two majorities share a voter. */
 export const quorumSizeOf = (count: number): number => Math.floor(count / 2) + 1;
 
-/** The distinct voters of a configuration, and how many of them form a quorum. */
+/** The distinct voters of a configuration. `size` is the number of them that form a quorum. */
 export class Quorum {
   readonly voters: readonly ReplicaId[];
   readonly size: number;
@@ -21,7 +21,7 @@ export class Quorum {
     return this.voters.length > 0 && count >= this.size;
   }
 
-  /** The highest number that a quorum of voters has reached; -Infinity if there are no voters. */
+  /** The highest n such that a quorum of voters has progress ≥ n; -Infinity without voters. */
   highestReached(progressOf: (voter: ReplicaId) => number): number {
     // Insertion sort, descending: this is a hot path and there are few voters.
     const values: number[] = [];

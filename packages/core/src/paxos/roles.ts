@@ -22,13 +22,13 @@ export interface Roles {
   readonly leaseGrantor: LeaseGrantor;
 }
 
-/** Advances every role past a durable snapshot of `slot`. The executor must go first. */
+/** Advances the roles past a durable snapshot of `slot`. The others read the executor's state. */
 export function installSnapshot(roles: Roles, slot: Slot, out: Outbox): void {
   roles.executor.onInstalled(slot);
   roles.learner.onInstalled(slot);
   roles.acceptor.onInstalled(slot);
-  // Truncate the slots that the snapshot covers, because the log may have gaps among them.
   out.add({ kind: 'installed', slot });
+  // Truncate the slots that the snapshot covers, because the log may have gaps among them.
   out.add({ kind: 'truncate-log', before: slot + 1 });
 }
 
@@ -39,7 +39,6 @@ export function truncateLog({ acceptor, executor }: Roles, before: Slot, out: Ou
   out.add({ kind: 'truncate-log', before });
 }
 
-/** Creates the roles from the state recovered from the log. */
 export function createRoles(
   membership: Membership,
   restored: RestoredState,
@@ -54,7 +53,7 @@ export function createRoles(
   const quorum = new Quorum(membership);
   const executor = new Executor(membership, decidedThrough, restored.executedThrough);
   const learner = new Learner(executor, restored.decided, limits.cacheBytesMax);
-  // This configuration exists, so every slot before it must be decided.
+  // A configuration starts only after all earlier slots have been decided.
   learner.noteDecidedThrough(membership.firstSlot - 1);
   const acceptor = new Acceptor({
     self,

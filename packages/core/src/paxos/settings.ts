@@ -11,6 +11,6 @@ export interface PaxosSettings {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly random: Random;
-  /** The lease to request when leading. A replica grants leases to others even without this. */
+  /** The lease to request as leader. If unset, the replica still grants leases to other leaders. */
   readonly lease?: LeaseTerms;
 }

@@ -2,8 +2,8 @@
 
 /**
  * The content of a slot, encoded and checksummed once by the leader. The first byte gives the kind;
- * the rest is opaque to the protocol. A value never shares its bytes with a reusable buffer, and
- * they must never be modified.
+ * the rest is opaque to the protocol. The bytes must never be modified, so they are never a view
+ * into a reusable buffer.
  */
 export interface Value {
   readonly bytes: Uint8Array;
@@ -11,7 +11,7 @@ export interface Value {
   readonly checksum: number;
 }
 
-/** A batch holds commands, a stop ends a configuration, and a no-op fills a gap. */
+/** A `batch` holds commands, a `stop` ends a configuration, and a `no-op` fills an empty slot. */
 export type ValueKind = 'batch' | 'stop' | 'no-op';
 
 /** The first byte of a batch. */

@@ -5,9 +5,9 @@
 
 /** The events of one client connection. No event follows `closed`. */
 export interface ClientConnectionEvents {
-  /** A frame arrived. It is valid only during the call. Throwing closes the connection. */
+  /** Delivers a frame, valid only during this call. If the call throws, the connection closes. */
   frame(frame: Uint8Array): void;
-  /** Follows a `send` that returned false, once there is space for the rejected frame. */
+  /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
   /**
    * The connection ended. Called at most once, and not on the side that called `close`. `error` may

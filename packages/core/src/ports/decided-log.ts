@@ -13,7 +13,7 @@ export interface DecidedLog {
   readonly replica: ReplicaId;
   /** The latest configuration, or undefined if the log has none yet. */
   readonly membership: Membership | undefined;
-  /** The group that the store belongs to or has agreed to bootstrap, if any. */
+  /** The ID of the group that the replica belongs to or has agreed to bootstrap, if any. */
   readonly group: GroupId | undefined;
   /** The first slot that has not been truncated. */
   readonly firstSlot: Slot;
@@ -21,9 +21,9 @@ export interface DecidedLog {
   readonly decidedThrough: Slot;
   /**
    * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
-   * call. `visit` owns the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below
-   * `firstSlot` or is truncated during the read, with RSL_LOG_CORRUPT, or with RSL_OVERLOADED if
-   * putting out-of-order log records into slot order would buffer more than 256 MiB.
+   * call. `visit` may keep the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below
+   * `firstSlot` or is truncated during the read, with RSL_LOG_CORRUPT if the log is corrupt, and
+   * with RSL_OVERLOADED if sorting the records by slot would buffer more than 256 MiB.
    */
   read(
     from: Slot,

@@ -19,7 +19,7 @@ export class LayerOutbox<Message extends object, Request extends object> {
     this.add({ kind: 'layer-send', channel: this.#channel, to, message });
   }
 
-  /** Like `send`, but waits until all earlier records are durable. */
+  /** Like `send`, but the message is held until all earlier log records are durable. */
   sendWhenDurable(to: ReplicaId, message: Message): void {
     this.add({ kind: 'layer-send-durable', channel: this.#channel, to, message });
   }

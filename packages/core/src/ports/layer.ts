@@ -9,8 +9,8 @@ import type { Port } from './port.ts';
 import type { Lane } from './transport.ts';
 
 /**
- * A layer has two parts. The engine side runs with the protocol: it wraps a `Protocol` and is one
- * itself, sees inputs before the inner protocol and effects after it, and must be deterministic and
+ * A layer has two parts. The engine side wraps a `Protocol` in another `Protocol`, which sees the
+ * inner protocol's inputs and effects as they pass through. This side must be deterministic and
  * free of I/O. The application side runs with the state machine and may do I/O. It receives the
  * engine side's `layer-request` effects and answers them with `layer-response` inputs.
  */
@@ -19,7 +19,7 @@ export interface Layer {
   readonly name: string;
   /** The number that marks a frame as this layer's: 16 … 255, unique among a replica's layers. */
   readonly channel: number;
-  /** True if the layer must be last in `layers` (innermost), to see inputs from all others. */
+  /** True if the layer must be last in `layers` (innermost), to see inputs that others add. */
   readonly isLast?: boolean;
   /** Opens the engine side, which runs on the protocol's thread. */
   readonly engine: Port<EngineLayer>;
@@ -38,7 +38,7 @@ export interface EngineLayer {
 export interface LayerContext {
   readonly self: ReplicaId;
   readonly store: StoreId;
-  /** True if the store was created at this start, and so has never made a promise. */
+  /** True if the log store was created during this startup, and so holds no Paxos promise. */
   readonly isNewStore: boolean;
   readonly limits: Limits;
   readonly timings: Timings;
@@ -61,7 +61,7 @@ export type LayerResponse = object;
 export interface LayerCodec {
   /** Returns the message's frame kind: 1 … 255. */
   kindOf(message: LayerMessage): number;
-  /** Returns the stream to send the message on. Large ones use `bulk`, so as not to delay votes. */
+  /** Returns the stream to send on. Use `bulk` for large messages, so they do not delay votes. */
   laneOf(message: LayerMessage): Lane;
   /** Writes the message's fields and values. The caller begins and ends the frame. */
   write(message: LayerMessage, out: FrameWriter): void;
@@ -69,15 +69,15 @@ export interface LayerCodec {
   read(frame: Frame): LayerMessage | undefined;
 }
 
-/** The services available to the application side of a layer, all on its own thread. */
+/** The services for the application side of a layer. Use them on the state machine's thread. */
 export interface ApplicationLayerContext {
   /** The replicated state, which the layer can save and load. */
   readonly state: ReplicatedState;
   /** The group that the log belonged to at startup; undefined if not yet bootstrapped. */
   readonly group: GroupId | undefined;
-  /** The snapshot that the group started from; undefined if none or not yet bootstrapped. */
+  /** The backup that the group was created from; undefined if none or not yet bootstrapped. */
   readonly initialState: InitialState | undefined;
-  /** Reports that the group starts from the loaded snapshot. Call before `start` resolves. */
+  /** Reports that the loaded snapshot is such a backup. Call before `start` resolves. */
   setInitialState(initialState: InitialState): void;
   /** Reports the configuration of the loaded snapshot. Call before `start` resolves. */
   setMembership(membership: Membership): void;
@@ -87,13 +87,13 @@ export interface ApplicationLayerContext {
   fail(error: Error): void;
 }
 
-/** The application side of a layer. Its calls are ordered with the execution of slots. */
+/** The application side of a layer. Calls to it are ordered relative to slot execution. */
 export interface ApplicationLayer {
   /**
-   * Called at startup, before any slot is executed. Restores the state machine to at least the slot
-   * before `firstSlot`, the first slot in the log. Resolves to `awaiting-snapshot` if no local
-   * snapshot reaches that far. The engine side must then fetch one from other replicas, and create
-   * the inner protocol only after that snapshot is loaded.
+   * Called at startup, before any slot is executed. `firstSlot` is the first slot in the log, so
+   * this method must restore the state through at least `firstSlot - 1`. If no local snapshot is
+   * recent enough, resolves to `awaiting-snapshot`. The engine side must then fetch a snapshot from
+   * other replicas, and create the inner protocol only after that snapshot is loaded.
    */
   start(context: ApplicationLayerContext, firstSlot: Slot): Promise<'awaiting-snapshot' | void>;
   /** Handles a request from the engine side. Requests arrive in the order they were sent. */
@@ -115,8 +115,8 @@ export interface ReplicatedState {
    */
   readonly canSave: boolean;
   /**
-   * True if `save` can be compared across replicas. False while some session results are missing,
-   * for example those of slots that a persistent state machine had already applied at startup.
+   * True if the output of `save` can be compared across replicas. False while session results are
+   * missing, for example for slots that a persistent state machine had already applied at startup.
    */
   readonly isComparable: boolean;
   /**
@@ -126,10 +126,10 @@ export interface ReplicatedState {
    */
   save(): AsyncIterableIterator<Uint8Array, undefined, undefined>;
   /**
-   * Replaces the state with one that `save` produced after `slot`, which must be above
-   * `executedThrough`. Reads `chunks` on demand and executes nothing meanwhile. If the header of
-   * the saved state is invalid (FrameError) or unreadable, the state is unchanged. Later failures
-   * reject with RSL_LOAD_FAILED: the state is then undefined, and nothing more may be executed.
+   * Replaces the state with one that was saved at `slot`, which must be above `executedThrough`.
+   * Reads `chunks` on demand; no slot executes meanwhile. If the saved state's header is invalid
+   * (FrameError) or unreadable, the state is unchanged. A failure after the header rejects with
+   * RSL_LOAD_FAILED: the state is then indeterminate, and nothing more may be executed.
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

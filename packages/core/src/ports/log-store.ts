@@ -8,7 +8,7 @@ import type { Value } from '../paxos/value.ts';
 
 /** The identity and current state of a log store. */
 export interface LogInfo {
-  /** Chosen at random when the store is created. Only `renew` changes it. */
+  /** The store's ID, chosen at random when it is created. Only `changeStoreId` changes it. */
   readonly store: StoreId;
   /** True if no store existed and this `open` created it. */
   readonly created: boolean;
@@ -18,9 +18,9 @@ export interface LogInfo {
   readonly lastSlot: Slot;
   readonly bytesUsed: number;
   /**
-   * A write counter that never decreases, even across restarts: whatever was durable at one
+   * A write counter that never decreases, even across restarts: data that was durable at one
    * position is durable at every later one. A store that opens at a lower position than it once
-   * reported has been replaced by an older copy. `recover` reports the position at opening.
+   * reported has been replaced by an older copy. `recover` returns the position as of `open`.
    */
   readonly position: number;
   /**
@@ -30,16 +30,16 @@ export interface LogInfo {
   readonly copied: 'no' | 'device' | 'files';
   /** An estimate of the number of bytes that can be written before the disk is full. */
   readonly bytesFree: number;
-  /** The slots whose record exists but whose value cannot be read, with the vote's ballot. */
+  /** Maps each slot whose vote is recorded but whose value is unreadable to the vote's ballot. */
   readonly damaged: ReadonlyMap<Slot, Ballot>;
-  /** A human-readable write mode, for example `file, O_DSYNC, writer thread`. */
+  /** Describes how the store writes, for display: for example `file, O_DSYNC, writer thread`. */
   readonly mode: string;
 }
 
-/** The value of a slot: the decided value if one was learned, otherwise the newest vote. */
+/** The value of a slot: its decided value if the log holds one, otherwise its newest vote. */
 export interface StoredValue {
   readonly slot: Slot;
-  /** The ballot of the vote; undefined for a learned value. */
+  /** The ballot of the vote; undefined for a decided value. */
   readonly ballot: Ballot | undefined;
   readonly value: Value;
 }
@@ -48,8 +48,8 @@ export interface StoredValue {
  * Durable storage for one replica's promises, votes and decided values. Several stores may share a
  * file or device. All calls come from one thread.
  *
- * The `open` of a `Port<LogStore>` must take an exclusive lock, refuse a store of another group or
- * replica, and recover from a crash by erasing a torn tail without mistaking corruption for one.
+ * A factory's `open` must take an exclusive lock and refuse a store of another group or replica.
+ * After a crash it must erase a torn tail (an unfinished write), but never treat corruption as one.
  * `@rsl/core/conformance` tests these requirements, except for crashes between two writes.
  */
 export interface LogStore {
@@ -64,16 +64,16 @@ export interface LogStore {
    * called once they are durable, in call order and never synchronously. An empty append waits for
    * all earlier ones.
    *
-   * RSL_STORAGE_FAILED is permanent: every later append fails with the same error. With
-   * RSL_STORAGE_FULL, nothing from this append is stored, and all appends made before its `done` is
-   * called fail too. Appends made after that are attempted normally.
+   * RSL_STORAGE_FAILED is permanent: every later append fails with the same error. RSL_STORAGE_FULL
+   * is temporary: nothing from the failed append is stored, and any later append made before its
+   * `done` is called fails too. Appends made after that call are attempted normally.
    */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void;
   /**
    * Returns the newest values of the slots `from` … `to`, stopping before the first slot that is
    * not stored. Returns at most `bytesMax` bytes of values, but at least one value if `from` is
-   * stored. Reflects every append whose `done` has been called. Rejects with RSL_LOG_TRUNCATED
-   * below `firstSlot`, or with RSL_LOG_CORRUPT if a value fails its checksum.
+   * stored. Reflects every append whose `done` has been called. Rejects with RSL_LOG_TRUNCATED if
+   * `from` is below `firstSlot`, or with RSL_LOG_CORRUPT if a value fails its checksum.
    */
   read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]>;
   /**
@@ -85,8 +85,8 @@ export interface LogStore {
   /**
    * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
    * promises (including the ballots of discarded votes), the longest lease, and the newest
-   * `configuration`, `bootstrap`, `start` and `store-versions` records. Must be durable no later
-   * than subsequent appends, because they may mark as decided slots that this log never stored.
+   * `configuration`, `bootstrap`, `start` and `store-versions` records. The truncation must be
+   * durable no later than any later append, which may mark slots as decided that were never stored.
    */
   truncate(before: Slot): void;
   /** Returns the current state, counting only the appends that are durable. */

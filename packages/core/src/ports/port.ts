@@ -1,11 +1,11 @@
-/** A "port" is a factory that plugs in a store, transport or middleware; not a network port. */
+/** The factories through which users supply a replica's stores, transport and middleware. */
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
 import type { Random } from './random.ts';
 
-/** The context of a port that all replicas of a process share. */
+/** The context for opening an instance that all replicas in a process share. */
 export interface ProcessContext {
   readonly limits: Limits;
   readonly clock: Clock;
@@ -13,23 +13,23 @@ export interface ProcessContext {
   readonly logger: Logger;
 }
 
-/** The context of a port that belongs to one replica. */
+/** The context for opening an instance that belongs to one replica. */
 export interface PortContext extends ProcessContext {
-  /** The group name that the user configured: 1 … 128 bytes of UTF-8. */
+  /** The group name that the user configured: 1 to 128 bytes of UTF-8. */
   readonly group: string;
   readonly self: ReplicaId;
 }
 
 /**
- * A factory for a `T`. Users pass ports rather than open instances, so that the replica can open
- * them on the right thread. A port that needs only a `ProcessContext` also works for one replica.
+ * Opens a `T`. Users pass factories instead of instances, so that the replica can open each on the
+ * right thread. A factory that needs only a `ProcessContext` also works for a single replica.
  */
 export interface Port<T, Context extends ProcessContext = PortContext> {
   /** Opens an instance. On failure, releases everything and rejects with an RslError. */
   open(context: Context): Promise<T>;
   /**
-   * How to recreate the port on a worker thread: call the export `name` of `module` with `options`.
-   * Absent if the port cannot be used on another thread.
+   * How to recreate the factory on a worker thread: import `module` and call its export `name` with
+   * `options`. Absent if the factory cannot be used on another thread.
    */
   readonly remote?: {
     readonly module: string;

@@ -8,7 +8,7 @@ export interface SnapshotDescriptor {
   readonly slot: Slot;
   /** The configuration in effect for the next slot. */
   readonly membership: Membership;
-  /** The format of the content: 1 … 65,535, chosen by the writer and opaque to the store. */
+  /** The content's format version, 1 … 65,535. The writer chooses it; it is opaque to the store. */
   readonly layout: number;
 }
 
@@ -24,11 +24,11 @@ export interface SnapshotMeta extends SnapshotDescriptor {
 export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
 
 /**
- * Stores the snapshots of one replica. All calls come from one thread. A crash at any point must
- * leave the committed snapshots intact and no others visible.
+ * Stores the snapshots of one replica. All calls come from one thread. After a crash at any point,
+ * the committed snapshots must be intact, and no uncommitted snapshot may be visible.
  *
- * The `open` of a `Port<SnapshotStore>` must refuse a store of another group or replica, and delete
- * the remains of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
+ * The factory's `open` method must refuse a store that belongs to another group or replica, and
+ * delete the remains of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
  */
 export interface SnapshotStore {
   /**
@@ -44,22 +44,22 @@ export interface SnapshotStore {
    */
   create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter>;
   /**
-   * Starts copying another replica's snapshot. If a partial copy of the same snapshot exists, even
-   * from before a crash, resumes after its verified bytes. A partial copy of a different snapshot
-   * is deleted. Only one copy may run at a time, but it may overlap with a `create`.
+   * Starts copying another replica's snapshot. If a partial copy of it exists, even from before a
+   * crash, the copy resumes after the verified bytes. A partial copy of a different snapshot is
+   * deleted. Only one copy may run at a time, but it may overlap with a `create`.
    */
   copy(meta: SnapshotMeta): Promise<SnapshotWriter>;
   /** Returns the snapshot whose partial copy can be resumed, if any, even after a crash. */
   findPartialCopy(): Promise<SnapshotKey | undefined>;
-  /** Opens a snapshot for reading. Rejects with RSL_SNAPSHOT_GONE unless it is listed. */
+  /** Opens a snapshot for reading. Rejects with RSL_SNAPSHOT_GONE unless `list` includes it. */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
   /**
-   * Deletes the snapshots of slots below `before`. An open snapshot is no longer listed, but stays
-   * readable and is deleted when it is closed.
+   * Deletes the snapshots of slots below `before`. If such a snapshot is open, it disappears from
+   * `list` immediately, but stays readable and is deleted when it is closed.
    */
   discard(before: Slot): Promise<void>;
   /**
-   * Removes a snapshot that failed verification from the list, even across restarts. The most
+   * Excludes a snapshot that failed verification from `list`, even after a restart. The most
    * recently quarantined snapshot is retained for inspection.
    */
   quarantine(meta: SnapshotMeta): Promise<void>;
@@ -83,7 +83,7 @@ export interface SnapshotWriter {
   commit(): Promise<SnapshotMeta>;
   /** Deletes everything written. Does nothing after `commit` or an earlier `abort`. */
   abort(): Promise<void>;
-  /** Pauses a copy, so that a later `copy` can resume it. After `create`, same as `abort`. */
+  /** Pauses a copy, so that a later `copy` can resume it. Aborts a writer that `create` made. */
   suspend(): Promise<void>;
 }
 

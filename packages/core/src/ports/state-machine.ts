@@ -2,10 +2,10 @@
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 
-/** The slot and time at which an event occurs, which are the same on every replica. */
+/** The slot and time at which an event occurs. Both are the same on every replica. */
 export interface SlotContext {
   readonly slot: Slot;
-  /** Replicated time: the highest leader timestamp executed so far, in Unix milliseconds. */
+  /** Replicated time: the highest leader timestamp of any executed batch, in Unix milliseconds. */
   readonly timeMs: number;
   /** False while the log is being replayed at startup. */
   readonly live: boolean;
@@ -14,13 +14,13 @@ export interface SlotContext {
 /** The commands of one slot. */
 export interface Batch {
   readonly slot: Slot;
-  /** The replicated time (see `SlotContext`). The same on every replica, and never decreases. */
+  /** The replicated time (see `SlotContext`). It is equal on all replicas and never decreases. */
   readonly timeMs: number;
-  /** False while the log is replayed at startup, so that side effects need not be repeated. */
+  /** False while the log is being replayed at startup. Use it to avoid repeating side effects. */
   readonly live: boolean;
   /** The number of commands; 0 if the batch only advances time. */
   readonly count: number;
-  /** Command `i` is `bytes.subarray(start(i), end(i))`. May be retained, but never modified. */
+  /** Command `i` is `bytes.subarray(start(i), end(i))`. You may keep but not modify the bytes. */
   readonly bytes: Uint8Array;
   /** Returns the offset of command `i` in `bytes`. */
   start(i: number): number;
@@ -32,7 +32,7 @@ export interface Batch {
 
 /** Collects one result per command, in order. */
 export interface BatchResults {
-  /** True if this replica needs result `i`. Otherwise an empty result may be pushed instead. */
+  /** True if this replica needs result `i`. If not, you may push an empty result in its place. */
   isWanted(i: number): boolean;
   /** Adds the result of the next command. The bytes are copied, so the buffer can be reused. */
   push(result: Uint8Array): void;
@@ -41,13 +41,13 @@ export interface BatchResults {
 /**
  * The application being replicated. It must be deterministic: the same batches in the same order
  * must produce the same results and snapshots on every replica, so it must not read clocks, random
- * numbers or other outside state. Throwing stops the replica with RSL_STATE_MACHINE_FAILED.
+ * numbers or other outside state. An exception stops the replica with RSL_STATE_MACHINE_FAILED.
  */
 export interface StateMachine {
   /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */
   execute(batch: Batch, results: BatchResults): void;
   /**
-   * Returns the state as of this call, in chunks that the replica then owns. Commands keep
+   * Returns the state as of this call, as chunks that the replica takes ownership of. Commands keep
    * executing while the chunks are read, and must not affect the content of the chunks.
    *
    * The replica requests the first chunk synchronously, so `save` may be a generator, provided that
@@ -68,8 +68,8 @@ export interface StateMachine {
    */
   wakeAtMs?(): number | undefined;
   /**
-   * Answers a client's query from the current state, which it must not modify. If it throws, the
-   * client receives RSL_QUERY_FAILED and the replica keeps running.
+   * Answers a client's query from the current state, without modifying the state. If this method
+   * throws, the client receives RSL_QUERY_FAILED and the replica keeps running.
    */
   query?(query: Uint8Array): Uint8Array;
   /**
@@ -86,9 +86,9 @@ export interface CommandCodec<C, R> {
   /** Decodes a result. If it throws, `propose` rejects with that error. */
   decodeResult(bytes: Uint8Array): R;
   /**
-   * Required by `Replica.executed`. Also validates clients' commands, which are rejected with
-   * RSL_COMMAND_UNREADABLE if it throws. This is no defense against attacks: a deeply nested
-   * command could pass validation on one replica and overflow the stack on another.
+   * Decodes a command, as `Replica.executed` requires. Also validates commands from clients: if it
+   * throws, the command is rejected with RSL_COMMAND_UNREADABLE. This does not stop attacks, as a
+   * deeply nested command could pass validation on one replica and overflow the stack on another.
    */
   decodeCommand?(bytes: Uint8Array): C;
   /** Encodes a query. By default, queries are passed through as bytes. */

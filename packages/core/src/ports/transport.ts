@@ -12,7 +12,7 @@ export interface LocalIdentity {
   readonly group: string;
   readonly id: ReplicaId;
   readonly store: StoreId;
-  /** Random for each start. Tells a restarted process from a second one with the same identity. */
+  /** Random for each start, to distinguish two processes that have the same ID and store. */
   readonly instance: number;
 }
 
@@ -24,7 +24,7 @@ export interface PeerIdentity {
 
 /** The peer at the other end of a connection. */
 export interface ConnectedPeer extends PeerIdentity {
-  /** Identifies the peer's current start. See `LocalIdentity.instance`. */
+  /** A random number that changes each time the peer starts. See `LocalIdentity.instance`. */
   readonly instance: number;
 }
 
@@ -38,7 +38,7 @@ export interface TransportEvents {
   frame(from: PeerIdentity, frame: Uint8Array): void;
   /** A peer went up (both lanes work) or down. Its frames are delivered only while it is up. */
   peer(peer: ConnectedPeer, up: boolean): void;
-  /** Follows every `send` that returned false, once there is space or the peer is up again. */
+  /** Fires after a `send` returned false, once the queue has space or the peer is up again. */
   drain(to: ReplicaId): void;
 }
 
@@ -51,7 +51,7 @@ export interface TransportEvents {
 export interface Transport {
   /** Starts serving a group. Throws RSL_INVALID_OPTION if one with that name is already open. */
   open(local: LocalIdentity, events: TransportEvents): Endpoint;
-  /** The address that peers can connect to once it is listening, for example `127.0.0.1:7001`. */
+  /** The address on which the transport accepts peers once it listens, such as `127.0.0.1:7001`. */
   readonly address: string;
   /** Closes all endpoints. No event follows. Idempotent. */
   close(): Promise<void>;
@@ -66,8 +66,8 @@ export interface Endpoint {
   setPeers(peers: readonly PeerAddress[]): void;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
-   * Drops it and returns false if the queue is full, the frame exceeds `frameBytesMax` or the peer
-   * is down; `drain` signals when to resume. Within a lane, frames may be lost but stay in order.
+   * Drops the frame and returns false if the queue is full, the peer is down or the frame exceeds
+   * `frameBytesMax`; resume on `drain`. Within a lane, frames may be lost but stay in order.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */

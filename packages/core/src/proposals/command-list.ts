@@ -7,7 +7,7 @@ export const commandCountOf = (commands: CommandList): number =>
 export const isPacked = (commands: CommandList): commands is PackedCommands =>
   'offsets' in commands;
 
-/** Sizes in bytes. */
+/** Returns the total size of the commands and the size of the largest one, in bytes. */
 export function commandSizesOf(commands: CommandList): readonly [total: number, largest: number] {
   let [total, largest] = [0, 0];
   for (let i = 0, count = commandCountOf(commands); i < count; i += 1) {

@@ -4,18 +4,18 @@ import { copyBytes } from '../codec/bytes.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Logger } from '../ports/logger.ts';
 
-/** Measures the latency of a sample of the commands in one call. */
+/** Measures the latency of some commands of one call. `i` is a command's index in that call. */
 export interface LatencySample {
   onResult(i: number): void;
 }
 
 export class GuardedResults implements ResultListener {
-  readonly #results: ResultListener;
+  readonly #listener: ResultListener;
   readonly #sample: LatencySample | undefined;
   readonly #logger: Logger;
 
-  constructor(results: ResultListener, sample: LatencySample | undefined, logger: Logger) {
-    this.#results = results;
+  constructor(listener: ResultListener, sample: LatencySample | undefined, logger: Logger) {
+    this.#listener = listener;
     this.#sample = sample;
     this.#logger = logger;
   }
@@ -23,18 +23,18 @@ export class GuardedResults implements ResultListener {
   result(i: number, result: Uint8Array): void {
     this.#sample?.onResult(i);
     try {
-      this.#results.result(i, result);
+      this.#listener.result(i, result);
     } catch (error) {
       this.#logError(error);
     }
   }
 
   resultRange(i: number, bytes: Uint8Array, start: number, end: number): void {
-    const results = this.#results;
-    if (results.resultRange === undefined) return this.result(i, copyBytes(bytes, start, end));
+    const listener = this.#listener;
+    if (listener.resultRange === undefined) return this.result(i, copyBytes(bytes, start, end));
     this.#sample?.onResult(i);
     try {
-      results.resultRange(i, bytes, start, end);
+      listener.resultRange(i, bytes, start, end);
     } catch (error) {
       this.#logError(error);
     }
@@ -42,7 +42,7 @@ export class GuardedResults implements ResultListener {
 
   error(i: number, error: RslError): void {
     try {
-      this.#results.error(i, error);
+      this.#listener.error(i, error);
     } catch (thrown) {
       this.#logError(thrown);
     }

@@ -36,7 +36,7 @@ export interface ProposalApiOptions<C, R> {
   readonly codec: CommandCodec<C, R>;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Returns a latency sample for a call of `count` commands, if the call is to be measured. */
+  /** Returns an object that times a call of `count` commands, or undefined to not measure it. */
   readonly sample?: (count: number) => LatencySample | undefined;
 }
 
@@ -45,14 +45,14 @@ export class ProposalApi<C, R> {
   readonly #codec: CommandCodec<C, R>;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #sample: (count: number) => LatencySample | undefined;
+  readonly #startSample: (count: number) => LatencySample | undefined;
 
   constructor({ target, codec, clock, logger, sample }: ProposalApiOptions<C, R>) {
     this.#target = target;
     this.#codec = codec;
     this.#clock = clock;
     this.#logger = logger;
-    this.#sample = sample ?? (() => undefined);
+    this.#startSample = sample ?? (() => undefined);
   }
 
   propose(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
@@ -60,7 +60,7 @@ export class ProposalApi<C, R> {
     return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, tag);
   }
 
-  /** Calls `tag` last, so that a call with invalid options uses up no session sequence number. */
+  /** `tag` allocates a session sequence number, so it runs last, after every step that can fail. */
   proposeEncoded<T>(
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,
@@ -71,7 +71,7 @@ export class ProposalApi<C, R> {
       if (signal?.aborted) throw new AbortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);
       const bytes = encode();
-      const sample = this.#sample(1);
+      const sample = this.#startSample(1);
       const listener: ResultListener = {
         result: (_, result) => {
           sample?.onResult(0);
@@ -102,7 +102,7 @@ export class ProposalApi<C, R> {
     const deadlineMs = this.computeDeadline(timeoutMs);
     const listener = new GuardedResults(
       results,
-      this.#sample(commandCountOf(commands)),
+      this.#startSample(commandCountOf(commands)),
       this.#logger,
     );
     this.#propose(commands, listener, deadlineMs, tag);
@@ -119,7 +119,7 @@ export class ProposalApi<C, R> {
     deadlineMs: number,
     tag?: SessionTag,
   ): number {
-    const sequence = tag?.firstSessionSequence;
-    return this.#target.propose(commands, listener, deadlineMs, tag?.session, sequence);
+    const firstSequence = tag?.firstSessionSequence;
+    return this.#target.propose(commands, listener, deadlineMs, tag?.session, firstSequence);
   }
 }

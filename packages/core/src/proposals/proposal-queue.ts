@@ -1,9 +1,9 @@
 /**
- * Holds local commands from the call until the result, with no object, promise or closure per
- * command. Each command gets a sequence number, is queued, and is then sent to the leader of some
- * ballot in a *command segment* (an encoded run of commands). It is queued again only after a batch
- * of a higher ballot has executed. From then on, replicas ignore batches of lower ballots (see
- * `StateMachineRunner.execute`), so no command executes twice.
+ * Holds each local command until its result arrives, with no object, promise or closure per
+ * command. A command gets a sequence number ("sequence"), is queued, and is sent to the leader of
+ * some ballot in a *command segment* (an encoded run of commands). It is queued again only after a
+ * batch of a higher ballot has executed. From then on, replicas ignore batches of lower ballots
+ * (see `StateMachineRunner.execute`), so no command executes twice.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -35,13 +35,13 @@ const stateDone = 0;
 const stateQueued = 1;
 /** Sent to a leader, so it may execute. */
 const stateSent = 2;
-/** Waiting to be resent. An earlier copy may have executed; its session prevents a repeat. */
+/** Waiting to be resent. It may have executed already, but its session detects duplicates. */
 const stateRetry = 3;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateRetry;
 
 /** The sequences in [from, to), which were sent to the leader of `ballot`. */
-interface Run {
+interface SentRange {
   readonly ballot: Ballot;
   readonly from: number;
   readonly to: number;
@@ -49,7 +49,6 @@ interface Run {
 
 export interface ProposalQueueOptions {
   readonly self: ReplicaId;
-  /** A random number that distinguishes these sequence numbers from those before a restart. */
   readonly epoch: number;
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
 }
@@ -67,7 +66,7 @@ export class ProposalQueue {
   #pendingCount = 0;
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
-  #sentRuns: Run[] = [];
+  #sentRanges: SentRange[] = [];
 
   constructor(options: ProposalQueueOptions) {
     this.#options = options;
@@ -100,8 +99,8 @@ export class ProposalQueue {
   }
 
   /**
-   * Adds all commands and returns the first sequence number, or adds none and throws RSL_OVERLOADED
-   * or RSL_COMMAND_TOO_LARGE. A session has its own numbering, from `firstSessionSequence` here.
+   * Adds all commands and returns the first sequence, or adds none and throws RSL_OVERLOADED or
+   * RSL_COMMAND_TOO_LARGE. `firstSessionSequence` is the first command's number in its session.
    */
   add(
     commands: CommandList,
@@ -162,12 +161,12 @@ export class ProposalQueue {
       this.#cursor += 1;
     }
     this.#queuedCount -= this.#cursor - from;
-    this.#addRun(ballot, from, this.#cursor);
+    this.#addSentRange(ballot, from, this.#cursor);
     ensures(() => this.#cursor > from, 'proposals-1 a segment has at least one command');
     return this.#ring.encodeSegment(header, from, this.#cursor, scratch);
   }
 
-  /** Takes segments up to both limits. A change of session starts a new segment. */
+  /** Encodes segments until either limit is reached. A segment never mixes sessions. */
   takeSegments(
     ballot: Ballot,
     commandsMax: number,
@@ -175,9 +174,9 @@ export class ProposalQueue {
     scratch?: ScratchBuffer,
   ): Uint8Array[] {
     const segments: Uint8Array[] = [];
-    const before = this.#queuedCount;
+    const queuedBefore = this.#queuedCount;
     for (let bytes = 0; bytes < bytesMax || segments.length === 0; ) {
-      const commandsLeft = commandsMax - (before - this.#queuedCount);
+      const commandsLeft = commandsMax - (queuedBefore - this.#queuedCount);
       if (commandsLeft <= 0 || (segments.length > 0 && this.#nextSegmentBytes > bytesMax - bytes))
         break;
       const segment = this.takeSegment(ballot, commandsLeft, bytesMax - bytes, scratch);
@@ -200,12 +199,12 @@ export class ProposalQueue {
     return segmentHeaderBytesMax + segmentBytesOf(bytes);
   }
 
-  #addRun(ballot: Ballot, from: number, to: number): void {
-    const last = this.#sentRuns.at(-1);
+  #addSentRange(ballot: Ballot, from: number, to: number): void {
+    const last = this.#sentRanges.at(-1);
     if (last === undefined || last.to !== from || !sameBallot(last.ballot, ballot)) {
-      this.#sentRuns.push({ ballot, from, to });
+      this.#sentRanges.push({ ballot, from, to });
     } else {
-      this.#sentRuns[this.#sentRuns.length - 1] = { ballot, from: last.from, to };
+      this.#sentRanges[this.#sentRanges.length - 1] = { ballot, from: last.from, to };
     }
   }
 
@@ -246,7 +245,7 @@ export class ProposalQueue {
     );
   }
 
-  /** Passes the result, which is `bytes` from `start` up to `end`, to the command's listener. */
+  /** Passes the result, the range [start, end) of `bytes`, to the command's listener. */
   resolve(sequence: number, bytes: Uint8Array, start = 0, end = bytes.length): void {
     if (!this.isPending(sequence)) return;
     const index = this.#ring.indexOf(sequence);
@@ -272,7 +271,7 @@ export class ProposalQueue {
     this.#requeue(ballot, stateQueued);
   }
 
-  /** Requeues commands of lower ballots even if they may have executed. Each needs a session. */
+  /** Requeues commands of lower ballots even if they may have executed. All must have a session. */
   resendBelow(ballot: Ballot): void {
     this.#requeue(ballot, stateRetry);
   }
@@ -283,12 +282,12 @@ export class ProposalQueue {
   }
 
   /**
-   * A sent command may have executed in the slots that the snapshot skipped. It is resent if it has
-   * a session; otherwise its outcome is unknown. Session control commands (open, keep-alive, close)
-   * are resent too: at worst, an extra session is opened and later expires.
+   * A snapshot skips slots in which a sent command may have executed. Such a command is resent if
+   * it has a session, and otherwise fails with an unknown outcome. Session control commands (open,
+   * keep-alive, close) are resent too: at worst, an extra session is opened and later expires.
    */
   onSnapshotInstalled(): void {
-    this.#sentRuns = [];
+    this.#sentRanges = [];
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const index = this.#ring.indexOf(s);
       if (this.#ring.states[index] !== stateSent) continue;
@@ -298,11 +297,11 @@ export class ProposalQueue {
   }
 
   #requeue(ballot: Ballot, state: number): void {
-    if (!this.#sentRuns.some((run) => compareBallots(run.ballot, ballot) < 0)) return;
-    const stale = this.#sentRuns.filter((run) => compareBallots(run.ballot, ballot) < 0);
-    this.#sentRuns = this.#sentRuns.filter((run) => compareBallots(run.ballot, ballot) >= 0);
-    for (const run of stale) {
-      for (let s = Math.max(run.from, this.#head); s < run.to; s += 1) this.#requeueOne(s, state);
+    if (!this.#sentRanges.some((sent) => compareBallots(sent.ballot, ballot) < 0)) return;
+    const stale = this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) < 0);
+    this.#sentRanges = this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) >= 0);
+    for (const sent of stale) {
+      for (let s = Math.max(sent.from, this.#head); s < sent.to; s += 1) this.#requeueOne(s, state);
     }
   }
 
@@ -346,7 +345,7 @@ export class ProposalQueue {
     );
   }
 
-  /** Fails every command that may have executed, for use when its session has ended. */
+  /** Fails every command that may have executed. Called when the client's session has ended. */
   rejectSent(error: RslError): void {
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const state = this.#ring.states[this.#ring.indexOf(s)];
@@ -395,8 +394,8 @@ export class ProposalQueue {
     )
       this.#head += 1;
     this.#cursor = Math.max(this.#cursor, this.#head);
-    while (this.#sentRuns.length > 0 && (this.#sentRuns[0] as Run).to <= this.#head)
-      this.#sentRuns.shift();
+    while (this.#sentRanges.length > 0 && (this.#sentRanges[0] as SentRange).to <= this.#head)
+      this.#sentRanges.shift();
     ensures(
       () => this.#pendingCount >= 0 && this.#pendingBytes >= 0,
       'proposals-3 each command finishes once',

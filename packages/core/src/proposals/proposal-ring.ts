@@ -8,7 +8,7 @@ import { isPacked } from './command-list.ts';
 export interface SessionRef {
   slot: number;
   offset: number;
-  /** The caller has received the results of all session sequences up to this one. */
+  /** The caller has received the results of the session's commands up to this sequence number. */
   acknowledged: number;
 }
 
@@ -37,7 +37,7 @@ export class ProposalRing {
     return sequence & (this.#capacity - 1);
   }
 
-  /** Makes space for `more` commands after [head, tail). The capacity is a power of two. */
+  /** Doubles the capacity until the commands numbered [head, tail) and `more` new ones fit. */
   grow(head: number, tail: number, more: number): void {
     const count = tail - head + more;
     const oldCapacity = this.#capacity;
@@ -62,7 +62,7 @@ export class ProposalRing {
     }
   }
 
-  /** Stores command `i` of a call at ring index `index`. */
+  /** Stores command number `i` of `commands` at `index` in the ring. */
   put(index: number, commands: CommandList, i: number): void {
     if (isPacked(commands)) {
       this.commands[index] = commands.bytes;

@@ -1,6 +1,6 @@
 /**
- * A min-heap of sessions by expiry time. Extending a session's life does not touch the heap: an
- * entry with an outdated time is reinserted when it reaches the top.
+ * A min-heap of sessions, ordered by expiry time. Postponing a session's expiry does not update the
+ * heap. Instead, an entry with an outdated time is reinserted when it reaches the top.
  */
 import { compareSessionKeys, type SessionKey } from './session-key.ts';
 

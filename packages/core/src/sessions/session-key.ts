@@ -3,7 +3,7 @@ import type { SessionKey } from '../codec/segment.ts';
 
 export type { SessionKey };
 
-/** Identifies a client session by the position of its `open` command: `slot.offset`. */
+/** Identifies a client session by the log position of its `open` command, as "slot.offset". */
 export type SessionId = string;
 
 export const sessionIdOf = ({ slot, offset }: SessionKey): SessionId => `${slot}.${offset}`;

@@ -8,7 +8,7 @@ const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
 
 /**
  * `new`: the command may execute. `executed`: it has run and its result is retained. `gone`: the
- * result is not retained. `refused`: it is more than `sessionWindowMax` past the last acknowledged.
+ * result is not retained. `refused`: the sequence number exceeds `acknowledged + sessionWindowMax`.
  */
 export type SequenceStatus = 'new' | 'executed' | 'gone' | 'refused';
 
@@ -24,9 +24,9 @@ export interface PackedResults {
 export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
   bytes.length + ends.length * resultOverheadBytes;
 
-/** The ring of results is shrunk once all are acknowledged, if it has more entries than this. */
+/** Once all results are acknowledged, their ring buffer shrinks if it exceeds this many entries. */
 const shrinkAboveEntries = 256;
-/** It is not shrunk if it has at most this many entries per incoming command: it will be reused. */
+/** A ring with at most this many entries per incoming command will be reused, so is not shrunk. */
 const reuseFactor = 64;
 const stateNew = 0;
 const stateExecuting = 1;
@@ -81,8 +81,8 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If no
-   * later number was seen, also marks the next ones, up to `countMax` in total. Returns the count.
+   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If it is
+   * the highest so far, marks up to `countMax` consecutive numbers. Returns how many were marked.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
@@ -102,8 +102,8 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Stores a result and returns the bytes retained. `result` is undefined if it is not known on
-   * this replica, which does not affect what executes later.
+   * Stores a result and returns the bytes retained. `result` is undefined if this replica does not
+   * know it. A missing result does not change which commands execute later.
    */
   finish(
     sequence: number,
@@ -124,7 +124,7 @@ export class SessionState implements SessionKey {
     return bytes;
   }
 
-  /** Like `finish` for consecutive sequence numbers from `first`, none of them acknowledged. */
+  /** Like `finish`, for consecutive sequence numbers from `first`. All must be unacknowledged. */
   finishAll(first: number, packed: PackedResults): void {
     const { bytes, ends: packedEnds } = packed;
     const [states, results, starts, ends] = [this.#states, this.#results, this.#starts, this.#ends];
@@ -176,7 +176,7 @@ export class SessionState implements SessionKey {
     this.acknowledged = Math.max(this.acknowledged, through);
     this.#highestSequence = Math.max(this.#highestSequence, through);
     const isOversized = this.#states.length > Math.max(shrinkAboveEntries, reuseFactor * incoming);
-    if (this.acknowledged === this.#highestSequence && isOversized) this.#reset();
+    if (this.acknowledged === this.#highestSequence && isOversized) this.#shrink();
     ensures(() => this.acknowledged >= through, 'session-3 an acknowledgement is final (P9)');
     invariant(
       () => this.bytes === 0,
@@ -217,7 +217,7 @@ export class SessionState implements SessionKey {
     return sequence & (this.#states.length - 1);
   }
 
-  #reset(): void {
+  #shrink(): void {
     this.#states = new Uint8Array(16);
     this.#results = new Array<undefined>(16).fill(undefined);
     this.#starts = new Uint32Array(16);

@@ -1,11 +1,11 @@
 /**
- * Serializes the session table, identically on all replicas after the same slot. Little-endian.
- * Times are in leader time: the total milliseconds during which a leader was able to propose.
- *
+ * Serializes the session table. Replicas that have executed the same slots produce the same bytes.
+ * Integers are little-endian. Times are *leader time*: total ms in which a leader could propose.
  *   table     u8 format (1); u64 leader time; u32 count; sessions, in the order they were opened;
  *             u32 count; u32 indexes of the sessions with results, least recently used first
- *   session   key; u32 TTL; u64 last used; u64 acknowledged; u32 count; executed entries
- *   executed  u64 sequence; u32 result length + 1, or 0 if the result is not retained; the result
+ *   session   u64 slot and u32 offset (the session's key); u32 TTL; u64 time of last use;
+ *             u64 last acknowledged sequence number; u32 count; executed commands
+ *   executed  u64 sequence number; u32 result length + 1, or 0 if it is not retained; the result
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { FrameError } from '../errors/errors.ts';
@@ -14,7 +14,7 @@ import { sessionLimits } from './session-limits.ts';
 import { compareSessionKeys } from './session-key.ts';
 import { SessionTable } from './session-table.ts';
 
-const format = 1;
+const formatVersion = 1;
 const sessionBytesMin = 36;
 const { sessionsMax, sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
 
@@ -26,12 +26,12 @@ export function encodeSessions(sessions: SessionTable): Uint8Array {
 
 /** Like `encodeSessions`, but appends to `out`, which avoids copying a large table. */
 export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
-  const all = [...sessions.all()];
-  out.u8(format);
+  const sessionList = [...sessions.all()];
+  out.u8(formatVersion);
   out.u64(sessions.leaderTimeMs);
-  out.u32(all.length);
-  for (const session of all) writeSession(session, out);
-  const indexes = new Map(all.map((session, index) => [session.id, index]));
+  out.u32(sessionList.length);
+  for (const session of sessionList) writeSession(session, out);
+  const indexes = new Map(sessionList.map((session, index) => [session.id, index]));
   const withResults = [...sessions.sessionsWithResults()];
   out.u32(withResults.length);
   for (const { id } of withResults) out.u32(indexes.get(id) as number);
@@ -40,22 +40,22 @@ export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
 /** Throws FrameError if `bytes` is not a valid session table. */
 export function decodeSessions(bytes: Uint8Array): SessionTable {
   const reader = new ByteReader(bytes);
-  if (reader.u8() !== format) throw new FrameError('unsupported session table format');
+  if (reader.u8() !== formatVersion) throw new FrameError('unsupported session table format');
   const sessions = new SessionTable();
   sessions.advanceTime(reader.u64());
-  const all: SessionState[] = [];
+  const sessionList: SessionState[] = [];
   for (let left = readCount(reader, sessionBytesMin); left > 0; left -= 1) {
-    all.push(readSession(reader, sessions, all.at(-1)));
+    sessionList.push(readSession(reader, sessions, sessionList.at(-1)));
   }
-  const unlisted = new Set(all.filter((session) => session.bytes > 0));
+  const notInLru = new Set(sessionList.filter((session) => session.bytes > 0));
   for (let left = readCount(reader, 4); left > 0; left -= 1) {
-    const session = all[reader.u32()];
-    if (session === undefined || !unlisted.delete(session)) {
+    const session = sessionList[reader.u32()];
+    if (session === undefined || !notInLru.delete(session)) {
       throw new FrameError('session LRU list has a duplicate or a session without results');
     }
     sessions.trackResults(session);
   }
-  if (unlisted.size > 0) throw new FrameError(`session LRU list omits ${unlisted.size} sessions`);
+  if (notInLru.size > 0) throw new FrameError(`session LRU list omits ${notInLru.size} sessions`);
   reader.end();
   return sessions;
 }

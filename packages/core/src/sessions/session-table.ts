@@ -1,7 +1,7 @@
 /**
  * The client sessions of a group. They are part of the replicated state, so the table is identical
- * on all replicas after the same slot. TTLs are measured in leader time: the time in which a leader
- * could propose, as recorded in each batch. An outage therefore does not expire any session.
+ * on all replicas after the same slot. TTLs are measured in leader time, which each batch records
+ * and which advances only while a leader can propose. An outage therefore expires no sessions.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { ExpiryQueue } from './expiry-queue.ts';
@@ -13,7 +13,7 @@ const { resultBytesMax, sessionResultBytesMax, sessionsMax, sessionTtlMsMax, ses
   sessionLimits;
 
 export class SessionTable {
-  readonly #open = new Map<SessionId, SessionState>();
+  readonly #byId = new Map<SessionId, SessionState>();
   /** The sessions that retain results, least recently used first. */
   readonly #withResults = new Map<SessionId, SessionState>();
   #expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
@@ -22,7 +22,7 @@ export class SessionTable {
   bytes = 0;
 
   get count(): number {
-    return this.#open.size;
+    return this.#byId.size;
   }
 
   advanceTime(ms: number): void {
@@ -31,19 +31,19 @@ export class SessionTable {
   }
 
   /** Clamps `ttlMs` to the allowed range. Returns undefined if too many sessions are open. */
-  open(key: SessionKey, ttlMs: number, usedMs = this.leaderTimeMs): SessionState | undefined {
-    requires(() => !this.#open.has(sessionIdOf(key)), 'sessions-2 a key is used once (P9)');
-    if (this.#open.size >= sessionsMax) return undefined;
+  open(key: SessionKey, ttlMs: number, lastUsedMs = this.leaderTimeMs): SessionState | undefined {
+    requires(() => !this.#byId.has(sessionIdOf(key)), 'sessions-2 a key is used once (P9)');
+    if (this.#byId.size >= sessionsMax) return undefined;
     const clampedMs = Math.min(sessionTtlMsMax, Math.max(sessionTtlMsMin, ttlMs));
-    const session = new SessionState(key, clampedMs, usedMs);
-    this.#open.set(session.id, session);
+    const session = new SessionState(key, clampedMs, lastUsedMs);
+    this.#byId.set(session.id, session);
     this.#expiries.add(session);
     return session;
   }
 
-  /** Restarts an open session's TTL. Never recreates a session: a command could then run twice. */
+  /** Restarts an open session's TTL. Never reopens a session, as that could run a command twice. */
   touch(key: SessionKey): SessionState | undefined {
-    const session = this.#open.get(sessionIdOf(key));
+    const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return undefined;
     session.lastUsedMs = this.leaderTimeMs;
     if (this.#withResults.delete(session.id)) this.#withResults.set(session.id, session);
@@ -51,18 +51,18 @@ export class SessionTable {
   }
 
   isOpen(session: SessionState): boolean {
-    return this.#open.get(session.id) === session;
+    return this.#byId.get(session.id) === session;
   }
 
-  /** See `SessionState.acknowledge`. */
+  /** Frees the results up to `through`. `incoming` is the number of commands sent with the ack. */
   acknowledge(session: SessionState, through: number, incoming = 0): void {
     this.bytes -= session.acknowledge(through, incoming);
     if (session.bytes === 0) this.#withResults.delete(session.id);
   }
 
   /**
-   * Stores the range `start` … `end` of `bytes` as a result, and evicts results if over a limit.
-   * `bytes` is retained and must not be modified. It is undefined if this replica lacks the result.
+   * Stores `bytes` from `start` to `end` as a command's result, and evicts results if over a limit.
+   * `bytes` is not copied and must not be modified. Pass undefined if the result is unknown here.
    */
   finish(
     session: SessionState,
@@ -76,31 +76,31 @@ export class SessionTable {
     if (bytesBefore === 0 && session.bytes > 0) this.#withResults.set(session.id, session);
     if (session.bytes > sessionResultBytesMax) this.#evict(session);
     while (this.bytes > resultBytesMax) this.#evictOldest();
-    invariant(() => this.#isAccounted(), 'sessions-3 bytes is the total of the open sessions');
+    invariant(() => this.#bytesAddUp(), 'sessions-3 bytes is the total of the open sessions');
   }
 
-  /** Like `finish` for consecutive sequence numbers, in bulk unless that would exceed a limit. */
-  finishAll(session: SessionState, first: number, packed: PackedResults): void {
+  /** Like `finish`, for consecutive sequence numbers. Works in bulk if no limit is exceeded. */
+  finishAll(session: SessionState, firstSequence: number, packed: PackedResults): void {
     const addedBytes = retainedBytesOf(packed);
     const freeBytes = Math.min(sessionResultBytesMax - session.bytes, resultBytesMax - this.bytes);
-    if (addedBytes <= freeBytes && first > session.acknowledged) {
+    if (addedBytes <= freeBytes && firstSequence > session.acknowledged) {
       if (session.bytes === 0) this.#withResults.set(session.id, session);
-      session.finishAll(first, packed);
+      session.finishAll(firstSequence, packed);
       this.bytes += addedBytes;
-      invariant(() => this.#isAccounted(), 'sessions-6 packed results count like single ones');
+      invariant(() => this.#bytesAddUp(), 'sessions-6 packed results count like single ones');
       return;
     }
     const { bytes, ends } = packed;
     for (const [i, end] of ends.entries()) {
-      this.finish(session, first + i, bytes, ends[i - 1] ?? 0, end);
+      this.finish(session, firstSequence + i, bytes, ends[i - 1] ?? 0, end);
     }
   }
 
   /** Returns false if the session was not open. */
   close(key: SessionKey): boolean {
-    const session = this.#open.get(sessionIdOf(key));
+    const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return false;
-    this.#open.delete(session.id);
+    this.#byId.delete(session.id);
     this.#withResults.delete(session.id);
     this.bytes -= session.bytes;
     return true;
@@ -115,13 +115,13 @@ export class SessionTable {
       expired.push(next);
     }
     ensures(
-      () => [...this.#open.values()].every(({ expiresAtMs }) => expiresAtMs >= this.leaderTimeMs),
+      () => [...this.#byId.values()].every(({ expiresAtMs }) => expiresAtMs >= this.leaderTimeMs),
       'sessions-4 no session outlives its TTL (P9)',
     );
     return expired;
   }
 
-  /** The leader time until the next session expires; undefined if none is open. */
+  /** The milliseconds of leader time until the next session expires; undefined if none is open. */
   get nextExpiryInMs(): number | undefined {
     const { first } = this.#expiries;
     return first === undefined ? undefined : first.expiresAtMs + 1 - this.leaderTimeMs;
@@ -129,11 +129,11 @@ export class SessionTable {
 
   /** Takes over the contents of `restored`, which must not be used afterwards. */
   replaceWith(restored: SessionTable): void {
-    this.#open.clear();
+    this.#byId.clear();
     this.#withResults.clear();
     this.#expiries = new ExpiryQueue<SessionState>((session) => this.isOpen(session));
     for (const session of restored.all()) {
-      this.#open.set(session.id, session);
+      this.#byId.set(session.id, session);
       this.#expiries.add(session);
     }
     for (const session of restored.sessionsWithResults())
@@ -144,29 +144,28 @@ export class SessionTable {
 
   /** The open sessions, in the order in which they were opened. */
   all(): Iterable<SessionState> {
-    return this.#open.values();
+    return this.#byId.values();
   }
 
-  /** True if no session is missing an unacknowledged result. */
+  /** True if this replica has every result that a client has not acknowledged yet. */
   get hasAllResults(): boolean {
-    for (const session of this.#open.values()) if (!session.hasAllResults) return false;
+    for (const session of this.#byId.values()) if (!session.hasAllResults) return false;
     return true;
   }
 
-  /** The sessions that retain results, least recently used first. */
   sessionsWithResults(): Iterable<SessionState> {
     return this.#withResults.values();
   }
 
-  /** Registers the results of a session read from a snapshot. Call in least recently used order. */
+  /** Accounts for a loaded session's results. Call for the least recently used session first. */
   trackResults(session: SessionState): void {
     requires(() => session.bytes > 0, 'sessions-5 a tracked session has results');
     this.#withResults.set(session.id, session);
     this.bytes += session.bytes;
   }
 
-  #isAccounted(): boolean {
-    return this.bytes === [...this.#open.values()].reduce((sum, { bytes }) => sum + bytes, 0);
+  #bytesAddUp(): boolean {
+    return this.bytes === [...this.#byId.values()].reduce((sum, { bytes }) => sum + bytes, 0);
   }
 
   #evictOldest(): void {

@@ -3,7 +3,7 @@ import type { PeerAddress } from '../ports/transport.ts';
 import type { SimProcess } from './process.ts';
 import type { SimWorld } from './world.ts';
 
-/** The errors that injected faults can cause. */
+/** The codes of the errors that the simulator's injected faults can cause. */
 const retryableCodes = new Set(['RSL_BOOTSTRAP_INCOMPLETE', 'RSL_CLOSED', 'RSL_STORAGE_FAILED']);
 
 export interface SimBootstrapOptions {

@@ -12,14 +12,14 @@ import type { SimWorld } from './world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { withCommandId } from './recording-state-machine.ts';
 
-/** Rejects a call whose replica is not running, or exits before it responds. */
+/** The error for a call to a replica that is not running, or that exits before it responds. */
 export class ReplicaDownError extends Error {
   override readonly name = 'ReplicaDownError';
 }
 
 /**
- * One turn of a client: a few calls to one replica. The calls' errors need not be caught. To stay
- * deterministic, take all randomness from `turn.random` and await nothing but the turn's calls.
+ * Runs one turn of a client: a few calls to one replica. It need not catch errors from those calls.
+ * To stay deterministic, take all randomness from `turn.random` and await only the turn's calls.
  */
 export type Workload = (turn: ClientTurn) => Promise<void>;
 
@@ -44,13 +44,13 @@ export class ClientTurn {
   readonly client: number;
   readonly random: SeededRandom;
   readonly #options: ClientTurnOptions;
-  readonly #initialStartCount: number;
+  readonly #startCountAtTurnStart: number;
 
   constructor(options: ClientTurnOptions) {
     this.#options = options;
     this.client = options.client;
     this.random = options.random;
-    this.#initialStartCount = options.process.startCount;
+    this.#startCountAtTurnStart = options.process.startCount;
   }
 
   /** The ID of the replica that this turn calls. */
@@ -85,7 +85,7 @@ export class ClientTurn {
     const { outcomes, reads } = this.#options.checkers;
     const id = nextCommandId();
     const { timeoutMs = defaultTimeoutMs } = options;
-    return this.#call(`command ${id}`, timeoutMs, async () => {
+    return this.#trackCall(`command ${id}`, timeoutMs, async () => {
       const bytes = withCommandId(id, command);
       return this.#runningReplica.propose(bytes, { ...options, timeoutMs }).then(
         (result) => {
@@ -106,7 +106,7 @@ export class ClientTurn {
     const { process, nextCommandId } = this.#options;
     const { outcomes, reads } = this.#options.checkers;
     const ids = commands.map(() => nextCommandId());
-    return this.#call(`${commands.length} commands`, timeoutMs, async () => {
+    return this.#trackCall(`${commands.length} commands`, timeoutMs, async () => {
       const bytes = commands.map((command, i) => withCommandId(ids[i] as number, command));
       let remaining = ids.length;
       await new Promise<void>((resolve) => {
@@ -140,7 +140,7 @@ export class ClientTurn {
 
   async #openSession(ttlMs: number): Promise<void> {
     const { process, session } = this.#options;
-    await this.#call('a session', defaultTimeoutMs, async () => {
+    await this.#trackCall('a session', defaultTimeoutMs, async () => {
       const id = await process.replica?.relay.open(ttlMs, { timeoutMs: defaultTimeoutMs });
       if (id !== undefined && session.id === undefined) session.begin(id);
     });
@@ -151,7 +151,7 @@ export class ClientTurn {
     const timeoutMs = defaultTimeoutMs;
     const { acknowledgedThrough } = session;
     pending.attempts += 1;
-    await this.#call(`command ${pending.commandId} of session ${id}`, timeoutMs, async () => {
+    await this.#trackCall(`command ${pending.commandId} of session ${id}`, timeoutMs, async () => {
       const replica = this.#runningReplica;
       const sessionHeader = {
         session: id,
@@ -192,14 +192,14 @@ export class ClientTurn {
     session.id = undefined;
   }
 
-  /** Waits until the replica's state is readable at `level`. Returns the slot that it reflects. */
+  /** Waits until the replica can serve a read at `level`. Returns the slot that its state is at. */
   read(level: ReadLevel = 'linearizable', timeoutMs = defaultTimeoutMs): Promise<Slot> {
     const { process } = this.#options;
     const { reads } = this.#options.checkers;
     const { highestObservedSlot } = reads;
     const description =
       typeof level === 'string' ? `a ${level} read` : `a read at ${level.atLeast}`;
-    return this.#call(description, timeoutMs, async () => {
+    return this.#trackCall(description, timeoutMs, async () => {
       const replica = this.#runningReplica;
       const slot = await replica.barrier(level, { timeoutMs });
       if (!this.#isReplicaAlive) return slot;
@@ -218,11 +218,11 @@ export class ClientTurn {
   /** False if the process has exited or restarted since this turn began. */
   get #isReplicaAlive(): boolean {
     const { process } = this.#options;
-    return process.isUp && process.startCount === this.#initialStartCount;
+    return process.isUp && process.startCount === this.#startCountAtTurnStart;
   }
 
   /** Tracks a call for the liveness check, and rejects it if the process exits first. */
-  async #call<T>(description: string, timeoutMs: number, run: () => Promise<T>): Promise<T> {
+  async #trackCall<T>(description: string, timeoutMs: number, run: () => Promise<T>): Promise<T> {
     const { process, checkers, world } = this.#options;
     const { calls } = checkers;
     const call = calls.begin({ description, deadlineMs: world.nowMs + callDeadlineMs(timeoutMs) });

@@ -1,4 +1,4 @@
-/** Simulated clients in separate processes, which use the production client and client server. */
+/** Simulates clients outside the replicas' processes, using the real client and `serveClients`. */
 import { type ClientServer, connectClient, serveClients } from '../client/index.ts';
 import type { Client } from '../client/client.ts';
 import { RslError } from '../errors/errors.ts';
@@ -14,7 +14,7 @@ import { withCommandId } from './recording-state-machine.ts';
 export interface ExternalClientsOptions {
   readonly world: SimWorld;
   readonly processes: readonly SimProcess[];
-  /** Includes spare replicas that may join later. Clients know their addresses in advance. */
+  /** `processes` plus the spare replicas that may join later. Clients know all their addresses. */
   readonly allProcesses: readonly SimProcess[];
   readonly checkers: CheckerSet;
   readonly random: SeededRandom;
@@ -36,9 +36,9 @@ export class ExternalClients {
   readonly #network: MemoryClientNetwork;
   readonly #acknowledgedCounts = new Map<number, number>();
   readonly #servers = new Map<number, ClientServer>();
-  /** Stops new calls. Sessions are still kept alive. */
+  /** While true, clients make no new calls, but still keep their sessions alive. */
   isPaused = false;
-  /** Reduces the load: a client makes only one in this many of its scheduled calls (turns). */
+  /** Reduces the load: each scheduled call (turn) is made with probability 1 / `turnDivisor`. */
   turnDivisor = 1;
 
   constructor(options: ExternalClientsOptions) {
@@ -85,19 +85,19 @@ export class ExternalClients {
       group: 'simulated',
       addresses: allProcesses.map(({ id }) => clientAddress(id)),
       connector: this.#network.connector(clock),
-      // Keep-alives run three times per TTL. Leave the group enough time to quiesce between them.
+      // Clients send three keep-alives per TTL. The TTL must let the group quiesce between them.
       sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
       ...(isSoak ? { timings: { tickMs: 100 } } : {}),
       limits: { frameCommandsMax: random.pick([1, 3, 1_024]) },
       clock,
       random,
     });
-    const pauseMs = random.pick([100, 600, 1_200]);
+    const pauseMsMax = random.pick([100, 600, 1_200]);
     this.#acknowledgedCounts.set(index, 0);
     const loop = (): void => {
       const onFailure = (error: unknown): void => this.#options.onFailure(error);
       if (shouldTakeTurn(this, random)) void this.#takeTurn(index, client, random).catch(onFailure);
-      world.schedule(5 + random.nextInt(pauseMs), loop);
+      world.schedule(5 + random.nextInt(pauseMsMax), loop);
     };
     loop();
   }
@@ -114,7 +114,7 @@ export class ExternalClients {
     return [...this.#acknowledgedCounts.values()];
   }
 
-  async #takeTurn(id: number, client: Client, random: SeededRandom): Promise<void> {
+  async #takeTurn(index: number, client: Client, random: SeededRandom): Promise<void> {
     const { checkers, world } = this.#options;
     const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
     const isQuery = random.chance(15);
@@ -123,13 +123,13 @@ export class ExternalClients {
     const call = checkers.calls.begin({ description, deadlineMs });
     try {
       if (isQuery) await this.#query(client, timeoutMs);
-      else await this.#propose(id, client, timeoutMs, random);
+      else await this.#propose(index, client, timeoutMs, random);
     } finally {
       checkers.calls.end(call);
     }
   }
 
-  /** `DigestMachine` answers a query with the last slot in which it executed a batch. */
+  /** The simulator's state machine answers a query with the slot of its last executed batch. */
   async #query(client: Client, timeoutMs: number): Promise<void> {
     const { reads } = this.#options.checkers;
     const { highestAcknowledgedSlot } = reads;
@@ -140,7 +140,7 @@ export class ExternalClients {
   }
 
   async #propose(
-    id: number,
+    index: number,
     client: Client,
     timeoutMs: number,
     random: SeededRandom,
@@ -155,7 +155,7 @@ export class ExternalClients {
       if (!(error instanceof RslError)) throw error;
       return checkers.runGuarded(() => outcomes.onError(commandId, error.outcome));
     }
-    this.#acknowledgedCounts.set(id, (this.#acknowledgedCounts.get(id) ?? 0) + 1);
+    this.#acknowledgedCounts.set(index, (this.#acknowledgedCounts.get(index) ?? 0) + 1);
     checkers.runGuarded(() => reads.onAcknowledged(outcomes.onResult(commandId).slot));
   }
 }

@@ -24,7 +24,7 @@ export class IdlePhase {
     this.#options = options;
   }
 
-  /** Returns false if the phase is disabled. Faults may still be enabled when it returns. */
+  /** Returns false if the phase is disabled. If it turns on fault injection, that stays on. */
   async run(): Promise<boolean> {
     const { advance, clients, random, quiesceAfterMs } = this.#options;
     if (quiesceAfterMs === 0) return false;

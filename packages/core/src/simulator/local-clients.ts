@@ -1,4 +1,4 @@
-/** Simulated in-process clients. In each turn, a client makes a few calls to a random replica. */
+/** Simulated in-process clients. Each repeatedly takes a turn: a few calls to a random replica. */
 import { ReplicaDownError, ClientTurn, type Workload } from './client-turn.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
 import type { SimProcess } from './process.ts';
@@ -19,9 +19,9 @@ export class LocalClients {
   readonly #options: LocalClientsOptions;
   readonly #sessions: SimSession[] = [];
   #lastCommandId = 0;
-  /** Stops new turns. */
+  /** While true, no client starts a new turn. */
   isPaused = false;
-  /** Reduces the load: a client takes only one in this many of its scheduled turns. */
+  /** Reduces the load: a client takes each scheduled turn with probability 1 / `turnDivisor`. */
   turnDivisor = 1;
 
   constructor(options: LocalClientsOptions) {
@@ -37,12 +37,12 @@ export class LocalClients {
 
   start(client: number, random: SeededRandom): void {
     const { world, processes } = this.#options;
-    // Even-numbered clients wait for each turn to end. The rest do not, so that calls overlap.
+    // Even-numbered clients finish one turn before the next. The other clients' turns may overlap.
     const isClosedLoop = client % 2 === 0;
-    const pauseMs = random.pick(isClosedLoop ? [50, 200, 400] : [200, 400, 800]);
+    const pauseMsMax = random.pick(isClosedLoop ? [50, 200, 400] : [200, 400, 800]);
     const session = new SimSession();
     this.#sessions.push(session);
-    const scheduleNext = (): void => world.schedule(5 + random.nextInt(pauseMs), loop);
+    const scheduleNext = (): void => world.schedule(5 + random.nextInt(pauseMsMax), loop);
     const loop = (): void => {
       const process = random.pick(processes);
       if (process.replica === undefined || !shouldTakeTurn(this, random)) return scheduleNext();

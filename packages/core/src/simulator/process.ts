@@ -1,6 +1,6 @@
 /**
- * A simulated process that runs one production replica. The replica's engine runs the protocol, log
- * and transport. Its layers are protocol extensions, such as snapshots or membership changes.
+ * A simulated process that runs one replica with the production code. The "engine" runs the
+ * protocol, log and transport. "Layers" extend the protocol, for example with snapshots.
  */
 import { inspect } from 'node:util';
 import type { LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
@@ -23,7 +23,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 import { MachineClock, ProcessClock, type SimWorld } from './world.ts';
 import { type OnExecuted, type OnState, RecordingStateMachine } from './recording-state-machine.ts';
 
-/** The actions (effects) before which a process may be killed. */
+/** The effects just before which the simulator may kill a process. */
 export type CrashPoint = 'append' | 'send' | 'execute';
 
 /** Callbacks through which a `SimProcess` reports to the simulation. */
@@ -35,7 +35,7 @@ export interface SimProcessEvents {
   readonly beforeEffect: (process: SimProcess, effect: CrashPoint) => void;
   /** The replica failed to start, or stopped with an error. */
   readonly stopped: (process: SimProcess, error: unknown) => void;
-  /** The process has exited other than by `kill`, and may be restarted. */
+  /** The process has exited without being killed, and may be restarted. */
   readonly exited: (process: SimProcess) => void;
   /** The replica logged an error that no injected fault explains. */
   readonly unexpectedError: (process: SimProcess, message: string) => void;
@@ -56,9 +56,9 @@ export interface SimProcessOptions {
   /** Runs the engine through the worker-thread code path, but on this thread. Defaults to false. */
   readonly useWorker?: boolean;
   readonly layers?: SimLayerFactory | undefined;
-  /** Called each time the process starts. */
+  /** Creates the state machine. Called each time the process starts. */
   readonly stateMachine: () => StateMachine;
-  /** Calls `run` when a write started now is durable. */
+  /** Simulates disk latency: calls `run` when a write that starts now would become durable. */
   readonly scheduleWrite: (run: () => void) => void;
   readonly on: SimProcessEvents;
 }
@@ -66,9 +66,9 @@ export interface SimProcessOptions {
 /** The resources from which a simulated replica's layers are built. */
 export interface SimLayersContext {
   readonly id: ReplicaId;
-  /** Survives restarts. */
+  /** Holds the replica's snapshots, and survives restarts. */
   readonly snapshotDisk: MemorySnapshotDisk;
-  /** The latency of `snapshotDisk`. Pass both to `memorySnapshots`. */
+  /** The latency of `snapshotDisk`. Pass the disk and this delay to `memorySnapshots`. */
   readonly ioDelay: IoDelay;
   /** Registers the object through which the simulator changes the membership. */
   readonly setMembershipChanger: (changer: MembershipChanger) => void;
@@ -96,7 +96,7 @@ export interface MembershipChanger {
 /** Creates a simulated replica's layers. Called each time the replica starts. */
 export type SimLayerFactory = (context: SimLayersContext) => readonly Layer[];
 
-/** With `useWorker`, the state machine's thread stalls after this percentage of batches. */
+/** With `useWorker`, the chance that the state machine's thread stalls after each batch. */
 const stallPercent = 3;
 const stallMsMax = 600;
 
@@ -121,14 +121,14 @@ export class SimProcess {
   startCount = 0;
   isLeader = false;
   membershipChanger: MembershipChanger | undefined;
-  /** Called for every state that is saved or loaded. */
+  /** Called whenever the state machine saves or loads its state. */
   onState: OnState = () => {};
-  /** The error codes that injected faults currently justify. */
+  /** The error codes that the currently injected faults can cause. */
   readonly expectedErrorCodes = new Set<RslErrorCode>();
-  /** Called once when the process exits, then cleared. */
+  /** Each listener is called once when the process exits, and is then removed. */
   readonly exitListeners = new Set<() => void>();
   #clock: ProcessClock | undefined;
-  /** Drives the state machine and callers. The same as `#clock` unless `useWorker` is set. */
+  /** The clock of the state machine and its callers. Same as `#clock` unless `useWorker` is set. */
   #applicationClock: ProcessClock | undefined;
 
   constructor(options: SimProcessOptions) {
@@ -138,7 +138,7 @@ export class SimProcess {
     this.machineClock = new MachineClock(options.world, options.clockRate);
   }
 
-  /** The engine's clock. Each start creates a new one. */
+  /** The engine's clock. Each start of the process creates a new clock. */
   get clock(): ProcessClock | undefined {
     return this.#clock;
   }
@@ -233,8 +233,8 @@ export class SimProcess {
     const ioDelay: IoDelay = () =>
       new Promise((resolve) => {
         const complete = (): void => void (isAlive() && resolve());
-        const slowMs = snapshotDisk.extraLatencyMs();
-        scheduleWrite(slowMs === 0 ? complete : () => this.schedule(slowMs, complete));
+        const extraMs = snapshotDisk.extraLatencyMs();
+        scheduleWrite(extraMs === 0 ? complete : () => this.schedule(extraMs, complete));
       });
     this.membershipChanger = undefined;
     const setMembershipChanger = (changer: MembershipChanger): void => {
@@ -254,7 +254,7 @@ export class SimProcess {
     if (this.#applicationClock !== this.#clock) this.#applicationClock?.pause(forMs);
   }
 
-  /** Suspends the machine. Its monotonic clock stops meanwhile. */
+  /** Suspends the machine, which also stops the machine's monotonic clock. */
   suspend(forMs: number): void {
     this.machineClock.suspend(forMs);
   }
@@ -265,7 +265,7 @@ export class SimProcess {
     this.pause(0);
   }
 
-  /** Shuts down cleanly: all calls end and all writes become durable. */
+  /** Shuts down cleanly: pending calls settle, and pending writes become durable. */
   async close(): Promise<void> {
     const { replica, startCount } = this;
     if (replica === undefined) return;

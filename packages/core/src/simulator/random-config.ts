@@ -35,18 +35,18 @@ export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Ti
     heartbeatMs,
     electionTimeoutMsMin: heartbeatMs * random.pick([4, 6]),
     candidateTimeoutMsMin: random.pick(isSoak ? [500, 1_000] : [100, 200, 400]),
-    // Ten heartbeat intervals, as in the default timings.
+    // The default timings also use ten heartbeat intervals for this setting.
     ...(isSoak ? { storeVersionIntervalMs: 10 * heartbeatMs } : {}),
   };
 }
 
-/** Returns the idle time after which heartbeats stop. In two thirds of seeds it is 0 (never). */
+/** Returns the idle time after which heartbeats stop, or 0 (never stop) for two thirds of seeds. */
 export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<Timings>): number {
   const { electionTimeoutMsMin } = { ...defaultTimings, ...timings };
   return random.pick([0, 0, electionTimeoutMsMin + random.nextInt(1_500)]);
 }
 
-/** Returns true if a client should act now: once in `turnDivisor` times, unless it is paused. */
+/** Decides whether a client acts now: with probability 1 / `turnDivisor`, and never if paused. */
 export function shouldTakeTurn(
   { isPaused, turnDivisor }: { readonly isPaused: boolean; readonly turnDivisor: number },
   random: SeededRandom,
@@ -58,13 +58,13 @@ export function shouldTakeTurn(
 export interface ClockConfig {
   /** Undefined disables leases. */
   readonly lease: LeaseOptions | undefined;
-  /** The clock rates that a machine may start with; 1 is exact. */
+  /** The clock rates that a machine may start with. A rate of 1 means no drift. */
   readonly initialRates: readonly number[];
   /** The rates that the `clockRate` fault may switch to. */
   readonly changedRates: readonly number[];
 }
 
-/** Enables leases in up to half of the seeds. With leases, no clock exceeds the allowed drift. */
+/** Enables leases for up to half of the seeds. Their clocks stay within the allowed drift. */
 export function randomClockConfig(random: SeededRandom, timings: Partial<Timings>): ClockConfig {
   const narrowRates = [0.95, 1, 1.05];
   const wideRates = [0.8, 0.95, 1, 1.05, 1.25];

@@ -16,11 +16,11 @@ export function withCommandId(id: number, command: Uint8Array): Uint8Array {
   return bytes;
 }
 
-export type OnExecuted = (executed: ExecutedBatch, commands: readonly number[]) => void;
+export type OnExecuted = (executed: ExecutedBatch, commandIds: readonly number[]) => void;
 
 /** Identifies a saved or loaded state. */
 export interface StateSummary {
-  /** The last executed slot that had a batch. `digest` covers everything up to that slot. */
+  /** The last executed slot that held a batch. `digest` hashes the execution history so far. */
   readonly slot: number;
   readonly digest: number;
   /** CRC-32 of the bytes that the wrapped state machine saved or loaded. */
@@ -50,9 +50,9 @@ export class RecordingStateMachine implements StateMachine {
     const checksum = crc32(batch.bytes);
     this.slot = slot;
     this.digest = crc32OfText(`${slot} ${timeMs} ${checksum}`, this.digest);
-    const commands: number[] = [];
-    for (let i = 0; i < batch.count; i += 1) commands.push(u32At(batch.bytes, batch.start(i)));
-    this.#onExecuted({ slot, timeMs, checksum, digest: this.digest }, commands);
+    const commandIds: number[] = [];
+    for (let i = 0; i < batch.count; i += 1) commandIds.push(u32At(batch.bytes, batch.start(i)));
+    this.#onExecuted({ slot, timeMs, checksum, digest: this.digest }, commandIds);
     this.#batch.inner = batch;
     this.#machine.execute(this.#batch, results);
   }
@@ -72,7 +72,7 @@ export class RecordingStateMachine implements StateMachine {
     return this.#machine.wakeAtMs?.();
   }
 
-  /** Prefixes the state with the slot and digest, so that a replica that loads it can continue. */
+  /** Prefixes the state with the slot and digest, so that `load` can resume the digest. */
   save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
     const header = Buffer.alloc(headerBytes);
     header.writeDoubleLE(this.slot);
@@ -119,22 +119,22 @@ async function* withChecksum(
 }
 
 /**
- * Yields `header`, then the chunks, and reports their checksum. The first chunk is requested before
- * `header` is yielded, because a `save` generator captures its state only on that first request.
+ * Yields `header`, then the chunks, and reports the chunks' checksum. Pulls the first chunk before
+ * yielding `header`, because a `save` generator captures its state only when it is first pulled.
  */
 function* withHeader(
   header: Uint8Array,
   chunks: Iterable<Uint8Array>,
   onChecksum: (checksum: number) => void,
 ): Generator<Uint8Array> {
-  const unsent = [header];
+  const prefix = [header];
   let sum = 0;
   for (const chunk of chunks) {
-    yield* unsent.splice(0);
+    yield* prefix.splice(0);
     sum = crc32(chunk, sum);
     yield chunk;
   }
-  yield* unsent;
+  yield* prefix;
   onChecksum(sum);
 }
 
@@ -143,9 +143,9 @@ async function* withHeaderAsync(
   chunks: AsyncIterable<Uint8Array>,
   onChecksum: (checksum: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  const unsent = [header];
-  for await (const chunk of withChecksum(chunks, onChecksum)) yield* [...unsent.splice(0), chunk];
-  yield* unsent;
+  const prefix = [header];
+  for await (const chunk of withChecksum(chunks, onChecksum)) yield* [...prefix.splice(0), chunk];
+  yield* prefix;
 }
 
 async function* prepend(

@@ -1,4 +1,4 @@
-/** The session state that a simulated client keeps between calls, even to different replicas. */
+/** The session state of a simulated client, which the client keeps when it changes replicas. */
 import type { SessionId } from '../sessions/session-key.ts';
 import { check } from './checkers/check.ts';
 
@@ -15,7 +15,7 @@ export class SimSession {
   readonly #results = new Map<number, Uint8Array>();
   #nextSequence = 1;
   #acknowledgedThrough = 0;
-  /** Commands that succeeded after more than one attempt. */
+  /** The number of commands that succeeded after more than one attempt. */
   retried = 0;
 
   get unanswered(): readonly UnansweredCommand[] {
@@ -41,7 +41,7 @@ export class SimSession {
     this.#unanswered.set(sequence, { sequence, commandId, bytes, attempts: 0 });
   }
 
-  /** Returns true for a command's first result. Any later result must be identical. */
+  /** Returns true if this is the command's first result. Checks that later ones are identical. */
   onResult({ commandId, sequence, attempts }: UnansweredCommand, result: Uint8Array): boolean {
     const previous = this.#results.get(commandId);
     if (previous !== undefined) {
@@ -53,8 +53,8 @@ export class SimSession {
     this.#results.set(commandId, result);
     this.#unanswered.delete(sequence);
     if (attempts > 1) this.retried += 1;
-    const [first] = this.#unanswered.keys();
-    this.#acknowledgedThrough = (first ?? this.#nextSequence) - 1;
+    const [firstUnanswered] = this.#unanswered.keys();
+    this.#acknowledgedThrough = (firstUnanswered ?? this.#nextSequence) - 1;
     return true;
   }
 }

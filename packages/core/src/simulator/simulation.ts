@@ -49,19 +49,19 @@ export interface SimulationOptions {
   readonly seed: number;
   /** Creates the state machine each time a replica starts. Defaults to a `DigestMachine`. */
   readonly stateMachine?: () => StateMachine;
-  /** Makes a client's calls for one turn. Defaults to a mix of reads and random proposals. */
+  /** Makes a few calls each time a client acts. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
   /** Runs each replica's protocol through the worker-thread code path. Defaults to false. */
   readonly useWorker?: boolean;
   /** Creates each replica's protocol extensions (layers), such as snapshots. Defaults to none. */
   readonly layers?: SimLayerFactory;
-  /** Defaults to 4. Half of the clients wait for their calls to end before they make more. */
+  /** The number of in-process clients: 4 by default. Half of them overlap their calls. */
   readonly clients?: number;
   /** The initial number of members: 3 or 5 by default. */
   readonly replicas?: number;
   /** Additional replicas that membership changes can bring in. Defaults to 0. */
   readonly spares?: number;
-  /** Overrides the levels of individual faults. `'none'` disables all of them. */
+  /** Overrides the intensity (0 to 3) of individual kinds of fault. `'none'` disables them all. */
   readonly faults?: Partial<FaultProfile> | 'none';
   /** Lets a majority of members lose data, and does not check liveness. */
   readonly safetyOnly?: boolean;
@@ -71,8 +71,8 @@ export interface SimulationOptions {
    */
   readonly durationMs?: number;
   /**
-   * Called when the run would end; returning false adds a round, up to 100 in total. Has no effect
-   * with `durationMs`, `safetyOnly` or `faults: 'none'`.
+   * Called when the run is about to end. Returning false adds a round, up to 100 rounds in total.
+   * Has no effect with `durationMs`, `safetyOnly` or `faults: 'none'`.
    */
   readonly canStop?: (report: SimulationReport) => boolean;
   /** The length of each round's fault phase: 6 to 18 s by default. */
@@ -85,7 +85,7 @@ export interface SimulationOptions {
   readonly clocks?: ClockConfig;
   /** Called with each line of the trace. */
   readonly onTrace?: (line: string) => void;
-  /** How promises settle between simulation events. See `SimWorldOptions`. */
+  /** How the simulator lets pending promises settle between events. See `SimWorldOptions`. */
   readonly settle?: 'always' | 'as-needed';
 }
 
@@ -100,9 +100,9 @@ export interface SimulationReport {
   /** True if a majority was allowed to lose data, so that liveness was not checked. */
   readonly safetyOnly: boolean;
   readonly slots: number;
+  /** The number of commands executed. The next three fields count the outcomes that callers saw. */
   readonly executed: number;
   readonly acknowledged: number;
-  /** Commands whose outcome was reported as unknown. */
   readonly unknown: number;
   readonly notExecuted: number;
   readonly reads: number;
@@ -144,7 +144,7 @@ export class Simulation {
   /** See `SimulationOptions.safetyOnly`. */
   readonly safetyOnly: boolean;
   readonly network: MemoryNetwork;
-  /** The processes that currently take part. Changes with the membership. */
+  /** The replica processes that currently take part. The list changes with the membership. */
   readonly processes: SimProcess[];
   readonly #allProcesses: readonly SimProcess[];
   readonly #faultContext: FaultContext;
@@ -159,7 +159,7 @@ export class Simulation {
   readonly #externalClients: ExternalClients;
   readonly #idlePhase: IdlePhase;
   readonly #soakPhase: SoakPhase;
-  /** Long enough for all replicas to exchange the log positions that reveal a store rollback. */
+  /** The time that replicas need to exchange log positions, which they use to detect a rollback. */
   readonly #positionExchangeMs: number;
   #rounds = 0;
   #failure: unknown;
@@ -255,7 +255,7 @@ export class Simulation {
     const { clients = 4 } = this.#options;
     for (let client = 0; client < clients; client += 1)
       this.#localClients.start(client, this.#random.fork(`client ${client}`));
-    // External clients send commands that only `DigestMachine` understands.
+    // External clients connect over the network, and send commands that only suit `DigestMachine`.
     const externalCount = this.#options.workload === undefined ? 2 : 0;
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
     for (this.#rounds = 0; this.#needsRound(durationMs); this.#rounds += 1) {
@@ -268,8 +268,6 @@ export class Simulation {
     await checkStates(this.processes);
     return this.#report();
   }
-
-  // ---- phases
 
   async #bootstrap(): Promise<void> {
     this.#faultContext.isFaultPhase = this.#random.fork('forming').chance(30);
@@ -296,13 +294,13 @@ export class Simulation {
     for (const process of this.processes) if (!process.isUp) process.start();
   }
 
-  /** Ends all faults, then requires progress, catch-up and the completion of overdue calls. */
+  /** Ends all faults, then waits for client progress, replica catch-up and overdue calls. */
   async #recover(): Promise<void> {
     this.#heal();
     if (this.safetyOnly) return this.#advance(5_000);
     const { calls, outcomes } = this.checkers;
-    const goal = outcomes.acknowledged + 10;
-    await this.#until('commands to be acknowledged', () => outcomes.acknowledged >= goal);
+    const target = outcomes.acknowledged + 10;
+    await this.#until('commands to be acknowledged', () => outcomes.acknowledged >= target);
     const countsBefore = this.#externalClients.acknowledgedCounts;
     await this.#until('every external client to make progress', () =>
       this.#externalClients.acknowledgedCounts.every((count, i) => count > (countsBefore[i] ?? 0)),
@@ -321,7 +319,7 @@ export class Simulation {
     );
   }
 
-  /** Restores a replica's disks from a backup. It must detect that and rejoin as a non-voter. */
+  /** Restores a replica from a backup. The replica must detect this and rejoin as a non-voter. */
   async #testRollback(): Promise<void> {
     if (this.#faultContext.faultProfile.storeRollback === 0) return;
     // A replica with a stalled disk cannot report its final log position to its peers yet.
@@ -338,7 +336,7 @@ export class Simulation {
     const { executed } = this.checkers.outcomes;
     const { canStop = () => true } = this.#options;
     const isEnough =
-      executed >= commandsMin && this.#faultEvents >= faultsMin && canStop(this.#report());
+      executed >= commandsMin && this.#faultCount >= faultsMin && canStop(this.#report());
     const canExtend = this.#options.durationMs === undefined && this.#rounds < roundsMax;
     return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
@@ -365,8 +363,6 @@ export class Simulation {
     };
     this.world.schedule(periodMs, tick);
   }
-
-  // ---- processes
 
   #createProcesses(members: number, timings: Partial<Timings>, random: SeededRandom): SimProcess[] {
     const { lease, initialRates } = this.clocks;
@@ -442,8 +438,6 @@ export class Simulation {
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }
 
-  // ---- faults and checks
-
   #tick(): void {
     if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
@@ -468,7 +462,7 @@ export class Simulation {
   }
 
   /** The number of faults so far, not counting those that affect single frames. */
-  get #faultEvents(): number {
+  get #faultCount(): number {
     return Object.entries(this.#faultContext.counts)
       .filter(([kind]) => !frameFaultKinds.some((frameKind) => frameKind === kind))
       .reduce((sum, [, count]) => sum + count, 0);

@@ -1,6 +1,6 @@
 /**
- * A long phase of light load, with short bursts of faults minutes apart. It gives sessions time to
- * expire, logs and snapshots time to grow, and clocks time to drift, as in production.
+ * A long simulation phase of light load, with short bursts of faults that are minutes apart. It
+ * gives sessions time to expire, logs and snapshots time to grow, and clocks time to drift.
  */
 import type { FaultContext } from './faults/fault-context.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
@@ -8,7 +8,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 export interface SoakPhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** 0 disables this phase. */
+  /** The phase lasts from a quarter of this time to about all of it. 0 disables the phase. */
   readonly soakMsMax: number;
   /** Setting `turnDivisor` to n reduces a client's load to 1/n. */
   readonly clients: readonly { turnDivisor: number }[];
@@ -33,15 +33,15 @@ export class SoakPhase {
     if (soakMsMax === 0) return false;
     const turnDivisor = random.pick([10, 30, 100]);
     for (const client of clients) client.turnDivisor = turnDivisor;
-    let leftMs = soakMsMax / 4 + random.nextInt((3 * soakMsMax) / 4);
-    while (leftMs > 0) {
+    let remainingMs = soakMsMax / 4 + random.nextInt((3 * soakMsMax) / 4);
+    while (remainingMs > 0) {
       const quietMs = random.nextInt(quietMsMax);
       const burstMs = random.nextInt(burstMsMax);
       await advance(quietMs);
       faultContext.isFaultPhase = true;
       await advance(burstMs);
       heal();
-      leftMs -= quietMs + burstMs;
+      remainingMs -= quietMs + burstMs;
     }
     for (const client of clients) client.turnDivisor = 1;
     return true;

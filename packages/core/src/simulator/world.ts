@@ -18,7 +18,7 @@ const eventsPerYieldMax = 20_000;
 
 /** Detects promise activity, which may have queued microtasks. False positives are possible. */
 class PromiseTracker {
-  /** Meaningful only while tracking. Clear it once the microtask queue is empty. */
+  /** Meaningful only while tracking. The owner clears it once the microtask queue is empty. */
   mayHaveMicrotasks = true;
   #stopHooks: readonly (() => void)[] = [];
 
@@ -63,7 +63,7 @@ export class SimWorld {
     this.#queue.push(this.nowMs + Math.max(0, delayMs), run);
   }
 
-  /** Makes `run` return after the current event. */
+  /** Makes the `run` method return after the current event. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -95,7 +95,7 @@ export class SimWorld {
     }
   }
 
-  /** Runs events until one requires a yield. Returns the way to yield, or undefined when done. */
+  /** Runs events until one requires a yield. Returns the function to yield with, if not done. */
   #runEvents(untilMs: number): ((proceed: () => void) => void) | undefined {
     const queue = this.#queue;
     const tracker = this.#tracker;
@@ -128,7 +128,7 @@ const wallStartMs = 1_700_000_000_000;
 export class MachineClock {
   readonly #world: SimWorld;
   #rate: number;
-  /** The clock runs from the reading `#baseMs` at simulated time `#sinceMs`, and not before. */
+  /** The clock reads `#baseMs` until simulated time `#sinceMs`, and advances from then on. */
   #sinceMs = 0;
   #baseMs = 0;
   /** An offset that is added to the wall clock only. */
@@ -201,12 +201,12 @@ export class ProcessClock implements Clock {
    * decreases, even if the machine's clock slows down in the meantime.
    */
   nowMs(): number {
-    this.#lastReadMs = Math.max(this.#lastReadMs, this.#machine.nowMs(this.#currentMs()));
+    this.#lastReadMs = Math.max(this.#lastReadMs, this.#machine.nowMs(this.#unblockedAtMs()));
     return this.#lastReadMs;
   }
 
   wallMs(): number {
-    return this.#machine.wallMs(this.#currentMs());
+    return this.#machine.wallMs(this.#unblockedAtMs());
   }
 
   /** How much longer the process is paused, suspended, or blocked by synchronous work. */
@@ -219,10 +219,10 @@ export class ProcessClock implements Clock {
     const fire = (): void => {
       if (!isActive || this.#isKilled) return;
       tick();
-      next();
+      scheduleNext();
     };
-    const next = (): void => this.schedule(periodMs / this.#machine.rate, fire);
-    next();
+    const scheduleNext = (): void => this.schedule(periodMs / this.#machine.rate, fire);
+    scheduleNext();
     return () => {
       isActive = false;
     };
@@ -232,7 +232,7 @@ export class ProcessClock implements Clock {
     this.schedule(0, run);
   }
 
-  /** Calls `run` after a delay and any pause, unless the process is killed first. */
+  /** Calls `run` once the delay and any pause are over, unless the process is killed first. */
   schedule(delayMs: number, run: () => void): void {
     this.#world.schedule(delayMs, () => {
       if (this.#isKilled) return;
@@ -251,7 +251,7 @@ export class ProcessClock implements Clock {
     this.#isKilled = true;
   }
 
-  #currentMs(): number {
+  #unblockedAtMs(): number {
     return this.#world.nowMs + this.blockedMs;
   }
 }

@@ -39,7 +39,7 @@ export class DigestMachine implements StateMachine {
     return Buffer.from(`${this.slot}`);
   }
 
-  /** A generator reads the state lazily, so tests fail if a replica requests the chunk too late. */
+  /** Reads the state lazily, to catch a replica that executes a slot before reading the chunk. */
   *save(): Iterable<Uint8Array> {
     yield Buffer.from(JSON.stringify([this.slot, this.digest]));
   }

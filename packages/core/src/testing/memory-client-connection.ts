@@ -51,11 +51,11 @@ export class MemoryClientConnection implements ClientConnection {
   readonly #process: ConnectionProcess;
   #frameBytesMax: number;
   #other: MemoryClientConnection | undefined;
-  #on: ClientConnectionEvents | undefined;
+  #handlers: ClientConnectionEvents | undefined;
   /** Sent by this side and not yet delivered to the other. */
   #inFlight: InFlight[] = [];
   #queuedBytes = 0;
-  /** The largest refused frame. `drain` waits until a frame of this size fits. 0 if none. */
+  /** The size of the largest frame refused by `send`, or 0. `drain` waits until this much fits. */
   #refusedBytes = 0;
   #isOpen = false;
   #isPaused = false;
@@ -78,8 +78,8 @@ export class MemoryClientConnection implements ClientConnection {
     return this.#isClosed ? 0 : this.#queuedBytes;
   }
 
-  setEventHandlers(on: ClientConnectionEvents): void {
-    this.#on = on;
+  setEventHandlers(handlers: ClientConnectionEvents): void {
+    this.#handlers = handlers;
   }
 
   /** Connects the two sides. This side opens immediately, and `other` after a network delay. */
@@ -105,9 +105,9 @@ export class MemoryClientConnection implements ClientConnection {
     const other = this.#other;
     if (this.#isClosed || !this.#isOpen || other === undefined) return false;
     if (this.#queuedBytes + bytes > this.#process.limits.sendQueueBytesMax) {
-      // Deliveries trigger the check for `drain`, but none may follow, so schedule a check too.
+      // `drain` is normally checked after a delivery, but there may be none, so schedule a check.
       if (this.#refusedBytes === 0)
-        this.#scheduler.soon(this.#process.clock, () => this.#drainIfDue());
+        this.#scheduler.soon(this.#process.clock, () => this.#emitDrainIfDue());
       this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
       return false;
     }
@@ -130,7 +130,7 @@ export class MemoryClientConnection implements ClientConnection {
     const other = this.#other;
     if (!this.#isPaused || other === undefined) return;
     this.#isPaused = false;
-    this.#scheduler.soon(this.#process.clock, () => other.#deliver());
+    this.#scheduler.soon(this.#process.clock, () => other.#deliverArrived());
   }
 
   close(): void {
@@ -143,7 +143,7 @@ export class MemoryClientConnection implements ClientConnection {
   fail(error: Error | undefined): void {
     if (!this.#markClosed()) return;
     this.#inFlight = [];
-    this.#on?.closed(error);
+    this.#handlers?.closed(error);
   }
 
   /** Closes both sides at once and drops everything in flight. */
@@ -157,10 +157,10 @@ export class MemoryClientConnection implements ClientConnection {
     if (this.#isClosed) return false;
     this.#isClosed = true;
     this.onClosed();
-    // If this side was paused, unblock the sender's queue so that it does not wait forever.
+    // If this side was paused, resume the other side's deliveries, or they would wait forever.
     const other = this.#other;
     if (this.#isPaused && other !== undefined) {
-      this.#scheduler.soon(this.#process.clock, () => other.#deliver());
+      this.#scheduler.soon(this.#process.clock, () => other.#deliverArrived());
     }
     return true;
   }
@@ -170,12 +170,12 @@ export class MemoryClientConnection implements ClientConnection {
     this.#inFlight.push(item);
     this.#scheduler.transmit(this.#direction, frame, this.#process.clock, () => {
       item.arrived = true;
-      this.#deliver();
+      this.#deliverArrived();
     });
   }
 
   /** Delivers items in the order sent, stopping at the first that has not arrived. */
-  #deliver(): void {
+  #deliverArrived(): void {
     if (this.#isDelivering) return;
     this.#isDelivering = true;
     try {
@@ -187,7 +187,7 @@ export class MemoryClientConnection implements ClientConnection {
     } finally {
       this.#isDelivering = false;
     }
-    this.#drainIfDue();
+    this.#emitDrainIfDue();
   }
 
   #nextDeliverable(): InFlight | undefined {
@@ -198,10 +198,10 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #receive(frame: Uint8Array): void {
-    // A sender that closed before a reset may still have frames in flight.
+    // A reset does not drop the frames of a sender that had already closed, so they may arrive.
     if (this.#isClosed) return;
     try {
-      this.#on?.frame(frame);
+      this.#handlers?.frame(frame);
     } catch (error) {
       const other = this.#other;
       this.fail(error instanceof Error ? error : new Error(String(error)));
@@ -209,12 +209,12 @@ export class MemoryClientConnection implements ClientConnection {
     }
   }
 
-  #drainIfDue(): void {
+  #emitDrainIfDue(): void {
     const { sendQueueBytesMax } = this.#process.limits;
     if (this.#refusedBytes === 0 || this.#isClosed) return;
     if (this.#queuedBytes * 2 > sendQueueBytesMax) return;
     if (this.#queuedBytes + this.#refusedBytes > sendQueueBytesMax) return;
     this.#refusedBytes = 0;
-    this.#on?.drain();
+    this.#handlers?.drain();
   }
 }

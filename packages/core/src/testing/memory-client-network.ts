@@ -21,13 +21,13 @@ export interface MemoryClientNetworkOptions {
   /** Calls `run` after a delay. By default, frames arrive on the next pass of the event loop. */
   readonly schedule?: (delayMs: number, run: () => void) => void;
   /**
-   * Returns a frame's latency in milliseconds; defaults to 0 and requires `schedule`. Frames are
-   * never reordered within a connection. Opening and closing are delayed like empty frames.
+   * Returns a frame's latency in milliseconds (default 0). Ignored unless `schedule` is set. Frames
+   * are never reordered within a connection. Opening or closing takes as long as an empty frame.
    */
   readonly delayMs?: (direction: ClientDirection, frame: Uint8Array) => number;
 }
 
-type Accept = (connection: ClientConnection) => ClientConnectionEvents;
+type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 
 /**
  * Connects clients and replicas within one process, for tests, examples and the simulator. Any
@@ -41,7 +41,7 @@ export class MemoryClientNetwork {
     this.#options = options;
   }
 
-  /** Returns a listener factory. Its `open` rejects with RSL_LISTEN_FAILED if `address` is used. */
+  /** Returns a listener factory whose `open` rejects with RSL_LISTEN_FAILED on a taken address. */
   listener(address: string): Port<ClientListener> {
     return {
       open: async ({ clock, limits }) => {
@@ -57,7 +57,7 @@ export class MemoryClientNetwork {
 
   /** Returns a connector that can reach every listener on this network. */
   connector(clock?: Clock, limits: ClientTransportLimits = defaultLimits): ClientConnector {
-    return { connect: (address, on) => this.#connect(address, on, { clock, limits }) };
+    return { connect: (address, handlers) => this.#connect(address, handlers, { clock, limits }) };
   }
 
   /** Resets a listener's connections and drops frames in flight. The listener keeps accepting. */
@@ -99,14 +99,14 @@ export class MemoryClientNetwork {
 
   #connect(
     address: string,
-    on: ClientConnectionEvents & { open(): void },
+    handlers: ClientConnectionEvents & { open(): void },
     process: ConnectionProcess,
   ): ClientConnection {
     const client = new MemoryClientConnection(this, { address, toward: 'replica' }, process);
-    client.setEventHandlers(on);
+    client.setEventHandlers(handlers);
     client.transmitControl(() => {
       const listener = this.#listeners.get(address);
-      if (listener?.isServing === true) listener.accept(client, () => on.open());
+      if (listener?.isServing === true) listener.accept(client, () => handlers.open());
       else client.fail(new Error(`${address}: connection refused`));
     });
     return client;
@@ -118,7 +118,7 @@ class MemoryClientListener implements ClientListener {
   readonly connections = new Set<MemoryClientConnection>();
   readonly #network: MemoryClientNetwork;
   readonly #process: ConnectionProcess;
-  #accept: Accept | undefined;
+  #acceptHandler: AcceptHandler | undefined;
   #acceptedCount = 0;
 
   constructor(network: MemoryClientNetwork, address: string, process: ConnectionProcess) {
@@ -128,16 +128,16 @@ class MemoryClientListener implements ClientListener {
   }
 
   get isServing(): boolean {
-    return this.#accept !== undefined;
+    return this.#acceptHandler !== undefined;
   }
 
-  serve(accept: Accept): void {
+  serve(accept: AcceptHandler): void {
     if (this.isServing) throw new InvalidOptionError('accept', 'serve was already called');
-    this.#accept = accept;
+    this.#acceptHandler = accept;
   }
 
   accept(client: MemoryClientConnection, onOpen: () => void): void {
-    const accept = this.#accept;
+    const accept = this.#acceptHandler;
     if (accept === undefined || client.isClosed) return;
     this.#acceptedCount += 1;
     const { address } = this;
@@ -155,7 +155,7 @@ class MemoryClientListener implements ClientListener {
   }
 
   async close(): Promise<void> {
-    this.#accept = undefined;
+    this.#acceptHandler = undefined;
     this.#network.removeListener(this);
     for (const connection of this.connections) connection.close();
   }

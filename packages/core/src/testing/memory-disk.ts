@@ -33,13 +33,13 @@ export class MemoryDisk {
   /** Durable records, in append order. */
   records: LogRecord[] = [];
   readonly values = new Map<Slot, StoredValue>();
-  /** Slots whose value is corrupt, each with the ballot of its vote. */
+  /** Maps each slot whose value is corrupt to the ballot of the slot's vote. */
   readonly damaged = new Map<Slot, Ballot>();
   readonly #damagedDecisions = new Set<Slot>();
   bytes = 0;
   /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */
   position = 0;
-  /** The longest lease on record. */
+  /** The duration of the longest lease recorded in the log. */
   leaseMs = 0;
   /** Test hook: the free space that the store reports. */
   bytesFree: number = Number.MAX_SAFE_INTEGER;
@@ -49,13 +49,13 @@ export class MemoryDisk {
   copied: LogInfo['copied'] = 'no';
   isOpen = false;
   pending: PendingAppend[] = [];
-  /** Advances on close and crash. A store from an earlier generation can no longer write. */
+  /** Advances on close and crash. A store opened in an earlier generation cannot write. */
   generation = 0;
   /** Test hook: the next write fails with this error. */
   failure: RslError | undefined;
-  /** True after a failed write. Later appends never reach the disk, even in a crash. */
+  /** True after a failed write. Later appends never reach the disk, even through `crash`. */
   hasFailed = false;
-  /** How many appends of a failed write reach the disk anyway. */
+  /** When a write of several appends fails, this many of them still reach the disk. */
   appendsKeptOnFailure = 0;
   /** Test hook: makes reads of a slot fail with RSL_LOG_CORRUPT. */
   isUnreadable: (slot: Slot) => boolean = () => false;
@@ -128,24 +128,24 @@ export class MemoryDisk {
     return decidedThrough;
   }
 
-  /** A vote implies a promise, so the ballots of truncated votes must survive as a promise. */
+  /** A vote implies a promise, so the highest truncated `ballot` must survive as a promise. */
   #retainPromise(before: Slot): void {
     let ballot = zeroBallot;
-    let promised = zeroBallot;
+    let retained = zeroBallot;
     for (const record of this.records) {
-      if (record.kind === 'promise') promised = higherBallot(promised, record.ballot);
+      if (record.kind === 'promise') retained = higherBallot(retained, record.ballot);
       else if (record.kind === 'vote') {
         if (record.slot < before) ballot = higherBallot(ballot, record.vote.ballot);
-        else promised = higherBallot(promised, record.vote.ballot);
+        else retained = higherBallot(retained, record.vote.ballot);
       }
     }
     for (const [slot, damagedBallot] of this.damaged) {
       if (slot < before) ballot = higherBallot(ballot, damagedBallot);
     }
-    if (compareBallots(ballot, promised) > 0) this.records.push({ kind: 'promise', ballot });
+    if (compareBallots(ballot, retained) > 0) this.records.push({ kind: 'promise', ballot });
   }
 
-  /** Switches to a new store ID and retains only decided values. See `LogStore.renew`. */
+  /** Switches to a new store ID, and deletes all promises and all votes in undecided slots. */
   renew(store: string): void {
     const decidedThrough = this.#decidedThrough();
     const isRetained = (record: LogRecord): boolean =>
@@ -160,7 +160,7 @@ export class MemoryDisk {
     this.copied = 'no';
   }
 
-  /** Corrupts a slot's value, or returns false if it has none. The disk must not be open. */
+  /** Corrupts a slot's value; returns false if it has none. No store may have the disk open. */
   damage(slot: Slot): boolean {
     const stored = this.values.get(slot);
     if (stored === undefined) return false;
@@ -220,13 +220,13 @@ export class MemoryDisk {
   /** Drops a decided value, and marks the slot as damaged with the highest ballot of its votes. */
   #damageDecision(slot: Slot): void {
     this.records = this.records.filter((r) => r.kind !== 'decided' || r.slot !== slot);
-    let voted = this.damaged.get(slot) ?? zeroBallot;
+    let highestVoteBallot = this.damaged.get(slot) ?? zeroBallot;
     for (const record of this.records) {
       if (record.kind === 'vote' && record.slot === slot) {
-        voted = higherBallot(voted, record.vote.ballot);
+        highestVoteBallot = higherBallot(highestVoteBallot, record.vote.ballot);
       }
     }
-    this.damaged.set(slot, voted);
+    this.damaged.set(slot, highestVoteBallot);
     this.#damagedDecisions.add(slot);
   }
 }

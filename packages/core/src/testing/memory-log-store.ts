@@ -17,7 +17,7 @@ import { type PendingAppend, MemoryDisk } from './memory-disk.ts';
 export interface MemoryLogOptions {
   /** The disk to open. Defaults to a new, empty one. */
   readonly disk?: MemoryDisk;
-  /** Calls `run` when a write started now is durable. Defaults to the next event loop pass. */
+  /** Simulates write latency: calls `run` to complete a write. Defaults to `clock.defer`. */
   readonly scheduleWrite?: (run: () => void) => void;
   /** Called before each append. If it crashes the disk, the append is dropped. */
   readonly onAppend?: () => void;
@@ -73,7 +73,7 @@ class MemoryLogStore implements LogStore {
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
     this.#onAppend();
-    if (!this.#isCurrent) return;
+    if (!this.#ownsDisk) return;
     this.#disk.pending.push({ records, done });
     if (!this.#isWriting) this.#writeNext();
   }
@@ -102,7 +102,7 @@ class MemoryLogStore implements LogStore {
   async renew(): Promise<string> {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     const store = this.#newStoreId();
-    if (this.#isCurrent) this.#disk.renew(store);
+    if (this.#ownsDisk) this.#disk.renew(store);
     return store;
   }
 
@@ -112,7 +112,7 @@ class MemoryLogStore implements LogStore {
   }
 
   truncate(before: Slot): void {
-    if (this.#isCurrent) this.#disk.truncate(before);
+    if (this.#ownsDisk) this.#disk.truncate(before);
   }
 
   info(): LogInfo {
@@ -138,7 +138,7 @@ class MemoryLogStore implements LogStore {
 
   async #close(): Promise<void> {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
-    if (!this.#isCurrent) return;
+    if (!this.#ownsDisk) return;
     this.#disk.isOpen = false;
     this.#disk.hasFailed = false;
     this.#disk.pending = [];
@@ -146,7 +146,7 @@ class MemoryLogStore implements LogStore {
   }
 
   /** False after a close or crash, when this store must not touch the disk. */
-  get #isCurrent(): boolean {
+  get #ownsDisk(): boolean {
     return this.#disk.generation === this.#generation;
   }
 
@@ -162,8 +162,8 @@ class MemoryLogStore implements LogStore {
     this.#isWriting = true;
     const count = appends.length;
     this.#scheduleWrite(() => {
-      if (!this.#isCurrent) return;
-      const written = appends.splice(0, this.#countFitting(appends, count));
+      if (!this.#ownsDisk) return;
+      const written = appends.splice(0, this.#countAppendsThatFit(appends, count));
       if (this.#failure === undefined && disk.failure !== undefined) {
         this.#failure = disk.failure;
         disk.hasFailed = true;
@@ -178,10 +178,10 @@ class MemoryLogStore implements LogStore {
   }
 
   /** On a full disk, only the empty appends at the head of the queue succeed. */
-  #countFitting(appends: readonly PendingAppend[], count: number): number {
+  #countAppendsThatFit(appends: readonly PendingAppend[], count: number): number {
     if (!this.#disk.isFull) return count;
-    const first = appends.findIndex(({ records }) => records.length > 0);
-    return first < 0 ? count : Math.min(first, count);
+    const firstNonEmpty = appends.findIndex(({ records }) => records.length > 0);
+    return firstNonEmpty < 0 ? count : Math.min(firstNonEmpty, count);
   }
 
   /** Fails the append that did not fit and all appends queued after it. */

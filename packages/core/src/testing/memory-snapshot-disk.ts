@@ -45,7 +45,6 @@ export class MemorySnapshotDisk {
   extraLatencyMs: () => number = () => 0;
   /** Test hook: called when a commit starts, so that the test can crash the process during it. */
   onCommit: () => void = () => {};
-  /** Test hook: event callbacks. */
   on: SnapshotDiskEvents = { committed: () => {}, removing: () => {}, faultHit: () => {} };
   /** Advances on each crash. A store from an earlier generation can no longer write. */
   generation = 0;
@@ -53,20 +52,20 @@ export class MemorySnapshotDisk {
   isUsed = false;
   /** Test hook: the number of snapshots that the replica is configured to retain. */
   snapshotsMax = Infinity;
-  /** Opens and failed discards since the last successful discard. Each may leave a snapshot. */
+  /** Counts opens and failed discards since the last discard. Each may leave an extra snapshot. */
   missedDiscards = 0;
-  /** The slot of each open reader. */
+  /** The snapshot slot of each open reader. */
   openSlots: readonly Slot[] = [];
   /** Commits in progress. After a crash, each may or may not be durable. */
   readonly committing = new Set<MemorySnapshot>();
-  /** Durable, but not visible until the next open. */
+  /** Snapshots that are durable, but not visible until the next open. */
   #hidden: MemorySnapshot[] = [];
   /** The originals of corrupted snapshots. */
   readonly #originals = new Map<Slot, MemorySnapshot>();
   readonly #repaired = new WeakSet<MemorySnapshot>();
   /** True if any snapshot on this disk was ever corrupted. */
   wasDamaged = false;
-  /** Test hook: all snapshots were corrupted on purpose, so checkers accept that none is intact. */
+  /** Test hook: true if the test corrupted every snapshot, so checkers must not report the loss. */
   isLossExpected = false;
 
   /** Makes every durable snapshot visible. Returns the current generation. */
@@ -104,7 +103,7 @@ export class MemorySnapshotDisk {
     this.snapshots.set(snapshot.meta.slot, snapshot);
   }
 
-  /** Records a failed commit. See `keepsFailedCommit`. */
+  /** Records a failed commit, which still takes effect if `keepsFailedCommit` is set. */
   failCommit(snapshot: MemorySnapshot): void {
     if (this.keepsFailedCommit) this.#hidden.push(snapshot);
   }

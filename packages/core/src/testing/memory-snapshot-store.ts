@@ -85,7 +85,7 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#assertOpen();
     await this.#ioDelay();
     if (!this.#isCurrent) return;
-    this.#disk.missedDiscards += 1;
+    this.#disk.missedDiscards += 1; // Assumes failure; a successful `remove` resets the count.
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
     this.#disk.remove(slots, 'discarded');
@@ -106,7 +106,7 @@ class MemorySnapshotStore implements SnapshotStore {
     await this.#writers.copy?.suspend();
   }
 
-  /** False after a crash, when this store must not modify the disk. */
+  /** False once this store's process has crashed. The store must then not modify the disk. */
   get #isCurrent(): boolean {
     return this.#generation === this.#disk.generation;
   }
@@ -160,14 +160,14 @@ class MemoryWriter implements SnapshotWriter {
     this.#disk = disk;
     this.#isCurrent = isCurrent;
     this.#ioDelay = ioDelay;
-    this.#descriptor = { slot, membership, layout };
+    this.#descriptor = { slot, membership, layout }; // `layout` is the content's format version.
     this.#source = source;
     this.#onEnd = onEnd;
     const { partialCopy } = disk;
     if (source === undefined) return;
-    const isSame =
+    const canResume =
       partialCopy?.meta.slot === source.slot && partialCopy.meta.digest === source.digest;
-    if (isSame) this.#append(partialCopy.bytes);
+    if (canResume) this.#append(partialCopy.bytes);
     else disk.partialCopy = undefined;
   }
 
@@ -274,11 +274,11 @@ function checkReadable({ on, readFailure }: MemorySnapshotDisk): void {
   throw readFailure;
 }
 
-const digests = new WeakMap<Uint8Array, string>();
+const digestCache = new WeakMap<Uint8Array, string>();
 
 function digestOf(bytes: Uint8Array): string {
-  const digest = digests.get(bytes) ?? hash('sha256', bytes);
-  digests.set(bytes, digest);
+  const digest = digestCache.get(bytes) ?? hash('sha256', bytes);
+  digestCache.set(bytes, digest);
   return digest;
 }
 

@@ -18,8 +18,8 @@ import type {
 import { concatBytes } from './concat-bytes.ts';
 
 /**
- * Returns the delay, in milliseconds, of each delivery of a frame. An empty array drops the frame,
- * and several entries duplicate it. The frame leaves the sender's queue after the first delay.
+ * Returns one delay in milliseconds for each copy of the frame to deliver, so an empty array drops
+ * the frame. The frame leaves the sender's queue after the first delay in the array.
  */
 export type DeliveryPolicy = (
   from: ReplicaId,
@@ -30,11 +30,11 @@ export type DeliveryPolicy = (
 
 /** Controls delivery on a `MemoryNetwork`. By default, every frame arrives once and in order. */
 export interface MemoryNetworkOptions {
-  /** Calls `run` after a delay. By default, delays are ignored and `clock.defer` is used. */
+  /** Calls `run` after `delayMs`. The default ignores the delay and uses `clock.defer`. */
   readonly schedule?: (delayMs: number, run: () => void) => void;
   /** Defaults to one delivery with no delay. */
   readonly deliveryDelays?: DeliveryPolicy;
-  /** Lets a frame arrive on a later connection between the same replicas. Defaults to false. */
+  /** Lets a frame sent before a disconnect arrive after the reconnect. Defaults to false. */
   readonly deliverAfterReconnect?: boolean;
 }
 
@@ -47,7 +47,7 @@ export class MemoryNetwork {
   readonly transports = new Map<string, MemoryTransport>();
   /** See `MemoryNetworkOptions`. */
   readonly deliverAfterReconnect: boolean;
-  /** Test hook for partitions. Call `updateConnections` after its result changes. */
+  /** Replace this to simulate a partition, and call `updateConnections` after each change. */
   isReachable: (a: ReplicaId, b: ReplicaId) => boolean = () => true;
 
   constructor(options: MemoryNetworkOptions = {}) {
@@ -70,8 +70,8 @@ export class MemoryNetwork {
   /** Disconnects unreachable peers and connects reachable ones. */
   updateConnections(): void {
     for (const a of this.endpoints()) {
-      for (const link of a.links.values()) {
-        if (!this.isReachable(a.local.id, link.local.id)) a.unlink(link);
+      for (const peer of a.links.values()) {
+        if (!this.isReachable(a.local.id, peer.local.id)) a.unlink(peer);
       }
     }
     for (const a of this.endpoints())
@@ -183,7 +183,7 @@ export class MemoryEndpoint implements Endpoint {
   knownPeers: readonly PeerAddress[] = [];
   readonly #transport: MemoryTransport;
   readonly #on: TransportEvents;
-  readonly #queues = new Map<ReplicaId, Record<Lane, number>>();
+  readonly #queuedBytesByPeer = new Map<ReplicaId, Record<Lane, number>>();
   readonly #awaitingDrain = new Set<ReplicaId>();
   #isClosed = false;
 
@@ -203,7 +203,7 @@ export class MemoryEndpoint implements Endpoint {
     const peer = this.links.get(to);
     let bytes = 0;
     for (const part of parts) bytes += part.length;
-    const queue = this.#queueTo(to);
+    const queue = this.#queuedBytesByLane(to);
     const isFull = queue[lane] + bytes > limits.sendQueueBytesMax;
     if (peer === undefined || isFull || bytes > limits.frameBytesMax) {
       this.#awaitingDrain.add(to);
@@ -213,14 +213,14 @@ export class MemoryEndpoint implements Endpoint {
     }
     const frame = concatBytes(parts, bytes);
     queue[lane] += bytes;
-    const connection = this.#connectionCounts.get(to);
+    const connectionCountAtSend = this.#connectionCounts.get(to);
     const delays = network.deliveryDelays(this.local.id, to, lane, frame);
     // The frame occupies the queue until the delivery for `delays[0]`, or until it is dropped.
     for (let i = 0; i < delays.length; i += 1) {
       network.schedule(delays[i] as number, clock, () => {
         if (i === 0) this.#dequeue(to, lane, bytes);
         const isSameLink =
-          this.links.get(to) === peer && this.#connectionCounts.get(to) === connection;
+          this.links.get(to) === peer && this.#connectionCounts.get(to) === connectionCountAtSend;
         if (!isSameLink && !network.deliverAfterReconnect) return;
         const receiver = isSameLink ? peer : network.findReceiver(this.local.id, to);
         if (receiver !== undefined)
@@ -232,7 +232,7 @@ export class MemoryEndpoint implements Endpoint {
   }
 
   queuedBytes(to: ReplicaId): number {
-    const { votes, bulk } = this.#queueTo(to);
+    const { votes, bulk } = this.#queuedBytesByLane(to);
     return votes + bulk;
   }
 
@@ -290,16 +290,16 @@ export class MemoryEndpoint implements Endpoint {
   }
 
   /** Returns the bytes queued for a peer, per lane. */
-  #queueTo(to: ReplicaId): Record<Lane, number> {
-    const existing = this.#queues.get(to);
+  #queuedBytesByLane(to: ReplicaId): Record<Lane, number> {
+    const existing = this.#queuedBytesByPeer.get(to);
     if (existing !== undefined) return existing;
     const queue = { votes: 0, bulk: 0 };
-    this.#queues.set(to, queue);
+    this.#queuedBytesByPeer.set(to, queue);
     return queue;
   }
 
   #dequeue(to: ReplicaId, lane: Lane, bytes: number): void {
-    const queue = this.#queueTo(to);
+    const queue = this.#queuedBytesByLane(to);
     queue[lane] = Math.max(0, queue[lane] - bytes);
     if (!this.#isClosed && this.links.has(to) && this.#awaitingDrain.delete(to)) this.#on.drain(to);
   }

@@ -3,13 +3,13 @@ import type { Clock } from '../ports/clock.ts';
 import { EventQueue } from './event-queue.ts';
 
 const wallStartMs = 1_700_000_000_000;
-/** Each callback takes a little time, so that timers still fire while replicas are busy. */
+/** The simulated duration of a `defer` callback. Without it, busy replicas would starve timers. */
 const callbackMs = 0.01;
 
 /**
  * Simulated time for ordinary async tests. Give one instance to every replica and client of a test.
  * Callbacks from `defer` run on the real event loop. When none is pending, the clock jumps to its
- * next timer, so an election timeout costs no real time and a slow machine cannot trigger one.
+ * next timer, so waiting for a timeout takes no real time, and a slow machine causes no timeouts.
  *
  * The clock cannot see real I/O and would run ahead of it. Use it only with the in-memory stores
  * and transports.
@@ -66,16 +66,16 @@ export class SimulatedClock implements Clock {
 
   /**
    * Resolves once `condition` returns true, checking after every pass of the event loop. Rejects if
-   * `condition` throws, or after `timeoutMs` of simulated time with an error that quotes `what`.
+   * `condition` throws, or after `timeoutMs` of simulated time. `label` appears in that error.
    */
-  until(what: string, condition: () => boolean, timeoutMs = 20_000): Promise<void> {
+  until(label: string, condition: () => boolean, timeoutMs = 20_000): Promise<void> {
     const deadlineMs = this.#nowMs + timeoutMs;
     return new Promise((resolve, reject) => {
       const check = (): void => {
         try {
           if (condition()) resolve();
           else if (this.#nowMs < deadlineMs) return;
-          else throw new Error(`waited ${timeoutMs} ms of simulated time for: ${what}`);
+          else throw new Error(`waited ${timeoutMs} ms of simulated time for: ${label}`);
         } catch (error) {
           reject(error);
         }

@@ -13,7 +13,7 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import { encodeControl } from '../sessions/control.ts';
 import type { SessionKey } from '../sessions/session-key.ts';
 
-/** A log of decided values. Reuse it to restart a `StandaloneMachine`. */
+/** A log of decided values. To simulate a restart, pass the log to a new `StandaloneMachine`. */
 export class StandaloneLog {
   readonly #values = new Map<Slot, Value>();
   firstSlot: Slot = 1;
@@ -98,7 +98,7 @@ export class StandaloneMachine {
   /** Opens a session in the next slot. `ttlMs` counts only time during which there is a leader. */
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
-    // The proposer (`origin`) is an arbitrary other replica, and `epoch` identifies its start.
+    // `origin` and the run ID identify the proposer, which is an arbitrary other replica.
     const header = { origin: 9, epoch: 1, firstSequence: 1, isControl: true };
     const slot = this.executeValue(this.#encodeBatch([encodeSegment(header, [control])]));
     return { slot, offset: 0 };

@@ -1,4 +1,4 @@
-/** The worker thread's proxy for the application: the state machine and its callers. */
+/** Represents the application (the state machine and its callers) on the engine's worker thread. */
 import { requires } from '@rsl/contracts';
 import type { ReplicaEvents } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
@@ -24,12 +24,14 @@ import {
 export interface ApplicationProxyOptions {
   /** A random number that identifies this run of the replica. */
   readonly epoch: number;
+  /** Carries commands, reads and execution progress from the application thread. */
   readonly commands: RingReader;
+  /** A shared counter for flow control: the command bytes that the engine has taken or dropped. */
   readonly staged: SharedArrayBuffer;
   readonly feed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /** True if there are layers (plug-ins), which may load a snapshot beyond the slots sent. */
+  /** True if there are layers (plug-ins). A layer may load a snapshot newer than any slot sent. */
   readonly hasLayers: boolean;
   readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
@@ -47,7 +49,7 @@ export class ApplicationProxy implements Application {
     wakeAtMs: undefined,
     sessions: { nextExpiryInMs: undefined },
   };
-  /** The application's pending work is not visible from here, so heartbeats are never paused. */
+  /** Always false, since this thread cannot see pending calls. Heartbeats therefore never pause. */
   readonly isIdle = false;
   /** Application reads that the engine has not yet taken. */
   #queuedReads: ReadId[] = [];
@@ -97,7 +99,7 @@ export class ApplicationProxy implements Application {
     this.#options.onSnapshotInstalled(slot);
   }
 
-  /** Combines all reads received since the last call into one. */
+  /** Combines the application reads received since the last call into one engine read. */
   takeRead(): ReadId | undefined {
     if (this.#queuedReads.length === 0) return undefined;
     this.#lastReadId += 1;
@@ -112,7 +114,7 @@ export class ApplicationProxy implements Application {
     if (reads !== undefined && reads.length > 0) this.#options.onReadsReady(reads);
   }
 
-  /** Returns the reads that were fully canceled. The application enforces the deadlines. */
+  /** Returns the engine reads that have no waiters left. The application enforces the deadlines. */
   expire(): readonly ReadId[] {
     const canceled: ReadId[] = [];
     for (const [read, reads] of this.#inFlightReads) {

@@ -34,14 +34,14 @@ export class CommandFeed {
   #reportedThrough: Slot;
   #unsentRead: ReadId | undefined;
   #canceledReads: ReadId[] = [];
-  /** Command segments (encoded runs of commands) that are marked as sent but await ring space. */
-  #segments: (readonly Uint8Array[])[] = [];
+  /** Segments (encoded runs of commands) taken from the queue and waiting for space in the ring. */
+  #unsentSegments: (readonly Uint8Array[])[] = [];
 
-  /** `executedThrough` is the progress that the engine already knows about. */
+  /** `executedThrough` is the last executed slot that has been reported to the engine. */
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
     this.#reportedThrough = executedThrough;
-    // Half a batch, because the leader may need the rest for commands from followers.
+    // Send at most half a batch at a time, so that a leader has space for its followers' commands.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));
     this.#bytesMax = Math.max(1, Math.floor(options.limits.batchBytesMax / 2));
   }
@@ -50,9 +50,9 @@ export class CommandFeed {
     this.#canceledReads.push(...reads);
   }
 
-  /** Writes as much as fits in the ring; the next call continues. */
+  /** Writes as much as fits in the shared ring buffer. The next call writes the rest. */
   pump(): void {
-    // Flush first: a fragmented record must complete even if nothing follows it.
+    // Flush first, to finish a partly written record even if there is nothing new to send.
     const { ring } = this.#options;
     if (ring.flush() && this.#sendProgress() && this.#sendReads()) this.#sendCommands();
   }
@@ -89,16 +89,16 @@ export class CommandFeed {
       const bytesMax = Math.min(this.#bytesMax, credit.availableBytes);
       for (const segment of commands.takeSegments(ballot, this.#commandsMax, bytesMax)) {
         credit.consume(segment.length);
-        this.#segments.push(writeSegment(ballot, segment));
+        this.#unsentSegments.push(writeSegment(ballot, segment));
       }
     }
   }
 
   /** Returns true once all buffered segments are in the ring. */
   #flushSegments(): boolean {
-    for (let next = this.#segments[0]; next !== undefined; next = this.#segments[0]) {
+    for (let next = this.#unsentSegments[0]; next !== undefined; next = this.#unsentSegments[0]) {
       if (!this.#options.ring.tryWrite(segmentRecordKind, next)) return false;
-      this.#segments.shift();
+      this.#unsentSegments.shift();
     }
     return true;
   }

@@ -53,8 +53,8 @@ export class EngineEventQueue {
 }
 
 /**
- * Drops log lines, all but the latest event per peer, and role changes that precede the last
- * `leadership-ended`. The remaining events lead to the same leader, peers and configuration.
+ * Drops all log lines and the role changes before the last `leadership-ended`, and keeps only each
+ * peer's latest event. The application still ends up with the same leader, peers and configuration.
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');

@@ -1,4 +1,4 @@
-/** The main thread's proxy for the engine: the protocol, log and transport on a worker thread. */
+/** The main thread's proxy for an engine (protocol, log and transport) on a worker thread. */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
@@ -41,7 +41,7 @@ export interface EngineProxyOptions {
   readonly onFailure: (error: RslError) => void;
 }
 
-/** The longest that one call of `#turn` executes slots before it yields to the event loop. */
+/** How long one call of `#runTurn` may execute slots before it yields to the event loop. */
 const turnMsMax = 5;
 
 interface PendingBootstrap {
@@ -51,13 +51,13 @@ interface PendingBootstrap {
 
 export class EngineProxy implements Engine {
   readonly #options: EngineProxyOptions;
-  readonly #slots: RingReader;
+  readonly #slotRing: RingReader;
   readonly #sharedStatus: SharedStatusReader;
-  readonly #feed: CommandFeed;
+  readonly #commandFeed: CommandFeed;
   readonly #bootstraps = new Map<number, PendingBootstrap>();
   readonly #stopTicks: () => void;
   #lastCallId = 0;
-  /** Metrics resets requested. Published metrics are stale until the engine has applied as many. */
+  /** Counts the metrics resets requested. Metrics are stale until the engine has applied them. */
   #resetCount = 0;
   #isTurnScheduled = false;
   #stopped: { readonly failure: RslError | undefined } | undefined;
@@ -66,12 +66,12 @@ export class EngineProxy implements Engine {
   constructor(options: EngineProxyOptions, executedThrough: Slot) {
     this.#options = options;
     const { application, clock, limits, send, shared, timings } = options;
-    this.#slots = new RingReader(shared.slots);
+    this.#slotRing = new RingReader(shared.slots);
     this.#sharedStatus = new SharedStatusReader(shared.status);
     const ring = new RingWriter(shared.commands, () => send(wakeMessage));
     const credit = new StagingCredit(shared.staged, limits.stagedBytesMax);
     const feedOptions = { application, ring, sharedStatus: this.#sharedStatus, credit, limits };
-    this.#feed = new CommandFeed(feedOptions, executedThrough);
+    this.#commandFeed = new CommandFeed(feedOptions, executedThrough);
     this.#stopTicks = clock.everyMs(timings.tickMs, () => this.#tick());
     send({ kind: 'begin', executedThrough });
   }
@@ -87,7 +87,7 @@ export class EngineProxy implements Engine {
     this.#isTurnScheduled = true;
     this.#options.clock.defer(() => {
       this.#isTurnScheduled = false;
-      this.#turn();
+      this.#runTurn();
     });
   }
 
@@ -144,7 +144,7 @@ export class EngineProxy implements Engine {
   onMessage(response: WorkerResponse): void {
     switch (response.kind) {
       case 'wake':
-        return this.#turn();
+        return this.#runTurn();
       case 'reads-ready':
         for (const read of response.reads) this.#options.application.onReadReady(read);
         return;
@@ -188,15 +188,15 @@ export class EngineProxy implements Engine {
 
   #tick(): void {
     const { application, clock } = this.#options;
-    this.#feed.cancelReads(application.expire(clock.nowMs()));
-    this.#turn();
+    this.#commandFeed.cancelReads(application.expire(clock.nowMs()));
+    this.#runTurn();
   }
 
-  #turn(): void {
+  #runTurn(): void {
     if (this.#stopped !== undefined) return;
     try {
-      this.#execute();
-      if (this.#stopped === undefined) this.#feed.pump();
+      this.#executeSlots();
+      if (this.#stopped === undefined) this.#commandFeed.pump();
     } catch (error) {
       this.fail(error);
     }
@@ -221,11 +221,11 @@ export class EngineProxy implements Engine {
   }
 
   /** Executes slots from the ring until it is empty or `turnMsMax` has passed. */
-  #execute(): void {
+  #executeSlots(): void {
     const { application, clock } = this.#options;
     const executeRecord = (_: number, bytes: Uint8Array): void => {
       const { slot, live, value } = readSlot(bytes);
-      // The slot was still in the ring when a later snapshot was loaded.
+      // Skip a slot that is covered by a snapshot loaded while the slot was waiting in the ring.
       if (slot <= application.progress.executedThrough) return;
       application.execute(slot, value, live);
     };
@@ -233,11 +233,11 @@ export class EngineProxy implements Engine {
     if (application.isLoading) return;
     const untilMs = clock.nowMs() + turnMsMax;
     do {
-      while (this.#slots.read(executeRecord)) {
+      while (this.#slotRing.read(executeRecord)) {
         if (this.#stopped !== undefined) return;
         if (clock.nowMs() >= untilMs) return this.wake();
       }
-    } while (!this.#slots.requestWakeup());
+    } while (!this.#slotRing.requestWakeup());
   }
 
   #onEvent(event: EngineEvent): void {

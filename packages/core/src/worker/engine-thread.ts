@@ -12,7 +12,7 @@ import type { EngineThreadData, WorkerRequest } from './messages.ts';
 
 const { port: messagePort, log, transport, layers, ...data } = workerData as EngineThreadData;
 
-// `portFromSpec` rebuilds the factory of a log, transport or plug-in layer from its description.
+// A factory cannot be sent to another thread, so each one is rebuilt here from its description.
 const worker = new EngineWorker({
   data,
   factories: {
@@ -31,6 +31,6 @@ const worker = new EngineWorker({
   },
 });
 messagePort.on('message', (request: WorkerRequest) => worker.onMessage(request));
-// Without the state machine's thread the replica can execute nothing, so it must not stay leader.
+// If the state machine's thread exits, nothing can execute, so stop rather than remain leader.
 messagePort.on('close', () => void worker.close());
 void worker.open();

@@ -1,4 +1,7 @@
-/** Hosts the engine (protocol, log and transport) on a worker thread. */
+/**
+ * Hosts the engine (protocol, log and transport) on a worker thread. The main thread's `begin`
+ * request starts replaying the log into the state machine. The engine starts when the replay ends.
+ */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { LocalEngine } from '../engine/local-engine.ts';
 import { type Instrumentation, createInstrumentation } from '../metrics/instrumentation.ts';
@@ -34,7 +37,6 @@ export interface EngineWorkerOptions {
   readonly send: (response: WorkerResponse) => void;
 }
 
-/** How often the status and the metrics are published. */
 const statusIntervalMs = 20;
 const metricsIntervalMs = 200;
 
@@ -49,14 +51,13 @@ export class EngineWorker {
   readonly #stopTicks: () => void;
   #opening: Promise<EngineResources> | undefined;
   #resources: EngineResources | undefined;
-  #feed: SlotFeed | undefined;
+  #slotFeed: SlotFeed | undefined;
   #engine: LocalEngine | undefined;
-  /** True once `begin` has arrived: the state machine is open and accepts slots. */
-  #hasBegun = false;
-  /** The engine starts once the application has executed through this slot. */
+  #isReplayStarted = false;
+  /** The replay ends when the state machine has executed through this slot. */
   #replayThrough: Slot = 0;
   #isRunning = false;
-  #resetCount = 0;
+  #metricsResetCount = 0;
   #lastStatusMs = 0;
   #lastMetricsMs = -Infinity;
   #metrics = emptyMetrics;
@@ -74,8 +75,8 @@ export class EngineWorker {
     this.#application = new ApplicationProxy({
       epoch: data.epoch,
       commands: new RingReader(shared.commands),
-      staged: shared.staged,
-      feed: () => this.#feed as SlotFeed,
+      staged: shared.staged, // Flow control for the commands buffered on this thread.
+      feed: () => this.#slotFeed as SlotFeed,
       onEvent: (event) => {
         this.#events.add(event);
         this.#engine?.wake();
@@ -98,7 +99,7 @@ export class EngineWorker {
       const resources = await this.#opening;
       this.#resources = resources;
       const { restored, info, membership } = resources.recovered;
-      this.#feed = this.#createFeed(resources);
+      this.#slotFeed = this.#createSlotFeed(resources);
       const { timings, peers, lease, epoch } = data;
       const deps = { ...this.#instrumentation, application: this.#application };
       this.#engine = createEngine({ timings, peers, lease, epoch }, this.#context, resources, deps);
@@ -131,7 +132,7 @@ export class EngineWorker {
       case 'wake':
         return this.#pollApplication();
       case 'begin':
-        this.#begin(
+        this.#startReplay(
           request.executedThrough,
           (this.#resources as EngineResources).recovered.restored,
         );
@@ -147,7 +148,7 @@ export class EngineWorker {
       case 'bootstrap':
         return this.#bootstrap(request);
       case 'reset-metrics':
-        this.#resetCount += 1;
+        this.#metricsResetCount += 1;
         this.#lastMetricsMs = -Infinity;
         this.#instrumentation.metrics.snapshot({}, true);
         return;
@@ -159,13 +160,13 @@ export class EngineWorker {
     }
   }
 
-  #begin(executedThrough: Slot, { decidedThrough, firstSlot }: RestoredState): void {
-    this.#hasBegun = true;
+  #startReplay(executedThrough: Slot, { decidedThrough, firstSlot }: RestoredState): void {
+    this.#isReplayStarted = true;
     this.#application.progress.executedThrough = executedThrough;
-    // A replica that is awaiting a snapshot replays nothing; it resumes after the snapshot.
+    // If the snapshot that precedes the log is missing, nothing can be replayed yet.
     const isAwaitingSnapshot = executedThrough < firstSlot - 1;
     this.#replayThrough = isAwaitingSnapshot ? executedThrough : decidedThrough;
-    this.#feed?.start(executedThrough, this.#replayThrough);
+    this.#slotFeed?.start(executedThrough, this.#replayThrough);
   }
 
   #pollApplication(): void {
@@ -174,19 +175,19 @@ export class EngineWorker {
     const engine = this.#engine;
     if (this.#isRunning) {
       if (hasInput) engine?.wake();
-    } else if (this.#hasBegun && resources !== undefined && engine !== undefined) {
+    } else if (this.#isReplayStarted && resources !== undefined && engine !== undefined) {
       const { executedThrough } = this.#application.progress;
-      if (executedThrough >= this.#replayThrough) this.#start(engine, resources);
+      if (executedThrough >= this.#replayThrough) this.#startEngine(engine, resources);
     }
   }
 
-  #start(engine: LocalEngine, resources: EngineResources): void {
+  #startEngine(engine: LocalEngine, resources: EngineResources): void {
     this.#isRunning = true;
     startEngine(engine, this.#context, resources, this.#options.data.epoch);
     this.#options.send({ kind: 'running', update: this.#publishStatus() });
   }
 
-  #createFeed({ log }: EngineResources): SlotFeed {
+  #createSlotFeed({ log }: EngineResources): SlotFeed {
     const { data, send } = this.#options;
     return new SlotFeed({
       ring: new RingWriter(data.shared.slots, () => send(wakeMessage)),
@@ -206,12 +207,10 @@ export class EngineWorker {
       .then(respond, (error: unknown) => respond(serializeError(error)));
   }
 
-  // ---- publishing the status
-
   #tick(): void {
     try {
       this.#pollApplication();
-      this.#feed?.pump();
+      this.#slotFeed?.pump();
       if (this.#isRunning && this.#options.clock.nowMs() - this.#lastStatusMs >= statusIntervalMs)
         this.#publishStatus();
     } catch (error) {
@@ -220,6 +219,7 @@ export class EngineWorker {
     this.#events.flush();
   }
 
+  /** Called after each turn, which is one pass of the engine's event loop. */
   #onTurnEnd(): void {
     this.#publishLeaderInfo();
     if (this.#events.size === 0) return;
@@ -241,11 +241,11 @@ export class EngineWorker {
     const status = engine.status();
     const counters = {
       ...status.counters,
-      slotFeedLogReads: this.#feed?.logReadCount ?? 0,
-      segmentsDropped: this.#application.commands.dropped,
+      slotFeedLogReads: this.#slotFeed?.logReadCount ?? 0,
+      segmentsDropped: this.#application.commands.dropped, // Runs of commands for an old leader.
       logLinesDropped: this.#events.logLinesDropped,
     };
-    const resetCount = this.#resetCount;
+    const resetCount = this.#metricsResetCount;
     const update = { status: { ...status, counters }, metrics: this.#metrics, resetCount };
     if (this.#sharedStatus.tryWriteStatus(update)) this.#lastStatusMs = nowMs;
     return update;
@@ -258,8 +258,6 @@ export class EngineWorker {
     this.#sharedStatus.writeLeaderInfo({ ballot, refusesCommands: engine.refusesCommands });
   }
 
-  // ---- shutdown
-
   #fail(error: unknown): void {
     const failure = asRslError(error);
     if (this.#isRunning && this.#engine !== undefined) this.#engine.fail(failure);
@@ -268,14 +266,14 @@ export class EngineWorker {
 
   #onStopped(failure: RslError | undefined): void {
     if (this.#isRunning) this.#publishStatus();
-    this.#feed?.stop();
+    this.#slotFeed?.stop();
     this.#events.end();
     this.#options.send({ kind: 'stopped', error: failure && serializeError(failure) });
   }
 
   async #close(): Promise<void> {
     if (this.#isRunning) this.#engine?.stop();
-    this.#feed?.stop();
+    this.#slotFeed?.stop();
     this.#stopTicks();
     // Wait for an open in progress, so that its resources are closed too.
     const resources = await this.#opening?.catch(() => undefined);

@@ -12,7 +12,7 @@ export function createForwardingLogger(emit: (event: EngineEvent) => void): Logg
   return { debug: logAt('debug'), info: logAt('info'), warn: logAt('warn'), error: logAt('error') };
 }
 
-/** Serializes errors, and converts other values that may not survive cloning to text. */
+/** Serializes errors. Any other value that might not survive cloning is converted to text. */
 function toCloneable(fields: object): Record<string, unknown> {
   const entries = Object.entries(fields).map(([name, value]: [string, unknown]) => {
     if (value instanceof Error) return [name, { serializedError: serializeError(value) }];

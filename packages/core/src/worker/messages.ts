@@ -1,6 +1,6 @@
 /**
- * The messages and ring buffer records between the application thread (the state machine) and the
- * engine thread (the protocol). A layer is a plug-in with a part on each; `channel` is its ID.
+ * The messages and ring buffer records that the application thread (state machine) and the engine
+ * thread (protocol) exchange. A layer is a plug-in that runs on both; `channel` identifies it.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api.ts';
@@ -26,7 +26,7 @@ export interface SharedBuffers {
   readonly slots: SharedArrayBuffer;
   readonly commands: SharedArrayBuffer;
   readonly status: SharedArrayBuffer;
-  /** One word, for flow control: the command bytes that the engine has consumed, modulo 2^32. */
+  /** A flow control counter: the command bytes that the engine has consumed, modulo 2^32. */
   readonly staged: SharedArrayBuffer;
 }
 
@@ -44,7 +44,6 @@ export interface EngineThreadData {
   readonly slow: SlowThresholds;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
-  /** A random number that identifies this run of the replica. */
   readonly epoch: number;
 }
 
@@ -66,7 +65,7 @@ export type EngineEvent =
 
 /** Messages from the engine to the application. Slots go through the ring instead. */
 export type WorkerResponse =
-  /** The ring has new slots, and the application had requested a wakeup. */
+  /** The ring buffer has new slots, and the application asked to be woken when that happens. */
   | { readonly kind: 'wake' }
   /** The log and transport are open, and the engine is waiting for `begin`. */
   | {
@@ -83,7 +82,7 @@ export type WorkerResponse =
   | { readonly kind: 'running'; readonly update: StatusUpdate }
   | { readonly kind: 'reads-ready'; readonly reads: readonly number[] }
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: LayerRequest }
-  /** The engine resumes after the snapshot that a layer has loaded. */
+  /** A layer has loaded the snapshot at `slot`, and the engine continues from the next slot. */
   | { readonly kind: 'installed'; readonly slot: Slot }
   | { readonly kind: 'events'; readonly events: readonly EngineEvent[] }
   | {

@@ -12,7 +12,7 @@ export interface SlotRecord {
   readonly value: Value;
 }
 
-/** The value's bytes are not copied here; `readSlot` copies them out of the ring. */
+/** Returns the record's parts without copying the value. `readSlot` copies it out of the ring. */
 export function writeSlot({ slot, live, value }: SlotRecord): readonly Uint8Array[] {
   return [bytesOf([slot, value.checksum, live ? 1 : 0]), value.bytes];
 }

@@ -1,18 +1,18 @@
 /**
  * A single-producer, single-consumer ring of records in shared memory.
  *
- * The memory holds four control words and then a power-of-two buffer. `head` and `tail` count bytes
- * modulo 2^32. A record is a length word, a kind word and a payload padded to eight bytes. Records
- * never wrap, so they can be read in place; large ones are split into fragments. Only the reader
- * advances `head`, and only the writer advances `tail`. Each does so atomically, after it has
- * finished with the bytes, so a record is never read while incomplete or overwritten while unread.
+ * The memory holds four control words, then a buffer whose size is a power of two. `head` and
+ * `tail` count bytes modulo 2^32. A record is a length, a kind and a payload padded to eight bytes.
+ * Records never wrap, so they can be read in place; large ones are split into fragments. Only the
+ * reader advances `head`, and only the writer advances `tail`. Each does so atomically, once done
+ * with the bytes, so a record is never read while incomplete or overwritten while unread.
  */
 import { ensures, requires } from '@rsl/contracts';
 
 const wordIndex = { head: 0, tail: 1, wantsWakeup: 2 } as const;
 const controlBytes = 16;
 const headerBytes = 8;
-/** The kind of the record that fills the end of the buffer when the next one does not fit. */
+/** Marks a record that only pads the end of the buffer, where the next record did not fit. */
 const paddingKind = 0;
 /** A flag in the kind word: more fragments follow. */
 const moreFlag = 0x1_00;
@@ -73,8 +73,8 @@ export class RingWriter extends Ring {
   }
 
   /**
-   * Writes a record, or returns false if the ring is full. An oversized record is copied and then
-   * written in fragments by this and later calls; no other record is accepted until it is done.
+   * Writes a record, or returns false if the ring is full. An oversized record is copied, and this
+   * and later calls write it in fragments. Other records are refused until it is complete.
    */
   tryWrite(kind: number, parts: readonly Uint8Array[]): boolean {
     requires(() => kind > paddingKind && kind < moreFlag, 'ring-2 record kinds are 1 to 255');
@@ -101,14 +101,14 @@ export class RingWriter extends Ring {
   }
 
   #write(kind: number, length: number, parts: readonly Uint8Array[]): boolean {
-    const needed = headerBytes + alignTo8(length);
+    const recordBytes = headerBytes + alignTo8(length);
     const tail = Atomics.load(this.control, wordIndex.tail);
     let offset = this.offsetOf(tail);
-    const toEnd = this.capacity - offset;
-    const skipped = needed > toEnd ? toEnd : 0;
-    if (this.usedBytes + skipped + needed > this.capacity) return false;
-    if (skipped > 0) {
-      this.#writeHeader(offset, skipped - headerBytes, paddingKind);
+    const bytesToEnd = this.capacity - offset;
+    const paddingBytes = recordBytes > bytesToEnd ? bytesToEnd : 0;
+    if (this.usedBytes + paddingBytes + recordBytes > this.capacity) return false;
+    if (paddingBytes > 0) {
+      this.#writeHeader(offset, paddingBytes - headerBytes, paddingKind);
       offset = 0;
     }
     this.#writeHeader(offset, length, kind);
@@ -117,8 +117,8 @@ export class RingWriter extends Ring {
       this.bytes.set(part, cursor);
       cursor += part.length;
     }
-    Atomics.store(this.control, wordIndex.tail, tail + skipped + needed);
-    // The flag is checked after storing the tail; see `requestWakeup`.
+    Atomics.store(this.control, wordIndex.tail, tail + paddingBytes + recordBytes);
+    // Check the flag only after storing the tail, or a wakeup could be lost; see `requestWakeup`.
     if (Atomics.exchange(this.control, wordIndex.wantsWakeup, 0) === 1) this.#wake();
     return true;
   }
@@ -132,7 +132,7 @@ export class RingWriter extends Ring {
 export class RingReader extends Ring {
   #fragments: Uint8Array[] = [];
 
-  /** Passes the next record to `visit`, or returns false. `visit` must not retain the bytes. */
+  /** Passes the next record to `visit`, which must not retain the bytes. False if there is none. */
   read(visit: (kind: number, bytes: Uint8Array) => void): boolean {
     for (;;) {
       const head = this.loadHead();
@@ -141,9 +141,9 @@ export class RingReader extends Ring {
       const length = this.view.getUint32(offset, true);
       const kind = this.view.getUint32(offset + 4, true);
       const start = offset + headerBytes;
-      const next = head + headerBytes + alignTo8(length);
+      const nextHead = head + headerBytes + alignTo8(length);
       if (kind === paddingKind) {
-        Atomics.store(this.control, wordIndex.head, next);
+        Atomics.store(this.control, wordIndex.head, nextHead);
         continue;
       }
       const bytes = this.bytes.subarray(start, start + length);
@@ -153,7 +153,7 @@ export class RingReader extends Ring {
         this.#fragments = [];
         visit(kind, new Uint8Array(whole.buffer, whole.byteOffset, whole.length));
       } else visit(kind, bytes);
-      Atomics.store(this.control, wordIndex.head, next);
+      Atomics.store(this.control, wordIndex.head, nextHead);
       if (kind < moreFlag) return true;
     }
   }
@@ -161,7 +161,7 @@ export class RingReader extends Ring {
   /** Requests a wakeup on the next write. Returns false if a record is already available. */
   requestWakeup(): boolean {
     Atomics.store(this.control, wordIndex.wantsWakeup, 1);
-    // Set the flag first, so a concurrent writer either sees the flag or has its tail seen here.
+    // The flag is set first, so either a concurrent writer sees it or this check sees the new tail.
     if (this.loadHead() === Atomics.load(this.control, wordIndex.tail)) return true;
     Atomics.store(this.control, wordIndex.wantsWakeup, 0);
     return false;

@@ -8,7 +8,7 @@ export interface SerializedError {
   readonly stack: string | undefined;
   /** Undefined unless the error is an RslError. */
   readonly outcome: Outcome | undefined;
-  /** The own properties with primitive values, including `code`. */
+  /** The error's own properties that have primitive values, including `code`. */
   readonly fields: Readonly<Record<string, string | number | boolean>>;
   readonly cause: SerializedError | undefined;
 }

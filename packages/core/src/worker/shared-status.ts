@@ -1,6 +1,6 @@
 /**
- * The replica's latest status and leader, which the protocol's worker thread publishes in shared
- * memory. Unlike messages, updates do not pile up while the reading thread is blocked.
+ * The protocol's worker thread publishes the replica's latest status and leader in shared memory.
+ * Each update overwrites the last, so nothing piles up while the reading thread is blocked.
  */
 import { deserialize, serialize } from 'node:v8';
 import { requires } from '@rsl/contracts';
@@ -11,7 +11,7 @@ import { Histogram } from '../metrics/histogram.ts';
 export interface LeaderInfo {
   /** The ballot of the current leader, local or remote, if there is one. */
   readonly ballot: Ballot | undefined;
-  /** This replica is the leader and is too low on log space to accept commands. */
+  /** True if this replica is the leader and is too low on log space to accept commands. */
   readonly refusesCommands: boolean;
 }
 
@@ -22,22 +22,22 @@ export interface StatusUpdate {
   readonly resetCount: number;
 }
 
-const zero = new Histogram().distribution();
-export const emptyMetrics = { appendUs: zero, decideUs: zero, turnDelayUs: zero, turnUs: zero };
+const empty = new Histogram().distribution();
+export const emptyMetrics = { appendUs: empty, decideUs: empty, turnDelayUs: empty, turnUs: empty };
 
 /** The index of each 32-bit control word. The serialized status follows these words. */
 const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lock: 5, length: 6 };
 const controlBytes = 32;
 const flag = { hasLeader: 1, refusesCommands: 2 } as const;
 const KiB = 1_024;
-/** Fits 16 addresses per member, each with a name and a value of 1,024 two-byte characters. */
+/** Space for one member's 16 addresses, each with a name and a value of 1,024 two-byte chars. */
 const memberBytesMax = 64 * KiB;
-const membersCap = 256;
+const membersAllocatedMax = 256;
 const attemptsMax = 1_000;
 
-/** Allocates space for the status of a group of `membersMax` members, capped at 256. */
+/** Allocates space for the status of a group of `membersMax` members, or of 256 if that is less. */
 export function allocateSharedStatus(membersMax: number): SharedArrayBuffer {
-  const bytes = 64 * KiB + Math.min(membersMax, membersCap) * memberBytesMax;
+  const bytes = 64 * KiB + Math.min(membersMax, membersAllocatedMax) * memberBytesMax;
   return new SharedArrayBuffer(controlBytes + bytes);
 }
 
@@ -124,7 +124,7 @@ export class SharedStatusReader extends SharedStatus {
     return this.#leaderInfo;
   }
 
-  /** Sets a fallback, for when the lock is held during the first `readStatus`. */
+  /** Sets the status that `readStatus` returns until it has read one from shared memory. */
   setInitialStatus(update: StatusUpdate): void {
     this.#lastUpdate ??= update;
   }

@@ -16,7 +16,7 @@ import { slotRecordKind } from './messages.ts';
 export interface SlotFeedOptions {
   readonly ring: RingWriter;
   readonly log: Pick<LogStore, 'read'>;
-  /** The size of one log read. */
+  /** The maximum size of one log read. */
   readonly readBytesMax: number;
   /** Calls `run` once every slot dispatched so far is durable in the log. */
   readonly whenDurable: (run: () => void) => void;
@@ -48,11 +48,11 @@ export class SlotFeed {
     return this.#dispatchedThrough;
   }
 
-  /** Starts after `executed`, the last executed slot. The log is decided through `decided`. */
-  start(executed: Slot, decided: Slot): void {
-    this.#sentThrough = executed;
-    this.#dispatchedThrough = Math.max(executed, decided);
-    this.#replayThrough = decided;
+  /** Starts sending after `executedThrough`. Slots up to `replayThrough` are read from the log. */
+  start(executedThrough: Slot, replayThrough: Slot): void {
+    this.#sentThrough = executedThrough;
+    this.#dispatchedThrough = Math.max(executedThrough, replayThrough);
+    this.#replayThrough = replayThrough;
     this.pump();
   }
 
@@ -61,9 +61,9 @@ export class SlotFeed {
       () => slot === this.#dispatchedThrough + 1,
       'feed-1 slots are dispatched in order, each once (P7)',
     );
-    const isNext = this.#sentThrough === this.#dispatchedThrough && !this.#isReading;
+    const canSendNow = this.#sentThrough === this.#dispatchedThrough && !this.#isReading;
     this.#dispatchedThrough = slot;
-    if (isNext) this.#send(slot, value);
+    if (canSendNow) this.#send(slot, value);
   }
 
   /** Skips the slots covered by a snapshot that the application has loaded. */
@@ -77,13 +77,13 @@ export class SlotFeed {
   /** Starts a log read if slots are unsent and the ring is at least half empty. */
   pump(): void {
     if (this.#isStopped || this.#isReading || !this.#options.ring.flush()) return;
-    if (this.#sentThrough >= this.#dispatchedThrough || !this.#isHalfEmpty) return;
+    if (this.#sentThrough >= this.#dispatchedThrough || !this.#isRingHalfEmpty) return;
     this.#isReading = true;
     this.logReadCount += 1;
     const through = this.#dispatchedThrough;
     const from = this.#sentThrough + 1;
-    // Until a dispatched slot is durable, the log may still hold an older vote for it, so wait.
     const skipCount = this.#skipCount;
+    // Wait until the slots are durable, because until then the log may hold older votes for them.
     this.#options.whenDurable(() => this.#read(from, through, skipCount));
   }
 
@@ -91,7 +91,7 @@ export class SlotFeed {
     this.#isStopped = true;
   }
 
-  get #isHalfEmpty(): boolean {
+  get #isRingHalfEmpty(): boolean {
     const { ring } = this.#options;
     return ring.usedBytes <= ring.capacity / 2;
   }

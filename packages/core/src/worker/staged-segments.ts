@@ -1,8 +1,8 @@
 /**
  * Buffers (stages) command segments, which are encoded runs of commands, on the protocol's worker
  * thread until they can be proposed. Each segment is bound to one ballot, and either goes to that
- * ballot's leader or is dropped. The application thread resends the commands itself once a batch of
- * a higher ballot has executed, so passing the segment to the next leader could execute them twice.
+ * ballot's leader or is dropped. It must not go to a later leader: the application thread resends
+ * the commands once a batch of a higher ballot has executed, so they could execute twice.
  */
 import { ensures } from '@rsl/contracts';
 import type { CommandSource } from '../boundary.ts';
@@ -43,7 +43,7 @@ export class StagedSegments implements CommandSource {
   }
 
   takeSegments(ballot: Ballot, commandsMax: number, bytesMax: number): Uint8Array[] {
-    this.#retain((segment) => sameBallot(segment.ballot, ballot));
+    this.#retainOnly((segment) => sameBallot(segment.ballot, ballot));
     let count = 0;
     let bytes = 0;
     let commands = 0;
@@ -62,12 +62,12 @@ export class StagedSegments implements CommandSource {
     return taken.map((segment) => segment.bytes);
   }
 
-  /** Drops segments of lower ballots; the application resends them. */
+  /** Only drops the segments of lower ballots, because the application thread resends them. */
   requeueBelow(ballot: Ballot): void {
-    this.#retain((segment) => compareBallots(segment.ballot, ballot) >= 0);
+    this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);
   }
 
-  #retain(shouldRetain: (segment: StagedSegment) => boolean): void {
+  #retainOnly(shouldRetain: (segment: StagedSegment) => boolean): void {
     const [first] = this.#segments;
     if (first === undefined || (!this.#hasMixedBallots && shouldRetain(first))) return;
     const dropped = this.#segments.filter((segment) => !shouldRetain(segment));

@@ -1,4 +1,4 @@
-/** Creates the worker thread that runs a replica's engine: its protocol, log and transport. */
+/** Creates the worker thread that runs a replica's engine (the protocol, log and transport). */
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { ReplicaOptions } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
@@ -35,7 +35,7 @@ export async function startThread<C, R>(
   );
 }
 
-/** Returns the description from which a worker thread can rebuild this factory (`Port`). */
+/** Returns the description from which a worker thread can rebuild the given factory. */
 function requireRemote(option: string, { remote }: Port<unknown>): PortSpec {
   if (remote !== undefined) return remote;
   const reason = 'cannot be opened on a worker thread because it has no `remote`';

@@ -24,14 +24,14 @@ export async function startWorkerEngine<C, R>(
   resolved: ResolvedOptions,
   context: PortContext,
   events: ReplicaEventEmitter,
-  launch: (data: EngineStartupData) => WorkerHandle,
+  launchThread: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
   const { timings, skip } = resolved;
   const { layers = [], stateMachine } = options;
   const data = createEngineData(options, resolved, context);
   const { epoch, shared } = data;
-  const handle = launch(data);
+  const handle = launchThread(data);
   let applicationLayers: ApplicationLayers | undefined;
   let startedEngine: EngineProxy | undefined;
   const close = async (): Promise<void> => {
@@ -64,9 +64,9 @@ export async function startWorkerEngine<C, R>(
         startedEngine === undefined ? onFailure(asRslError(error)) : startedEngine.fail(error),
     });
     application.attachLayers(applicationLayers);
-    const source = applicationLayers.isEmpty ? undefined : applicationLayers;
+    const restoreSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
-    await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, source);
+    await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, restoreSource);
     const deps = { self, application, shared, limits, timings, clock, logger, counters };
     const send = (request: WorkerRequest): void => handle.send(request);
     const engine = new EngineProxy({ ...deps, send, onFailure }, progress.executedThrough);
@@ -87,7 +87,7 @@ function createEngineData<C, R>(
 ): EngineStartupData {
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
-    // Twice the limit on buffered commands, so that progress and read records always fit too.
+    // Twice the limit on buffered commands, which leaves space for progress and read records.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
     staged: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),

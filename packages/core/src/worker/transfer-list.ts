@@ -1,7 +1,7 @@
-/** Moves the payloads of plug-in layers, such as snapshot chunks, between threads with no copy. */
+/** Builds the `postMessage` transfer list, so that payloads like snapshot chunks are not copied. */
 import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
-/** A payload's `bytes` are transferred only if they occupy their entire buffer. */
+/** Transfers the `bytes` of a plug-in layer's message, but only if they fill their whole buffer. */
 export function transferListOf(message: WorkerRequest | WorkerResponse): ArrayBuffer[] {
   const { bytes } = layerPayloadOf(message) as { readonly bytes?: unknown };
   if (!(bytes instanceof Uint8Array) || !(bytes.buffer instanceof ArrayBuffer)) return [];

@@ -9,7 +9,6 @@ import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
 export type OpenedResponse = Extract<WorkerResponse, { kind: 'opened' }>;
 
-/** The means to message and terminate the worker thread. */
 export interface WorkerConnection {
   post(request: WorkerRequest): void;
   /** Called after the engine has closed its log and transport. */
@@ -42,7 +41,7 @@ export class WorkerHandle {
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
     this.opened = Promise.race([opened, failed]);
     this.running = Promise.race([running, failed]);
-    // Startup awaits these one at a time, so prevent unhandled rejections from the others.
+    // Startup awaits one promise at a time, so a failure would leave the other ones unhandled.
     for (const promise of [failed, this.opened, this.running]) promise.catch(() => undefined);
   }
 

@@ -72,7 +72,7 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   }
 }
 
-/** Node's recursive mkdir hangs if a parent exists but cannot have children, as in /proc. */
+/** Creates parents itself, as Node's recursive mkdir hangs under a directory such as /proc. */
 function makeDirectory(directory: string, files: FileSystem): void {
   if (isDirectory(directory)) return;
   const parent = path.dirname(directory);
@@ -128,9 +128,9 @@ export interface StoreIdentity {
   readonly group: string;
   readonly replica: ReplicaId;
   readonly store: StoreId;
-  /** The earlier store IDs that were still in segment headers when the ID last changed. */
+  /** Earlier store IDs that segment headers may still contain. Updated when the ID changes. */
   readonly formerly: readonly StoreId[];
-  /** Set if disaster recovery replaced the group with a new one. The log then cannot be opened. */
+  /** Set if disaster recovery replaced the group with a new one. If set, opening the log fails. */
   readonly successor?: Successor;
 }
 
@@ -168,7 +168,7 @@ function toJson({ formerly, successor, ...rest }: StoreIdentity): object {
 
 const checksumOf = (identity: StoreIdentity): number => crc32(JSON.stringify(toJson(identity)));
 
-/** Returns undefined if the text is invalid. For another format version only `format` is set. */
+/** Returns undefined for invalid text. For another format version, only `format` is meaningful. */
 export function parseIdentity(text: string): StoreIdentity | undefined {
   let parsed: unknown;
   try {

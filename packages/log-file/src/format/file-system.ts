@@ -10,8 +10,8 @@ import { headerWithFileId } from './header-file-id.ts';
 
 export interface FileSystem {
   /**
-   * Opens a file for writing. Each write is durable when it returns, unless `sync` is 'none'. With
-   * `isDirect`, writes bypass the page cache and must be whole blocks from aligned memory.
+   * Opens a file for writing. A write returns once it is durable, unless durability is 'none'.
+   * With `isDirect`, writes bypass the page cache and must be whole blocks from aligned memory.
    */
   open(this: void, file: string, mode: 'create' | 'existing', isDirect?: boolean): number;
   /** Writes all of `bytes`. */
@@ -25,7 +25,7 @@ export interface FileSystem {
 
 export type Durability = 'durable' | 'none';
 
-/** Uses O_DSYNC: one system call both writes and syncs, so a sync error is tied to its write. */
+/** Uses O_DSYNC rather than fsync, so a sync error is reported by the write that it affects. */
 export function createFileSystem(durability: Durability): FileSystem {
   const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = fs.constants;
   const syncFlag = durability === 'durable' ? O_DSYNC : 0;
@@ -50,12 +50,12 @@ export function createFileSystem(durability: Durability): FileSystem {
   };
 }
 
-/** Continues after a short write; if something is wrong, the next call reports the cause. */
+/** Continues after a short write. If an error cut the write short, the next write throws it. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
-  for (let done = 0; done < bytes.length; ) {
-    const written = fs.writeSync(fd, bytes, done, bytes.length - done, position + done);
+  for (let offset = 0; offset < bytes.length; ) {
+    const written = fs.writeSync(fd, bytes, offset, bytes.length - offset, position + offset);
     if (written === 0) throw Object.assign(new Error('write returned 0 bytes'), { code: 'EIO' });
-    done += written;
+    offset += written;
   }
 }
 
@@ -76,7 +76,7 @@ export function* zeroFillSteps(
   }
 }
 
-/** Fills the file `temp` with `bytes` zeros, then renames it to `file`. */
+/** Fills the file `temp` with zeros up to a size of `bytes`, then renames it to `file`. */
 interface PreallocateTask {
   readonly kind: 'preallocate';
   readonly temp: string;
@@ -95,14 +95,14 @@ export type FileTask =
       readonly file: string;
       readonly header: Uint8Array;
     }
-  /** Writes a small temporary file, to be followed by a `rename`. */
+  /** Writes a small temporary file, which a later `rename` task moves into place. */
   | { readonly kind: 'write'; readonly file: string; readonly bytes: Uint8Array }
-  /** Durably replaces `to`. */
+  /** Renames `from` to `to`, replacing any existing file, and syncs the directory. */
   | { readonly kind: 'rename'; readonly from: string; readonly to: string }
   /** Recycles an obsolete segment as `spare`, or deletes it if `spare` is undefined. */
   | { readonly kind: 'retire'; readonly file: string; readonly spare: string | undefined };
 
-/** Runs a task in steps. The caller may write appends between two steps. */
+/** Runs a task in steps, so that the caller can append to the log between steps. */
 export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
   switch (task.kind) {
     case 'preallocate':

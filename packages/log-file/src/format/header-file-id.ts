@@ -1,6 +1,6 @@
 /** The file ID (device, inode, birth time) in a segment header, used to detect a copied file. */
 import { crc32 } from 'node:zlib';
-// Import subpaths: the writer thread loads this file, and @rsl/storage itself loads @rsl/core.
+// Subpath imports keep the writer thread from loading @rsl/core via @rsl/storage's index.
 import { type ByteView, byteViewOf } from '@rsl/storage/byte-view';
 import type { FileId } from '@rsl/storage/file-id';
 

@@ -20,8 +20,8 @@
  * A `start` record stores its nonce at offset 4 and its count in the slot field. A `lease` record
  * stores its duration in the slot field.
  *
- * The header's checksum is seeded per segment and covers the offset, so a misdirected write or
- * stale data in a recycled file fails it. Record headers and values have separate checksums, so a
+ * The header's checksum is seeded per segment and covers the offset, so it detects misdirected
+ * writes and stale data in a recycled file. Record headers and values have separate checksums, so a
  * record can still be identified when its value is corrupt.
  */
 import { crc32 } from 'node:zlib';
@@ -41,7 +41,7 @@ export const recordHeaderBytes = 32;
 const writeGroupMagic = 0x67_4c_53_52;
 const carryOverFlag = 1;
 const relocatedFlag = 1;
-const two32 = 2 ** 32;
+const twoTo32 = 2 ** 32;
 
 export type FileRecord = LogRecord | SharedRecord;
 
@@ -111,7 +111,7 @@ export function buildWriteGroup(
   return { records, ownerIds, relocated, values, bytes: roundUp(bytes, groupAlignment) };
 }
 
-/** `valueBytesOf` returns an empty array for the other shared-log kinds, which have no value. */
+/** Shared-log records other than `owner` have no value; `valueBytesOf` returns an empty array. */
 const serializeValue = (record: FileRecord): Uint8Array =>
   record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
 
@@ -194,8 +194,8 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
       break;
     case 'start':
       requires(() => record.nonce >= 0 && record.nonce < 2 ** 48, 'file-2 a nonce fits 48 bits');
-      view.setUint32(at + 4, record.nonce % two32, true);
-      view.setUint32(at + 8, Math.floor(record.nonce / two32), true);
+      view.setUint32(at + 4, record.nonce % twoTo32, true);
+      view.setUint32(at + 8, Math.floor(record.nonce / twoTo32), true);
       slot = record.count;
       break;
     case 'lease':
@@ -211,7 +211,7 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
 
 function setBallot(view: DataView, at: number, ballot: Ballot): void {
   requires(
-    () => ballot.configuration < two32 && ballot.round < two32 && ballot.proposer < 65_536,
+    () => ballot.configuration < twoTo32 && ballot.round < twoTo32 && ballot.proposer < 65_536,
     'file-4 a ballot fits its header fields',
   );
   view.setUint16(at + 2, ballot.proposer, true);
@@ -246,7 +246,7 @@ export function readGroupHeader(
   return isValid && header.number > 0 && header.firstSlot > 0 ? header : undefined;
 }
 
-/** A cheap filter for use before `readGroupHeader`. */
+/** A cheap test that rules out most offsets before a write group header is parsed in full. */
 export const hasWriteGroupMagic = (view: DataView, at: number): boolean =>
   view.getUint32(at, true) === writeGroupMagic;
 
@@ -265,7 +265,7 @@ export interface StoredRecord {
 
 /**
  * Visits the records of a write group whose header is valid. One object is reused for all records.
- * Returns false once a record header is corrupt or `visit` returns false. Does not check values.
+ * Returns false if a record header is corrupt or `visit` returns false. Values are not checked.
  */
 export function forEachRecord(
   { bytes, view }: ByteView,
@@ -316,7 +316,7 @@ export const ballotAt = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + 2, true),
 });
 
-/** Returns undefined for an unparsable value or a shared-log kind. Slot values alias `bytes`. */
+/** Returns undefined for a malformed or shared-log record. A slot's value is a view of `bytes`. */
 export function decodeRecord(
   { bytes, view }: ByteView,
   stored: StoredRecord,
@@ -348,7 +348,7 @@ export function decodeRecord(
       return storeVersions && { kind, storeVersions };
     }
     case 'start': {
-      const nonce = view.getUint32(at + 4, true) + view.getUint32(at + 8, true) * two32;
+      const nonce = view.getUint32(at + 4, true) + view.getUint32(at + 8, true) * twoTo32;
       return { kind, count: slot, nonce };
     }
     case 'lease':

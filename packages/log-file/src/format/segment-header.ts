@@ -9,8 +9,8 @@
  *   16 8 bytes store ID               56 u64 device, 64 u64 inode, 72 u64 birth time; 0 if unknown
  *   24 u32 random salt                80 zeros
  *
- * The header is written only after the previous segment is fully durable. So in that segment,
- * invalid data before offset `previousEnd` is corruption, never a torn write.
+ * `previousEnd` is the offset at which the previous segment's data ends. That data is durable
+ * before this header is written, so any invalid data below that offset is corrupt, not torn.
  */
 import { crc32 } from 'node:zlib';
 import type { StoreId } from '@rsl/core/protocol';
@@ -24,7 +24,7 @@ const segmentMagic = 0x73_4c_53_52;
 export interface SegmentHeader {
   readonly sequence: number;
   readonly store: StoreId;
-  /** Seeds the checksums. It is secret, so a client cannot forge a write group inside a value. */
+  /** Seeds the checksums. Clients never see it, so they cannot forge a write group in a value. */
   readonly salt: number;
   /** The size limit for a disk write that contains several write groups. */
   readonly writeBytesMax: number;

@@ -1,7 +1,7 @@
 /** The bookkeeping records that occur only in a log shared by the replicas of several groups. */
 import type { Ballot, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 
-/** Placeholders for the group name and replica ID in a shared log's identity file. */
+/** A shared log's identity file holds these placeholders instead of a group name and replica ID. */
 export const sharedIdentity = { group: 'many groups', self: 0 };
 
 /** Describes an owner: a replica that has records in the log. The keys are stored as JSON. */
@@ -11,7 +11,7 @@ export interface OwnerEntry {
   /** If this differs from the owner's previous entry, the store ID changed at this record. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
-  /** The number of the owner's last write group (atomic append), used to detect a rollback. */
+  /** The sequence number of the owner's last write group (atomic append). Detects a rollback. */
   readonly position: number;
   /** True if the log's files were copied or restored since the owner got this store ID. */
   readonly copied: boolean;
@@ -20,7 +20,7 @@ export interface OwnerEntry {
 export type SharedRecord =
   | { readonly kind: 'owner'; readonly owner: OwnerEntry }
   | { readonly kind: 'first-slot'; readonly slot: Slot }
-  /** Stands in for a vote with a corrupt value, to keep its ballot once its segment is deleted. */
+  /** Replaces a vote whose value is corrupt, so that the ballot outlives the vote's segment. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 

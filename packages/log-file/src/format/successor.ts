@@ -11,7 +11,7 @@ export interface Successor {
   readonly slot: Slot;
   /** The SHA-256 of that snapshot's contents. The new group's membership also records it. */
   readonly digest: string;
-  /** A human-readable location of the new group. */
+  /** Where to find the new group, as text for error messages. */
   readonly where: string;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Reads a log's decided values in slot order, without modifying it. The log is scanned twice, so
- * that memory only has to hold the locations of the values.
+ * Reads a log's decided values in slot order, without modifying the log. A first scan locates the
+ * values and a second scan streams them, so that only their locations have to stay in memory.
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
 import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
@@ -14,12 +14,12 @@ import type {
   LogReport,
 } from './report.ts';
 
-/** Limits the values that are buffered while waiting for a lower slot stored later in the log. */
+/** The most bytes of values to buffer while the next slot's value lies further on in the log. */
 const waitingBytesMax = 256 * 1024 * 1024;
 
 /** Options for `openDecidedLog`. */
 export interface DecidedLogOptions {
-  /** The group to read. If omitted and the log holds several, fails with `RSL_INVALID_OPTION`. */
+  /** The group to read. Required if the log holds several groups (else `RSL_INVALID_OPTION`). */
   readonly group?: string;
 }
 
@@ -27,8 +27,8 @@ type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
 
 /**
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
- * Rejects like `inspectLog`, and with `RSL_LOG_CORRUPT` if there is any damage, because an
- * unreadable record might supersede an earlier vote.
+ * Rejects with the errors of `inspectLog`. Also rejects with `RSL_LOG_CORRUPT` if there is any
+ * damage, because an unreadable record might supersede an earlier vote.
  */
 export async function openDecidedLog(
   directory: string,
@@ -62,9 +62,9 @@ export async function scanValues(
       }
     },
   });
-  const [damaged] = damage;
-  if (damaged !== undefined) {
-    throw new CorruptionError(damaged.file, damaged.offset, damaged.problem);
+  const [firstDamage] = damage;
+  if (firstDamage !== undefined) {
+    throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }
   const store = selectStore(directory, stores, group);
   let knownThrough = Math.max(store.decidedThrough, store.firstSlot - 1);
@@ -155,7 +155,7 @@ export class FileDecidedLog implements DecidedLog {
         await buffer.flush();
       },
     });
-    // The first scan found this slot, so a running replica must have truncated it since.
+    // The first scan found slot `buffer.next`, so a running replica must have truncated it since.
     if (buffer.next <= to) throw new LogTruncatedError(buffer.next, buffer.next + 1);
   }
 }

@@ -26,8 +26,8 @@ import { recordReadError } from './walk-segment.ts';
 const listAttemptsMax = 5;
 
 /**
- * Reports a log's identity, its segments, each replica's stored state, and any damage. Memory use
- * does not grow with the log: it holds one append at a time, plus the slots with corrupt values.
+ * Reports a log's identity, its segments, each replica's stored state, and any damage. Only one
+ * append at a time, plus the slots with corrupt values, is held in memory, however long the log is.
  *
  * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if permission is
  * denied, or `RSL_WRONG_STORE` if the format version is unsupported.
@@ -37,11 +37,11 @@ export async function inspectLog(
   { visit }: InspectLogOptions = {},
 ): Promise<LogReport> {
   const damage = new DamageList();
-  return withReadErrors(directory, async () => {
+  return translateErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
     const listing = listLog(directory);
     const identity = inspectIdentity(directory, listing, damage);
-    const isUnfinished = !listing.hasIdentity && isUnfinishedStore(directory, listing);
+    const isUnfinished = !listing.hasIdentity && isPartlyCreated(directory, listing);
     if (!listing.hasIdentity && !isUnfinished) {
       damage.add(identityFile(directory), 0, 'the identity file is missing');
     }
@@ -66,7 +66,7 @@ export async function inspectLog(
   });
 }
 
-async function withReadErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
+async function translateErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (cause) {
@@ -95,7 +95,7 @@ const hasGap = ({ segments }: DirectoryListing): boolean =>
   segments.some((sequence, i) => sequence !== (segments[0] as number) + i);
 
 /** True if the log is only partly created. Creation writes the identity file last. */
-const isUnfinishedStore = (directory: string, { segments }: DirectoryListing): boolean =>
+const isPartlyCreated = (directory: string, { segments }: DirectoryListing): boolean =>
   segments.length === 1 && segments[0] === 1 && isEmptySegment(segmentFile(directory, 1));
 
 function inspectIdentity(
@@ -122,6 +122,6 @@ function inspectIdentity(
   return identity;
 }
 
-/** Files that were deleted in the meantime count as 0. */
+/** A file that was deleted after the directory was listed counts as 0 bytes. */
 const totalBytesOf = (files: readonly string[]): number =>
   files.reduce((sum, file) => sum + (fs.statSync(file, { throwIfNoEntry: false })?.size ?? 0), 0);

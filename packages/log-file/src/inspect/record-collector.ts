@@ -29,7 +29,7 @@ import {
 import { StoreSummary, type LostSlots } from './store-summary.ts';
 import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from './report.ts';
 
-/** By owner ID, the slots in which an earlier scan found corrupt values. Empty if none has run. */
+/** The slots in which an earlier scan found corrupt values, by owner ID. Empty on a first scan. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
 const noLostSlots: LostSlots = new Set();
@@ -55,14 +55,14 @@ export class RecordCollector {
     this.#lostSlots = lostSlots;
   }
 
-  /** Inferred from the records if the identity file is missing or damaged. */
+  /** Whether the log is shared. Inferred from the records if the identity file is unreadable. */
   get isShared(): boolean {
     if (this.#identity === undefined)
       return [...this.#summaries.keys()].some((n) => n !== soleOwnerId);
     return isSharedIdentity(this.#identity);
   }
 
-  /** In a log that is not shared, the segment header is what records a change of store ID. */
+  /** Applies the segment header's store ID. That is how an unshared log records a change of ID. */
   beginSegment({ header: { store } }: Segment): void {
     const existing = this.#summaries.get(soleOwnerId);
     if (existing !== undefined) existing.applyStoreId(store);
@@ -76,25 +76,25 @@ export class RecordCollector {
       this.#summaries.get(soleOwnerId)?.applyStoreId(this.#identity.store);
   }
 
-  /** `lost` holds the offsets in `memory` of the records whose values fail their checksum. */
+  /** `corruptOffsets` locates the records in `memory` whose values fail their checksum. */
   applyWriteGroup(
     segment: Segment,
     memory: ByteView,
     at: number,
     header: WriteGroupHeader,
-    lost: ReadonlySet<number>,
+    corruptOffsets: ReadonlySet<number>,
   ): InspectedWriteGroup {
     const { file } = segment;
     const records: InspectedRecord[] = [];
     this.oldestNeededSegment = header.oldestNeededSegment;
     forEachRecord(memory, at, header, (stored) => {
       const offset = header.offset + stored.at - at;
-      const isLost = lost.has(stored.at);
-      if (isLost) {
+      const isCorrupt = corruptOffsets.has(stored.at);
+      if (isCorrupt) {
         const problem = `the value of slot ${stored.slot} fails its checksum`;
         this.#damage.add(file, header.offset + stored.valueAt - at, problem);
       }
-      const record = this.#applyRecord(segment, stored, memory, header, isLost);
+      const record = this.#applyRecord(segment, stored, memory, header, isCorrupt);
       const summary = this.#summaries.get(stored.ownerId);
       if (record === undefined || summary === undefined) {
         this.#damage.add(file, offset, 'malformed record');
@@ -121,8 +121,8 @@ export class RecordCollector {
   }
 
   /**
-   * Only new records advance the position. An empty write group has none, and a carry-over (the
-   * first write group of a segment) only repeats earlier metadata.
+   * An owner's position is the number of its last write group with new records. That excludes empty
+   * write groups and carry-overs, which start a segment by repeating earlier metadata.
    */
   #applyHeader({ isCarryOver, count, firstSlot, number }: WriteGroupHeader): void {
     const summary = this.#summaries.get(soleOwnerId);
@@ -138,7 +138,7 @@ export class RecordCollector {
     stored: StoredRecord,
     memory: ByteView,
     header: WriteGroupHeader,
-    isLost: boolean,
+    isCorrupt: boolean,
   ): InspectedRecord['record'] | undefined {
     if (stored.kind === ownerKind) return this.#applyOwnerRecord(stored, memory);
     if (
@@ -154,7 +154,7 @@ export class RecordCollector {
     if (stored.kind <= logRecordKindMax && !header.isCarryOver && !stored.relocated) {
       summary.position = header.number;
     }
-    if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isLost);
+    if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isCorrupt);
     if (stored.kind > logRecordKindMax) {
       return stored.ownerId === soleOwnerId
         ? undefined
@@ -196,12 +196,12 @@ function applySlotRecord(
   summary: StoreSummary,
   stored: StoredRecord,
   memory: ByteView,
-  isLost: boolean,
+  isCorrupt: boolean,
 ): InspectedRecord['record'] {
   const { slot, valueAt, length: bytes, checksum } = stored;
   const ballot = ballotOf(stored, memory);
-  summary.applyValue(slot, ballot, stored.relocated, isLost);
-  const value = isLost ? undefined : memory.bytes.subarray(valueAt, valueAt + bytes);
+  summary.applyValue(slot, ballot, stored.relocated, isCorrupt);
+  const value = isCorrupt ? undefined : memory.bytes.subarray(valueAt, valueAt + bytes);
   return { kind: ballot === undefined ? 'decided' : 'vote', slot, ballot, bytes, checksum, value };
 }
 

@@ -31,7 +31,7 @@ export interface InspectedSegment {
   readonly usedBytes: number;
   /** The number of write groups. */
   readonly groups: number;
-  /** `files` if this file is a copy of the original; `device` if only its device number differs. */
+  /** `files` if this file was copied, as from a backup; `device` if only its device ID changed. */
   readonly copied: 'no' | 'device' | 'files';
   /** True if a running replica deleted the segment during the scan, so data may be missing. */
   readonly wasRemoved: boolean;
@@ -55,7 +55,7 @@ export interface InspectedStore {
   readonly bootstrap: Membership | undefined;
   /** How often the replica has started, and the random nonce of its latest start. */
   readonly start: { readonly count: number; readonly nonce: number } | undefined;
-  /** The start counts and log positions that peers reported, used to detect their rollback. */
+  /** The start count and log position that each peer reported, to detect a rollback of its log. */
   readonly storeVersions: readonly StoreVersion[];
   /** The longest lease that the replica may have granted, in milliseconds. */
   readonly leaseMs: number;
@@ -63,10 +63,10 @@ export interface InspectedStore {
   readonly position: number;
   /** True if the files were copied since the replica got this store ID. Shared logs only. */
   readonly copied: boolean;
-  /** The numbers of vote and decided records in the files, including truncated slots. */
+  /** `votes` and `decided` count the records of each kind, including those of truncated slots. */
   readonly votes: number;
   readonly decided: number;
-  /** The slots with a corrupt value and no intact replacement, each with its vote's ballot. */
+  /** The slots that have no intact copy of their value, each with the ballot of the lost vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
 }
 
@@ -84,7 +84,7 @@ export interface LogTail {
 /** Describes a log, except for its individual records. */
 export interface LogReport {
   readonly directory: string;
-  /** Describes the process that has the log open, if any. The log may have changed meanwhile. */
+  /** Describes the process that has the log open, if any. It may write during the inspection. */
   readonly usedBy: string | undefined;
   /**
    * True if the machine stopped before the log was synced, or a sync failed. The stored records are
@@ -144,8 +144,8 @@ export interface InspectedWriteGroup {
 /** Options for `inspectLog`. */
 export interface InspectLogOptions {
   /**
-   * Called for each valid write group in log order. Each segment starts with one that repeats
-   * earlier metadata; only the oldest segment's is visited. A returned promise is awaited.
+   * Called for each valid write group in log order; a returned promise is awaited. A segment's
+   * first write group only repeats earlier metadata, so it is skipped except in the oldest segment.
    */
   readonly visit?: (group: InspectedWriteGroup) => void | Promise<void>;
 }

@@ -29,8 +29,8 @@ export interface SegmentScanResult {
 }
 
 /**
- * A corrupt value may have an intact replacement earlier in the log. So if the first pass finds
- * corrupt values, a second pass tracks all records of those slots, and its results are returned.
+ * A slot with a corrupt value may have an intact copy earlier in the log. So if the first pass
+ * finds corrupt values, a second pass tracks every record of those slots and produces the result.
  */
 export async function scanSegments(
   options: SegmentScanOptions,
@@ -76,7 +76,7 @@ class ScanPass {
     return { lost, result: { segments, stores, tail: this.#tail, isShared } };
   }
 
-  /** Lists the directory again if a running replica deleted even the newest listed segment. */
+  /** Retries if a running replica deletes the newest listed segment before its header is read. */
   #readHeaders(): readonly SegmentFile[] {
     const damageCount = this.#damage.count;
     for (let attempts = 1; ; attempts++) {
@@ -88,7 +88,7 @@ class ScanPass {
     }
   }
 
-  /** Each write group (atomic append) records the oldest segment that must still exist. */
+  /** Reports damage if the oldest segment that the last append still needed is missing. */
   #checkOldestSegment(files: readonly SegmentFile[]): void {
     const [oldest] = files;
     const newest = files.at(-1);
@@ -103,9 +103,9 @@ class ScanPass {
     for (const [i, sequence] of sequences.entries()) {
       const previous = sequences[i - 1];
       if (previous === undefined || previous === sequence - 1) continue;
-      const others = sequence - previous - 2;
-      const more = others === 0 ? '' : `, along with the next ${others}`;
-      this.#damage.add(segmentFile(directory, previous + 1), 0, `the segment is missing${more}`);
+      const furtherMissing = sequence - previous - 2;
+      const suffix = furtherMissing === 0 ? '' : `, along with the next ${furtherMissing}`;
+      this.#damage.add(segmentFile(directory, previous + 1), 0, `the segment is missing${suffix}`);
     }
   }
 
@@ -150,14 +150,14 @@ class ScanPass {
   async #scanSegment(
     entry: SegmentFile,
     i: number,
-    all: readonly SegmentFile[],
+    files: readonly SegmentFile[],
   ): Promise<InspectedSegment> {
     const { sequence, file, bytes, copied, segment } = entry;
     const summary = { sequence, file, bytes, copied, wasRemoved: false };
     if (segment === undefined) return { ...summary, store: undefined, usedBytes: 0, groups: 0 };
     const damageCount = this.#damage.count;
-    const nextFile = all[i + 1];
-    const next = nextFile?.sequence === sequence + 1 ? nextFile.segment?.header : undefined;
+    const nextFile = files[i + 1];
+    const nextHeader = nextFile?.sequence === sequence + 1 ? nextFile.segment?.header : undefined;
     let groups = 0;
     const collect = this.#createVisitor(segment, i === 0);
     const visit: WriteGroupVisitor = (memory, at, header, lost) => {
@@ -165,7 +165,7 @@ class ScanPass {
       return collect(memory, at, header, lost);
     };
     this.#collector.beginSegment(segment);
-    const { end, torn } = await walkSegment(segment, next, visit, this.#damage);
+    const { end, torn } = await walkSegment(segment, nextHeader, visit, this.#damage);
     const wasRemoved = wasReclaimed(segment);
     if (wasRemoved) this.#damage.rollBackTo(damageCount);
     if (nextFile === undefined) this.#tail = { file, offset: end, torn };
@@ -175,7 +175,7 @@ class ScanPass {
   #createVisitor(segment: Segment, isOldest: boolean): WriteGroupVisitor {
     const { visit } = this.#options;
     return (memory, at, header, lost) => {
-      // Only the first write group of a segment is a carry-over, which repeats earlier metadata.
+      // A segment's first write group, and no other, must be a carry-over of earlier metadata.
       if (header.isCarryOver !== (header.offset === blockBytes)) {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }

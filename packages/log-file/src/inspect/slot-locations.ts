@@ -1,9 +1,9 @@
-/** Maps each slot to the location of its decided record, or else its newest vote. */
+/** Maps each slot to the file and offset of its `decided` record, or else of its newest vote. */
 import type { Slot } from '@rsl/core/protocol';
 
 /** Locations take 8 bytes each, and are allocated in arrays of this many slots. */
 const slotsPerChunk = 4_096;
-/** Exceeds any segment's size, so a file number and an offset pack into one number. */
+/** This is larger than any segment file, so a file ID and an offset can share one number. */
 const offsetsMax = 2 ** 40;
 
 export class SlotLocations {

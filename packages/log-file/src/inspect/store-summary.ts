@@ -1,10 +1,10 @@
-/** Summarizes one replica's stored state for inspection, like LogState but without an index. */
+/** Summarizes one replica's records for inspection. Unlike LogState, it builds no slot index. */
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import { MetadataRecords, LostValues } from '@rsl/storage';
 import type { OwnerEntry } from '../format/shared-record.ts';
 import type { InspectedStore } from './report.ts';
 
-/** The slots in which an earlier scan of the log found a lost (corrupt) value. */
+/** Slots in which the first pass over the log found a lost (corrupt) value. Empty in that pass. */
 export type LostSlots = ReadonlySet<Slot>;
 
 export class StoreSummary {
@@ -12,32 +12,32 @@ export class StoreSummary {
   readonly replica: ReplicaId;
   store: StoreId;
   firstSlot: Slot;
-  /** The number of the replica's last atomic append in the log. */
+  /** The sequence number of the last write group (atomic append) that the replica appended. */
   position: number;
   #wereFilesCopied: boolean;
   readonly #metadata = new MetadataRecords();
-  readonly #lost = new LostValues();
-  readonly #watchedSlots: LostSlots;
-  /** For each watched slot, the ballots of its intact records; undefined for a decided value. */
-  readonly #intact = new Map<Slot, (Ballot | undefined)[]>();
+  readonly #losses = new LostValues();
+  readonly #slotsWithLoss: LostSlots;
+  /** The ballots of the intact records in `#slotsWithLoss`. A decided value has no ballot. */
+  readonly #intactBallots = new Map<Slot, (Ballot | undefined)[]>();
   #voteCount = 0;
   #decidedCount = 0;
   #lastVoteSlot: Slot = 0;
   #lastDecidedSlot: Slot = 0;
 
-  constructor(entry: OwnerEntry, watchedSlots: LostSlots) {
+  constructor(entry: OwnerEntry, slotsWithLoss: LostSlots) {
     this.group = entry.group;
     this.replica = entry.replica;
     this.store = entry.store;
     this.firstSlot = entry.firstSlot;
     this.position = entry.position;
     this.#wereFilesCopied = entry.copied;
-    this.#watchedSlots = watchedSlots;
+    this.#slotsWithLoss = slotsWithLoss;
   }
 
   /**
-   * A vote relocated by compaction does not raise the promised ballot: either the original vote
-   * already did, or the original was cast under an earlier store ID and is no longer binding.
+   * Applies a vote, or a decided value if `ballot` is undefined. A vote relocated by compaction
+   * raises no promise: the original vote already did, or was cast under an obsolete store ID.
    */
   applyValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean, isLost: boolean): void {
     if (ballot === undefined) {
@@ -48,21 +48,21 @@ export class StoreSummary {
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
       if (!relocated) this.#metadata.raisePromise(ballot);
     }
-    if (isLost) this.#lost.markLost(slot, ballot);
+    if (isLost) this.#losses.markLost(slot, ballot);
     else this.#recordIntact(slot, ballot);
   }
 
   #recordIntact(slot: Slot, ballot: Ballot | undefined): void {
-    this.#lost.markIntact(slot, ballot);
-    if (!this.#watchedSlots.has(slot)) return;
-    this.#intact.set(slot, [...(this.#intact.get(slot) ?? []), ballot]);
+    this.#losses.markIntact(slot, ballot);
+    if (!this.#slotsWithLoss.has(slot)) return;
+    this.#intactBallots.set(slot, [...(this.#intactBallots.get(slot) ?? []), ballot]);
   }
 
   /** Applies a record that compaction wrote in place of a corrupt vote or decided value. */
   applyLostValue(slot: Slot, ballot: Ballot | undefined): void {
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
-    this.#lost.markLost(slot, ballot);
+    this.#losses.markLost(slot, ballot);
   }
 
   applyMetadataRecord(record: LogRecord): void {
@@ -88,23 +88,23 @@ export class StoreSummary {
     const { decidedThrough } = this.#metadata;
     this.#lastVoteSlot = Math.min(this.#lastVoteSlot, decidedThrough);
     this.#metadata.clearPromise();
-    this.#lost.dropVotesAbove(decidedThrough);
-    for (const [slot, ballots] of this.#intact) {
-      if (slot > decidedThrough) this.#intact.set(slot, ballots.filter(isDecided));
+    this.#losses.dropVotesAbove(decidedThrough);
+    for (const [slot, ballots] of this.#intactBallots) {
+      if (slot > decidedThrough) this.#intactBallots.set(slot, ballots.filter(isDecided));
     }
   }
 
   /** The slots with a corrupt value and no intact replacement later in the log. */
   get lostSlots(): Iterable<Slot> {
-    return this.#lost.damagedSlots(0).keys();
+    return this.#losses.damagedSlots(0).keys();
   }
 
   toReport(): InspectedStore {
-    for (const [slot, ballots] of this.#intact) {
-      for (const ballot of ballots) this.#lost.markIntact(slot, ballot);
+    for (const [slot, ballots] of this.#intactBallots) {
+      for (const ballot of ballots) this.#losses.markIntact(slot, ballot);
     }
     const { group, replica, store, firstSlot, position } = this;
-    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
+    const highestSlot = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
     const metadata = this.#metadata.records();
     const findRecord = <K extends LogRecord['kind']>(kind: K) =>
       metadata.find((record): record is Extract<LogRecord, { kind: K }> => record.kind === kind);
@@ -114,7 +114,7 @@ export class StoreSummary {
       replica,
       store,
       firstSlot,
-      lastSlot: max >= firstSlot ? max : 0,
+      lastSlot: highestSlot >= firstSlot ? highestSlot : 0,
       decidedThrough: this.#metadata.decidedThrough,
       promise: this.#metadata.promise,
       configuration: findRecord('configuration')?.membership,
@@ -126,7 +126,7 @@ export class StoreSummary {
       copied: this.#wereFilesCopied,
       votes: this.#voteCount,
       decided: this.#decidedCount,
-      lost: [...this.#lost.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
+      lost: [...this.#losses.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
     };
   }
 }

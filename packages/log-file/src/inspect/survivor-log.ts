@@ -11,7 +11,7 @@ export interface SurvivorLog extends DecidedLog {
    * to be decided: this member's votes are the only evidence left of what a majority accepted.
    */
   readonly knownThrough: Slot;
-  /** The number of slots after `decidedThrough` that have a value but cannot be recovered. */
+  /** The number of slots after `decidedThrough` that have a value but are omitted from this log. */
   readonly omittedSlots: number;
 }
 
@@ -23,7 +23,7 @@ export interface SurvivorLogOptions extends DecidedLogOptions {
 
 /**
  * Like `openDecidedLog`, but treats the last votes in the log as decided. This is safe only if
- * the group will never have a majority again. Decisions that this member has no record of are lost.
+ * the group will never have a majority again. Any decision that is missing from this log is lost.
  * Rejects with `RSL_WRONG_STORE` if an earlier recovery has marked this log as abandoned.
  */
 export async function openSurvivorLog(
@@ -32,14 +32,14 @@ export async function openSurvivorLog(
 ): Promise<SurvivorLog> {
   const votes = new TailVotes();
   const scan = await scanValues(directory, group, (record) => votes.apply(record));
-  const { identity, knownThrough: logThrough, locations, store } = scan;
+  const { identity, knownThrough: logKnownThrough, locations, store } = scan;
   if (identity?.successor !== undefined) throw abandonedStoreError(directory, identity.successor);
   if (snapshot !== undefined) votes.addConfiguration(snapshot.membership);
-  const knownThrough = Math.max(logThrough, snapshot?.slot ?? 0);
+  const knownThrough = Math.max(logKnownThrough, snapshot?.slot ?? 0);
   const assumedThrough = votes.findLastContiguousSlot(knownThrough);
   const omittedSlots = votes.countAfter(assumedThrough);
   // If the snapshot is ahead of the log, the votes in the slots that it covers may be stale.
-  const firstSlot = knownThrough > logThrough ? knownThrough + 1 : store.firstSlot;
+  const firstSlot = knownThrough > logKnownThrough ? knownThrough + 1 : store.firstSlot;
   const log = new FileDecidedLog(directory, { ...store, firstSlot }, locations, assumedThrough);
   return Object.assign(log, { knownThrough, omittedSlots });
 }

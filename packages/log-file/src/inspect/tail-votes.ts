@@ -36,13 +36,13 @@ export class TailVotes {
   }
 
   /**
-   * Returns the last of the consecutive slots after `known` that have a usable value. A vote is
-   * unusable if its slot belongs to a later configuration than its ballot. The search also ends at
-   * a stop command, unless the configuration that follows it is known.
+   * Returns the last of the consecutive slots after `knownThrough` that have a usable value. A vote
+   * is unusable if it was cast in an older configuration than the one that its slot belongs to. The
+   * search also ends at a stop command, unless the configuration that follows the stop is known.
    */
-  findLastContiguousSlot(known: Slot): Slot {
-    let slot = known;
-    while (!this.#isFinalStop(slot) && this.#isUsable(slot + 1)) slot += 1;
+  findLastContiguousSlot(knownThrough: Slot): Slot {
+    let slot = knownThrough;
+    while (!this.#isStopWithoutSuccessor(slot) && this.#hasUsableValue(slot + 1)) slot += 1;
     return slot;
   }
 
@@ -58,12 +58,12 @@ export class TailVotes {
     this.#values.set(slot, { ballot, isStop });
   }
 
-  #isFinalStop(slot: Slot): boolean {
+  #isStopWithoutSuccessor(slot: Slot): boolean {
     if (this.#values.get(slot)?.isStop !== true) return false;
     return !this.#configurations.some(({ firstSlot }) => firstSlot === slot + 1);
   }
 
-  #isUsable(slot: Slot): boolean {
+  #hasUsableValue(slot: Slot): boolean {
     const entry = this.#values.get(slot);
     if (entry === undefined) return false;
     const { ballot } = entry;

@@ -21,14 +21,14 @@ export interface WalkResult {
   readonly torn: boolean;
 }
 
-/** `next` is the following segment's header, if that segment exists and is readable. */
+/** `nextHeader` is the following segment's header, if that segment exists and is readable. */
 export async function walkSegment(
   segment: Segment,
-  next: SegmentHeader | undefined,
+  nextHeader: SegmentHeader | undefined,
   visit: WriteGroupVisitor,
   damage: DamageList,
 ): Promise<WalkResult> {
-  const walker = new SegmentWalker(segment, next, visit, damage);
+  const walker = new SegmentWalker(segment, nextHeader, visit, damage);
   try {
     return await walker.run();
   } catch (error) {
@@ -63,12 +63,12 @@ class SegmentWalker {
 
   constructor(
     segment: Segment,
-    next: SegmentHeader | undefined,
+    nextHeader: SegmentHeader | undefined,
     visit: WriteGroupVisitor,
     damage: DamageList,
   ) {
     this.#segment = segment;
-    this.#nextHeader = next;
+    this.#nextHeader = nextHeader;
     this.#visit = visit;
     this.#damage = damage;
     this.#groupNumber = segment.header.firstGroupNumber;
@@ -77,12 +77,12 @@ class SegmentWalker {
   async run(): Promise<WalkResult> {
     const reader = await SegmentReader.open(this.#segment);
     try {
-      for (let retriedAt = 0; ; ) {
+      for (let retriedOffset = 0; ; ) {
         const scan = await this.#scan(reader);
         const problem = await this.#findProblem(reader, scan);
         if (problem === undefined) return { end: scan.end, torn: await this.#isTorn(reader, scan) };
-        if (retriedAt !== scan.end && !this.#damage.isFull) {
-          retriedAt = scan.end;
+        if (retriedOffset !== scan.end && !this.#damage.isFull) {
+          retriedOffset = scan.end;
           reader.discardBuffer();
           continue;
         }
@@ -120,16 +120,16 @@ class SegmentWalker {
     }
   }
 
-  /** Describes the damage where the scan stopped. Returns undefined if the data ends there. */
+  /** Describes the damage at which the scan stopped, or returns undefined at a normal end. */
   async #findProblem(reader: SegmentReader, scan: WriteGroupScan): Promise<string | undefined> {
-    const next = this.#nextHeader;
-    if (next === undefined) {
+    const nextHeader = this.#nextHeader;
+    if (nextHeader === undefined) {
       const synced = await reader.findSyncedExtent(scan.end, scan.nextGroupNumber);
       if (synced.end <= scan.end) return undefined;
       const proof = `the group at byte ${synced.proofOffset} shows that it was synced`;
       return `${scan.problem}, but ${proof}`;
     }
-    const { previousEnd, firstGroupNumber } = next;
+    const { previousEnd, firstGroupNumber } = nextHeader;
     if (scan.end < previousEnd) return scan.problem;
     if (scan.end === previousEnd && scan.nextGroupNumber === firstGroupNumber) return undefined;
     return `the next segment expects the end at byte ${previousEnd}, group ${firstGroupNumber - 1}`;

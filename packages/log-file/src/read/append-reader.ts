@@ -1,6 +1,6 @@
 /**
- * Reads single write groups (the records of one atomic append) at known offsets. The reads are
- * small and usually served from the page cache, where synchronous reads are ten times faster.
+ * Reads single write groups (the records of one atomic append) at known offsets. It reads
+ * synchronously, which is ten times faster for small reads that usually hit the page cache.
  */
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';
@@ -9,7 +9,7 @@ import { groupHeaderBytes, readGroupHeader, type WriteGroupHeader } from '../for
 import type { Segment } from './segment.ts';
 import { findDamage, noLostValues, shiftOffsets } from './segment-reader.ts';
 
-/** Read-ahead, so that nearby write groups share one read. */
+/** Each read fetches at least this much, so that nearby write groups share one read. */
 const readBytesMin = 16 * 1024;
 
 /** A write group at offset `at` of `memory`. Valid until the next call of `loadWriteGroup`. */
@@ -23,7 +23,7 @@ export interface LoadedWriteGroup {
 
 export class AppendReader {
   readonly segment: Segment;
-  /** The number of file reads since the caller last reset it. */
+  /** Counts file reads. The caller may reset the count. */
   readCount = 0;
   readonly #fd: number;
   #memory: ByteView = byteViewOf(new Uint8Array(readBytesMin));

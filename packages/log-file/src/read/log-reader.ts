@@ -10,7 +10,7 @@ import { type Segment, withPinnedSegments } from './segment.ts';
 import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 import { SlotTable } from './slot-table.ts';
 
-/** Values at most this far apart share one read. */
+/** Values that are at most this many bytes apart in a file are fetched with a single read. */
 const gapBytesMax = 16 * 1024;
 const chunkBytesMax = 4 * 1024 * 1024;
 
@@ -57,11 +57,11 @@ export class LogReader {
         const file = segments.find((segment) => segment.coversSlot(slot))?.file ?? '';
         throw new CorruptionError(file, 0, `the value of slot ${slot} is lost`);
       }
-      const newest = this.#findCached(segments, slot) ?? (await this.#loadAndFind(segments, slot));
-      if (newest === 'nothing') break;
-      bytes += newest.location.length;
+      const match = this.#findCached(segments, slot) ?? (await this.#loadAndFind(segments, slot));
+      if (match === 'nothing') break;
+      bytes += match.location.length;
       if (located.length > 0 && bytes > bytesMax) break;
-      located.push(newest);
+      located.push(match);
     }
     return located;
   }
@@ -112,14 +112,14 @@ export class LogReader {
   }
 }
 
-/** The active segment always has its table in memory, so this file is no longer being written. */
+/** Only runs on files that are complete, because the active segment's table is always in memory. */
 async function loadSlotTable(segment: Segment): Promise<void> {
   const table = new SlotTable();
   const reader = await SegmentReader.open(segment);
   try {
     const { firstGroupNumber } = segment.header;
-    const visit: WriteGroupVisitor = (memory, at, header, lost) =>
-      forEachValue(memory, at, header, lost, (value) => table.add(value));
+    const visit: WriteGroupVisitor = (memory, offset, header, lost) =>
+      forEachValue(memory, offset, header, lost, (value) => table.add(value));
     const scan = await reader.scan(blockBytes, firstGroupNumber, visit, segment.end);
     if (scan.end < segment.end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
   } finally {

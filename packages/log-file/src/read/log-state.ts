@@ -18,14 +18,14 @@ import {
 } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
-/** How many segments keep their slot table in memory, at 24 bytes per slot. */
+/** How many segments keep their slot table (an index of 24 bytes per slot) in memory. */
 export const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
-  /** The number of the last durable write group with new records. Used to detect a rollback. */
+  /** The number of the last durable write group with new records. It is used to detect rollback. */
   position = 0;
-  /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
+  /** Votes from an earlier store ID remain valid through this slot, because they are decided. */
   oldVotesThrough: Slot = 0;
   readonly lost = new LostValues();
 
@@ -36,7 +36,7 @@ export class LogState extends SegmentCatalog {
   /** The segments with a cached table, least recently used first. */
   readonly #cachedSegments: Segment[] = [];
 
-  /** If the segment's store ID differs from its predecessor's, the ID changed between the two. */
+  /** Also detects a store ID change, by comparing the segment's ID with that of its predecessor. */
   override add(segment: Segment): void {
     const previous = this.segments.at(-1);
     if (previous !== undefined && previous.header.store !== segment.header.store)
@@ -47,8 +47,8 @@ export class LogState extends SegmentCatalog {
 
   /** Marks the segment's table as recently used, and evicts the least recently used table. */
   touch(segment: Segment): void {
-    const at = this.#cachedSegments.indexOf(segment);
-    if (at >= 0) this.#cachedSegments.splice(at, 1);
+    const index = this.#cachedSegments.indexOf(segment);
+    if (index >= 0) this.#cachedSegments.splice(index, 1);
     this.#cachedSegments.push(segment);
     if (this.#cachedSegments.length <= cachedTablesMax) return;
     const victim = this.#cachedSegments.findIndex((other) => other !== this.current);
@@ -65,7 +65,7 @@ export class LogState extends SegmentCatalog {
     return this.#metadata.promise;
   }
 
-  /** False for a vote that was not known to be decided when the store ID changed. */
+  /** Returns false for a vote that was not known to be decided when the store ID changed. */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return ballot === undefined || slot <= this.oldVotesThrough || !this.hasOldStoreId(segment);
   }
@@ -105,15 +105,15 @@ export class LogState extends SegmentCatalog {
   applyWriteGroup(
     segment: Segment,
     memory: ByteView,
-    at: number,
+    groupAt: number,
     header: WriteGroupHeader,
     lost?: ReadonlySet<number>,
   ): boolean {
-    const isValid = forEachRecord(memory, at, header, (record) => {
+    const isValid = forEachRecord(memory, groupAt, header, (record) => {
       if (record.ownerId !== 0) return false;
       if (isSlotRecord(record)) {
         const isLost = lost?.has(record.at) ?? false;
-        this.#applyValue(segment, valueLocationOf(record, memory, at, header), isLost);
+        this.#applyValue(segment, valueLocationOf(record, memory, groupAt, header), isLost);
         return true;
       }
       const decoded = decodeRecord(memory, record);
@@ -137,7 +137,7 @@ export class LogState extends SegmentCatalog {
     else if (count > 0) this.position = number;
   }
 
-  /** A corrupt value's record header is intact, so its slot and ballot still count. */
+  /** A lost (corrupt) value still has an intact record header, so its slot and ballot count. */
   #applyValue(segment: Segment, value: ValueLocation, isLost: boolean): void {
     const { slot, ballot } = value;
     if (isLost) this.lost.markLost(slot, ballot);
@@ -155,32 +155,32 @@ export class LogState extends SegmentCatalog {
   }
 }
 
-/** Returns undefined for a decided value. */
+/** Returns the ballot of a vote record, or undefined for a record of a decided value. */
 export const ballotOf = ({ kind, at }: StoredRecord, { view }: ByteView): Ballot | undefined =>
   kind === voteKind ? ballotAt(view, at) : undefined;
 
 export function valueLocationOf(
   record: StoredRecord,
   memory: ByteView,
-  at: number,
+  groupAt: number,
   header: WriteGroupHeader,
 ): ValueLocation {
   const { slot, valueAt, length, checksum } = record;
   const ballot = ballotOf(record, memory);
-  return { slot, ballot, offset: valueAt - at + header.offset, length, checksum };
+  return { slot, ballot, offset: valueAt - groupAt + header.offset, length, checksum };
 }
 
-/** Visits the locations of a write group's slot values, except for the corrupt ones in `lost`. */
+/** Visits the location of each slot value in a write group, skipping the records in `lost`. */
 export function forEachValue(
   memory: ByteView,
-  at: number,
+  groupAt: number,
   header: WriteGroupHeader,
   lost: ReadonlySet<number>,
   visit: (value: ValueLocation) => void,
 ): void {
-  forEachRecord(memory, at, header, (record) => {
+  forEachRecord(memory, groupAt, header, (record) => {
     if (isSlotRecord(record) && !lost.has(record.at))
-      visit(valueLocationOf(record, memory, at, header));
+      visit(valueLocationOf(record, memory, groupAt, header));
     return true;
   });
 }

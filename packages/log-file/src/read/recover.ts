@@ -3,8 +3,8 @@
  *
  * A segment is a sequence of write groups, each holding the records of one atomic append. Every
  * segment but the last must be valid up to the end offset stored in the next segment's header. In
- * the last segment, the log ends at the first invalid write group. If a later header shows that
- * this offset had been synced, the data is corrupt and recovery fails. Otherwise it is a torn,
+ * the last segment, the log ends at the first invalid write group. If a later write group shows
+ * that the invalid one was synced, the log is corrupt and recovery fails. Otherwise it is a torn,
  * unacknowledged write, and is erased so that its remains cannot be mistaken for later appends.
  * Valid data that is not known to be synced is rewritten, as it may exist only in the page cache.
  */
@@ -24,9 +24,9 @@ import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.
 import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
 export interface SegmentRecoveryResult {
-  /** True unless the log ends with a sync marker: an empty write group that confirms the rest. */
+  /** False if the log ends with a sync marker, an empty write group that shows all is synced. */
   readonly isSyncMarkerNeeded: boolean;
-  /** The segments with the current store ID whose files appear to be copies of the originals. */
+  /** The segments whose files appear to be copies. Only those with the current store ID count. */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
 }
 
@@ -38,13 +38,13 @@ interface LastWriteGroup {
   needsSyncMarker: boolean;
 }
 
-/** `state` must be empty. */
+/** Reads the segment files numbered `sequences` into `catalog`, which must be empty. */
 export async function recoverSegments(
   directory: string,
   sequences: readonly number[],
   identity: StoreIdentity,
   files: FileSystem,
-  state: SegmentCatalog,
+  catalog: SegmentCatalog,
 ): Promise<SegmentRecoveryResult> {
   if (sequences.length === 0) throw missingError(directory, 1);
   checkNoGaps(directory, sequences);
@@ -56,16 +56,16 @@ export async function recoverSegments(
     oldestNeededSegment: 0,
     needsSyncMarker: false,
   };
-  state.nextGroupNumber = (segments[0] as Segment).header.firstGroupNumber;
+  catalog.nextGroupNumber = (segments[0] as Segment).header.firstGroupNumber;
   for (const [i, segment] of segments.entries()) {
-    state.add(segment);
-    await readSegment(state, segment, segments[i + 1]?.header, last, files);
+    catalog.add(segment);
+    await readSegment(catalog, segment, segments[i + 1]?.header, last, files);
   }
-  state.changeStoreId(identity.store);
+  catalog.changeStoreId(identity.store);
   return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments };
 }
 
-/** Scans the log again, because an intact replacement may precede a corrupt value. */
+/** Rescans the log for intact replacements of corrupt values, which one pass may have missed. */
 export async function findReplacements(state: LogState): Promise<void> {
   for (const segment of state.segments) {
     const reader = await SegmentReader.open(segment);
@@ -85,7 +85,7 @@ function openSegment(
   directory: string,
   sequence: number,
   identity: StoreIdentity,
-  copied: Map<Segment, CopyStatus>,
+  copiedSegments: Map<Segment, CopyStatus>,
 ): Segment {
   const file = segmentFile(directory, sequence);
   const { block, size, fileId } = readFirstBlock(file);
@@ -95,8 +95,8 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const status = compareFileIds(header.fileId, fileId);
-  // A copy is resolved by changing the store ID, so segments with an earlier ID are not reported.
-  if (status !== 'no' && header.store === identity.store) copied.set(segment, status);
+  // The store ID changes once a copy is detected, so copies with an earlier ID are already handled.
+  if (status !== 'no' && header.store === identity.store) copiedSegments.set(segment, status);
   return segment;
 }
 
@@ -131,7 +131,7 @@ export function findSegmentMismatch(
   return undefined;
 }
 
-/** For the `moved` option: updates the headers so that the files count as the originals. */
+/** Stores each file's current ID in its header, so that a moved log is not taken for a copy. */
 export function recordFileIds(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
     const { block } = readFirstBlock(file);
@@ -162,7 +162,7 @@ export function readFirstBlock(file: string): {
 }
 
 async function readSegment(
-  state: SegmentCatalog,
+  catalog: SegmentCatalog,
   segment: Segment,
   next: SegmentHeader | undefined,
   last: LastWriteGroup,
@@ -170,19 +170,19 @@ async function readSegment(
 ): Promise<void> {
   const { file, header } = segment;
   const { firstGroupNumber } = header;
-  if (firstGroupNumber !== state.nextGroupNumber) {
-    const problem = `expected first group ${state.nextGroupNumber}, got ${firstGroupNumber}`;
+  if (firstGroupNumber !== catalog.nextGroupNumber) {
+    const problem = `expected first group ${catalog.nextGroupNumber}, got ${firstGroupNumber}`;
     throw new CorruptionError(file, 40, problem);
   }
   const reader = await SegmentReader.open(segment);
   try {
     Object.assign(last, { offset: 0, syncedOffset: blockBytes, needsSyncMarker: false });
     const apply: WriteGroupVisitor = (memory, at, writeGroup, lost) => {
-      // Only the first write group of a segment is a carry-over, which repeats earlier metadata.
+      // Each segment has exactly one carry-over, at its start, which repeats earlier metadata.
       if (writeGroup.isCarryOver !== (writeGroup.offset === blockBytes)) {
         throw new CorruptionError(file, writeGroup.offset, 'missing or misplaced carry-over group');
       }
-      if (!state.applyWriteGroup(segment, memory, at, writeGroup, lost)) {
+      if (!catalog.applyWriteGroup(segment, memory, at, writeGroup, lost)) {
         throw new CorruptionError(file, writeGroup.offset, 'malformed record');
       }
       const { offset, syncedOffset, oldestNeededSegment, count } = writeGroup;
@@ -194,7 +194,7 @@ async function readSegment(
     else {
       await checkTailIsTorn(segment, scan, reader);
       // The last write group records the oldest segment that must still exist.
-      const { sequence } = state.segments[0] as Segment;
+      const { sequence } = catalog.segments[0] as Segment;
       if (sequence > Math.max(last.oldestNeededSegment, 1))
         throw missingError(path.dirname(file), sequence - 1);
       repairTail(segment, scan.end, last, files);
@@ -204,7 +204,7 @@ async function readSegment(
   }
 }
 
-/** A segment is fully synced before the next one starts, so it must end exactly as recorded. */
+/** A segment is synced before the next one starts, so it must end where that one's header says. */
 function checkSegmentEnd({ file }: Segment, scan: WriteGroupScan, next: SegmentHeader): void {
   if (scan.end < next.previousEnd) throw new CorruptionError(file, scan.offset, scan.problem);
   if (scan.end > next.previousEnd || scan.nextGroupNumber !== next.firstGroupNumber) {
@@ -249,7 +249,7 @@ function rewriteTail(
   last: LastWriteGroup,
   files: FileSystem,
 ): void {
-  // Until a second write to the segment confirms the first, the segment header is rewritten too.
+  // If no write group in this segment is known to be synced, rewrite the segment header too.
   const from = last.syncedOffset > blockBytes ? last.syncedOffset : 0;
   const memory = byteViewOf(new Uint8Array(segment.end - from));
   readInto(segment.file, memory.bytes.subarray(0, end - from), from);

@@ -1,4 +1,4 @@
-/** Replays a single replica's log record by record, without loading it all into memory. */
+/** Replays an unshared log record by record, without loading it all into memory. */
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, type LogRecordVisitor, trackBallots } from '@rsl/storage';
 import { ballotOf, type LogState } from './log-state.ts';
@@ -8,7 +8,7 @@ import { findReplacements } from './recover.ts';
 import { withPinnedSegments, type Segment } from './segment.ts';
 import { SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
-/** Keeps the segments from being deleted, which a background write could otherwise trigger. */
+/** Pins the segments during the replay, because a concurrent write could otherwise delete them. */
 export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise<void> =>
   withPinnedSegments([...state.segments], () => replaySegments(state, visit));
 
@@ -19,7 +19,7 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
     const visitor: WriteGroupVisitor = (memory, at, header, lost) => {
-      // A carry-over repeats earlier metadata at the start of a segment. Replay only the first.
+      // Skip later segments' carry-overs, which only repeat metadata that was already replayed.
       if (i > 0 && header.isCarryOver) return;
       forEachRecord(memory, at, header, (stored) => {
         replayRecord(state, segment, memory, stored, lost.has(stored.at), tracker.visit);

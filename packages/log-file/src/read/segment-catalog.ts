@@ -1,6 +1,6 @@
 /**
- * The list of segment files, and the base class for the state of single-replica and shared logs.
- * Logs are written and read in write groups, each of which holds the records of one atomic append.
+ * The list of a log's segment files. The state classes of single-replica and shared logs extend it.
+ * A log is written and read in write groups, each of which holds the records of one atomic append.
  */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -8,7 +8,7 @@ import type { WriteGroup, WriteGroupHeader } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
 export abstract class SegmentCatalog {
-  /** In sequence order, without gaps. The last one is the active segment. */
+  /** The segments in sequence order, without gaps. Appends go to the last one, `current`. */
   readonly segments: Segment[] = [];
   nextGroupNumber = 1;
   /** The store ID for new segments. */
@@ -18,7 +18,7 @@ export abstract class SegmentCatalog {
     this.store = store;
   }
 
-  /** The truncation point to store in the header of each write group. */
+  /** The first slot that is not truncated. It is stored in the header of each write group. */
   abstract get firstSlot(): Slot;
 
   get current(): Segment {
@@ -29,12 +29,11 @@ export abstract class SegmentCatalog {
     return this.segments.reduce((bytes, segment) => bytes + segment.size, 0);
   }
 
-  /** True if the store ID has changed since the segment was created. It accepts no more appends. */
+  /** True if `segment` was created under an earlier store ID, and so accepts no more appends. */
   hasOldStoreId(segment: Segment): boolean {
     return segment.header.store !== this.store;
   }
 
-  /** Makes `segment` the active segment. */
   add(segment: Segment): void {
     this.segments.push(segment);
   }
@@ -44,7 +43,7 @@ export abstract class SegmentCatalog {
     this.store = store;
   }
 
-  /** Returns the sequence number of the oldest segment with live slot values. */
+  /** Returns the sequence number of the oldest segment whose slot values are still needed. */
   abstract oldestNeededSegment(): number;
 
   /** Builds a new segment's first write group, which repeats the metadata of older segments. */
@@ -53,7 +52,7 @@ export abstract class SegmentCatalog {
   /** Builds a write group of at most one disk block that records the pending truncations. */
   abstract buildTruncations(): WriteGroup | undefined;
 
-  /** True if a truncation is still unrecorded, given the `firstSlot` in the last durable header. */
+  /** True if a truncation is not yet on disk. `firstSlot` comes from the last durable header. */
   abstract hasPendingTruncation(firstSlot: Slot): boolean;
 
   /**

@@ -16,7 +16,7 @@ import type { Segment } from './segment.ts';
 
 const chunkBytes = 1024 * 1024;
 
-/** Receives the write group at offset `at`. `memory` is valid until the visitor finishes. */
+/** Receives the write group at offset `at` in `memory`, which is reused after the visit ends. */
 export type WriteGroupVisitor = (
   memory: ByteView,
   at: number,
@@ -27,7 +27,7 @@ export type WriteGroupVisitor = (
 
 export const noLostValues: ReadonlySet<number> = new Set();
 
-/** A segment is synced up to offset `end`, as the write group at `proofOffset` shows. */
+/** The segment is synced up to offset `end`. The write group at `proofOffset` records that fact. */
 export interface SyncedExtent {
   readonly end: number;
   readonly proofOffset: number | undefined;
@@ -66,15 +66,15 @@ export class SegmentReader {
   }
 
   /**
-   * Visits the write groups from offset `start` to the first invalid one. If only slot values are
-   * corrupt and the write group was synced, it is still visited, with those values marked as lost.
-   * Data before `durableEnd` counts as synced; by default that offset is read from later headers.
+   * Visits the write groups from offset `start` up to the first invalid one. A synced write group
+   * in which only slot values are corrupt is still visited, with those values marked as lost. The
+   * segment counts as synced up to `knownSyncedEnd`, which defaults to `findSyncedExtent`'s result.
    */
   async scan(
     start: number,
     firstNumber: number,
     visit: WriteGroupVisitor,
-    durableEnd?: number,
+    knownSyncedEnd?: number,
   ): Promise<WriteGroupScan> {
     const { size, seed } = this.#segment;
     let end = start;
@@ -92,8 +92,8 @@ export class SegmentReader {
       if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       const damage = findDamage(this.#memory, end - this.#from, header);
       if (damage !== undefined) {
-        const durable = durableEnd ?? (await this.findSyncedExtent(end, number)).end;
-        if (damage.lost === undefined || durable <= end)
+        const syncedEnd = knownSyncedEnd ?? (await this.findSyncedExtent(end, number)).end;
+        if (damage.lost === undefined || syncedEnd <= end)
           return stop(damage.problem, end + damage.offset);
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }
@@ -111,11 +111,11 @@ export class SegmentReader {
    * mere presence of later data proves nothing: a write's blocks may be persisted in any order.
    */
   async findSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
-    this.#synced ??= await this.#findSynced(end, numberMin);
+    this.#synced ??= await this.#readSyncedExtent(end, numberMin);
     return this.#synced;
   }
 
-  async #findSynced(end: number, numberMin: number): Promise<SyncedExtent> {
+  async #readSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
     const { size, seed, sequence } = this.#segment;
     let synced: SyncedExtent = { end: 0, proofOffset: undefined };
     for (let at = end; at + groupHeaderBytes <= size; at += groupAlignment) {
@@ -130,7 +130,7 @@ export class SegmentReader {
     return synced;
   }
 
-  /** Finds the first valid header at or after offset `from` numbered `numberMin` or higher. */
+  /** Searches from offset `from` for a valid header whose number is at least `numberMin`. */
   async findNextHeader(from: number, numberMin: number): Promise<WriteGroupHeader | undefined> {
     const { size, seed } = this.#segment;
     for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {

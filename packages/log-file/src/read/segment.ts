@@ -7,7 +7,7 @@ import { SlotTable } from './slot-table.ts';
 export class Segment {
   readonly file: string;
   readonly header: SegmentHeader;
-  /** The initial value for the checksums of the append headers in this file. */
+  /** The initial value for the checksum of each write group's header in this file. */
   readonly seed: number;
   /** The end offset of the durable data. */
   end: number = blockBytes;

@@ -1,6 +1,6 @@
 /**
- * Locates each slot's decided value, or else its newest vote, in one log segment. Slots added in
- * ascending order go into sorted typed arrays. The rest go into a map, which is searched first.
+ * Maps each slot in one log segment to the location of its decided value, or else its newest vote.
+ * Slots added in ascending order go into typed arrays; the rest go into a map that takes priority.
  */
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 import type { ValueLocation } from '@rsl/storage';
@@ -18,8 +18,8 @@ export class SlotTable {
   readonly #outOfOrder = new Map<Slot, ValueLocation>();
 
   add(entry: ValueLocation): void {
-    const last = this.#count === 0 ? -1 : (this.#slots[this.#count - 1] as number);
-    if (entry.slot > last) return this.#push(entry);
+    const lastSlot = this.#count === 0 ? -1 : (this.#slots[this.#count - 1] as number);
+    if (entry.slot > lastSlot) return this.#push(entry);
     const previous = this.find(entry.slot);
     if (previous !== undefined && previous.ballot === undefined && entry.ballot !== undefined)
       return;
@@ -68,8 +68,8 @@ export class SlotTable {
 
   #internBallot(ballot: Ballot | undefined): number {
     if (ballot === undefined) return noBallot;
-    const last = this.#ballots.at(-1);
-    if (last === undefined || !sameBallot(last, ballot)) this.#ballots.push(ballot);
+    const lastBallot = this.#ballots.at(-1);
+    if (lastBallot === undefined || !sameBallot(lastBallot, ballot)) this.#ballots.push(ballot);
     return this.#ballots.length - 1;
   }
 

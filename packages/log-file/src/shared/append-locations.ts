@@ -1,4 +1,4 @@
-/** Lists where one replica's appends are stored in a shared log, in log order, at 8 bytes each. */
+/** Lists the locations of one replica's appends in a shared log, in order. Each takes 8 bytes. */
 
 const capacityMin = 8;
 
@@ -16,7 +16,7 @@ export class AppendLocations {
   #words = new Uint32Array(2 * capacityMin);
   #count = 0;
 
-  /** Called for each record of an append, so a repeat of the last location is ignored. */
+  /** Ignores a repeat of the last location, because every record of an append has the same one. */
   push(segment: number, offset: number): void {
     const end = 2 * this.#count;
     if (this.#words[end - 2] === segment && this.#words[end - 1] === offset) return;

@@ -1,9 +1,9 @@
 /**
  * Compacts a log shared by many Paxos groups, so that an idle or slow group cannot keep old
- * segments alive. When closed segments hold more dead bytes than the log has live bytes, the
- * oldest segment's live records are copied to the end of the log, and the segment is reclaimed.
- * This at most doubles the bytes written, and bounds the log to about twice its live size. After a
- * crash the original record, its copy or both exist, and each case is safe.
+ * segments alive. When the full segments hold more dead (obsolete) bytes than the log has live
+ * bytes, the oldest segment's live records are copied to the end of the log, and the segment is
+ * reclaimed. Compaction at most doubles the bytes written, and bounds the log to about twice its
+ * live size. A crash leaves the original record, its copy or both, and each case is safe.
  */
 import { requires } from '@rsl/contracts';
 import { CorruptionError, type Logger, type RslError } from '@rsl/core';
@@ -27,7 +27,7 @@ import type { SharedLogState } from './shared-log-state.ts';
 
 /** Up to this many segments' worth of dead bytes is tolerated, unless space is low. */
 const deadSegmentsMax = 4;
-/** The target size of one append of copied records. Never more than an eighth of a segment. */
+/** Copied records are appended in batches of about this size, or an eighth of a segment if less. */
 export const copyBytesMax = 1024 * 1024;
 
 export interface CompactorContext {
@@ -43,11 +43,11 @@ interface RecordCopy {
   /** The replica that the record belongs to. */
   readonly owner: RecordOwner;
   readonly record: Extract<FileRecord, { slot: number }>;
-  /** The original's location. Undefined if `record` only stands in for a corrupt value. */
+  /** The original's location. Undefined if `record` only notes that a value is corrupt. */
   readonly from: SourceLocation | undefined;
 }
 
-/** An empty value shares its offset with the next value, so the ballot tells the two apart. */
+/** Includes the ballot, because an empty value has the same offset as the value after it. */
 interface SourceLocation {
   readonly segment: number;
   readonly offset: number;
@@ -57,11 +57,11 @@ interface SourceLocation {
 export class Compactor {
   readonly #context: CompactorContext;
   #copies: RecordCopy[] = [];
-  #bytes = 0;
-  /** True if a record in the current segment could not be copied yet. */
-  #hasSkipped = false;
+  #copyBytes = 0;
+  /** True if a record in the segment being compacted could not be copied yet. */
+  #hasSkippedRecord = false;
   #running: Promise<void> | undefined;
-  /** Required to start a round, so that compaction alone cannot keep recopying live data. */
+  /** Compaction starts only if this is set, so that an idle log does not recopy data forever. */
   #hasActivity = false;
   #isStopped = false;
 
@@ -79,6 +79,7 @@ export class Compactor {
     const [oldest] = state.segments;
     if (this.#isStopped || this.#running !== undefined || !this.#hasActivity) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
+    // If this segment is mostly dead, the next one may be compacted without further activity.
     this.#hasActivity = state.live.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
@@ -107,25 +108,25 @@ export class Compactor {
 
   async #compactSegment(segment: Segment): Promise<void> {
     const { state, appender, logger } = this.#context;
-    this.#hasSkipped = false;
+    this.#hasSkippedRecord = false;
     segment.readers += 1;
     try {
       await this.#copyLiveRecords(segment);
       await this.#appendCopies();
-      if (!this.#hasSkipped) state.segmentsWithLostValues.delete(segment.sequence);
-      // Make sure that a write follows, to record that the segment can be reclaimed.
+      if (!this.#hasSkippedRecord) state.segmentsWithLostValues.delete(segment.sequence);
+      // Schedule a write, because only the next write records that the segment can be reclaimed.
       appender.onTruncate();
     } catch (error) {
       const { code } = error as RslError;
       if (code === 'RSL_STORAGE_FULL') return;
       if (code === 'RSL_CONTRACT_VIOLATION') throw error;
-      // Segments are reclaimed in order, so this one blocks all newer ones.
+      // Stop compacting: segments are reclaimed in order, so this one blocks all newer ones.
       this.#isStopped = true;
       logger.warn({ err: error, file: segment.file }, 'failed to compact a segment');
     } finally {
       segment.readers -= 1;
       this.#copies = [];
-      this.#bytes = 0;
+      this.#copyBytes = 0;
     }
   }
 
@@ -142,7 +143,7 @@ export class Compactor {
             this.#collect(segment, record, memory, at, header, lost.has(record.at));
             return true;
           });
-          return this.#bytes < bytesMax ? undefined : this.#appendCopies();
+          return this.#copyBytes < bytesMax ? undefined : this.#appendCopies();
         },
         segment.end,
       );
@@ -158,7 +159,7 @@ export class Compactor {
     memory: ByteView,
     at: number,
     header: WriteGroupHeader,
-    isLost: boolean,
+    isCorrupt: boolean,
   ): void {
     const { kind, slot, valueAt, length, checksum } = stored;
     const owner = this.#context.state.owners.get(stored.ownerId);
@@ -166,14 +167,14 @@ export class Compactor {
     const offset = header.offset + valueAt - at;
     const ballot = ballotOf(stored, memory);
     const from = { segment: sequence, offset, ballot };
-    if (isSlotRecord(stored) && !isLost) {
+    if (isSlotRecord(stored) && !isCorrupt) {
       if (!isLiveAt(owner, slot, from)) return;
       const value = { bytes: memory.bytes.slice(valueAt, valueAt + length), checksum };
       const record: RecordCopy['record'] =
         ballot === undefined
           ? { kind: 'decided', slot, value }
           : { kind: 'vote', slot, vote: { ballot, value } };
-      this.#push({ owner, record, from }, recordBytesOf(stored));
+      this.#addCopy({ owner, record, from }, recordBytesOf(stored));
     } else if (isSlotRecord(stored) && isLiveAt(owner, slot, from)) {
       // The value was intact when the log was opened. The next recovery will report it as lost.
       throw new CorruptionError(file, offset, `the value of slot ${slot} has become unreadable`);
@@ -183,23 +184,23 @@ export class Compactor {
       const record: RecordCopy['record'] = isVote
         ? { kind: 'lost-vote', slot, ballot: ballotAt(memory.view, stored.at) }
         : { kind: 'lost-decided', slot };
-      this.#push({ owner, record, from: undefined }, recordBytesOf({ length: 0 }));
+      this.#addCopy({ owner, record, from: undefined }, recordBytesOf({ length: 0 }));
     }
   }
 
-  #push(copy: RecordCopy, bytes: number): void {
+  #addCopy(copy: RecordCopy, bytes: number): void {
     this.#copies.push(copy);
-    this.#bytes += bytes;
+    this.#copyBytes += bytes;
   }
 
   /**
-   * Checks each copy again just before appending. A copy must never be stored after a newer record
-   * of its slot, or after a change of store ID that discards the original vote.
+   * Appends the collected copies that are still valid. A copy must never be stored after a newer
+   * record of its slot, or after a change of store ID that discards the original vote.
    */
   async #appendCopies(): Promise<void> {
     const collected = this.#copies;
     this.#copies = [];
-    this.#bytes = 0;
+    this.#copyBytes = 0;
     const copies = collected.filter((copy) => this.#mayCopy(copy));
     if (copies.length === 0) return;
     copies.sort((a, b) => a.owner.id - b.owner.id || a.record.slot - b.record.slot);
@@ -219,7 +220,7 @@ export class Compactor {
 
   #mayCopy({ owner, record: { slot }, from }: RecordCopy): boolean {
     if (owner.hasPendingValue(slot) || owner.isChangingStoreId) {
-      this.#hasSkipped = true;
+      this.#hasSkippedRecord = true;
       return false;
     }
     return from === undefined ? owner.isDamaged(slot) : isLiveAt(owner, slot, from);

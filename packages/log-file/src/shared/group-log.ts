@@ -1,4 +1,4 @@
-/** The LogStore of one Paxos group's replica, in a log that it shares with other groups. */
+/** The LogStore of one replica, whose records share a log with those of other Paxos groups. */
 import { requires } from '@rsl/contracts';
 import { CorruptionError, LogTruncatedError, type RslError } from '@rsl/core';
 import type {
@@ -26,7 +26,7 @@ const modeDescriptions = {
   none: 'shared file, not synced',
 } as const;
 
-/** Stores nothing, and completes once all earlier appends have. */
+/** An append that stores nothing, and completes once all earlier appends have completed. */
 const emptyAppend = buildWriteGroup([]);
 
 export interface GroupLogContext {
@@ -44,7 +44,7 @@ export class GroupLog implements LogStore {
   readonly #storage: SharedStorage;
   readonly #owner: RecordOwner;
   readonly #positionAtOpen: number;
-  /** Set from a rejection until its callback runs. Appends made in between are rejected too. */
+  /** Set while a rejected append waits for its callback. Later appends fail with the same error. */
   #rejection: RslError | undefined;
   /** True if the log was truncated since the last append. */
   #isTruncationPending = false;
@@ -86,8 +86,8 @@ export class GroupLog implements LogStore {
   }
 
   /**
-   * Stores a pending truncation atomically with `records`. They may include a `decided-through`
-   * record that is valid only if the truncated slots are gone.
+   * Stores a pending truncation atomically with `records`, because a `decided-through` record among
+   * them may cover gaps in the log, and is valid only once those slots are truncated.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
     const { requestedFirstSlot: slot, id } = this.#owner;
@@ -101,12 +101,12 @@ export class GroupLog implements LogStore {
     if (this.#closing !== undefined) throw closedError();
     const { requestedFirstSlot } = this.#owner;
     if (from < requestedFirstSlot) throw new LogTruncatedError(from, requestedFirstSlot);
-    const located = this.#find(from, to, bytesMax);
+    const located = this.#locateValues(from, to, bytesMax);
     const segments = new Set(located.map(({ segment }) => segment));
     return withPinnedSegments([...segments], () => readValues(located));
   }
 
-  #find(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {
+  #locateValues(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {
     const { state, directory } = this.#storage;
     const { index, lost } = this.#owner;
     const located: LocatedValue[] = [];
@@ -133,7 +133,7 @@ export class GroupLog implements LogStore {
     this.#storage.truncate(this.#owner, before);
   }
 
-  /** Durably switches this replica to a new store ID, which later appends then use. */
+  /** Durably switches this replica to a new store ID, which applies to all later appends. */
   async renew(): Promise<StoreId> {
     if (this.#closing !== undefined) throw closedError();
     const owner = this.#owner;

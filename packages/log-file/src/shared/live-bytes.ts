@@ -1,4 +1,4 @@
-/** Counts each log segment's live bytes, which compaction must move before it frees the segment. */
+/** Counts each segment's live (still needed) bytes, which compaction must copy before reuse. */
 
 export class LiveBytes {
   readonly #bytes = new Map<number, number>();

@@ -33,7 +33,7 @@ export class RecordOwner {
   readonly lost = new LostValues();
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
-  /** Votes cast under an earlier store ID are kept up to this slot, where they are decided. */
+  /** Votes cast under an earlier store ID stay valid up to this slot, as they are decided. */
   oldVotesThrough: Slot = 0;
   /** The segment of the first append: Infinity before that append, 0 if the segment is unknown. */
   #firstSegment: number;
@@ -79,7 +79,7 @@ export class RecordOwner {
     return this.#firstSegment < oldest;
   }
 
-  /** Notes a new append by the replica. Not called for records that the log itself rewrites. */
+  /** Records a new append by the replica. Not called when the log itself rewrites a record. */
   applyAppend({ segment, offset }: LogLocation, position: number): void {
     this.position = position;
     this.#firstSegment = Math.min(this.#firstSegment, segment);
@@ -117,11 +117,10 @@ export class RecordOwner {
     const { slot, ballot, relocated } = value;
     this.lost.markIntact(slot, ballot);
     this.#trackSlotAndBallot(slot, ballot, relocated);
-    // Truncated slots are not indexed.
     if (slot < this.firstSlot) return;
     const previous = this.index.find(slot);
     requires(
-      () => !relocated || mayReplace(previous?.ballot, ballot) || previous === undefined,
+      () => !relocated || mayRelocateOver(previous?.ballot, ballot) || previous === undefined,
       'file-10 only the live value of a slot is copied forward',
     );
     if (previous !== undefined && previous.ballot === undefined && ballot !== undefined) return;
@@ -131,7 +130,7 @@ export class RecordOwner {
     this.#bytesBySegment.add(value.segment, recordBytesOf(value));
   }
 
-  /** Notes a corrupt value. The slot is not damaged if `index` holds an intact replacement. */
+  /** Records a corrupt value. The slot counts as damaged unless `index` holds a replacement. */
   applyLostValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean): void {
     this.#trackSlotAndBallot(slot, ballot, relocated);
     this.lost.markLost(slot, ballot);
@@ -185,6 +184,6 @@ export class RecordOwner {
 const isValue = (record: LogRecord): record is Extract<LogRecord, { kind: 'vote' | 'decided' }> =>
   record.kind === 'vote' || record.kind === 'decided';
 
-/** A relocated decided value may replace anything. A relocated vote replaces only its original. */
-const mayReplace = (previous: Ballot | undefined, next: Ballot | undefined): boolean =>
+/** When compaction copies a value forward, a vote may replace only its own original. */
+const mayRelocateOver = (previous: Ballot | undefined, next: Ballot | undefined): boolean =>
   next === undefined || (previous !== undefined && sameBallot(previous, next));

@@ -1,4 +1,4 @@
-/** Replays the records of one replica, their owner, from a shared log. Reads only its appends. */
+/** Replays one replica's (the owner's) records from a shared log, reading only its own appends. */
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
 import { type LogRecordVisitor, type SlotIndexEntry, trackBallots } from '@rsl/storage';
@@ -11,7 +11,7 @@ import type { RecordOwner } from './record-owner.ts';
 import type { LogLocation } from './append-locations.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
-/** The number of synchronous reads between yields to the event loop. */
+/** The maximum number of synchronous reads between yields to the event loop. */
 const readsPerYieldMax = 16;
 
 export async function replayOwnerRecords(
@@ -21,15 +21,15 @@ export async function replayOwnerRecords(
 ): Promise<void> {
   const { visit, finish } = trackBallots(target);
   const segments = [...state.segments];
-  const oldest = (segments[0] as Segment).sequence;
-  owner.appendLocations.dropBefore(oldest);
+  const oldestSequence = (segments[0] as Segment).sequence;
+  owner.appendLocations.dropBefore(oldestSequence);
   const locations = owner.appendLocations.toArray();
   const relocatedValues = [...owner.index.values()].filter(
     ({ relocated, slot }) => relocated && slot >= owner.requestedFirstSlot,
   );
   await withPinnedSegments(segments, async () => {
-    // Replay the metadata from deleted segments first, so that the remaining records override it.
-    if (owner.hasAppendsBefore(oldest))
+    // Metadata from deleted segments is replayed first, so that records still on disk override it.
+    if (owner.hasAppendsBefore(oldestSequence))
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
@@ -43,10 +43,10 @@ async function replayRelocated(
   relocatedValues: readonly SlotIndexEntry[],
   visit: LogRecordVisitor,
 ): Promise<void> {
-  const located = relocatedValues.map(
+  const locatedValues = relocatedValues.map(
     (location): LocatedValue => ({ segment: state.segmentAt(location.segment), location }),
   );
-  for (const chunk of coalesceReads(located)) {
+  for (const chunk of coalesceReads(locatedValues)) {
     for (const { slot, ballot, value } of await readChunk(chunk)) {
       if (ballot === undefined) visit({ kind: 'decided', slot, value });
       else visit({ kind: 'vote', slot, vote: { ballot, value } });
@@ -54,20 +54,20 @@ async function replayRelocated(
   }
 }
 
-/** Yields regularly, so that one starting replica does not stall the others in the process. */
+/** Yields to the event loop regularly, so that the other replicas in the process do not stall. */
 async function replayAppends(
   segments: readonly Segment[],
   owner: RecordOwner,
   locations: readonly LogLocation[],
   visit: LogRecordVisitor,
 ): Promise<void> {
-  const oldest = (segments[0] as Segment).sequence;
+  const oldestSequence = (segments[0] as Segment).sequence;
   let reader: AppendReader | undefined;
   try {
     for (const { segment: sequence, offset } of locations) {
       if (reader?.segment.sequence !== sequence) {
         reader?.close();
-        reader = new AppendReader(segments[sequence - oldest] as Segment);
+        reader = new AppendReader(segments[sequence - oldestSequence] as Segment);
       }
       replayAppend(reader.segment, owner, offset, reader.loadWriteGroup(offset), visit);
       if (reader.readCount >= readsPerYieldMax) {
@@ -87,14 +87,14 @@ function replayAppend(
   { memory, at, header, lost }: LoadedWriteGroup,
   visit: LogRecordVisitor,
 ): void {
-  const hasOldStoreId = owner.hadOldStoreIdAt({ segment: sequence, offset });
+  const isFromOldStoreId = owner.hadOldStoreIdAt({ segment: sequence, offset });
   forEachRecord(memory, at, header, (stored) => {
     if (stored.ownerId !== owner.id || stored.kind > logRecordKindMax) return true;
     if (isSlotRecord(stored)) {
       const { slot } = stored;
       const ballot = ballotOf(stored, memory);
       if (slot < owner.requestedFirstSlot) return true;
-      if (hasOldStoreId && ballot !== undefined && slot > owner.oldVotesThrough) return true;
+      if (isFromOldStoreId && ballot !== undefined && slot > owner.oldVotesThrough) return true;
       if (lost.has(stored.at)) {
         // The value fails its checksum. It may have become corrupt since the log was opened.
         const valueAt = header.offset + stored.valueAt - at;
@@ -104,7 +104,7 @@ function replayAppend(
     }
     const record = decodeRecord(memory, stored);
     if (record === undefined) throw new CorruptionError(file, offset, 'malformed record');
-    if (!(hasOldStoreId && record.kind === 'promise')) visit(record);
+    if (!(isFromOldStoreId && record.kind === 'promise')) visit(record);
     return true;
   });
 }

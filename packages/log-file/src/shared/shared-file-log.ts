@@ -6,14 +6,14 @@ import type { TestOverrides } from '../write/log-components.ts';
 import { GroupLog } from './group-log.ts';
 import { SharedStorage } from './shared-storage.ts';
 
-/** One more than for a single replica's log, because compaction needs a segment to copy into. */
+/** A shared log needs one more segment than an unshared log, for compaction to copy into. */
 const segmentsMin = 4;
 
 /** A log directory shared by the replica groups of one process. */
 export interface SharedFileLog {
   /**
-   * Returns a value for one replica's `log` option. The directory stays open while any such log is
-   * open. Opening rejects with `RSL_STORAGE_LOCKED` if the same group's log is already open.
+   * Returns a factory for one replica's `log` option. The directory stays open while any such
+   * log is open. Opening rejects with `RSL_STORAGE_LOCKED` if the group's log is already open.
    */
   group(): Port<LogStore>;
 }
@@ -49,17 +49,17 @@ export function createSharedFileLog(
 ): SharedFileLog {
   let current: StorageHandle | undefined;
   /** Resolves once the directory has finished closing. Reopening waits for it. */
-  let closed: Promise<void> = Promise.resolve();
+  let lastClose: Promise<void> = Promise.resolve();
 
   function acquire(context: PortContext): StorageHandle {
     if (current === undefined) {
       const open = () => SharedStorage.open(directory, options, context, overrides);
-      const handle: StorageHandle = { opening: closed.then(open), opened: undefined, users: 0 };
+      const handle: StorageHandle = { opening: lastClose.then(open), opened: undefined, users: 0 };
       handle.opening.then(
         (storage) => {
           handle.opened = storage;
         },
-        // Every current waiter gets the error, and the next open tries again.
+        // Every caller that is waiting for this handle gets the error. The next open tries again.
         () => detach(handle),
       );
       current = handle;
@@ -77,7 +77,7 @@ export function createSharedFileLog(
     if (handle.users > 0 || handle.opened === undefined) return;
     detach(handle);
     const closing = handle.opened.close();
-    closed = closing.catch(() => undefined);
+    lastClose = closing.catch(() => undefined);
     await closing;
   }
 

@@ -1,6 +1,6 @@
 /**
- * The in-memory state of a log shared by several replicas, each the owner of its records. Built by
- * recovery, and updated as each write group (the records of one atomic append) becomes durable.
+ * The in-memory state of a log shared by several replicas, called owners. Recovery builds it, and
+ * each write group (the records of one atomic append) updates it on becoming durable.
  */
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -30,7 +30,7 @@ import {
 const truncationsPerWriteMax = 120;
 
 export class SharedLogState extends SegmentCatalog {
-  /** Unused and always 1, because each owner has its own truncation point. */
+  /** Required by the base class, but always 1, because each owner has its own truncation point. */
   readonly firstSlot: Slot = 1;
   readonly owners = new Map<number, RecordOwner>();
   readonly live = new LiveBytes();
@@ -50,7 +50,7 @@ export class SharedLogState extends SegmentCatalog {
     return Math.max(0, ...this.owners.keys()) + 1;
   }
 
-  /** The segment must exist, which holds as long as it has live values. */
+  /** The segment must exist. A segment is never deleted while it holds values that are needed. */
   segmentAt(sequence: number): Segment {
     const [oldest] = this.segments;
     return this.segments[sequence - (oldest as Segment).sequence] as Segment;
@@ -100,14 +100,14 @@ export class SharedLogState extends SegmentCatalog {
     memory: ByteView,
     at: number,
     header: WriteGroupHeader,
-    lost?: ReadonlySet<number>,
+    lostOffsets?: ReadonlySet<number>,
   ): boolean {
     // Only the oldest segment's carry-over is needed. Later ones repeat records already applied.
-    const isRepeated = header.isCarryOver && segment !== this.segments[0];
+    const isRedundant = header.isCarryOver && segment !== this.segments[0];
     const isValid =
-      isRepeated ||
+      isRedundant ||
       forEachRecord(memory, at, header, (record) => {
-        const isLost = lost?.has(record.at) ?? false;
+        const isLost = lostOffsets?.has(record.at) ?? false;
         return this.#applyRecord(segment, record, memory, at, header, isLost);
       });
     if (header.isCarryOver) this.carryOverBytes = header.length;

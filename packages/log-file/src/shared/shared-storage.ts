@@ -1,6 +1,6 @@
 /**
- * The open files of a log shared by many Paxos groups. Registers each group's replica as an owner
- * of records, and rejects appends when space runs out.
+ * Manages the files of a log shared by many Paxos groups, and rejects appends when space runs out.
+ * Each record in the log has an *owner*: the local replica of one group.
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type RslError, StorageError } from '@rsl/core';
@@ -17,7 +17,7 @@ import type { RecordOwner } from './record-owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
 
-/** Bounds the metadata repeated at the start of each segment, about 1 KiB per group. */
+/** The limit exists because each segment starts with about 1 KiB of metadata per group. */
 export const groupsMax = 4096;
 
 export class SharedStorage {
@@ -42,7 +42,7 @@ export class SharedStorage {
       appender,
       logger: context.logger,
       segmentBytes: options.segmentBytes,
-      isLowOnSpace: () => this.#freeBytes() < 2 * options.segmentBytes,
+      isLowOnSpace: () => this.#totalFreeBytes() < 2 * options.segmentBytes,
     });
   }
 
@@ -56,7 +56,7 @@ export class SharedStorage {
       let storage: SharedStorage | undefined = undefined;
       const components = await openLogComponents({
         ...locked,
-        // Exceeding this limit would stop the whole log. `checkCapacity` only rejects the append.
+        // The appender would stop the whole log at this limit, so `checkCapacity` enforces it.
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
         createState: (store: StoreId) => new SharedLogState(store),
@@ -78,7 +78,7 @@ export class SharedStorage {
     return this.#components.copied === 'device';
   }
 
-  /** Marks the group's log as open and returns its state, creating it durably on first use. */
+  /** Marks the group's log as open and returns its owner, which is created durably on first use. */
   async acquireOwner(context: PortContext): Promise<{ owner: RecordOwner; created: boolean }> {
     const { group, self } = context;
     if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
@@ -98,14 +98,14 @@ export class SharedStorage {
     this.#openGroups.delete(group);
   }
 
-  append(group: WriteGroup, done: (error?: RslError) => void): void {
+  append(writeGroup: WriteGroup, done: (error?: RslError) => void): void {
     this.#compactor.noteActivity();
-    this.#components.appender.append(group, done);
+    this.#components.appender.append(writeGroup, done);
   }
 
-  appendAsync(group: WriteGroup): Promise<void> {
+  appendAsync(writeGroup: WriteGroup): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.append(group, (error) => (error === undefined ? resolve() : reject(error)));
+      this.append(writeGroup, (error) => (error === undefined ? resolve() : reject(error)));
     });
   }
 
@@ -123,7 +123,7 @@ export class SharedStorage {
     }
     // Fast path: a spare (preallocated) segment provides the space that compaction needs.
     if (pool.hasSpare && appender.segmentFreeBytes >= bytes) return undefined;
-    const freeBytes = this.#freeBytes();
+    const freeBytes = this.#totalFreeBytes();
     if (freeBytes - bytes >= segmentBytes) return undefined;
     this.#compactor.startIfDue();
     return this.#fullError(`only ${freeBytes} bytes are free, and compaction needs one segment`);
@@ -140,10 +140,10 @@ export class SharedStorage {
     this.#components.diskMonitor.pollIfDue();
     this.#compactor.noteActivity();
     this.#compactor.startIfDue();
-    // Each replica limits only its own pending bytes. Report no free space so that all replicas
-    // back off before their total reaches the limit, because a rejected append stops a replica.
+    // A rejected append stops a replica, and each replica limits only its own pending bytes. So
+    // report no free space early, to make all replicas back off before their total hits the limit.
     if (this.#components.appender.waitingBytes > this.options.waitingBytesMax / 2) return 0;
-    return Math.max(0, this.#freeBytes() - this.options.segmentBytes);
+    return Math.max(0, this.#totalFreeBytes() - this.options.segmentBytes);
   }
 
   async close(): Promise<void> {
@@ -157,7 +157,7 @@ export class SharedStorage {
   }
 
   /** Unused preallocated space, plus the new segments that the disk and `storeBytesMax` allow. */
-  #freeBytes(): number {
+  #totalFreeBytes(): number {
     const { options, pool, diskMonitor, appender } = this.#components;
     const available = Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
     const allocatable = available - (available % options.segmentBytes);
@@ -188,9 +188,9 @@ export class SharedStorage {
   }
 
   /**
-   * If the files were copied, each replica must be told, across restarts, until it changes its
-   * store ID. So this sets a durable flag on every owner. It then changes the ID in the segment
-   * headers, so that the same copy is not detected again. The `moved` option clears the flags.
+   * If the files were copied, sets a durable `copied` flag on every owner, which stays set until
+   * that replica changes its store ID. Then changes the store ID of the shared log itself, so that
+   * the same copy is not detected again. With the `moved` option, clears the flags instead.
    */
   async #recordCopyStatus(): Promise<void> {
     const { copied, options, appender, directory, context, state } = this.#components;

@@ -2,8 +2,9 @@
  * Appends to the log with double buffering: one durable write is in flight while new appends fill
  * the other buffer, which becomes the next write. Appends that do not fit wait in a queue.
  *
- * Each append is stored as one write group. The log adds two kinds itself: a carry-over repeats the
- * metadata at the start of a segment, and an empty sync marker confirms the previous write.
+ * Each append is stored as one *write group*: a header and its records. The log also adds its own
+ * write groups. A *carry-over* starts each segment and repeats the metadata of older segments. A
+ * *sync marker* has no records, and proves to recovery that the previous write was synced.
  */
 import { requires } from '@rsl/contracts';
 import type { Clock, RslError } from '@rsl/core';
@@ -43,7 +44,7 @@ export interface AppenderContext extends SegmentRotatorContext {
   onProgress(this: void, hasRotated: boolean): void;
 }
 
-/** A sync marker has no `done`. An entry with only `done` just waits for the earlier entries. */
+/** An append, a sync marker (no `done`), a store ID change, or a barrier (only `done`). */
 interface QueueEntry {
   readonly writeGroup?: WriteGroup | undefined;
   readonly done?: AppendCallback | undefined;
@@ -53,7 +54,7 @@ interface QueueEntry {
 export class Appender {
   readonly #options: AppenderOptions;
   readonly #context: AppenderContext;
-  readonly #state: SegmentCatalog;
+  readonly #catalog: SegmentCatalog;
   #filling: WriteBuffer;
   #standby: WriteBuffer;
   #inFlight: WriteBuffer | undefined;
@@ -61,7 +62,7 @@ export class Appender {
   #isSwitching = false;
   /** True while a microtask that rejects the whole queue is pending. */
   #isRejecting = false;
-  #isScheduled = false;
+  #isAdvanceScheduled = false;
   readonly #queue: QueueEntry[] = [];
   #waitingBytes = 0;
   #failure: RslError | undefined;
@@ -74,7 +75,7 @@ export class Appender {
   constructor(options: AppenderOptions, context: AppenderContext, isMarkerNeeded: boolean) {
     this.#options = options;
     this.#context = context;
-    this.#state = context.state;
+    this.#catalog = context.state;
     const onDue = () => this.#writeMarker();
     this.#markers = new SyncMarkers(
       context.clock,
@@ -83,14 +84,14 @@ export class Appender {
       onDue,
     );
     this.#rotator = new SegmentRotator(options, context);
-    this.#filling = new WriteBuffer(0, options.writeBytesMax, this.#state.current);
-    this.#standby = new WriteBuffer(1, options.writeBytesMax, this.#state.current);
+    this.#filling = new WriteBuffer(0, options.writeBytesMax, this.#catalog.current);
+    this.#standby = new WriteBuffer(1, options.writeBytesMax, this.#catalog.current);
     for (const buffer of [this.#filling, this.#standby]) {
       context.writer.setBuffer(buffer.index, buffer.sharedBuffer);
     }
-    const { current } = this.#state;
-    if (current.end === blockBytes && !this.#state.hasOldStoreId(current)) {
-      this.#addCarryOver(this.#state.buildCarryOver());
+    const { current } = this.#catalog;
+    if (current.end === blockBytes && !this.#catalog.hasOldStoreId(current)) {
+      this.#addCarryOver(this.#catalog.buildCarryOver());
     }
     this.#reclaimer = new SegmentReclaimer(context.state, context.pool, (error) => {
       if (error !== undefined) this.fail(fileOperationError(options.directory, error));
@@ -114,7 +115,7 @@ export class Appender {
     return this.#waitingBytes;
   }
 
-  /** Negative if the pending appends need another segment. */
+  /** The space left in the active segment after all pending appends. Negative if they overflow. */
   get segmentFreeBytes(): number {
     const { waitingBytes } = this.#filling;
     const queuedBytes = this.#waitingBytes - waitingBytes - (this.#inFlight?.waitingBytes ?? 0);
@@ -128,7 +129,7 @@ export class Appender {
     else this.#enqueue(group, done);
   }
 
-  /** The next write records a truncation. Schedules a sync marker in case no append follows. */
+  /** Schedules a sync marker, which records the truncation on disk if no append does so first. */
   onTruncate(): void {
     this.#markers.isNeeded = true;
     this.#scheduleMarker();
@@ -160,7 +161,7 @@ export class Appender {
     this.#markers.cancel();
   }
 
-  /** Call `drain` first. */
+  /** The caller must call `drain` first. */
   close(): void {
     this.#failure ??= closedError();
     this.#rotator.close();
@@ -194,10 +195,10 @@ export class Appender {
 
   #schedule(): void {
     if (this.#options.writeImmediately) this.#advance();
-    else if (!this.#isScheduled) {
-      this.#isScheduled = true;
+    else if (!this.#isAdvanceScheduled) {
+      this.#isAdvanceScheduled = true;
       queueMicrotask(() => {
-        this.#isScheduled = false;
+        this.#isAdvanceScheduled = false;
         this.#advance();
       });
     }
@@ -253,19 +254,19 @@ export class Appender {
   }
 
   #addToBuffer(group: WriteGroup, isCarryOver: boolean): void {
-    const { firstSlot, nextGroupNumber } = this.#state;
+    const { firstSlot, nextGroupNumber } = this.#catalog;
     this.#filling.add(group, {
       number: nextGroupNumber,
       firstSlot,
-      oldestNeededSegment: this.#state.oldestNeededSegment(),
+      oldestNeededSegment: this.#catalog.oldestNeededSegment(),
       isCarryOver,
     });
-    this.#state.nextGroupNumber = nextGroupNumber + 1;
+    this.#catalog.nextGroupNumber = nextGroupNumber + 1;
   }
 
   #write(): void {
     const batch = this.#filling;
-    const truncations = this.#state.buildTruncations();
+    const truncations = this.#catalog.buildTruncations();
     if (truncations && this.#space.fits(batch, truncations.bytes, true))
       this.#addToBuffer(truncations, false);
     const length = batch.seal();
@@ -281,21 +282,21 @@ export class Appender {
 
   #onWritten(batch: WriteBuffer): void {
     if (this.#failure !== undefined) return;
-    const { nextGroupNumber } = this.#state;
+    const { nextGroupNumber } = this.#catalog;
     for (const { at, header } of batch.writeGroups()) {
-      this.#state.applyWriteGroup(batch.segment, batch.memory, at, header);
+      this.#catalog.applyWriteGroup(batch.segment, batch.memory, at, header);
     }
-    this.#state.nextGroupNumber = nextGroupNumber;
+    this.#catalog.nextGroupNumber = nextGroupNumber;
     this.#waitingBytes -= batch.waitingBytes;
     this.#markers.isNeeded =
-      batch.needsSyncMarker || this.#state.hasPendingTruncation(batch.firstSlot);
+      batch.needsSyncMarker || this.#catalog.hasPendingTruncation(batch.firstSlot);
     this.#inFlight = undefined;
     const { callbacks } = batch;
     this.#reclaimer.oldestNeededSegment = batch.oldestNeededSegment;
     this.#advance();
     this.#reclaimer.reclaimNext();
     this.#context.onProgress(false);
-    for (const done of callbacks) invoke(done);
+    for (const done of callbacks) runCallback(done);
   }
 
   #onIdle(): void {
@@ -323,7 +324,7 @@ export class Appender {
     const isIdle = () => this.#inFlight === undefined && this.#filling.usedBytes === 0;
     requires(isIdle, 'file-1 a segment is fully durable before rotation');
     if (!this.#context.pool.hasSpare) {
-      // Prefer recycling a segment to allocating one, which may fail on a full disk.
+      // With no spare file, recycle an obsolete segment: allocating one may fail on a full disk.
       this.#reclaimer.reclaimNext();
       if (this.#reclaimer.isDue) return;
       const canFreeSegments = this.#space.wouldFreeSegments();
@@ -342,7 +343,7 @@ export class Appender {
 
   #onRotated(segment: Segment, carryOver: WriteGroup): void {
     if (this.#failure !== undefined) return;
-    this.#state.add(segment);
+    this.#catalog.add(segment);
     this.#isSwitching = false;
     this.#filling.reset(segment, blockBytes);
     this.#addCarryOver(carryOver);
@@ -351,7 +352,7 @@ export class Appender {
     this.#advance();
   }
 
-  /** The carry-over of a shared log can be larger than the buffer. */
+  /** Grows the buffer if necessary: a log shared by many groups can have a large carry-over. */
   #addCarryOver(carryOver: WriteGroup): void {
     if (this.#filling.size < carryOver.bytes + blockBytes) {
       this.#filling.grow(carryOver.bytes + blockBytes);
@@ -361,8 +362,8 @@ export class Appender {
   }
 
   /**
-   * Rejects every queued append, including those made before the first callback runs. Such an
-   * append may depend on an earlier one, whose failure has not been reported to the caller yet.
+   * Rejects every queued append, and also any append made before the first callback runs. Such a
+   * late append may depend on an earlier one, whose failure the caller has not seen yet.
    */
   #rejectQueue(error: RslError): void {
     this.#isSwitching = false;
@@ -371,7 +372,7 @@ export class Appender {
       this.#isRejecting = false;
       const rejected = this.#queue.splice(0);
       for (const { writeGroup } of rejected) this.#waitingBytes -= writeGroup?.bytes ?? 0;
-      for (const { done } of rejected) if (done !== undefined) invoke(done, error);
+      for (const { done } of rejected) if (done !== undefined) runCallback(done, error);
       this.#advance();
     });
   }
@@ -383,11 +384,11 @@ export class Appender {
       onFailed: (error) => this.fail(error),
       onChanged: () => {
         if (this.#failure !== undefined) return;
-        this.#state.changeStoreId(plan.store);
+        this.#catalog.changeStoreId(plan.store);
         const done = this.#queue.shift()?.done;
         this.#isSwitching = false;
         this.#advance();
-        if (done !== undefined) invoke(done);
+        if (done !== undefined) runCallback(done);
       },
     });
   }
@@ -402,7 +403,7 @@ export class Appender {
     for (const { done } of this.#queue.splice(0)) if (done !== undefined) callbacks.push(done);
     // Deferred, so that callbacks run after `append` returns and after earlier completions.
     queueMicrotask(() => {
-      for (const done of callbacks) invoke(done, error);
+      for (const done of callbacks) runCallback(done, error);
     });
     for (const resolve of this.#idleWaiters.splice(0)) resolve();
   }
@@ -416,8 +417,8 @@ export class Appender {
   }
 }
 
-/** Rethrows asynchronously, so that a throwing callback cannot prevent the others from running. */
-function invoke(done: AppendCallback, error?: RslError): void {
+/** Calls `done`. Rethrows any exception asynchronously, so that the other callbacks still run. */
+function runCallback(done: AppendCallback, error?: RslError): void {
   try {
     done(error);
   } catch (thrown) {

@@ -24,8 +24,8 @@ export interface SegmentSizes {
 }
 
 /**
- * Writes the identity file last. If that file is missing, nothing was ever stored. If it exists,
- * a missing segment means data loss.
+ * Writes the identity file last, so a log without that file was never completed and stored nothing.
+ * Conversely, if the identity file exists, a missing segment means that data was lost.
  */
 export async function createStore(
   directory: string,

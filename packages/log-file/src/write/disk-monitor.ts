@@ -13,10 +13,10 @@ export interface DiskMonitorOptions {
   readonly directory: string;
   readonly clock: Clock;
   activeFile(this: void): ActiveFile;
-  /** The files being preallocated. Their space is deducted only later, by `recordAllocation`. */
+  /** The files being preallocated. Their space counts as free until `recordAllocation`. */
   tempFiles(this: void): readonly string[];
   onPolled(this: void): void;
-  /** The active file was deleted or replaced, so further appends would be lost. */
+  /** Called if the active file was deleted or replaced, so that further appends would be lost. */
   onFileMissing(this: void, cause: NodeJS.ErrnoException): void;
 }
 
@@ -26,7 +26,7 @@ export class DiskMonitor {
   #polledAtMs: number;
   #isPolling = false;
   /** Allocations that `#freeBytes` does not reflect yet. */
-  #allocatedBytes = 0;
+  #bytesToDeduct = 0;
   #closed = false;
 
   constructor(options: DiskMonitorOptions) {
@@ -36,12 +36,12 @@ export class DiskMonitor {
   }
 
   get freeBytes(): number {
-    return Math.max(0, this.#freeBytes - this.#allocatedBytes);
+    return Math.max(0, this.#freeBytes - this.#bytesToDeduct);
   }
 
   /** Deducts `bytes` from the free space until the next poll accounts for them. */
   recordAllocation(bytes: number): void {
-    this.#allocatedBytes += bytes;
+    this.#bytesToDeduct += bytes;
   }
 
   pollIfDue(): void {
@@ -59,18 +59,18 @@ export class DiskMonitor {
   }
 
   async #refresh(): Promise<void> {
-    const allocatedBefore = this.#allocatedBytes;
+    const bytesToDeductBefore = this.#bytesToDeduct;
     try {
       const tempFiles = this.#options.tempFiles();
-      // Their space is added back below. They grow, so measure them before calling statfs.
+      // Temp files count as free space. They grow, so measure them first to avoid overestimating.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const freeBytes = freeBytesOf(await fs.promises.statfs(this.#options.directory));
-      // If a preallocation failed in the meantime, its file is gone and must not be added back.
+      // If a preallocation failed meanwhile, its file was deleted, so do not count it twice.
       const tempFilesExist = tempFiles.every((file) => this.#options.tempFiles().includes(file));
       // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
-      if (this.#allocatedBytes === allocatedBefore) {
+      if (this.#bytesToDeduct === bytesToDeductBefore) {
         this.#freeBytes = freeBytes + (tempFilesExist ? tempBytes : 0);
-        this.#allocatedBytes = 0;
+        this.#bytesToDeduct = 0;
       }
     } catch {
       // A missing directory is detected below. The next write reports any other problem.
@@ -99,7 +99,7 @@ export class DiskMonitor {
   }
 }
 
-/** A missing file counts as 0. */
+/** Returns the disk space that the files occupy. A missing file counts as 0. */
 async function allocatedBytesOf(files: readonly string[]): Promise<number> {
   const all = await Promise.all(files.map((file) => fs.promises.stat(file).catch(() => undefined)));
   return all.reduce((sum, stat) => sum + Math.min(512 * (stat?.blocks ?? 0), stat?.size ?? 0), 0);

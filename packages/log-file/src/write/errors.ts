@@ -21,7 +21,7 @@ export const fileOperationError = (directory: string, cause: Error): RslError =>
 export const fileMissingError = (file: string, cause: Error): RslError =>
   logStoppedError(`${file} was deleted or moved while in use (${cause.message})`, cause);
 
-/** No part of the append was written, and later appends may succeed. */
+/** Does not stop the log: no part of the append was written, and later appends may succeed. */
 export function diskFullError(directory: string, cause: Error): RslError {
   const problem = `${directory}: no space for the next segment (${cause.message})`;
   return new StorageError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });

@@ -15,7 +15,7 @@ import { formatVersion } from '../format/segment-header.ts';
 import { sharedIdentity } from '../format/shared-record.ts';
 import type { Successor } from '../format/successor.ts';
 
-/** A log that no replica can open until it is released. */
+/** A locked log. No replica can open the log until the lock is released. */
 export interface LockedLog {
   /**
    * Permanently marks the log as replaced by `successor`, a new group. Opening the log then fails
@@ -27,9 +27,9 @@ export interface LockedLog {
 }
 
 /**
- * Prevents replicas from opening the log in `directory`. Rejects with `RSL_STORAGE_LOCKED` if it is
- * in use, `RSL_STORAGE_UNUSABLE` if it is not writable, or `RSL_INVALID_OPTION` if the directory
- * holds no log or a shared log.
+ * Prevents replicas from opening the log in `directory`. Rejects with `RSL_STORAGE_LOCKED` if the
+ * log is in use, `RSL_STORAGE_UNUSABLE` if it is not writable, or `RSL_INVALID_OPTION` if the
+ * directory holds no log, or holds a log that several groups share.
  */
 export async function lockLog(directory: string): Promise<LockedLog> {
   if (!fs.existsSync(identityFile(directory))) throw noLogError(directory);
@@ -39,7 +39,7 @@ export async function lockLog(directory: string): Promise<LockedLog> {
   try {
     const identity = readUnsharedIdentity(directory);
     return {
-      // The field order matters, because the checksum covers the JSON text.
+      // The field order matters, because the identity file's checksum covers its JSON text.
       abandon: ({ digest, slot, where }) =>
         replaceIdentity(directory, { ...identity, successor: { slot, digest, where } }),
       release: () => lock.release(),

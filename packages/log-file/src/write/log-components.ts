@@ -39,7 +39,7 @@ interface LockedDirectory extends TestOverrides {
 
 export interface OpenLogContext<S extends SegmentCatalog> extends LockedDirectory {
   readonly context: PortContext;
-  /** Creates the empty state that recovery fills. */
+  /** Creates the log's empty in-memory state, which recovery fills from the segment files. */
   createState(this: void, store: StoreId): S;
   /** Called after all segments are read, before the first append. */
   afterRecovery?(this: void, state: S): Promise<void>;
@@ -82,7 +82,7 @@ export async function openLogComponents<S extends SegmentCatalog>(
   const listing = listDirectory(directory);
   for (const file of listing.tempFiles) files.remove(file);
   const created = !listing.hasIdentity;
-  // Check the identity file first, to avoid modifying another replica's log.
+  // Check the identity file before opening the log, which may belong to another replica.
   const existing = created ? undefined : readIdentity(directory, context);
   await prepareUnsyncedFlag(directory, options);
   if (created) {

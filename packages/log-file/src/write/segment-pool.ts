@@ -9,9 +9,9 @@ import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-heade
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
- * One spare is enough to make progress, but each recycled file saves zero-filling a new one. Under
- * load, a snapshot frees several segments, and about as many are filled before the next snapshot.
- * Spares leave most of `storeBytesMax` free, for an append that needs a larger file than a segment.
+ * One spare is enough to make progress, but each recycled file avoids zero-filling a new one, and
+ * under load a snapshot frees about as many segments as are filled before the next. The limit keeps
+ * most of `storeBytesMax` free, because an oversized append needs a larger file than any spare.
  */
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
@@ -67,7 +67,7 @@ export class SegmentPool {
     return this.#spares.length > 0;
   }
 
-  /** True if the last preallocation failed, even if the file system reports free space. */
+  /** True if the last preallocation failed. The file system may report free space regardless. */
   get hasAllocationFailed(): boolean {
     return this.#hasFailed;
   }
@@ -95,7 +95,7 @@ export class SegmentPool {
     });
   }
 
-  /** Hands the caller a file of this size, allocating one if necessary. */
+  /** Passes `done` a spare of size `bytes`, allocating one if necessary. */
   acquire(bytes: number, done: AcquireCallback): void {
     if (bytes !== this.#options.segmentBytes) {
       this.#allocate(bytes, done);
@@ -127,7 +127,7 @@ export class SegmentPool {
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
     this.#writer.run({ kind: 'retire', file: segment.file, spare }, (error) => {
       if (error === undefined && spare !== undefined) this.#spares.push(spare);
-      // Space was freed. No preallocation runs while a spare exists, so reset the failure here.
+      // Space was freed. Reset the flag here, because no preallocation runs while a spare exists.
       this.#hasFailed = false;
       done(error);
     });
@@ -135,14 +135,14 @@ export class SegmentPool {
 
   #allocate(bytes: number, done: AcquireCallback): void {
     if (bytes > this.remainingQuotaBytes - this.#allocatingBytes) {
-      const text = `another ${bytes} bytes exceed storeBytesMax, ${this.#options.storeBytesMax}`;
-      queueMicrotask(() => done(Object.assign(new Error(text), { code: 'ENOSPC' })));
+      const message = `another ${bytes} bytes exceed storeBytesMax, ${this.#options.storeBytesMax}`;
+      queueMicrotask(() => done(Object.assign(new Error(message), { code: 'ENOSPC' })));
       return;
     }
-    const n = this.#nextFileNumber++;
+    const fileNumber = this.#nextFileNumber++;
     const { directory, isDirect } = this.#options;
-    const file = spareFile(directory, n);
-    const temp = tempFile(directory, n);
+    const file = spareFile(directory, fileNumber);
+    const temp = tempFile(directory, fileNumber);
     this.#allocatingBytes += bytes;
     this.#tempFiles.add(temp);
     this.#writer.run({ kind: 'preallocate', temp, file, bytes, isDirect }, (error) => {

@@ -8,16 +8,16 @@ import type { SegmentPool } from './segment-pool.ts';
 import type { IoCallback } from './writer.ts';
 
 export class SegmentReclaimer {
-  /** The sequence number recorded by the last durable write. Lower segments are obsolete. */
+  /** Segments with lower sequence numbers are obsolete, according to the last durable write. */
   oldestNeededSegment = 0;
-  readonly #state: SegmentCatalog;
+  readonly #catalog: SegmentCatalog;
   readonly #pool: SegmentPool;
   readonly #onReclaimed: IoCallback;
   #isBusy = false;
   #isStopped = false;
 
-  constructor(state: SegmentCatalog, pool: SegmentPool, onReclaimed: IoCallback) {
-    this.#state = state;
+  constructor(catalog: SegmentCatalog, pool: SegmentPool, onReclaimed: IoCallback) {
+    this.#catalog = catalog;
     this.#pool = pool;
     this.#onReclaimed = onReclaimed;
   }
@@ -35,7 +35,7 @@ export class SegmentReclaimer {
     const oldest = this.#findReclaimable();
     if (oldest === undefined || this.#isBusy) return;
     this.#isBusy = true;
-    this.#state.segments.shift();
+    this.#catalog.segments.shift();
     this.#pool.retire(oldest, (error) => {
       this.#isBusy = false;
       if (error !== undefined) this.stop();
@@ -49,7 +49,7 @@ export class SegmentReclaimer {
   }
 
   #findReclaimable(): Segment | undefined {
-    const [oldest] = this.#state.segments;
+    const [oldest] = this.#catalog.segments;
     if (oldest === undefined || oldest.readers > 0 || this.#isStopped) return undefined;
     return oldest.sequence < this.oldestNeededSegment ? oldest : undefined;
   }

@@ -28,7 +28,7 @@ export interface SegmentRotatorContext {
   readonly random: Random;
 }
 
-/** Exactly one of these is called, possibly synchronously. */
+/** `rotate` calls exactly one of these callbacks, possibly synchronously. */
 export interface RotationCallbacks {
   onRotated(this: void, segment: Segment, carryOver: WriteGroup): void;
   /** The log is unchanged, and remains usable. */
@@ -79,8 +79,8 @@ export class SegmentRotator {
       previousEnd: previous.end,
       fileId: unknownFileId,
     };
-    pool.acquire(header.size, (error, spare) => {
-      if (spare !== undefined) return this.#activate(spare, header, carryOver, callbacks);
+    pool.acquire(header.size, (error, spareFile) => {
+      if (spareFile !== undefined) return this.#activate(spareFile, header, carryOver, callbacks);
       const cause: NodeJS.ErrnoException = error ?? new Error('no spare file is available');
       if (isDiskFullCode(cause.code)) callbacks.onDiskFull(diskFullError(directory, cause));
       else callbacks.onFailed(fileOperationError(directory, cause));
@@ -88,7 +88,7 @@ export class SegmentRotator {
   }
 
   #activate(
-    spare: string,
+    spareFile: string,
     header: SegmentHeader,
     carryOver: WriteGroup,
     callbacks: RotationCallbacks,
@@ -96,7 +96,7 @@ export class SegmentRotator {
     const { files, pool } = this.#context;
     const { directory, isDirect } = this.#options;
     const file = segmentFile(directory, header.sequence);
-    pool.activate(spare, file, header, (error) => {
+    pool.activate(spareFile, file, header, (error) => {
       if (error !== undefined) return callbacks.onFailed(fileOperationError(directory, error));
       try {
         const fd = files.open(file, 'existing', isDirect);

@@ -6,31 +6,31 @@ import type { SegmentPool } from './segment-pool.ts';
 import type { WriteBuffer } from './write-buffer.ts';
 
 /**
- * A sync marker is an empty append. While no spare (preallocated) file is ready for the next
- * segment, the end of the active segment is reserved for two markers: one to confirm that the last
- * write was synced, and one to record that older segments can be reclaimed.
+ * A sync marker is a write with no records. While no spare (preallocated) file is ready for the
+ * next segment, the end of the active segment is reserved for two markers: one to confirm that the
+ * last write was synced, and one to record that older segments can be reclaimed.
  */
 export const syncMarkerReserveBytes = 2 * blockBytes;
 
 export class SegmentSpace {
-  readonly #state: SegmentCatalog;
+  readonly #catalog: SegmentCatalog;
   readonly #pool: SegmentPool;
   readonly #reclaimer: SegmentReclaimer;
 
-  constructor(state: SegmentCatalog, pool: SegmentPool, reclaimer: SegmentReclaimer) {
-    this.#state = state;
+  constructor(catalog: SegmentCatalog, pool: SegmentPool, reclaimer: SegmentReclaimer) {
+    this.#catalog = catalog;
     this.#pool = pool;
     this.#reclaimer = reclaimer;
   }
 
   fits(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
-    if (this.#state.hasOldStoreId(buffer.segment)) return false;
+    if (this.#catalog.hasOldStoreId(buffer.segment)) return false;
     return buffer.fits(bytes, this.reservedBytes(isMarker));
   }
 
-  /** Like `fits`, but for an empty buffer and ignoring the buffer's size. */
+  /** Like `fits`, but checks only the segment, ignoring the buffer's contents and capacity. */
   fitsInSegment(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
-    if (this.#state.hasOldStoreId(buffer.segment)) return false;
+    if (this.#catalog.hasOldStoreId(buffer.segment)) return false;
     return buffer.start + bytes + this.reservedBytes(isMarker) <= buffer.segment.size;
   }
 
@@ -40,16 +40,16 @@ export class SegmentSpace {
     return this.wouldFreeSegments() ? 0 : blockBytes;
   }
 
-  /** True if any write would record a newer oldest needed segment, and so free older ones. */
+  /** True if more segments are obsolete than is recorded on disk, so a write would free them. */
   wouldFreeSegments(): boolean {
-    const needed = this.#state.oldestNeededSegment();
-    const oldest = this.#state.segments[0]?.sequence ?? needed;
-    return oldest < needed && this.#reclaimer.oldestNeededSegment < needed;
+    const oldestNeeded = this.#catalog.oldestNeededSegment();
+    const oldest = this.#catalog.segments[0]?.sequence ?? oldestNeeded;
+    return oldest < oldestNeeded && this.#reclaimer.oldestNeededSegment < oldestNeeded;
   }
 
-  /** The space left after all pending appends; negative if they need another segment. */
+  /** The bytes left in the segment after all pending appends. Negative if they do not all fit. */
   remainingBytes({ segment, start, usedBytes }: WriteBuffer, queuedBytes: number): number {
-    if (this.#state.hasOldStoreId(segment)) return -queuedBytes;
+    if (this.#catalog.hasOldStoreId(segment)) return -queuedBytes;
     return segment.size - this.reservedBytes(false) - start - usedBytes - queuedBytes;
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Changes a log's store ID without rewriting its records. One rename replaces the identity file.
+ * Changes a log's store ID without rewriting records, by atomically replacing the identity file.
  * Existing segments keep the old ID in their headers, and the next append starts a new segment.
  */
 import type { RslError } from '@rsl/core';
@@ -28,12 +28,12 @@ export interface StoreIdChange {
 export function planStoreIdChange(
   directory: string,
   context: PortContext,
-  state: SegmentCatalog,
+  catalog: SegmentCatalog,
 ): StoreIdChange {
   const store = generateStoreId(context.random);
-  const formerly = [...new Set(state.segments.map(({ header }) => header.store))];
+  const formerStoreIds = [...new Set(catalog.segments.map(({ header }) => header.store))];
   const temp = tempFile(directory, 0);
-  const bytes = encodeIdentity(createIdentity(context, store, formerly));
+  const bytes = encodeIdentity(createIdentity(context, store, formerStoreIds));
   return {
     directory,
     store,

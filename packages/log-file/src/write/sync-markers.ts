@@ -1,23 +1,23 @@
 /**
- * Schedules a sync marker, an append without records, when the log is idle. The marker proves that
- * the previous write was synced, so that corruption there is not mistaken for a torn write. Its
- * header also records the latest truncation.
+ * Schedules a sync marker (an append without records) when the log is idle. The marker proves that
+ * the previous write was synced, so that recovery does not mistake corruption in that write for a
+ * torn write. The marker's header also records the latest truncation.
  */
 import type { Clock } from '@rsl/core';
 
 export class SyncMarkers {
-  /** True if the last write is unconfirmed or a truncation is unrecorded. */
+  /** True until the log records both the latest truncation and that the last write was synced. */
   isNeeded: boolean;
   readonly #clock: Clock;
   readonly #delayMs: number;
-  readonly #write: () => void;
+  readonly #writeMarker: () => void;
   #stopTimer: (() => void) | undefined;
 
-  constructor(clock: Clock, delayMs: number, isNeeded: boolean, write: () => void) {
+  constructor(clock: Clock, delayMs: number, isNeeded: boolean, writeMarker: () => void) {
     this.#clock = clock;
     this.#delayMs = delayMs;
     this.isNeeded = isNeeded;
-    this.#write = write;
+    this.#writeMarker = writeMarker;
   }
 
   schedule(): void {
@@ -25,7 +25,7 @@ export class SyncMarkers {
     const stop = this.#clock.everyMs(this.#delayMs, () => {
       stop();
       this.#stopTimer = undefined;
-      this.#write();
+      this.#writeMarker();
     });
     this.#stopTimer = stop;
   }

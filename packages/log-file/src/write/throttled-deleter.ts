@@ -1,12 +1,12 @@
 /**
- * Frees the space of deleted segments gradually, like RocksDB's DeleteScheduler. A snapshot frees
- * many segments at once, which can stall all writes on a file system mounted with `discard`. Each
- * file is unlinked first and then shrunk through an open descriptor, so a crash leaks no space.
+ * Frees the space of deleted segments gradually, like RocksDB's DeleteScheduler. A snapshot makes
+ * many segments obsolete, and freeing them at once can stall a file system mounted with `discard`.
+ * Each file is unlinked first, then shrunk through an open descriptor, so a crash leaks no space.
  */
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** About 60 MiB per second. */
+/** Each step frees `freeStepBytes` and then pauses for `freeStepMs`: about 60 MiB per second. */
 export const freeStepBytes = 1024 * 1024;
 export const freeStepMs = 16;
 /** Once this many files are pending, further ones are deleted without throttling. */
@@ -52,7 +52,7 @@ export class ThrottledDeleter {
     const waitMs = this.#dueMs - this.#nowMs();
     if (waitMs > 0) return waitMs;
     this.freeNow(isLowOnSpace(oldest.directory) ? Infinity : freeStepBytes);
-    // Measured from the end of the step, or steps would run back to back on a slow disk.
+    // Start the pause when the step ends. Otherwise steps would run back to back on a slow disk.
     this.#dueMs = this.#nowMs() + freeStepMs;
     return this.#pending.length > 0 ? freeStepMs : Infinity;
   }
@@ -101,6 +101,6 @@ function closeQuietly(fd: number): void {
   try {
     fs.closeSync(fd);
   } catch {
-    // The contents are not needed, and the next append will report a failing disk.
+    // Safe to ignore: the file's contents are not needed, and the next append reports a bad disk.
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Detects writes that `sync: 'none'` may have lost. Unsynced writes survive a process crash but not
  * a power failure, and a replica that forgets a vote can undo a decision. So a flag file records
- * the boot ID before the first write. If the flag remains after a reboot, the log does not open.
+ * the boot ID before the first write. If the flag remains after a reboot, opening the log fails.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -14,7 +14,7 @@ export const unsyncedFlagFile = (directory: string): string => path.join(directo
 
 const unknownBootId = 'unknown';
 
-/** On systems without a boot ID, returns a value that never counts as a match. */
+/** Returns `unknownBootId` if the system has no boot ID. That value always counts as a reboot. */
 function readBootId(): string {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
@@ -29,7 +29,7 @@ export function mayHaveLostWrites(directory: string): boolean {
   return bootId !== undefined && (bootId === unknownBootId || bootId !== readBootId());
 }
 
-/** Call with the directory locked, before reading or writing the log. */
+/** Sets or clears the flag according to `sync`. Call with the directory locked, before log I/O. */
 export async function prepareUnsyncedFlag(
   directory: string,
   { sync }: ResolvedOptions,

@@ -1,4 +1,4 @@
-/** Collects consecutive write groups (each the records of one append) into a single disk write. */
+/** Collects consecutive write groups into one disk write. A write group holds one append. */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
@@ -19,11 +19,11 @@ export class WriteBuffer {
   usedBytes = 0;
   /** Called once this write is durable. */
   callbacks: AppendCallback[] = [];
-  /** This write's share of `Appender.waitingBytes`. */
+  /** The part of `Appender.waitingBytes` (appended but not yet durable) that is in this buffer. */
   waitingBytes = 0;
-  /** True if the write holds data, so that a later write must confirm that it was synced. */
+  /** True if this write holds data, in which case a later write must record that it was synced. */
   needsSyncMarker = false;
-  /** This and `firstSlot` are taken from the header of the last write group. */
+  /** `oldestNeededSegment` and `firstSlot` are copied from the last write group's header. */
   oldestNeededSegment = 0;
   firstSlot: Slot = 1;
   #lastGroupAt = -1;
@@ -55,8 +55,8 @@ export class WriteBuffer {
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
-    // Recovery erases only `writeBytesMax` bytes of a torn write, so no header may lie beyond that.
-    // A single write group may be longer, because erasing its header invalidates all of it.
+    // Recovery erases only the first `writeBytesMax` bytes of a torn write, so all headers must lie
+    // within them. A lone write group may be longer: erasing its header invalidates all of it.
     return this.usedBytes === 0 || end <= this.segment.header.writeBytesMax;
   }
 
@@ -71,11 +71,11 @@ export class WriteBuffer {
     fields: Omit<WriteGroupFields, 'offset' | 'syncedSegment' | 'syncedOffset'>,
   ): void {
     requires(() => this.fits(writeGroup.bytes), 'file-7 an added group fits the buffer');
-    this.#sealLast(this.usedBytes);
+    this.#sealLastGroup(this.usedBytes);
     encodeWriteGroup(this.memory, this.usedBytes, writeGroup, {
       ...fields,
       offset: this.start + this.usedBytes,
-      // Writes never overlap, so everything before `start` is synced by the time this one begins.
+      // Writes run one at a time, so everything before `start` is synced when this one begins.
       syncedSegment: this.segment.sequence,
       syncedOffset: this.start,
     });
@@ -83,7 +83,7 @@ export class WriteBuffer {
     this.usedBytes += writeGroup.bytes;
     this.oldestNeededSegment = fields.oldestNeededSegment;
     this.firstSlot = fields.firstSlot;
-    // A carry-over (metadata repeated in a new segment) counts too: it will become the only copy.
+    // A carry-over (metadata repeated in a new segment) counts as data: it outlives the original.
     this.needsSyncMarker ||= writeGroup.records.length > 0 || fields.isCarryOver;
   }
 
@@ -91,11 +91,11 @@ export class WriteBuffer {
   seal(): number {
     const length = roundUp(this.usedBytes, blockBytes);
     this.memory.bytes.fill(0, this.usedBytes, length);
-    this.#sealLast(length);
+    this.#sealLastGroup(length);
     return length;
   }
 
-  #sealLast(end: number): void {
+  #sealLastGroup(end: number): void {
     if (this.#lastGroupAt < 0) return;
     sealWriteGroup(this.memory, this.#lastGroupAt, end - this.#lastGroupAt, this.segment.seed);
   }

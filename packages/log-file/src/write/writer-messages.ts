@@ -3,8 +3,8 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Durability, FileTask } from '../format/file-system.ts';
 
 /**
- * Indexes into the shared control array. `wake` counts all requests and `writes` counts the write
- * requests. `buffer`, `length`, `fd` and `position` describe the requested write.
+ * Indexes into the shared control array. The thread waits on `wake`, a count of all requests.
+ * `writes` counts only writes. `buffer` (0 or 1), `length`, `fd` and `position` describe a write.
  */
 export const controlIndex = {
   wake: 0,

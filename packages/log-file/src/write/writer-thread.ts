@@ -1,4 +1,4 @@
-/** The file log's writer thread. It blocks in a loop, and runs its event loop only to exit. */
+/** The file log's writer thread. It runs a blocking loop and yields to Node only when it exits. */
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import type { FileTask } from '../format/file-system.ts';
 import { createFileSystem, runTask, taskSteps, zeroFillStepBytes } from '../format/file-system.ts';
@@ -12,22 +12,22 @@ const files = createFileSystem(durability);
 const deleter = new ThrottledDeleter(() => performance.now());
 const buffers: Uint8Array[] = [];
 const tasks: FileTask[] = [];
-let steps: Generator<void> | undefined;
+let activeTaskSteps: Generator<void> | undefined;
 let writesDone = 0;
 
-/** Preallocation runs at full speed once no request has arrived for this long. */
+/** The thread is idle, and preallocates at full speed, after this long without a request. */
 const idleThresholdMs = 2;
 let isIdle = false;
-/** Preallocation work that is due. Under load, two bytes are preallocated per byte appended. */
+/** Under load, the thread preallocates two bytes per byte appended. These bytes are still due. */
 let preallocationDueBytes = 0;
 
 for (;;) {
   const wakeCount = Atomics.load(control, controlIndex.wake);
-  // Load this before receiving messages, so that a write is never seen before its `set-buffer`.
+  // Load the count before receiving messages, so that a write never precedes its `set-buffer`.
   const writeCount = Atomics.load(control, controlIndex.writes);
   if (!receiveRequests()) break;
   const writtenBytes = writeIfRequested(writeCount);
-  const nextDeleteMs = deleter.runDueStep();
+  const deleteWaitMs = deleter.runDueStep();
   const [task] = tasks;
   isIdle &&= writtenBytes === 0;
   if (task !== undefined && task.kind !== 'preallocate') stepTask();
@@ -39,12 +39,12 @@ for (;;) {
       preallocationDueBytes -= zeroFillStepBytes
     )
       stepTask();
-  } else if (task === undefined) Atomics.wait(control, controlIndex.wake, wakeCount, nextDeleteMs);
+  } else if (task === undefined) Atomics.wait(control, controlIndex.wake, wakeCount, deleteWaitMs);
   else if (isIdle) stepTask();
   else
     isIdle = Atomics.wait(control, controlIndex.wake, wakeCount, idleThresholdMs) === 'timed-out';
 }
-steps?.return(undefined);
+activeTaskSteps?.return(undefined);
 deleter.freeNow(Infinity);
 port.close();
 
@@ -75,23 +75,23 @@ function writeIfRequested(writeCount: number): number {
 function stepTask(): void {
   const [task] = tasks;
   if (task === undefined) return;
-  steps ??= stepsOf(task);
-  const current = steps;
+  activeTaskSteps ??= stepsOf(task);
+  const current = activeTaskSteps;
   const isDone = runAndRespond('task', () => current.next().done === true);
   if (isDone) {
     tasks.shift();
-    steps = undefined;
+    activeTaskSteps = undefined;
   }
 }
 
 function* stepsOf(task: FileTask): Generator<void> {
-  // Free deleted files' space first, so that throttling does not increase the log's disk usage.
+  // Finish any throttled deletions of this size first, so that they do not add to the disk usage.
   if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
   if (task.kind !== 'retire' || task.spare !== undefined) yield* taskSteps(files, task);
   else deleter.deleteFile(task.file, () => runTask(files, task));
 }
 
-/** If `work` returns true or throws, sends the response and returns true. */
+/** Runs `work`. If it finishes (returns true) or throws, sends the response and returns true. */
 function runAndRespond(kind: WriterResponse['kind'], work: () => boolean): boolean {
   let failure: WriterFailure | undefined;
   try {

@@ -10,9 +10,9 @@ import { controlBytes, controlIndex } from './writer-messages.ts';
 
 export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 
-/** Accepts one write at a time, and any number of tasks, which run in order. */
+/** Accepts one write at a time. Any number of tasks (other file operations) queue in order. */
 export interface Writer {
-  /** Registers the memory of write buffer 0 or 1. */
+  /** Registers the memory behind one of the log's two write buffers. */
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void;
   /** Calls `done` once the write is durable or has failed, but never synchronously. */
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void;
@@ -38,40 +38,40 @@ export class InlineWriter implements Writer {
 
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {
     const bytes = (this.#memory[buffer] as Uint8Array).subarray(0, length);
-    attempt(() => this.#files.write(fd, bytes, position), deferCallback(done));
+    tryIo(() => this.#files.write(fd, bytes, position), deferCallback(done));
   }
 
   run(task: FileTask, done: IoCallback): void {
     if (task.kind !== 'preallocate')
-      return attempt(() => runTask(this.#files, task), deferCallback(done));
+      return tryIo(() => runTask(this.#files, task), deferCallback(done));
     // One step per event loop iteration: zero-filling 64 MiB at once would block for too long.
     this.#finishPreallocation();
     this.#preallocation = { steps: taskSteps(this.#files, task), finished: done };
-    this.#defer(() => this.#step());
+    this.#defer(() => this.#stepPreallocation());
   }
 
-  #step(): void {
-    const current = this.#preallocation;
-    if (current === undefined || this.#isClosed) return;
-    attempt(
+  #stepPreallocation(): void {
+    const preallocation = this.#preallocation;
+    if (preallocation === undefined || this.#isClosed) return;
+    tryIo(
       () => {
-        if (current.steps.next().done) this.#preallocation = undefined;
+        if (preallocation.steps.next().done) this.#preallocation = undefined;
       },
       (error) => {
         if (error !== undefined) this.#preallocation = undefined;
-        if (this.#preallocation === undefined) current.finished(error);
-        else this.#defer(() => this.#step());
+        if (this.#preallocation === undefined) preallocation.finished(error);
+        else this.#defer(() => this.#stepPreallocation());
       },
     );
   }
 
   #finishPreallocation(): void {
-    const current = this.#preallocation;
-    if (current === undefined) return;
+    const preallocation = this.#preallocation;
+    if (preallocation === undefined) return;
     this.#preallocation = undefined;
-    attempt(() => {
-      while (!current.steps.next().done);
-    }, deferCallback(current.finished));
+    tryIo(() => {
+      while (!preallocation.steps.next().done);
+    }, deferCallback(preallocation.finished));
   }
 
   async close(): Promise<void> {
@@ -85,7 +85,7 @@ const deferCallback =
   (error) =>
     queueMicrotask(() => done(error));
 
-function attempt(work: () => void, done: IoCallback): void {
+function tryIo(work: () => void, done: IoCallback): void {
   let failure: NodeJS.ErrnoException | undefined;
   try {
     work();
@@ -101,7 +101,7 @@ const threadFile = new URL(
 );
 
 /**
- * The thread sleeps in `Atomics.wait` on the `wake` counter, incremented after each request.
+ * The writer thread sleeps in `Atomics.wait` on the `wake` counter, which each request increments.
  * It sleeps only if the counter has not changed since it checked for work, so no wake-up is lost.
  * Responses use a message port, which is as fast as `Atomics.waitAsync` (16 µs vs. 15 µs per round
  * trip) and can keep the process alive while a request is outstanding.

@@ -4,9 +4,9 @@ import { envelopeBytes, envelopeTypes, pingBytes, writeEnvelope, writeU32 } from
 
 /** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
-/** A queue starts with a small slab, since a thousand groups may share one connection. */
+/** Most queues start with a small slab, since a connection may have queues for 1,000 groups. */
 export const firstSlabBytes = 4 * 1024;
-/** Buffers of this size or larger go to the socket as they are, since copying would cost more. */
+/** Buffers of at least this size go to the socket uncopied, since a copy would cost more. */
 export const zeroCopyBytesMin = 16 * 1024;
 const pooledSlabsMax = 64;
 
@@ -29,26 +29,26 @@ export class SlabPool {
 /** A contiguous run of bytes to write. */
 export interface Chunk {
   readonly bytes: Uint8Array;
-  /** How many of the bytes count toward the send queue limit. Control messages do not. */
+  /** How many of the bytes count toward the send queue limit. Control messages are not counted. */
   readonly frameBytes: number;
-  /** Set on the last chunk of a slab, which can be reused once this chunk is written. */
+  /** Set on the last chunk of a slab. The slab can be reused once this chunk is written. */
   readonly slab: Buffer | undefined;
   /** The chunk ends on a frame boundary, so another queue's data may follow it on the wire. */
   readonly endsFrame: boolean;
 }
 
-/** A FIFO of encoded messages. The open chunk is the end of the current slab, still growing. */
+/** A FIFO of encoded messages. New data extends the *open chunk* at the end of the current slab. */
 export class ChunkQueue {
   readonly #slabs: SlabPool;
   readonly #firstSlabBytes: number;
   #chunks: Chunk[] = [];
   #slab: Buffer | undefined;
   /** Offsets in the current slab: the end of its data, and the start of the open chunk. */
-  #used = 0;
+  #dataEnd = 0;
   #chunkStart = 0;
   /** `frameBytes` of the open chunk. */
   #frameBytes = 0;
-  /** The open chunk starts in the middle of a frame. */
+  /** The open chunk starts mid-frame, because the frame exceeds a slab or has zero-copy parts. */
   #startsMidFrame = false;
   #bytes = 0;
 
@@ -61,24 +61,25 @@ export class ChunkQueue {
     return this.#bytes;
   }
 
-  /** Appends a frame, the concatenation of `parts`. Large parts are not copied: do not modify. */
+  /** Appends `parts` as one frame. Large parts are not copied, so they must not be modified. */
   pushFrame(channel: number, parts: readonly Uint8Array[], bytes: number): void {
     let copiedBytes = envelopeBytes + bytes;
     if (bytes >= zeroCopyBytesMin) {
       for (const { length } of parts) if (length >= zeroCopyBytesMin) copiedBytes -= length;
     }
-    // End chunks on frame boundaries, unless a frame exceeds a slab or has zero-copy parts.
+    // If the open chunk holds the rest of a split frame, close it so `takeFrames` can stop there.
     if (this.#startsMidFrame) this.#closeChunk('keep-slab', 'frame-end');
     const slab = this.#reserve(Math.min(copiedBytes, slabBytes));
-    writeEnvelope(slab, this.#used, envelopeTypes.frame, channel, bytes);
-    this.#used += envelopeBytes;
+    writeEnvelope(slab, this.#dataEnd, envelopeTypes.frame, channel, bytes);
+    this.#dataEnd += envelopeBytes;
     this.#frameBytes += envelopeBytes;
     this.#bytes += envelopeBytes + bytes;
     for (const part of parts) {
       if (part.length >= zeroCopyBytesMin) this.#pushZeroCopy(part);
       else if (part.length > 0) this.#pushCopy(part);
     }
-    if (this.#used > this.#chunkStart) return;
+    if (this.#dataEnd > this.#chunkStart) return;
+    // The frame ended with a zero-copy part, so mark that part's chunk as the end of the frame.
     const last = this.#chunks.pop();
     if (last !== undefined) this.#chunks.push({ ...last, endsFrame: true });
   }
@@ -86,18 +87,18 @@ export class ChunkQueue {
   pushControl(type: number, channel: number, body: Uint8Array): void {
     const bytes = envelopeBytes + body.length;
     const slab = this.#reserve(bytes);
-    writeEnvelope(slab, this.#used, type, channel, body.length);
-    slab.set(body, this.#used + envelopeBytes);
-    this.#used += bytes;
+    writeEnvelope(slab, this.#dataEnd, type, channel, body.length);
+    slab.set(body, this.#dataEnd + envelopeBytes);
+    this.#dataEnd += bytes;
     this.#bytes += bytes;
   }
 
   pushPing(type: 'ping' | 'pong', number: number): void {
     const bytes = envelopeBytes + pingBytes;
     const slab = this.#reserve(bytes);
-    writeEnvelope(slab, this.#used, envelopeTypes[type], 0, pingBytes);
-    writeU32(slab, this.#used + envelopeBytes, number);
-    this.#used += bytes;
+    writeEnvelope(slab, this.#dataEnd, envelopeTypes[type], 0, pingBytes);
+    writeU32(slab, this.#dataEnd + envelopeBytes, number);
+    this.#dataEnd += bytes;
     this.#bytes += bytes;
   }
 
@@ -138,14 +139,14 @@ export class ChunkQueue {
   clear(): void {
     this.#chunks = [];
     this.#slab = undefined;
-    this.#used = this.#chunkStart = this.#frameBytes = this.#bytes = 0;
+    this.#dataEnd = this.#chunkStart = this.#frameBytes = this.#bytes = 0;
     this.#startsMidFrame = false;
   }
 
   #pushCopy(part: Uint8Array): void {
     const slab = this.#reserve(part.length, 'mid-frame');
-    slab.set(part, this.#used);
-    this.#used += part.length;
+    slab.set(part, this.#dataEnd);
+    this.#dataEnd += part.length;
     this.#frameBytes += part.length;
   }
 
@@ -157,10 +158,10 @@ export class ChunkQueue {
 
   #reserve(bytes: number, position: 'mid-frame' | 'frame-end' = 'frame-end'): Buffer {
     if (this.#slab !== undefined) {
-      if (this.#slab.length - this.#used >= bytes) return this.#slab;
+      if (this.#slab.length - this.#dataEnd >= bytes) return this.#slab;
       this.#closeChunk('retire-slab', position);
     }
-    this.#used = this.#chunkStart = 0;
+    this.#dataEnd = this.#chunkStart = 0;
     const useSmallSlab = this.#chunks.length === 0 && bytes <= this.#firstSlabBytes;
     this.#slab = this.#slabs.acquire(useSmallSlab ? this.#firstSlabBytes : slabBytes);
     return this.#slab;
@@ -172,15 +173,15 @@ export class ChunkQueue {
     if (slab === undefined) return;
     const retired = slabAction === 'retire-slab' ? slab : undefined;
     const last = this.#chunks.at(-1);
-    if (this.#used > this.#chunkStart) {
-      const bytes = slab.subarray(this.#chunkStart, this.#used);
+    if (this.#dataEnd > this.#chunkStart) {
+      const bytes = slab.subarray(this.#chunkStart, this.#dataEnd);
       const endsFrame = position === 'frame-end';
       this.#chunks.push({ bytes, frameBytes: this.#frameBytes, slab: retired, endsFrame });
     } else if (retired !== undefined && last !== undefined && last.slab === undefined) {
-      // The slab's data is all in closed chunks, so release it after the zero-copy chunk instead.
+      // The open chunk is empty, so release the slab after the last chunk, which is zero-copy.
       this.#chunks[this.#chunks.length - 1] = { ...last, slab: retired };
     }
-    this.#chunkStart = this.#used;
+    this.#chunkStart = this.#dataEnd;
     this.#frameBytes = 0;
     this.#startsMidFrame = position === 'mid-frame';
     if (retired !== undefined) this.#slab = undefined;

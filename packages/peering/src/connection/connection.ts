@@ -17,14 +17,14 @@ import {
 import type { ConnectionContext } from './context.ts';
 import type { SocketLike } from './socket-like.ts';
 
-/** Once this many bytes are queued, they are written at once instead of at the next flush. */
+/** Once this many bytes are queued, they are written immediately instead of at the next flush. */
 const flushBytes = 64 * 1024;
 /** How long a graceful close may take to send the remaining data. */
 const lingerMs = 250;
 
-/** Buffers incoming bytes until the peer's handshake is complete. */
+/** Buffers incoming bytes until the peer's hello (its handshake message) is complete. */
 export interface HelloReader<Hello> {
-  /** Returns the handshake and any bytes after it, once it is complete. Throws FrameError. */
+  /** Returns the complete handshake and any bytes after it. Throws FrameError if it is invalid. */
   push(chunk: Uint8Array): { readonly handshake: Hello; readonly rest: Uint8Array } | undefined;
 }
 
@@ -34,11 +34,11 @@ export interface ConnectionProtocol<Hello> {
   createReader(): HelloReader<Hello>;
 }
 
-/** Receives a connection's events. The owner changes once the handshake is complete. */
+/** Receives a connection's events. After the handshake, the connection passes to a new owner. */
 export interface ConnectionOwner<Hello = Handshake> {
   onHandshake(connection: Connection<Hello>, handshake: Hello): void;
   onFrame(frame: Uint8Array, channel: number): void;
-  /** The peer answered a `probe`. */
+  /** Called when the peer answers a `probe`. */
   onAlive(): void;
   /** Called once, unless the owner called `close`. `error` is absent if the peer closed cleanly. */
   onClose(connection: Connection<Hello>, reason: string, error?: Error): void;
@@ -66,8 +66,8 @@ export class Connection<Hello = Handshake> {
   readonly #liveness: LivenessMonitor;
   /** The socket's `writableLength` at the last tick. */
   #unsentBytes = 0;
-  #pingDue: number | undefined;
-  #pongDue: number | undefined;
+  #pendingPing: number | undefined;
+  #pendingPong: number | undefined;
 
   constructor(
     socket: SocketLike,
@@ -95,15 +95,15 @@ export class Connection<Hello = Handshake> {
   }
 
   /**
-   * Switches from the handshake to frames; `frameBytesMax` is the peer's limit. With `onControl`
-   * the connection carries one numbered channel per group; without it, there is only channel 0.
+   * Ends the handshake and starts framing. `peerFrameBytesMax` is the peer's frame size limit. With
+   * `onControl`, the connection carries one channel per group; without it, there is only channel 0.
    */
   startFrames(
-    frameBytesMax: number,
+    peerFrameBytesMax: number,
     onControl?: (type: ControlType, channel: number, body: Uint8Array) => void,
   ): void {
     requires(() => this.#splitter === undefined, 'peering-13 framing starts only once');
-    this.#writeLimits.frameBytesMax = Math.min(frameBytesMax, this.#limits.frameBytesMax);
+    this.#writeLimits.frameBytesMax = Math.min(peerFrameBytesMax, this.#limits.frameBytesMax);
     const { counters } = this.#context;
     this.#splitter = new FrameSplitter(this.#limits.frameBytesMax, {
       frame: (frame, channel) => {
@@ -127,7 +127,7 @@ export class Connection<Hello = Handshake> {
     if (!this.#closed) this.#socket.write(bytes);
   }
 
-  /** Creates a channel's send queue. `onDrain` reports free space after a rejected `send`. */
+  /** Creates a channel's send queue. After a rejected `send`, `onDrain` signals free space. */
   createQueue(channel: number, onDrain: () => void): SendQueue {
     return this.#scheduler.createQueue(channel, onDrain);
   }
@@ -156,7 +156,7 @@ export class Connection<Hello = Handshake> {
     this.#socket.resume();
   }
 
-  /** Pings the peer. Calls `onAlive` if it answers in time, and closes the connection if not. */
+  /** Pings the peer. Calls `onAlive` if the peer answers in time, or else closes the connection. */
   probe(timeoutMs: number): void {
     this.#sendPing(this.#liveness.startProbe(this.#context.time.nowMs, timeoutMs));
   }
@@ -175,7 +175,7 @@ export class Connection<Hello = Handshake> {
     if (this.#paused) {
       // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
       if (this.#liveness.isPingDue(nowMs))
-        this.#sendPong(this.#pongDue ?? this.#liveness.recordKeepalive(nowMs));
+        this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
       return;
     }
     const status = this.#liveness.check(nowMs);
@@ -191,10 +191,10 @@ export class Connection<Hello = Handshake> {
     this.#socket.destroy();
   }
 
-  /** Sends `finalHandshake` (a refusal) and queued data, then closes. The owner is not notified. */
-  closeGracefully(finalHandshake?: Uint8Array): void {
+  /** Sends any `refusalHandshake` and the queued data, then closes. The owner is not notified. */
+  closeGracefully(refusalHandshake?: Uint8Array): void {
     if (this.#closed) return;
-    if (finalHandshake !== undefined) this.sendHandshake(finalHandshake);
+    if (refusalHandshake !== undefined) this.sendHandshake(refusalHandshake);
     this.#closed = true;
     this.#splitter?.stop();
     for (;;) {
@@ -205,7 +205,7 @@ export class Connection<Hello = Handshake> {
       this.#writeChunks(batch, () => {});
     }
     this.#scheduler.close();
-    // Keep reading and discarding: closing with unread data would reset the connection.
+    // Keep reading and discard the data: closing with unread data would reset the connection.
     this.#socket.resume();
     this.#socket.end();
     this.#context.sockets.linger(this.#socket, this.#context.time.nowMs + lingerMs);
@@ -226,8 +226,8 @@ export class Connection<Hello = Handshake> {
 
   /** Counts and logs a protocol violation, then closes the connection. */
   reportViolation(error: FrameError): void {
-    const fallback = this.#splitter === undefined ? 'handshake' : 'refused';
-    const reason = error instanceof WireViolation ? error.reason : fallback;
+    const defaultReason = this.#splitter === undefined ? 'handshake' : 'refused';
+    const reason = error instanceof WireViolation ? error.reason : defaultReason;
     this.#context.counters.increment(`invalid.${reason}`);
     this.#context.log.rateLimited(
       'warn',
@@ -256,7 +256,7 @@ export class Connection<Hello = Handshake> {
       this.reportViolation(error);
       return;
     }
-    // A local bug, but the splitter has lost its position in the stream, so we cannot continue.
+    // This is a local bug, but we must close: the splitter has lost its position in the stream.
     this.#abort(`frame handler threw ${String(error)}`, new Error(String(error)));
     throw error;
   }
@@ -268,13 +268,13 @@ export class Connection<Hello = Handshake> {
   }
 
   #sendPing(number: number | undefined): void {
-    this.#pingDue = number ?? this.#pingDue;
+    this.#pendingPing = number ?? this.#pendingPing;
     this.#scheduleFlush();
   }
 
   #sendPong(number: number): void {
     // Only the latest ping is answered, so a flood of pings uses no memory.
-    this.#pongDue = number;
+    this.#pendingPong = number;
     this.#scheduleFlush();
   }
 
@@ -307,14 +307,14 @@ export class Connection<Hello = Handshake> {
     this.#context.counters.bytesOut += batch.bytes;
     this.#context.counters.writes += 1;
     this.#writeChunks(batch, this.#onWritten);
-    // The kernel accepted the whole batch synchronously.
+    // An empty socket buffer means that the kernel accepted the whole batch synchronously.
     if (this.#socket.writableLength === 0) this.#completeWrite();
     if (this.#writing === undefined && this.#scheduler.hasPending) this.#scheduleFlush();
   }
 
   #nextBatch(): WriteBatch | undefined {
-    const batch = this.#scheduler.startWrite(this.#pongDue, this.#pingDue);
-    this.#pongDue = this.#pingDue = undefined;
+    const batch = this.#scheduler.startWrite(this.#pendingPong, this.#pendingPing);
+    this.#pendingPong = this.#pendingPing = undefined;
     return batch;
   }
 

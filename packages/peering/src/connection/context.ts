@@ -9,7 +9,6 @@ import type { LivenessSettings } from './liveness.ts';
 import type { PeeringSettings } from '../options.ts';
 import type { SocketLike } from './socket-like.ts';
 
-/** The services that every connection needs. */
 export interface ConnectionContext {
   readonly settings: LivenessSettings;
   readonly time: PauseTolerantClock;
@@ -38,8 +37,8 @@ export function createConnectionContext<Settings extends LivenessSettings>(
 }
 
 /**
- * A context for client connections. Both ends already batch their messages, so it flushes earlier,
- * with `process.nextTick`. Results then do not wait until replication traffic has been handled.
+ * Creates a context for client connections, which flushes sooner, in `process.nextTick`, so that
+ * results do not wait for replication traffic to be handled. Both ends already batch messages.
  */
 export function createClientConnectionContext<Settings extends LivenessSettings>(
   settings: Settings,
@@ -61,7 +60,7 @@ export interface TransportContext extends ConnectionContext {
   readonly random: Random;
   /** Identifies this run of the transport: 16 hex digits, chosen when it is opened. */
   readonly processId: () => string;
-  /** Returns the number, from 1 up, for the next pair of connections that this process dials. */
+  /** Numbers the next link (a pair of connections to a peer) that this process dials, from 1. */
   nextLinkNumber(): number;
 }
 
@@ -86,12 +85,13 @@ export class OpenSockets {
   }
 
   /** Destroys the socket at `untilMs` if it has not closed by then. */
-  linger(socket: SocketLike, untilMs: number): void {
-    if (this.#open.has(socket)) this.#closeDeadlines.set(socket, untilMs);
+  linger(socket: SocketLike, deadlineMs: number): void {
+    if (this.#open.has(socket)) this.#closeDeadlines.set(socket, deadlineMs);
   }
 
   tick(nowMs: number): void {
-    for (const [socket, untilMs] of this.#closeDeadlines) if (nowMs >= untilMs) socket.destroy();
+    for (const [socket, deadlineMs] of this.#closeDeadlines)
+      if (nowMs >= deadlineMs) socket.destroy();
   }
 
   waitUntilEmpty(): Promise<void> {

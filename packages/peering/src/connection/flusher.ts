@@ -14,7 +14,7 @@ export class Flusher {
   #pending: Flushable[] = [];
   #earlyFlushes = 0;
 
-  /** `deferEarly`, such as `process.nextTick`, flushes without waiting for the iteration to end. */
+  /** `deferEarly`, such as `process.nextTick`, schedules a flush before the iteration ends. */
   constructor(clock: Clock, deferEarly?: Clock['defer']) {
     this.#clock = clock;
     this.#deferEarly = deferEarly;

@@ -1,8 +1,8 @@
-/** Delimits the messages in a byte stream by prefixing each with a header, its envelope. */
+/** Delimits the messages in a byte stream by prefixing each with a header, called the envelope. */
 import { FrameError } from '@rsl/core';
 import { invariant, requires } from '@rsl/contracts';
 
-/** Why input was rejected; each has a counter, `invalid.<reason>`. `early` means out of order. */
+/** Counted as `invalid.<reason>`. `early` means that a message arrived before it was allowed. */
 export type ViolationReason = 'length' | 'type' | 'channel' | 'early' | 'join';
 
 export class WireViolation extends FrameError {
@@ -15,7 +15,6 @@ export class WireViolation extends FrameError {
 
 /** The header: length u32, type u8, channel u24, all little-endian. `length` bytes follow. */
 export const envelopeBytes = 8;
-/** The values of the type byte. */
 export const envelopeTypes = {
   frame: 1,
   ping: 2,
@@ -26,7 +25,7 @@ export const envelopeTypes = {
   opened: 7,
   leave: 8,
 } as const;
-/** Messages that open and close a channel: one group's numbered stream within a connection. */
+/** Messages that open and close a channel, which is one group's stream within a connection. */
 export type ControlType = 'join' | 'joined' | 'refused' | 'opened' | 'leave';
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
@@ -44,7 +43,7 @@ const controlFormats = new Map<number, readonly [ControlType, number, number]>([
 /** The body of a ping or pong is a u32 sequence number. */
 export const pingBytes = 4;
 
-/** Writes byte by byte, which is four times faster than Buffer's methods. */
+/** Writes an envelope byte by byte, which is four times faster than using Buffer's methods. */
 export function writeEnvelope(
   target: Uint8Array,
   offset: number,
@@ -84,18 +83,18 @@ export interface SplitterEvents {
   frame(bytes: Uint8Array, channel: number): void;
   ping(number: number): void;
   pong(number: number): void;
-  /** Omitted on client connections, which use only channel 0. `body` is valid during the call. */
+  /** Client connections use only channel 0 and omit this. `body` is valid only during the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
 }
 
 const assemblyBytesMin = 64 * 1024;
-/** Assembly buffers up to this size, enough for a snapshot chunk or a batch, are reused. */
+/** Assembly buffers up to this size are reused. The size fits a snapshot chunk or a batch. */
 const reusedBufferBytesMax = 1280 * 1024;
 
 /**
- * Splits a byte stream into frames. A frame within one chunk is delivered without copying. A frame
- * that spans chunks is assembled in a buffer that grows with the bytes received, not the declared
- * length, so a header alone cannot force a large allocation.
+ * Splits a byte stream into frames. A frame that lies within one chunk of input is not copied. A
+ * frame that spans chunks is assembled in a buffer that grows as bytes arrive, regardless of the
+ * declared length, so a header alone cannot force a large allocation.
  */
 export class FrameSplitter {
   readonly #frameBytesMax: number;
@@ -109,7 +108,7 @@ export class FrameSplitter {
     this.#events = events;
   }
 
-  /** Throws WireViolation, after which the splitter must not be used. */
+  /** Throws WireViolation on invalid input, after which the splitter must not be used. */
   push(chunk: Uint8Array): void {
     let offset = this.#assembledBytes === 0 ? 0 : this.#continueFrame(chunk);
     while (!this.#stopped && chunk.length - offset >= envelopeBytes) {

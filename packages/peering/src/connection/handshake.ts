@@ -14,14 +14,14 @@ export interface Handshake {
   /** The supported protocol versions. In a welcome, both fields hold the chosen version. */
   readonly versionMin: number;
   readonly versionMax: number;
-  /** Two processes share a link of two connections. This one is for votes or for bulk data. */
+  /** A *link* between two processes has two connections (lanes): for votes and for bulk data. */
   readonly lane: Lane;
   /** The receiver must refuse an unknown flag in bits 16 to 31, and may ignore bits 0 to 15. */
   readonly flags: number;
   readonly frameBytesMax: number;
   /** The link's number, assigned by the dialer. It is the same on both connections. */
   readonly link: number;
-  /** The refusal code, or 0. */
+  /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
   /** Identifies the current run of the sender's transport: 16 hex digits. */
   readonly processId: string;
@@ -32,7 +32,7 @@ export type HandshakeKind = 'hello' | 'welcome' | 'refusal';
 export const protocolVersion = 1;
 export const flagsMustUnderstand = 0xffff_0000;
 
-/** The reasons for refusing a hello or a join (a group's request to use a link), with codes. */
+/** The reasons for refusing a hello or a join (a group's request to use a link). */
 export const refusalReasons = {
   version: { code: 1, description: 'no protocol version in common' },
   'no-such-group': { code: 2, description: 'this process does not serve that group' },
@@ -85,7 +85,7 @@ export function encodeHandshake(handshake: Handshake): Buffer {
   return bytes;
 }
 
-/** Throws FrameError. Extra fields added by a later version are ignored. */
+/** Throws FrameError if `bytes` is malformed. Ignores extra fields added by a later version. */
 export function decodeHandshake(bytes: Buffer): Handshake {
   const length = checkPrefix(bytes);
   checkField(length === bytes.length, 'length');
@@ -119,10 +119,10 @@ export class HandshakeReader {
       this.#bytes,
       chunk.subarray(0, handshakeBytesMax - previousLength),
     ]);
-    // Reject a foreign protocol at the first byte that differs.
-    const count = Math.min(4, this.#bytes.length);
-    const expected = Buffer.from([0x52, 0x53, 0x4c, 0x54]);
-    checkField(this.#bytes.compare(expected, 0, count, 0, count) === 0, 'magic');
+    // Compare the magic as it arrives, to reject another protocol at the first byte that differs.
+    const magicLength = Math.min(4, this.#bytes.length);
+    const magicBytes = Buffer.from([0x52, 0x53, 0x4c, 0x54]);
+    checkField(this.#bytes.compare(magicBytes, 0, magicLength, 0, magicLength) === 0, 'magic');
     if (this.#bytes.length < prefixBytes) return undefined;
     const length = checkPrefix(this.#bytes);
     if (this.#bytes.length < length) return undefined;

@@ -23,7 +23,7 @@ export class LivenessMonitor {
     this.#lastActivityMs = nowMs;
   }
 
-  /** Returns `ping` if one is due, or the reason to consider the peer dead. */
+  /** Returns `dead` with a reason if the peer timed out, else `ping` if one is due, or `alive`. */
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     if (this.#probe !== undefined && nowMs >= this.#probe.deadlineMs) {
@@ -40,7 +40,7 @@ export class LivenessMonitor {
     );
   }
 
-  /** Notes that we send a pong without being pinged. Returns its number: 0, which no ping uses. */
+  /** Records an unsolicited pong. Returns the number to send in it: 0, which no ping uses. */
   recordKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;
@@ -65,7 +65,7 @@ export class LivenessMonitor {
     this.#probe = undefined;
   }
 
-  /** Returns true if this pong answers the pending probe. */
+  /** Handles a pong with this `number`. Returns true if the pong answers the pending probe. */
   completeProbe(number: number): boolean {
     if (this.#probe?.number !== number) return false;
     this.#probe = undefined;

@@ -1,4 +1,4 @@
-/** Holds inbound connections until their first message, the hello, arrives; then hands them on. */
+/** Holds each inbound connection until its first message (hello), then passes it to a handler. */
 import { FrameError } from '@rsl/core';
 import { Connection, type ConnectionOwner } from './connection.ts';
 import type { ListenerContext } from './context.ts';

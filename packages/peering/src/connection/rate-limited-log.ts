@@ -22,7 +22,7 @@ export class RateLimitedLog {
     return true;
   }
 
-  /** `key` identifies the peer and the kind of failure. */
+  /** Logs `message` unless `key` (the peer and the kind of failure) was logged recently. */
   rateLimited(level: 'info' | 'warn', key: string, fields: object, message: string): void {
     if (this.shouldSuppress(key)) return;
     const previous = this.#recent.get(key);
@@ -39,6 +39,7 @@ export class RateLimitedLog {
     for (const [key, { untilMs }] of this.#recent) if (nowMs >= untilMs) this.#recent.delete(key);
   }
 
+  /** `info` and `debug` bypass the rate limit. */
   info(fields: object, message: string): void {
     this.#logger.info(fields, message);
   }

@@ -6,7 +6,7 @@ import type { ConnectionContext, TransportContext } from './context.ts';
 
 /** Takes over inbound connections once their first message, the hello, has arrived. */
 export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
-  /** Returns why to refuse a new connection, if at all, given how many are still in handshake. */
+  /** Returns a reason to refuse a new connection, if any. `pendingCount` counts open handshakes. */
   refusalReason(pendingCount: number): string | undefined;
   onHandshake(connection: Connection<Hello>, hello: Hello): void;
 }
@@ -22,7 +22,7 @@ export interface PeerListener {
 
 /** Opens the connections between two processes. */
 export interface TransportBackend {
-  /** The key in a member's `addresses`: `tcp` or `rdma`. */
+  /** The key under which a member's `addresses` lists this network: `tcp` or `rdma`. */
   readonly name: string;
   /** Counters specific to this backend. */
   counters?(): Readonly<Record<string, number>>;

@@ -1,4 +1,4 @@
-/** Send queues, one per channel (one group's traffic), merged into one connection's writes. */
+/** Gives each channel (one group's traffic) a send queue, and merges the queues into writes. */
 import { invariant, requires } from '@rsl/contracts';
 import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
@@ -6,7 +6,7 @@ import { firstSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-q
 
 /** A soft limit on one write, so that blocked senders resume before the whole backlog is sent. */
 export const writeBytesMax = 1024 * 1024;
-/** The quantum: a channel's share per round-robin round. A larger frame is still sent whole. */
+/** How much a channel may send per round-robin turn. A larger frame is still sent whole. */
 export const channelQuantumBytes = 64 * 1024;
 
 export interface WriteBatch {
@@ -17,7 +17,7 @@ export interface WriteBatch {
 export interface WriteLimits {
   /** The largest frame that both sides accept. */
   frameBytesMax: number;
-  /** Applies to each channel separately. */
+  /** The limit for each channel's queue, not for the connection as a whole. */
   readonly sendQueueBytesMax: number;
 }
 
@@ -31,7 +31,7 @@ export class SendQueue {
   #waitingBytes = 0;
   /** Frame bytes moved into the current or next write. */
   #writingBytes = 0;
-  /** `onDrain` is called once this many bytes fit. 0 if no send was rejected. */
+  /** The space that rejected sends need before `onDrain` is called. 0 if no send was rejected. */
   #neededBytes = 0;
 
   constructor(channel: number, scheduler: WriteScheduler, slabs: SlabPool, onDrain: () => void) {
@@ -45,7 +45,7 @@ export class SendQueue {
     return this.#waitingBytes + this.#writingBytes;
   }
 
-  /** Whether the queue is empty. Frames already moved into a write do not count. */
+  /** True if nothing is waiting in the queue. Frames already moved into a write do not count. */
   get isEmpty(): boolean {
     return this.#chunks.bytes === 0;
   }
@@ -94,7 +94,7 @@ export class SendQueue {
     this.#waitingBytes = this.#neededBytes = 0;
   }
 
-  /** Moves one quantum of whole frames into the next write. */
+  /** Moves about `channelQuantumBytes` of whole frames into the next write. */
   moveTo(nextWrite: ChunkQueue): void {
     const chunks = this.#chunks.takeFrames(channelQuantumBytes);
     let movedBytes = 0;
@@ -119,7 +119,7 @@ export class SendQueue {
   /** Calls `onDrain` if it is due. Returns false if a sender must keep waiting. */
   tryEmitDrain(): boolean {
     if (this.#neededBytes === 0) return true;
-    // Wait until the rejected frame fits and, to keep drains rare, the queue is half empty.
+    // Wait until the rejected frame fits. Also wait for a half-empty queue, to keep drains rare.
     const { sendQueueBytesMax } = this.#scheduler.limits;
     const { queuedBytes } = this;
     if (queuedBytes * 2 > sendQueueBytesMax) return false;
@@ -132,8 +132,8 @@ export class SendQueue {
 
 /**
  * While the kernel keeps up, frames go straight into the next write. Under backpressure they wait
- * in their channel's queue, and the queues are served round-robin. A frame therefore waits for the
- * write in progress and one quantum per other channel, however large those channels' backlogs are.
+ * in their channel's queue, and the queues are served round-robin. The first frame in a queue thus
+ * waits only for the current write and one turn per other channel, regardless of their backlogs.
  */
 export class WriteScheduler {
   readonly limits: WriteLimits;
@@ -143,7 +143,7 @@ export class WriteScheduler {
   readonly nextWrite: ChunkQueue;
   readonly #slabs: SlabPool;
   /** Control messages queued while a write is in progress. They go ahead of the queued frames. */
-  readonly #control: ChunkQueue;
+  readonly #controlQueue: ChunkQueue;
   /** Queues that hold data, in round-robin order. */
   readonly #waiting = new Set<SendQueue>();
   /** Queues with frames in the current or next write. */
@@ -164,7 +164,7 @@ export class WriteScheduler {
     this.scheduleFlush = scheduleFlush;
     this.#slabs = slabs;
     this.nextWrite = new ChunkQueue(slabs);
-    this.#control = new ChunkQueue(slabs, firstSlabBytes);
+    this.#controlQueue = new ChunkQueue(slabs, firstSlabBytes);
   }
 
   createQueue(channel: number, onDrain: () => void): SendQueue {
@@ -172,17 +172,17 @@ export class WriteScheduler {
   }
 
   get hasPending(): boolean {
-    return this.nextWrite.bytes > 0 || this.#control.bytes > 0 || this.#waiting.size > 0;
+    return this.nextWrite.bytes > 0 || this.#controlQueue.bytes > 0 || this.#waiting.size > 0;
   }
 
   get controlBytes(): number {
-    return this.#control.bytes;
+    return this.#controlQueue.bytes;
   }
 
-  /** Sends a control message. It overtakes queued frames, so its channel must not have any. */
+  /** Sends a control message ahead of queued frames. `channel` must have no frames queued. */
   sendControl(type: ControlType, channel: number, body: Uint8Array): void {
     if (this.isClosed) return;
-    const queue = this.isWriting ? this.#control : this.nextWrite;
+    const queue = this.isWriting ? this.#controlQueue : this.nextWrite;
     queue.pushControl(envelopeTypes[type], channel, body);
     this.scheduleFlush();
   }
@@ -200,13 +200,13 @@ export class WriteScheduler {
     this.scheduleFlush();
   }
 
-  /** Returns the next batch, if any. The caller must then call `completeWrite`. */
+  /** Returns the next batch, if any. Once it is written, the caller must call `completeWrite`. */
   startWrite(pong: number | undefined, ping: number | undefined): WriteBatch | undefined {
     requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
     const { nextWrite } = this;
     if (pong !== undefined) nextWrite.pushPing('pong', pong);
     if (ping !== undefined) nextWrite.pushPing('ping', ping);
-    if (this.#control.bytes > 0) nextWrite.pushChunks(this.#control.takeAll());
+    if (this.#controlQueue.bytes > 0) nextWrite.pushChunks(this.#controlQueue.takeAll());
     // Deleting and re-adding a queue moves it to the end of the set.
     for (const queue of this.#waiting) {
       if (nextWrite.bytes >= writeBytesMax) break;
@@ -246,6 +246,6 @@ export class WriteScheduler {
     this.#waiting.clear();
     this.#needDrain.clear();
     this.nextWrite.clear();
-    this.#control.clear();
+    this.#controlQueue.clear();
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Validates the messages that open a connection (hello, answered by welcome) and that attach a
- * group to the connection (join). Counts and logs refusals.
+ * Validates the `hello` and `welcome` messages, which open a connection, and the `join` message,
+ * which attaches a replica group to an open connection. Counts and logs refusals.
  */
 import { type Limits, PeerRefusedError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
@@ -66,7 +66,7 @@ export function checkJoin(join: JoinIdentity, local: LocalIdentity): RefusalReas
   return join.id === local.id ? 'own-id' : undefined;
 }
 
-/** These occur normally when both sides dial or join at once, so they are logged at debug level. */
+/** Refusals that are normal when both sides dial or join at once. They are logged as debug. */
 const benignReasons: ReadonlySet<string> = new Set<RefusalReason>(['connected', 'busy']);
 
 /** Sends a refusal and closes the connection. */
@@ -106,7 +106,7 @@ export function reportJoinRefused(
   else context.log.rateLimited('warn', key, fields, error.message);
 }
 
-/** Counts and logs a refusal or invalid reply from the peer: to `join`, or else to our hello. */
+/** Counts and logs a peer's refusal or invalid reply. Omit `join` if it answered our hello. */
 export function reportRefusedByPeer(
   remote: string,
   reason: string,

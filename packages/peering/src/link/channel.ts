@@ -1,6 +1,6 @@
 /**
- * A channel carries one group's frames over a link: two connections (the votes and bulk lanes) to
- * another process. It opens with `join`, `joined` and `opened` messages, and closes with `leave`.
+ * A channel carries one group's frames over a link, which is a pair of connections ("lanes") to a
+ * process. The messages `join`, `joined` and `opened` open a channel, and `leave` closes it.
  */
 import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
@@ -11,8 +11,9 @@ import type { SendQueue } from '../connection/write-scheduler.ts';
 
 /** The part of a link that channels and their owners use. */
 export interface ChannelLink {
+  /** The lane for latency-sensitive messages, such as votes, and for control messages. */
   readonly votes: Connection;
-  /** Valid only once the link is up. */
+  /** The lane for large transfers. Valid only once the link is up. */
   readonly bulkLane: Connection;
   readonly isUp: boolean;
   /** Requests a channel to replica `targetId`. Returns undefined if the link has closed. */
@@ -20,10 +21,10 @@ export interface ChannelLink {
   /** Accepts a join. The channel comes up when the peer confirms it. */
   accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel;
   refuse(join: IncomingJoin, reason: RefusalReason): void;
-  /** Postpones the decision. `owner` is notified if the join is withdrawn in the meantime. */
+  /** Postpones the answer to a join. `owner` is notified if the join is withdrawn meanwhile. */
   defer(join: IncomingJoin, owner: ChannelOwner): void;
   removeChannel(channel: Channel): void;
-  /** Checks that the peer is alive: either `onAlive` is called or the link closes. */
+  /** Checks that the peer is alive. If so, calls `owner.onAlive`; if not, the link closes. */
   probe(owner: ProbeOwner): void;
   cancelProbe(owner: ProbeOwner): void;
 }
@@ -93,7 +94,6 @@ export class Channel {
     if (this.isOutbound) this.link.votes.sendControl('opened', this.number, new Uint8Array(0));
   }
 
-  /** Remains true after the channel closes. */
   get wasUp(): boolean {
     return this.#upSinceMs !== undefined;
   }
@@ -110,7 +110,7 @@ export class Channel {
     return this.#votes.queuedBytes + this.#bulk.queuedBytes;
   }
 
-  /** Sends `leave` after the queued votes, and drops queued bulk data. No event is emitted. */
+  /** Queues `leave` on the votes lane and drops queued bulk data. The owner is not notified. */
   leave(): void {
     if (this.#phase === 'closed') return;
     // `leave` must not overtake earlier messages of this channel, so it goes in the same queue.

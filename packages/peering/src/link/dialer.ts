@@ -1,4 +1,4 @@
-/** Dials one address for all groups that use it, to get a link: a pair of connections to it. */
+/** Establishes a link (a pair of connections) to one address, for all groups that use it. */
 import { invariant } from '@rsl/contracts';
 import type { HostPort } from '../address.ts';
 import { Backoff } from '../backoff.ts';
@@ -12,7 +12,7 @@ import {
 import { createHandshake, type LinkDeps, reportRefusedByPeer, checkWelcome } from './admission.ts';
 import type { Link } from './link.ts';
 
-/** The first connection of a new link, until the peer answers our hello with a welcome. */
+/** An attempt to open a link. It ends when the peer answers the hello on the first connection. */
 interface Attempt {
   readonly number: number;
   readonly connection: Connection;
@@ -26,7 +26,7 @@ export interface DialerSubscriber {
 
 export interface DialerOwner {
   readonly linkDeps: LinkDeps;
-  /** The peer accepted our hello. Returns the link to use for this address. */
+  /** Called when the peer accepts our hello. Returns the link to use for this address. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;
   linkTo(processId: string): Link | undefined;
 }
@@ -96,7 +96,7 @@ export class Dialer implements ConnectionOwner {
     this.#attempt = undefined;
   }
 
-  // ConnectionOwner, for the current attempt.
+  // The ConnectionOwner callbacks, which receive the events of the current attempt's connection.
 
   onHandshake(connection: Connection, reply: Handshake): void {
     const attempt = this.#attempt;
@@ -127,11 +127,11 @@ export class Dialer implements ConnectionOwner {
     const { context } = this.#owner.linkDeps;
     if (this.#waiting.size === 0 || this.#attempt !== undefined || this.#link !== undefined) return;
     if (this.#nowMs < this.#nextDialMs) return;
-    const number = context.nextLinkNumber();
+    const linkNumber = context.nextLinkNumber();
     const deadlineMs = this.#nowMs + context.settings.handshakeTimeoutMs;
-    const connection = dialLane(this.address, 'votes', number, this.#owner.linkDeps, this);
+    const connection = dialLane(this.address, 'votes', linkNumber, this.#owner.linkDeps, this);
     invariant(() => this.#attempt === undefined, 'peering-12 a dialer makes one attempt at a time');
-    this.#attempt = { number, connection, deadlineMs };
+    this.#attempt = { number: linkNumber, connection, deadlineMs };
     context.counters.increment('dials');
   }
 
@@ -144,7 +144,7 @@ export class Dialer implements ConnectionOwner {
       this.#failAttempt(`refused: ${reasonName}`);
       return;
     }
-    // That process dialed us, or we reached it at another address. Reuse the existing link.
+    // A link to this process exists: it dialed us, or we dialed another of its addresses. Reuse it.
     this.close();
     this.#setLink(link);
   }

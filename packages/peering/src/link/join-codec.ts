@@ -1,11 +1,11 @@
-/** Encodes the messages that attach a group to a connection: `join`, and `joined` or `refused`. */
+/** Encodes `join`, which attaches a group to a connection, and the replies `joined`/`refused`. */
 import type { LocalIdentity, PeerIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import { groupBytesMax, joinIdentityBytes, WireViolation } from '../connection/framing.ts';
 
 /** The sender's identity in a `join` or `joined`. */
 export interface JoinIdentity extends PeerIdentity {
-  /** Chosen at random each time the replica starts. */
+  /** Identifies one run of the replica. It is chosen at random each time the replica starts. */
   readonly instance: number;
   /** The intended recipient. In a `join`, 0 means any replica. */
   readonly targetId: ReplicaId;
@@ -22,14 +22,14 @@ export function isStoreId(text: string): boolean {
   return storePattern.test(text);
 }
 
-/** A `join` is the identity followed by the group name. */
+/** A `join` consists of a `JoinIdentity` followed by the group name. */
 export function encodeJoin(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   const group = Buffer.from(local.group);
   requires(() => 0 < group.length && group.length <= groupBytesMax, 'peering-16 a group name fits');
   return Buffer.concat([encodeJoined(local, targetId), group]);
 }
 
-/** A `joined` is the identity alone. */
+/** A `joined` consists of a `JoinIdentity` only. */
 export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   requires(() => isStoreId(local.store), 'peering-17 a store ID has 16 hex digits');
   const bytes = Buffer.alloc(joinIdentityBytes);
@@ -40,7 +40,7 @@ export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Ar
   return bytes;
 }
 
-/** Throws WireViolation. FrameSplitter has already checked the length of `body`. */
+/** Throws WireViolation if `body` is malformed. FrameSplitter has already checked its length. */
 export function decodeJoin(body: Uint8Array): JoinRequest {
   const identity = decodeJoined(body);
   try {
@@ -50,7 +50,7 @@ export function decodeJoin(body: Uint8Array): JoinRequest {
   }
 }
 
-/** Throws WireViolation. */
+/** Throws WireViolation if `body` is malformed. */
 export function decodeJoined(body: Uint8Array): JoinIdentity {
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
   const instance = bytes.readDoubleLE(12);
@@ -63,7 +63,7 @@ export function decodeJoined(body: Uint8Array): JoinIdentity {
   };
 }
 
-/** A `refused` is the reason code, u16 little-endian. */
+/** A `refused` consists of the reason code, as a little-endian u16. */
 export function encodeRefused(code: number): Uint8Array {
   return Uint8Array.of(code, code >>> 8);
 }

@@ -15,7 +15,7 @@ export interface Tickable {
   tick(): 'idle' | 'active';
 }
 
-/** A link, or one group's channel on it, that stays up this long resets the reconnect backoff. */
+/** The reconnect backoff is reset if a link, or a group's channel on it, stays up for this long. */
 export const stableAfterMs = 1_000;
 
 export class LinkManager implements RemoteProcessOwner, DialerOwner {
@@ -39,12 +39,12 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     return dialer;
   }
 
-  /** Takes over an inbound connection whose hello has been validated. */
+  /** Takes over an inbound connection whose first handshake message (`hello`) is valid. */
   onHello(connection: Connection, hello: Handshake): void {
-    this.#processOf(hello.processId).onHello(connection, hello);
+    this.#getOrAddProcess(hello.processId).onHello(connection, hello);
   }
 
-  /** Ticks `target` until it reports that it is idle. */
+  /** Calls `target.tick()` on every tick, until it returns 'idle'. */
   scheduleTicks(target: Tickable): void {
     this.#ticking.add(target);
   }
@@ -69,10 +69,10 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     this.#processes.clear();
   }
 
-  // DialerOwner and RemoteProcessOwner.
+  // The following methods implement `DialerOwner` and `RemoteProcessOwner`.
 
-  onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
-    return this.#processOf(welcome.processId).onWelcome(votes, welcome, address);
+  onWelcome(voteLane: Connection, welcome: Handshake, address: HostPort): Link {
+    return this.#getOrAddProcess(welcome.processId).onWelcome(voteLane, welcome, address);
   }
 
   linkTo(processId: string): Link | undefined {
@@ -89,7 +89,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     for (const dialer of this.#dialers.values()) dialer.onLinkClosed(link, outcome);
   }
 
-  #processOf(processId: string): RemoteProcess {
+  #getOrAddProcess(processId: string): RemoteProcess {
     const existing = this.#processes.get(processId);
     if (existing !== undefined) return existing;
     const remote = new RemoteProcess(processId, this);

@@ -55,7 +55,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   #closed = false;
   readonly #channels = new Map<number, Channel>();
   readonly #pendingJoins = new Map<number, IncomingJoin>();
-  /** The peer's pending and accepted joins, by group. Only one replica per group may join. */
+  /** The peer's pending and accepted joins, by group. A link carries one replica of each group. */
   readonly #inboundByGroup = new Map<string, IncomingJoin | Channel>();
   #nextChannelNumber: number;
   #highestInboundChannel = 0;
@@ -117,7 +117,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.#owner.onLinkUp(this);
   }
 
-  // ChannelLink.
+  // Implementation of ChannelLink.
 
   join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined {
     if (!this.isUp) return undefined;
@@ -169,7 +169,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (this.#probeOwners.size === 0) this.votes.cancelProbe();
   }
 
-  // ConnectionOwner.
+  // Callbacks for ConnectionOwner.
 
   onHandshake(bulk: Connection, reply: Handshake): void {
     if (this.#closed || bulk !== this.#bulk) return;
@@ -222,7 +222,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (isIdle && nowMs - this.#idleSinceMs >= handshakeTimeoutMs) this.abort('idle timeout');
   }
 
-  /** Closes both lanes and discards queued data. Notifies the link's owner, then each channel's. */
+  /** Closes both lanes and discards queued data. Notifies the link owner, then channel owners. */
   abort(reason: string): void {
     if (this.#closed) return;
     this.#closed = true;

@@ -1,6 +1,6 @@
 /**
- * Validates the hello (first message) of each inbound connection, and passes the connection on.
- * Senders that stay silent hold at most `handshakesMax` connections, each for `handshakeTimeoutMs`.
+ * Validates each inbound connection's hello (first message) and hands it to the `LinkManager`. At
+ * most `handshakesMax` connections may await their hello, each for up to `handshakeTimeoutMs`.
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';

@@ -9,7 +9,7 @@ import { Link, type LinkOwner } from './link.ts';
 import type { TransportContext } from '../connection/context.ts';
 import { dialLane } from './dialer.ts';
 
-/** An inbound hello on hold until we know whether the existing link is alive. */
+/** An inbound hello that is not answered until we know whether the existing link is alive. */
 interface HeldHello {
   readonly connection: Connection;
   readonly hello: Handshake;
@@ -26,16 +26,16 @@ export interface RemoteProcessOwner {
 /**
  * The link carries frames in both directions for all groups that the two processes share.
  *
- * 1. Each side dials every address that a group needs and that has no known link, with backoff.
- * 2. A link's connections are called lanes. The dialer opens the votes lane with a hello and, once
- *    the reply is a welcome, opens the bulk lane. Conflicts are resolved on the votes lane alone.
- * 3. A hello is welcomed if there is no link to its process. A dialer learns the remote process ID
- *    only from the reply, so two processes that dial simultaneously may welcome each other. The
- *    link dialed by the higher process ID then wins, and both sides drop the other.
+ * 1. Each side dials, with backoff, every address that a group needs and that has no known link.
+ * 2. A link's two connections are its `votes` and `bulk` lanes. The dialer sends a hello on the
+ *    votes lane, and opens the bulk lane if the reply is a welcome. Only votes lanes can conflict.
+ * 3. A hello is welcomed if there is no link to its sender. A dialer learns the remote process ID
+ *    only from the reply, so two processes that dial simultaneously may welcome each other. Both
+ *    sides then keep the link that the process with the higher ID dialed, and drop the other link.
  * 4. A hello that arrives while a link exists means that the peer dialed a second address of ours,
  *    or lost the link without our noticing. We hold the hello and probe the link. If the link
- *    responds, we refuse with `connected`, which lets the peer map the address to that link. If it
- *    closes or stays silent for `probeTimeoutMs`, we welcome the hello.
+ *    responds, we refuse the hello with `connected`, and the peer maps the address to that link. If
+ *    the link closes or stays silent for `probeTimeoutMs`, we welcome the hello.
  */
 export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   readonly processId: string;
@@ -67,7 +67,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     else this.#holdHello(connection, hello);
   }
 
-  /** The process welcomed our votes lane. If that makes two links, returns the winning one. */
+  /** Called when the peer welcomes our hello. Returns the new link, or the old one if that wins. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
     const existing = this.#link;
     if (existing?.isOutbound === false && this.context.processId() < this.processId) {
@@ -75,14 +75,14 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
       if (existing.isUp) existing.probe(this);
       return existing;
     }
-    // `abort` would welcome the held hello, so hide it. It stays on hold, behind the new link.
+    // Hide the held hello, or `abort` would welcome it. Its fate then depends on the new link.
     const held = this.#heldHello;
     this.#heldHello = undefined;
     existing?.abort('replaced by a new link');
     this.#heldHello = held;
-    // The peer may send frames before our bulk lane is welcomed, so stop reading until then.
     const link = this.#createLink('outbound', votes, welcome.link);
     votes.startFrames(welcome.frameBytesMax, link.onControl);
+    // The peer may send frames before our bulk lane is welcomed, so stop reading until then.
     votes.pause();
     link.bulk = dialLane(address, 'bulk', link.number, this.#owner.linkDeps, link);
     return link;

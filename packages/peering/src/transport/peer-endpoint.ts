@@ -24,9 +24,9 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly #events: TransportEvents;
   readonly #onClose: () => void;
   readonly #peers = new Map<ReplicaId, Peer>();
-  /** Peers with a refused send. `drain` is emitted when the queue has space or the peer is up. */
+  /** Peers for which `send` returned false. Each gets a `drain` on connecting or having space. */
   readonly #needDrain = new Set<ReplicaId>();
-  readonly #ticking = new Set<Peer>();
+  readonly #tickingPeers = new Set<Peer>();
   #closed = false;
 
   constructor(
@@ -51,8 +51,8 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     for (const peer of this.#peers.values()) if (!ids.has(peer.id)) peer.clearAddress();
     for (const { id, addresses } of peers) {
       if (id === this.local.id) continue;
-      const text = addresses[name];
-      const address = text === undefined ? undefined : parseAddress(text);
+      const addressText = addresses[name];
+      const address = addressText === undefined ? undefined : parseAddress(addressText);
       if (address !== undefined && address.port !== 0) {
         this.#peerOf(id).setAddress(address);
         continue;
@@ -62,7 +62,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
       this.context.log.rateLimited(
         'warn',
         `${this.local.group} ${id} address`,
-        { group: this.local.group, peer: id, transport: name, address: text },
+        { group: this.local.group, peer: id, transport: name, address: addressText },
         'peer has no usable address for this transport; waiting for it to connect',
       );
     }
@@ -83,7 +83,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     this.#closed = true;
     for (const peer of this.#peers.values()) peer.close();
     this.#peers.clear();
-    this.#ticking.clear();
+    this.#tickingPeers.clear();
     this.#needDrain.clear();
     this.#onClose();
   }
@@ -93,19 +93,19 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   }
 
   tick(): 'idle' | 'active' {
-    for (const peer of this.#ticking) {
+    for (const peer of this.#tickingPeers) {
       peer.tick();
-      if (!peer.needsTick) this.#ticking.delete(peer);
+      if (!peer.needsTick) this.#tickingPeers.delete(peer);
       if (peer.isUnused) this.#peers.delete(peer.id);
     }
-    return this.#ticking.size === 0 ? 'idle' : 'active';
+    return this.#tickingPeers.size === 0 ? 'idle' : 'active';
   }
 
-  // PeerOwner.
+  // ---- calls from `Peer`
 
   scheduleTicks(peer: Peer): void {
     if (this.#closed) return;
-    this.#ticking.add(peer);
+    this.#tickingPeers.add(peer);
     this.linkManager.scheduleTicks(this);
   }
 

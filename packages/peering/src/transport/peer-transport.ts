@@ -100,14 +100,14 @@ export class PeerTransport implements Transport {
   }
 
   async #close(): Promise<void> {
-    // Close the links first: this sends their queued data and ends every group's traffic at once.
+    // Close the links first, to flush their queued data and stop all groups' traffic together.
     this.#links.close();
     for (const endpoint of this.#endpoints.values()) endpoint.close();
     await Promise.all([this.#listener.close(), this.#context.sockets.waitUntilEmpty()]);
     this.#stopTicking();
   }
 
-  /** Routes a peer's request to use a link for a group (a join) to that group's endpoint. */
+  /** A join is a peer's request to use a link for one group. Routes it to the group's endpoint. */
   #routeJoin(join: IncomingJoin): void {
     const { group, link, peer } = join;
     const endpoint = this.#endpoints.get(group);

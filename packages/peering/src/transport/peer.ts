@@ -38,8 +38,8 @@ export interface PeerOwner {
  * 1. Each side sends a join if it has a link to the peer but no channel, and retries with backoff
  *    if refused. A refusal leaves the link open, because other groups share it.
  * 2. A join is accepted if there is no channel. If both sides join at once, the replica with the
- *    lower ID withdraws its join. The other holds the incoming join until its own is answered, and
- *    accepts the held join if its own is refused. One wrong address thus cannot block the pair.
+ *    lower ID withdraws its join. The other replica holds the incoming join, and accepts it only if
+ *    its own join fails. The two replicas thus connect even if one has the wrong address.
  * 3. A join on the same link as the existing channel replaces that channel, because a process runs
  *    only one replica per group. The exception: if we opened the channel and the peer has not
  *    restarted since, the two joins crossed in flight, so the incoming one is refused.
@@ -52,7 +52,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   readonly #owner: PeerOwner;
   readonly #backoff: Backoff;
   #dialer: Dialer | undefined;
-  /** `requestLink` has been called, and `onLinkReady` has not. */
+  /** True between the call to `requestLink` and the `onLinkReady` callback. */
   #awaitingLink = false;
   /** The channel for our own join, until the peer answers. */
   #outboundJoin: Channel | undefined;
@@ -88,7 +88,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#joinIfDue();
   }
 
-  /** Stops dialing. A channel that we opened closes once it has drained; the peer's stays open. */
+  /** Stops dialing. An outbound channel closes once it has drained; an inbound one stays open. */
   clearAddress(): void {
     this.#dialer?.release(this);
     this.#dialer = undefined;
@@ -151,7 +151,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       const isDrained =
         channel.isOutbound && this.#dialer === undefined && channel.queuedBytes === 0;
       if (isExpired || isDrained)
-        this.#leave(channel, isDrained ? 'peer was removed' : 'join was not confirmed');
+        this.#closeChannel(channel, isDrained ? 'peer was removed' : 'join was not confirmed');
     }
     const held = this.#heldJoin;
     if (held !== undefined && nowMs >= held.deadlineMs) {
@@ -161,7 +161,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#joinIfDue();
   }
 
-  /** Closes the channel once the queued votes are sent. No events follow. */
+  /** Closes the channel after its votes lane has drained. The owner gets no further events. */
   close(): void {
     this.#closed = true;
     this.#dialer?.release(this);
@@ -172,7 +172,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#dialer = this.#channel = undefined;
   }
 
-  // DialerSubscriber and ProbeOwner.
+  // Callbacks for DialerSubscriber and ProbeOwner.
 
   onLinkReady(link: ChannelLink): void {
     this.#awaitingLink = false;
@@ -192,7 +192,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#refuse(join, channel.isConnectedTo(join.peer) ? 'connected' : 'duplicate-id');
   }
 
-  // ChannelOwner.
+  // Callbacks for ChannelOwner.
 
   onJoinAccepted(channel: Channel, peer: JoinIdentity): void {
     if (channel !== this.#outboundJoin) return;
@@ -352,7 +352,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     }
   }
 
-  #leave(channel: Channel, reason: string): void {
+  #closeChannel(channel: Channel, reason: string): void {
     this.#channel = undefined;
     channel.leave();
     this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();

@@ -37,7 +37,7 @@ export async function inspectSnapshots(
   return withDirectoryErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
     const names = [...(await nodeFileSystem.list(directory))].sort();
-    if (!names.some(isStoreFile) && !names.every(isLockFile)) {
+    if (!names.some(isSnapshotStoreFile) && !names.every(isLockFile)) {
       const problem = `${directory} contains no snapshots; specify a snapshot directory`;
       throw new InvalidOptionError('directory', problem);
     }
@@ -56,10 +56,10 @@ export async function inspectSnapshots(
   });
 }
 
-const isStoreFile = (name: string): boolean =>
+const isSnapshotStoreFile = (name: string): boolean =>
   [isCommittedFileName, isCopyFileName, isDraftFileName, isQuarantined].some((test) => test(name));
 
-/** An empty store contains only lock files. */
+/** The directory of an empty snapshot store contains only lock files. */
 const isLockFile = (name: string): boolean => name.startsWith('lock.');
 
 const isQuarantined = (name: string): boolean => quarantinePath('') === name;
@@ -151,7 +151,7 @@ class Inspector {
     return { file, fileBytes: await handle.length() };
   };
 
-  /** A store refuses to open a directory that has snapshots of another group. */
+  /** Reports a mix of groups as damage, since a snapshot store would refuse to open with it. */
   checkSameGroup(snapshots: readonly InspectedSnapshot[]): void {
     const readable = snapshots.filter(({ group }) => group !== undefined);
     for (const { file, group } of readable) {

@@ -4,7 +4,7 @@ import type { SnapshotMeta } from '@rsl/core/protocol';
 /** Corruption or another problem found in a file. */
 export interface Damage {
   readonly file: string;
-  /** In bytes. */
+  /** The byte offset in `file`. */
   readonly offset: number;
   readonly problem: string;
 }
@@ -22,14 +22,14 @@ export interface InspectedSnapshot {
   readonly verified: boolean | undefined;
 }
 
-/** A partial copy of a peer's snapshot. A later copy of the same snapshot resumes from it. */
+/** A partial download of a peer's snapshot. A later download of that snapshot resumes from it. */
 export interface InspectedCopy {
   readonly file: string;
   readonly fileBytes: number;
-  /** The slot and digest of the snapshot being copied. */
+  /** The slot and digest of the snapshot being downloaded. */
   readonly slot: number;
   readonly digest: string;
-  /** The number of valid content bytes, where a copy can resume. Undefined without `verify`. */
+  /** The number of valid content bytes, after which a download resumes. Requires `verify`. */
   readonly bytes: number | undefined;
 }
 
@@ -41,7 +41,7 @@ export interface SnapshotsReport {
   /** Newest first. */
   readonly snapshots: readonly InspectedSnapshot[];
   readonly copies: readonly InspectedCopy[];
-  /** Saves in progress, or interrupted by a crash. The store deletes them when it opens. */
+  /** The files of saves in progress or interrupted by a crash. Opening the store deletes them. */
   readonly drafts: readonly { readonly file: string; readonly fileBytes: number }[];
   /** The last snapshot that was quarantined, retained for diagnosis. Not counted in `damage`. */
   readonly quarantined: InspectedSnapshot | undefined;

@@ -6,9 +6,9 @@ import type { OpenFile } from '../store/file-system.ts';
 import type { SnapshotFileInfo } from '../store/read-metadata.ts';
 import type { ChunkOffsets } from '../store/file-format.ts';
 
-/** Continues after a corrupt chunk, so that every one is reported. */
+/** Returns true if the content is intact. Adds every corrupt chunk to `damage`, not just one. */
 export async function verifyContent(
-  name: string,
+  fileName: string,
   file: OpenFile,
   { meta, offsets }: SnapshotFileInfo,
   damage: DamageList,
@@ -18,17 +18,17 @@ export async function verifyContent(
   for (let number = 0; number * offsets.chunkBytes < meta.bytes; number += 1) {
     const content = await readChunk(file, offsets, { number, bytes: meta.bytes });
     if (content === undefined) {
-      damage.add(name, offsets.chunkOffset(number), `chunk ${number} fails its checksum`);
+      damage.add(fileName, offsets.chunkOffset(number), `chunk ${number} fails its checksum`);
       isIntact = false;
     } else hash.update(content);
   }
   if (!isIntact) return false;
   if (hash.digest('hex') === meta.digest) return true;
-  damage.add(name, 0, 'the content does not match the digest');
+  damage.add(fileName, 0, 'the content does not match the digest');
   return false;
 }
 
-/** The content size of the valid, full chunks at the start of the file. */
+/** Returns the number of content bytes before the first incomplete or corrupt chunk. */
 export async function countValidBytes(file: OpenFile, offsets: ChunkOffsets): Promise<number> {
   for (let number = 0; ; number += 1) {
     const content = await readChunk(file, offsets, { number, bytes: Infinity });

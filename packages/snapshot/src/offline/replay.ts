@@ -33,7 +33,7 @@ export interface ReplayOptions {
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
-  /** Slots whose commands must not be executed. Pass the same `skip` as to `startReplica`. */
+  /** Slots whose commands must not be executed. Use the same list as for `startReplica`. */
   readonly skip?: readonly Slot[];
   /** An empty or nonexistent directory in which to save a snapshot of the result. */
   readonly to?: string;
@@ -52,8 +52,8 @@ export interface ReplayResult {
   /** The snapshot written to `to`, and the path of its file. */
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
-   * Writes this state as the snapshot from which a replica of a new group starts, like
-   * `restoreBackup`. The state machine must not have been modified since the replay.
+   * Writes the replayed state as the initial snapshot for a replica of a new group, as
+   * `restoreBackup` does. The state machine must not have been modified since the replay.
    */
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
@@ -93,7 +93,7 @@ interface SnapshotFile {
   readonly meta: SnapshotMeta;
 }
 
-/** Newest first. Throws if a snapshot does not belong to the log's group. */
+/** Lists the snapshots, newest first. Throws if one does not belong to the log's group. */
 async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonly SnapshotFile[]> {
   if (snapshots === undefined) return [];
   const report = await inspectSnapshots(snapshots);
@@ -108,7 +108,7 @@ async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonl
   return files;
 }
 
-/** A restored backup has no membership, so it must match the state that the group started from. */
+/** A restored backup has no membership, so it is compared with the group's initial state. */
 const belongsToGroup = ({ group, membership }: DecidedLog, meta: SnapshotMeta): boolean =>
   meta.membership.number === emptyMembership.number
     ? sameInitialState(membership?.initialState, meta)

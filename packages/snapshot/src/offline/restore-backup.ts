@@ -21,10 +21,10 @@ export interface RestoreBackupOptions extends RestoreTarget {
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
  * Replicas that were given the same backup can then bootstrap a group, which starts at the slot
- * after the backup's. Client sessions and the state machine's clock carry on; ballots start over.
+ * after the backup's. Client sessions and replicated time are preserved, but ballots are reset.
  *
- * Rejects with RSL_INVALID_OPTION if there is no backup or `to` is not empty, and with
- * RSL_SNAPSHOT_CORRUPT if the backup is corrupt; nothing is written then. Writing can also fail.
+ * Rejects without writing anything if the backup is corrupt (RSL_SNAPSHOT_CORRUPT), or if it is
+ * missing or the directory `to` is not empty (RSL_INVALID_OPTION). Also rejects on disk errors.
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));

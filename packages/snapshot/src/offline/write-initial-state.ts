@@ -1,4 +1,4 @@
-/** Writes an initial state: the snapshot from which a new group starts, instead of being empty. */
+/** Writes an initial state: a snapshot that a new group starts from instead of an empty state. */
 import {
   type InitialState,
   toInitialStateImage,
@@ -23,7 +23,7 @@ export interface RestoreTarget {
 
 /** The initial state that was written for a new replica. */
 export interface RestoredBackup {
-  /** The slot and digest. Must be identical on all initial members, or bootstrap fails. */
+  /** The slot and digest. Bootstrap fails unless they are identical on all initial members. */
   readonly initialState: InitialState;
   /** The size of the snapshot's content. */
   readonly bytes: number;
@@ -39,7 +39,7 @@ export interface SourceState {
   readonly image: () => AsyncIterable<Uint8Array>;
 }
 
-/** The snapshot lists no members, only the source group's ID, which the new group then records. */
+/** The snapshot has no members. It names only the source group, so the new group can record it. */
 export async function writeInitialState(
   { group, self, to }: RestoreTarget,
   { from = noGroup, image, slot }: SourceState,

@@ -11,7 +11,7 @@ export interface WriteSnapshotOptions {
   readonly directory: string;
   /** The group's name. */
   readonly group: string;
-  /** Not stored: a snapshot file is not tied to a replica. */
+  /** Ignored, because a snapshot file is not tied to a replica. */
   readonly self: ReplicaId;
   readonly descriptor: SnapshotDescriptor;
   /** Returns the serialized state. */

@@ -4,10 +4,10 @@
  *
  *   wait ── peer's snapshot installed ─▶ replay the rest of the log ─▶ start the real protocol
  *
- * Until then the replica appears to be down: it does not promise, vote or reply. The real protocol
- * then starts as after any restart, with the promises and votes in the log. Starting it earlier is
- * unsafe: it would assume that every decided slot was dispatched (handed to the state machine), and
- * would therefore omit the votes for those slots from its 1b messages.
+ * Until the real protocol starts, the replica appears to be down: it does not promise, vote or
+ * reply. The real protocol starts as after any restart, with the promises and votes in the log.
+ * Starting it earlier is unsafe: it would assume that every decided slot was dispatched (handed to
+ * the state machine), and would therefore omit the votes for those slots from its 1b messages.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -44,7 +44,6 @@ export class AwaitingSnapshotProtocol implements Protocol {
   readonly #bufferedInputs: InputBuffer;
   #inner: Protocol | undefined;
   #firstSlot: Slot;
-  /** The input that reported the installed snapshot. */
   #installed: InstalledInput | undefined;
   #dispatchedThrough: Slot = 0;
   #executedThrough: Slot = 0;
@@ -87,7 +86,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
   #handle(input: Input, nowMs: number): readonly Effect[] {
     switch (input.kind) {
       case 'tick':
-        return this.#installed !== undefined ? this.#readLog(nowMs) : [this.#behindEffect];
+        return this.#installed !== undefined ? this.#readLog(nowMs) : [this.#snapshotRequest];
       case 'snapshot-installed':
         return this.#onInstalled(input, nowMs);
       case 'message':
@@ -111,7 +110,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
   }
 
   /** Requests a snapshot that covers every slot before the start of the log. */
-  get #behindEffect(): Effect {
+  get #snapshotRequest(): Effect {
     const { restored, self } = this.#context;
     return { kind: 'behind', neededSlot: restored.firstSlot - 1, peer: self };
   }
@@ -124,6 +123,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
       () => this.#installed === undefined,
       'awaiting-snapshot-1 only one snapshot is installed',
     );
+    // No slot may be missing between the snapshot and the start of the log.
     requires(() => slot >= firstSlot - 1, 'awaiting-snapshot-2 the snapshot reaches the log (S6)');
     this.#installed = input;
     this.#dispatchedThrough = slot;
@@ -176,8 +176,8 @@ export class AwaitingSnapshotProtocol implements Protocol {
       () => inner.view.dispatchedThrough === this.#dispatchedThrough,
       'awaiting-snapshot-3 the protocol starts after the last executed slot (P7)',
     );
-    // The snapshot may be from a later configuration than the log. The protocol must learn that
-    // first, so that it never votes in the earlier configuration again.
+    // The snapshot may be from a later configuration than the log. Report the snapshot before any
+    // other input, so that the protocol never votes in the earlier configuration again.
     const installed = this.#installed === undefined ? [] : [this.#installed];
     const inputs = [...installed, ...this.#bufferedInputs.drain()];
     return inputs.flatMap((input) => inner.step(input, nowMs));

@@ -1,7 +1,7 @@
 /**
  * The sliding window of one snapshot download. Tracks these offsets:
  *
- *   0 …… written …… drained …… requested …… bytes      requested − written ≤ windowBytes
+ *   0 …… written …… drained …… requested …… totalBytes      requested − written ≤ windowBytes
  *
  * Bytes before `written` are in the file, and bytes before `drained` were handed to the writer.
  * Chunks between `drained` and `requested` are either in flight or were received out of order.
@@ -16,7 +16,7 @@ export interface ChunkRange {
 interface PendingRequest {
   readonly bytes: number;
   readonly atMs: number;
-  /** The order in which requests were sent. */
+  /** Numbers the requests in the order in which they were sent. */
   readonly sequence: number;
 }
 
@@ -48,7 +48,7 @@ export class ChunkWindow {
     return this.#written;
   }
 
-  /** No bytes have been received, including by an earlier attempt. */
+  /** True if no bytes have been received, either by this download attempt or an earlier one. */
   get isEmpty(): boolean {
     return this.#written === 0 && this.#drained === 0 && this.#received.size === 0;
   }
@@ -83,8 +83,8 @@ export class ChunkWindow {
   }
 
   /**
-   * Retries requests that are at least `timeoutMs` old and were overtaken by a later one. Replies
-   * arrive in order, so those were lost. Others are just slow, and a retry would add to the load.
+   * Retries each request that is at least `timeoutMs` old if a later request was answered. Replies
+   * arrive in order, so its reply was lost. Retrying a request that is only slow would add load.
    */
   retryOverdue(timeoutMs: number, nowMs: number): ChunkRange[] {
     const isOverdue = ({ atMs, sequence }: PendingRequest): boolean =>
@@ -92,7 +92,7 @@ export class ChunkWindow {
     return this.#retry(isOverdue, nowMs);
   }
 
-  /** Retries every pending request, after a change of source. */
+  /** Retries every pending request. Called when the download switches to another peer. */
   retryAll(nowMs: number): ChunkRange[] {
     return this.#retry(() => true, nowMs);
   }
@@ -116,7 +116,7 @@ export class ChunkWindow {
     if (request === undefined || bytes.length === 0 || bytes.length > request.bytes) return false;
     this.#pending.delete(offset);
     this.#answeredSequence = Math.max(this.#answeredSequence, request.sequence);
-    // A peer with a smaller chunk limit sends less. The remainder is overdue immediately.
+    // A peer with a smaller chunk limit sends fewer bytes. Mark the rest as overdue for a retry.
     const rest = { bytes: request.bytes - bytes.length, atMs: -Infinity, sequence: 0 };
     if (rest.bytes > 0) this.#pending.set(offset + bytes.length, rest);
     this.#received.set(offset, bytes);

@@ -1,7 +1,7 @@
 /**
  * Detects replicas whose states differ. Members save a snapshot at each multiple of
- * `compareEverySlots` and broadcast its digest. A member skips that slot if it is already saving,
- * has paused saving, or is a `followersOnly` leader. Snapshots downloaded from a peer do not count.
+ * `compareEverySlots` and broadcast its digest. A member skips that save if it is already saving,
+ * has paused saving, or leads with `followersOnly` set. Downloaded snapshots are not compared.
  */
 import { type Membership, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
 import type { DivergenceVerdict, StateDigest } from '../messages.ts';
@@ -9,7 +9,7 @@ import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
 /** How many recent digests are retained per replica. */
 const digestsMax = 4;
-/** Exceeds the size of any group. */
+/** How many replicas are tracked at most. No group is this large. */
 const replicasMax = 256;
 
 export interface DivergenceDetectorContext {
@@ -21,8 +21,7 @@ export interface DivergenceDetectorContext {
 export class DivergenceDetector {
   readonly #context: DivergenceDetectorContext;
   readonly #digests = new Map<ReplicaId, StateDigest[]>();
-  /** The verdict last reported for each slot. */
-  readonly #reported = new Map<Slot, DivergenceVerdict>();
+  readonly #lastVerdicts = new Map<Slot, DivergenceVerdict>();
 
   constructor(context: DivergenceDetectorContext) {
     this.#context = context;
@@ -60,17 +59,17 @@ export class DivergenceDetector {
     const { agreeing, differing } = this.#partition(local);
     if (differing.length === 0) return;
     const verdict = this.#verdictOf(agreeing, differing);
-    if (this.#reported.get(slot) === verdict) return;
-    this.#reported.set(slot, verdict);
-    for (const [oldest] of this.#reported) {
-      if (this.#reported.size <= digestsMax) break;
-      this.#reported.delete(oldest);
+    if (this.#lastVerdicts.get(slot) === verdict) return;
+    this.#lastVerdicts.set(slot, verdict);
+    for (const [oldest] of this.#lastVerdicts) {
+      if (this.#lastVerdicts.size <= digestsMax) break;
+      this.#lastVerdicts.delete(oldest);
     }
     const others = differing.map(([id]) => id).sort((a, b) => a - b);
     out.request({ kind: 'diverged', slot, verdict, others });
   }
 
-  /** Groups replicas by whether they match `local`. Ignores other layouts (format versions). */
+  /** Splits replicas by whether their digest equals `local`. Skips other snapshot formats. */
   #partition(local: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
     const agreeing = new Set<ReplicaId>();
     const differing: [ReplicaId, string][] = [];

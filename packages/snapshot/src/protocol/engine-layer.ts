@@ -1,4 +1,4 @@
-/** Plugs snapshot transfer into the engine (the Paxos driver) by wrapping its protocol. */
+/** Adds snapshot transfer to a replica by wrapping the Paxos protocol that its engine runs. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';

@@ -18,14 +18,14 @@ export interface FetchTargetContext {
 export class FetchTarget {
   readonly #context: FetchTargetContext;
   goal: FetchGoal | undefined;
-  /** The partial download, if any. `sinceMs` is when the wait for a peer to offer it started. */
+  /** The partial download, if any. Since `sinceMs`, it has been waiting for a peer's offer. */
   #partial: { readonly key: SnapshotKey; readonly sinceMs: number | undefined } | undefined;
 
   constructor(context: FetchTargetContext) {
     this.#context = context;
   }
 
-  /** The needed slot was learned from a peer's log in the meantime. */
+  /** True if no snapshot is needed any more, because the replica caught up from a peer's log. */
   get isObsolete(): boolean {
     const { goal } = this;
     return goal?.purpose === 'state' && goal.neededSlot <= this.#context.dispatchedThrough();
@@ -56,7 +56,7 @@ export class FetchTarget {
 
   /**
    * Prefers the partially downloaded snapshot. Falls back to the best other offer after `giveUpMs`,
-   * or once all peers have responded without it: if this replica leads, waiting stalls the group.
+   * or as soon as all peers have responded without it, because a waiting leader stalls the group.
    */
   chooseOffer(
     sources: SourceSelector,

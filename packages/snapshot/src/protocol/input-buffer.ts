@@ -1,7 +1,7 @@
 /**
- * Buffers protocol inputs while a snapshot is being installed. Of inputs that report a status, such
- * as a peer's connection, only the latest is retained. Reads beyond the limit are dropped, and time
- * out. Responses to other layers (plug-ins) are never dropped; those layers' requests bound them.
+ * Buffers protocol inputs during a snapshot install. A status input, such as a peer's connection
+ * state, replaces its predecessor. Reads beyond the limit are dropped, and time out. Responses for
+ * other layers (plug-ins) are never dropped, as each layer limits its own outstanding requests.
  */
 import type { Input } from '@rsl/core/protocol';
 

@@ -1,7 +1,7 @@
 /**
- * Estimates the size of the log between two slots, by sampling the cumulative bytes of values
- * executed or replayed since startup. The error is at most one sampling interval. The interval
- * doubles whenever there are too many samples.
+ * Estimates the size of the log between two slots. It keeps a running total of the value bytes
+ * executed or replayed since startup, and samples that total once per interval of bytes. The error
+ * is at most one interval. The interval doubles whenever there are too many samples.
  */
 import { requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -28,7 +28,7 @@ export class LogSizeIndex {
     return this.#samples.at(-1)?.slot ?? 0;
   }
 
-  /** Call in slot order. `bytes` is the amount since the previous call. */
+  /** Call in slot order. `bytes` is the size of the values executed since the previous call. */
   add(slot: Slot, bytes: number): void {
     const last = this.#samples.at(-1);
     requires(
@@ -43,7 +43,7 @@ export class LogSizeIndex {
     this.#samples = this.#samples.filter((_, i) => i % 2 === 0);
   }
 
-  /** The lowest slot such that slots from it to `through` fit in `bytesMax`. 0 if all slots fit. */
+  /** Where a range that ends at `through` must start to fit in `bytesMax`. 0 if all slots fit. */
   firstSlotWithin(bytesMax: number, through: Slot): Slot {
     const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;
     if (endBytes <= bytesMax) return 0;
@@ -52,7 +52,7 @@ export class LogSizeIndex {
   }
 
   truncateBefore(before: Slot): void {
-    const last = this.#samples.findLastIndex(({ slot }) => slot < before);
-    if (last > 0) this.#samples = this.#samples.slice(last);
+    const lastIndex = this.#samples.findLastIndex(({ slot }) => slot < before);
+    if (lastIndex > 0) this.#samples = this.#samples.slice(lastIndex);
   }
 }

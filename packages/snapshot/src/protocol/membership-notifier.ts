@@ -1,6 +1,6 @@
 /**
- * Derives membership and leadership notifications from the protocol's effects, in slot order. A
- * snapshot must store the membership of the slot after it, not the latest known membership.
+ * Turns the protocol's effects into membership and leadership notifications, in slot order. Order
+ * matters: a snapshot of slot n must store the membership of slot n + 1, not the latest known one.
  */
 import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
@@ -25,7 +25,7 @@ export class MembershipNotifier {
 
   #onExecute(effect: Effect & { kind: 'execute' }): SnapshotRequest | undefined {
     const { membership, slot, value } = effect;
-    // A replica that joined later executes slots of earlier configurations that it does not know.
+    // A replica that joined late also executes slots from before the first membership it knows.
     if (slot < membership.firstSlot) return undefined;
     const wasSent = membership === this.#notifiedMembership;
     // A stop value ends a configuration, so always notify for the slot after it.

@@ -13,18 +13,18 @@ export const wireChunkBytesMax = MiB;
 export const defaultProtocolOptions = {
   // ---- log retention below the newest snapshot
 
-  /** Slots retained so that a slightly lagging follower can catch up from the log. */
+  /** The number of slots retained so that a slightly lagging follower can catch up from the log. */
   retainSlots: 10_000,
-  /** Like `retainSlots`, in bytes of values. The limit reached first applies. */
+  /** Like `retainSlots`, but in bytes of values. Whichever limit is reached first applies. */
   retainBytes: 64 * MiB,
-  /** The log is retained back to this many older snapshots, in case the newest is corrupt. */
+  /** How many older snapshots the log must still reach back to, in case the newest is corrupt. */
   spareSnapshots: 1,
   /**
-   * A hard cap on the log below the newest snapshot, even if spare snapshots or downloading peers
+   * The most slots retained below the newest snapshot, even if spare snapshots or downloading peers
    * need more. A peer that falls further behind during its download must fetch another snapshot.
    */
   keepSlotsMax: 10_000_000,
-  /** Like `keepSlotsMax`, in bytes of values. */
+  /** Like `keepSlotsMax`, but in bytes of values. */
   keepBytesMax: 4 * GiB,
 
   // ---- fetching from a peer
@@ -32,28 +32,28 @@ export const defaultProtocolOptions = {
   /** Bytes per request, capped at half of `frameBytesMax`. A chunk must arrive within `stallMs`. */
   chunkBytes: MiB,
   /**
-   * Chunks requested but not yet written. Bounds memory at `windowChunks * chunkBytes`, which is
-   * capped at three quarters of `sendQueueBytesMax`.
+   * The most chunks that may be requested but not yet written. This limits memory use to
+   * `windowChunks * chunkBytes`, which is itself capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
   /** How often all peers are queried for their snapshots. */
   queryIntervalMs: 1_000,
-  /** The delay before choosing a source, in case a peer can still serve the slots from its log. */
+  /** The delay before choosing a source peer. Meanwhile, a peer's log may supply the slots. */
   offerWaitMs: 250,
   /** A chunk is requested again if it is missing for this long while later chunks arrive. */
   chunkRetryMs: 1_000,
   /** A source that sends nothing for this long is replaced. */
   stallMs: 5_000,
-  /** A snapshot that no peer serves for this long is abandoned for another. */
+  /** If no peer serves the chosen snapshot for this long, another snapshot is chosen. */
   giveUpMs: 60_000,
-  /** The delay after a failed write, for example on a full disk. */
+  /** The delay before retrying after a failed write, for example on a full disk. */
   writeRetryMs: 5_000,
   /**
-   * A leader whose newest snapshot is this many slots old downloads one from a follower, so that it
-   * does not have to save. 0 disables this trigger.
+   * A leader whose newest snapshot is this many slots old downloads a newer one from a follower, so
+   * that the leader does not have to save snapshots itself. 0 disables this trigger.
    */
   copyAfterSlots: 0,
-  /** Like `copyAfterSlots`, in bytes of executed values. 0 disables it. */
+  /** Like `copyAfterSlots`, but in bytes of executed values. 0 disables this trigger. */
   copyAfterBytes: 0,
 
   // ---- serving peers
@@ -64,14 +64,14 @@ export const defaultProtocolOptions = {
   readsMax: 16,
   /** The rate limit across all peers. 0 means unlimited. */
   bytesPerSecondMax: 0,
-  /** How long a snapshot and later slots are pinned (retained) after a peer stalls or finishes. */
+  /** How long a snapshot and the log after it are retained once a download stalls or finishes. */
   pinMs: 600_000,
   /** How many snapshots can be pinned for peers. */
   pinsMax: 4,
 
   // ---- installing
 
-  /** Protocol inputs buffered during an install. Further reads are dropped, and time out. */
+  /** The most protocol inputs buffered during an install. Further read requests time out. */
   bufferedInputsMax: 65_536,
 } as const;
 
@@ -114,8 +114,8 @@ export function resolveProtocolOptions(
 }
 
 /**
- * Limits requests to what a peer with the same limits can send. A chunk too large for a frame never
- * arrives. One dropped from a full send queue costs a retry, and log values share that queue.
+ * Limits requests to what a peer with the same limits can send. A chunk that exceeds a frame never
+ * arrives. A chunk is also dropped if the send queue is full, and log values need that queue too.
  */
 export function clampToLimits(
   options: SnapshotProtocolOptions,

@@ -13,7 +13,7 @@ import type { SnapshotMessage } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
-/** The limit on a membership as JSON. With 31 current and 31 previous members, a tenth is used. */
+/** The limit on a membership's JSON size. 31 current and 31 previous members use a tenth of it. */
 const membershipBytesMax = 256 * 1024;
 
 /** Part of the wire format: never renumber. */
@@ -33,7 +33,7 @@ const kindsByCode = new Map(
 
 export const snapshotCodec: LayerCodec = {
   kindOf: (message) => messageCodes[(message as SnapshotMessage).kind],
-  // Each peer has two ordered streams (lanes). Chunks use the bulk one, so as not to delay votes.
+  // Each peer has two ordered streams (lanes). Chunks use the bulk lane to avoid delaying votes.
   laneOf: (message) => ((message as SnapshotMessage).kind === 'chunk' ? 'bulk' : 'votes'),
   write: (message, out) => write(message as SnapshotMessage, out),
   read(frame) {
@@ -93,17 +93,17 @@ function readQuery({ fields }: Frame): SnapshotMessage {
   return { kind: 'query', neededSlot, purpose: purposeCode === 1 ? 'state' : 'store' };
 }
 
-/** Writes the newest snapshots, omitting any whose membership exceeds the size limit. */
+/** Writes the newest snapshots' metadata, omitting any snapshot whose membership is too large. */
 function writeOffer(offer: SnapshotMessage & { kind: 'offer' }, out: FrameWriter): void {
   const { isLeader, snapshots } = offer;
   const { fields } = out;
-  const rows = snapshots
+  const entries = snapshots
     .map((meta) => ({ meta, membership: membershipToJson(meta.membership) }))
     .filter(({ membership }) => membership.length <= membershipBytesMax)
     .slice(0, offeredSnapshotsMax);
   fields.u8(isLeader ? 1 : 0);
-  fields.u8(rows.length);
-  for (const { membership, meta } of rows) {
+  fields.u8(entries.length);
+  for (const { membership, meta } of entries) {
     fields.u64(meta.slot);
     fields.u16(meta.layout);
     fields.u64(meta.bytes);

@@ -1,4 +1,4 @@
-/** Downloads one snapshot, switching to another source when the current one fails. */
+/** Downloads one snapshot from a peer (the source), and switches peers if the source fails. */
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 import { ChunkWindow } from './chunk-window.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
@@ -19,9 +19,9 @@ export class SnapshotDownload {
   /** Undefined until the store has reported how many bytes it already has. */
   #window: ChunkWindow | undefined;
   #source: ReplicaId | undefined;
-  /** Every peer that was sent a request. Each is sent `done` at the end, or penalized. */
+  /** All sources so far. At the end, they are sent `done`, or penalized if the copy is corrupt. */
   readonly usedSources = new Set<ReplicaId>();
-  /** When the current source last sent a chunk, or the wait for it started. */
+  /** When the current source last sent a chunk, or when this replica began to wait for one. */
   #sourceActiveAtMs = 0;
   /** When the download last made progress, from any source. */
   #lastProgressAtMs: number;
@@ -40,7 +40,7 @@ export class SnapshotDownload {
     this.#lastProgressAtMs = nowMs;
   }
 
-  /** There was no progress for `timeoutMs`, and the current source is missing or stalled. */
+  /** True if `timeoutMs` passed without progress, and the current source is missing or stalled. */
   hasNoLiveSource(timeoutMs: number, nowMs: number): boolean {
     const window = this.#window;
     if (window === undefined || this.#isCommitting) return false;
@@ -48,12 +48,12 @@ export class SnapshotDownload {
     return this.#source === undefined || (window.hasPendingRequests && this.#isStalled(nowMs));
   }
 
-  /** Nothing would be lost by abandoning this download. */
+  /** True if no bytes have been received, so abandoning this download would lose nothing. */
   get isEmpty(): boolean {
     return this.#window?.isEmpty === true;
   }
 
-  /** Restarts the wait for a source, after this replica was cut off from all peers. */
+  /** Restarts the timeout of `hasNoLiveSource`, after this replica was cut off from all peers. */
   resetTimeout(nowMs: number): void {
     this.#lastProgressAtMs = nowMs;
   }
@@ -66,17 +66,17 @@ export class SnapshotDownload {
     return this.#window?.inFlightBytes ?? 0;
   }
 
-  /** The store has opened the file, and has the first `bytes` from an earlier attempt. */
-  onCopyStarted(bytes: number, nowMs: number, out: SnapshotOutbox): void {
+  /** Called once the store has opened the file. An earlier attempt wrote `resumeOffset` bytes. */
+  onCopyStarted(resumeOffset: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window !== undefined) return;
-    this.#window = new ChunkWindow(this.meta.bytes, bytes, this.#options);
+    this.#window = new ChunkWindow(this.meta.bytes, resumeOffset, this.#options);
     this.#lastProgressAtMs = nowMs;
     this.#advance(nowMs, out);
   }
 
-  onWritten(bytes: number, nowMs: number, out: SnapshotOutbox): void {
+  onWritten(totalWrittenBytes: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window === undefined || this.#isCommitting) return;
-    this.#window.onWritten(bytes);
+    this.#window.onWritten(totalWrittenBytes);
     // Time spent waiting for the store does not count against the sources.
     this.#lastProgressAtMs = nowMs;
     this.#advance(nowMs, out);

@@ -1,12 +1,13 @@
 /**
- * Fetches a snapshot from peers, and installs it if the replica has fallen behind their logs.
+ * Fetches a snapshot from peers, and installs it if the replica has fallen behind their logs. The
+ * goal's `purpose` is then `state`. With the purpose `store`, the snapshot is only copied to disk.
  *
- *   idle ── behind ─▶ discovering ── source chosen ─▶ copying ── committed ─▶ installing ─▶ idle
+ *   idle ── needed ─▶ discovering ── source chosen ─▶ copying ── committed ─▶ installing ─▶ idle
  *                          ▲                             │                        │
  *                          └── copy failed or obsolete ──┴──── install failed ────┘
  *
- * Sticks to one snapshot as long as any peer serves it, because switching discards the partial
- * copy. Failures are retried with exponential backoff; the delay is capped at `giveUpMs`.
+ * The fetcher stays with one snapshot while any peer serves it, because switching discards the
+ * partial copy. Failures are retried with exponential backoff, with delays of at most `giveUpMs`.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
@@ -29,7 +30,7 @@ export interface SnapshotFetcherContext {
 
 type State =
   | { readonly kind: 'idle' }
-  /** At time `chooseMs`, the best offer is chosen. If there is none yet, the next one is taken. */
+  /** Collects peers' offers and picks the best at `chooseMs`, or else the first to arrive later. */
   | { readonly kind: 'discovering'; readonly chooseMs: number }
   | { readonly kind: 'copying'; readonly copy: SnapshotDownload }
   /** The protocol is paused until the `install` request is answered. */
@@ -41,14 +42,14 @@ export class SnapshotFetcher {
   readonly #sources: SourceSelector;
   readonly #target: FetchTarget;
   #state: State = { kind: 'idle' };
-  /** The digest of a snapshot that failed to install. It must be copied again before a retry. */
+  /** The digest of a snapshot that failed to install, and so must be downloaded again. */
   #failedDigest: string | undefined;
   /** The peers that served the snapshot being installed. */
   #installSources: readonly ReplicaId[] = [];
-  #failures = 0;
+  #failureCount = 0;
   #requestId = 0;
   #lastQueryAtMs = -Infinity;
-  /** When the fetch last had a live source, or `no-source` was last reported. */
+  /** When the fetch last had a responsive source, or last reported `no-source`. */
   #noSourceSinceMs = Infinity;
   #lastOfferMs = -Infinity;
 
@@ -64,7 +65,7 @@ export class SnapshotFetcher {
     return this.#state.kind;
   }
 
-  /** A fetch that will not be installed needs no ticks while it waits for an offer. */
+  /** True if no ticks are needed. That includes a `store` fetch that is waiting for an offer. */
   get isIdle(): boolean {
     const { state } = this;
     return state === 'idle' || (state === 'discovering' && this.#target.goal?.purpose === 'store');
@@ -78,13 +79,13 @@ export class SnapshotFetcher {
     return this.#state.kind === 'copying' ? this.#state.copy.inFlightBytes : 0;
   }
 
-  /** No peer's log has `neededSlot` any more. */
+  /** Called when this replica still needs `neededSlot` but a peer has truncated that slot. */
   onBehind(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
     if (this.isInstalling || neededSlot <= this.#context.dispatchedThrough()) return;
     this.#setGoal({ neededSlot, purpose: 'state' }, nowMs, out);
   }
 
-  /** Copies a snapshot that covers `neededSlot` without installing it. Undefined cancels. */
+  /** Copies a snapshot that covers `neededSlot` to disk. Passing undefined cancels such a fetch. */
   fetchWithoutInstalling(neededSlot: Slot | undefined, nowMs: number, out: SnapshotOutbox): void {
     if (neededSlot !== undefined) {
       if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
@@ -168,7 +169,7 @@ export class SnapshotFetcher {
     state.copy.onTick(nowMs, out);
   }
 
-  /** Warns the operator once per `giveUpMs` without a source. The fetch continues regardless. */
+  /** Warns the operator after every `giveUpMs` without a source. The fetch continues regardless. */
   #warnIfNoSource(nowMs: number, out: SnapshotOutbox): void {
     const { goal } = this.#target;
     if (this.#state.kind === 'copying' && !this.#state.copy.hasNoLiveSource(0, nowMs)) {
@@ -180,8 +181,8 @@ export class SnapshotFetcher {
   }
 
   /**
-   * Switches to another snapshot if no peer serves this one. A copy that has data waits `giveUpMs`
-   * first. An empty copy does not, as peers may have deleted the snapshot before the first `get`.
+   * Switches to another snapshot if no peer serves this one. To protect a partial copy, waits for
+   * `giveUpMs` first. An empty copy has nothing to lose, and peers may have deleted its snapshot.
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
     const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;
@@ -216,7 +217,7 @@ export class SnapshotFetcher {
     state.copy.onSourceLost(from, nowMs, out);
   }
 
-  /** Restarts the timeouts after a long silence, during which this replica was probably cut off. */
+  /** Restarts the timeouts after a long gap between offers, which suggests a network partition. */
   #recordOfferTime(nowMs: number): void {
     const { queryIntervalMs, stallMs } = this.#options;
     const wasIsolated = nowMs - this.#lastOfferMs >= queryIntervalMs + stallMs;
@@ -233,7 +234,7 @@ export class SnapshotFetcher {
     if (this.#state.kind === 'copying') this.#state.copy.onSourceLost(peer, nowMs, out);
   }
 
-  /** Records a partial copy found at startup. */
+  /** Records a partial copy that was found on disk at startup. */
   onPartialCopy(key: SnapshotKey | undefined): void {
     if (key !== undefined && this.#state.kind !== 'copying') this.#target.onPartialCopy(key);
   }
@@ -272,7 +273,7 @@ export class SnapshotFetcher {
 
   #onCopyFailed(copy: SnapshotDownload, code: string, nowMs: number, out: SnapshotOutbox): void {
     if (code !== 'RSL_SNAPSHOT_CORRUPT') {
-      // The disk is full or temporarily failing. Retain the partial copy.
+      // The disk is full or temporarily failing. Remember the partial copy, to resume it later.
       this.#target.onCopyStarted(copy.meta, nowMs);
       return this.#discover(this.#options.writeRetryMs, nowMs, out);
     }
@@ -307,10 +308,10 @@ export class SnapshotFetcher {
   /** Deprioritizes the peers that served a bad snapshot, and retries with backoff. */
   #penalize(sources: Iterable<ReplicaId>, nowMs: number, out: SnapshotOutbox): void {
     for (const peer of sources) this.#sources.recordFailure(peer, 4);
-    this.#failures += 1;
+    this.#failureCount += 1;
     const { queryIntervalMs, giveUpMs } = this.#options;
     const waitMs =
-      this.#failures === 1 ? 0 : queryIntervalMs * 2 ** Math.min(this.#failures - 2, 20);
+      this.#failureCount === 1 ? 0 : queryIntervalMs * 2 ** Math.min(this.#failureCount - 2, 20);
     this.#discover(Math.min(waitMs, giveUpMs), nowMs, out);
   }
 
@@ -318,6 +319,6 @@ export class SnapshotFetcher {
     this.#state = { kind: 'idle' };
     this.#target.goal = undefined;
     this.#installSources = [];
-    this.#failures = 0;
+    this.#failureCount = 0;
   }
 }

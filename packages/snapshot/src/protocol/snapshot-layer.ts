@@ -27,7 +27,7 @@ import { computeTruncationPoint } from './truncation.ts';
 
 type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
 
-/** How often log truncation is considered, in addition to whenever the snapshots change. */
+/** How often to check whether the log can be truncated. A change of snapshots also checks. */
 const truncateIntervalMs = 1_000;
 
 export class SnapshotLayer implements Protocol {
@@ -153,10 +153,10 @@ export class SnapshotLayer implements Protocol {
     if (neededSlot !== undefined) this.#fetcher.onBehind(neededSlot, nowMs, this.#out);
   }
 
-  /** Outputs the protocol's effects, except `behind`, which this class handles. */
+  /** Outputs the protocol's effects, except `snapshot-needed`, which this class handles. */
   #forward(effects: readonly Effect[]): void {
-    const hasBehindEffect = effects.some(({ kind }) => kind === 'behind');
-    this.#out.addAll(hasBehindEffect ? effects.filter(({ kind }) => kind !== 'behind') : effects);
+    const needsSnapshot = effects.some(({ kind }) => kind === 'behind');
+    this.#out.addAll(needsSnapshot ? effects.filter(({ kind }) => kind !== 'behind') : effects);
   }
 
   #onTick(nowMs: number): void {
@@ -185,8 +185,8 @@ export class SnapshotLayer implements Protocol {
   }
 
   /**
-   * Removes offered snapshots of another group (the peer was started with the wrong directory) or
-   * of another layout (a format version that only other software can load).
+   * Removes unusable snapshots from an offer: those of another group (the peer was started with the
+   * wrong directory), and those whose `layout` is a format version that this build cannot load.
    */
   #filterOffer(message: SnapshotMessage): SnapshotMessage {
     if (message.kind !== 'offer') return message;
@@ -214,12 +214,12 @@ export class SnapshotLayer implements Protocol {
     if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);
   }
 
-  /** Counts log bytes replayed at startup. Ignores a report that arrives after later slots ran. */
+  /** Counts log bytes replayed at startup, unless this slot or a later one is already counted. */
   #onReplayed({ bytes, slot }: Extract<SnapshotResponse, { readonly kind: 'replayed' }>): void {
     if (slot > this.#logSizes.lastSlot) this.#logSizes.add(slot, bytes);
   }
 
-  /** The protocol learns of the install before it receives any buffered input. */
+  /** Reports the install to the protocol before delivering any buffered input. */
   #onInstalled({ membership, slot }: InstalledResponse, nowMs: number): void {
     if (!this.#fetcher.onInstalled(slot)) return;
     this.#logSizes.truncateBefore(slot + 1);
@@ -236,7 +236,7 @@ export class SnapshotLayer implements Protocol {
     for (const input of this.#bufferedInputs.drain()) this.#deliver(input, nowMs);
   }
 
-  /** Truncates the log. On a leader, also downloads a snapshot if the newest one is too old. */
+  /** Truncates the log. A `followersOnly` leader also fetches a snapshot if its own is too old. */
   #truncateLog(nowMs: number): void {
     this.#lastTruncateAtMs = nowMs;
     if (this.#fetcher.isInstalling) return;
@@ -252,14 +252,14 @@ export class SnapshotLayer implements Protocol {
     this.#fetchIfSnapshotIsStale(snapshots[0] ?? 0, nowMs);
   }
 
-  #fetchIfSnapshotIsStale(newest: Slot, nowMs: number): void {
+  #fetchIfSnapshotIsStale(newestSlot: Slot, nowMs: number): void {
     const { copyAfterBytes, copyAfterSlots } = this.#options;
     const { executedThrough: through, role } = this.#inner.view;
     const bySlots = copyAfterSlots > 0 ? through - copyAfterSlots + 1 : 0;
     const byBytes =
       copyAfterBytes > 0 ? this.#logSizes.firstSlotWithin(copyAfterBytes, through) : 0;
     const neededSlot = Math.max(bySlots, byBytes);
-    const isStale = newest < neededSlot && role === 'phase2';
+    const isStale = newestSlot < neededSlot && role === 'phase2';
     this.#fetcher.fetchWithoutInstalling(isStale ? neededSlot : undefined, nowMs, this.#out);
   }
 

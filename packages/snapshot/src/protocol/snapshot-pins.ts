@@ -1,7 +1,7 @@
 /**
- * Pins (keeps available) each snapshot that peers are downloading, and the log after it: one per
- * peer, at most `pinsMax` in total, and for at most `pinMs` without progress. The log stays pinned
- * after a peer has finished, because the peer needs those slots next.
+ * Pins (keeps available) each snapshot that peers are downloading, and the log after it. There is
+ * at most one pin per peer and `pinsMax` in total. A pin expires after `pinMs` without progress.
+ * The log stays pinned after a peer has finished, because the peer needs those slots next.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
@@ -17,7 +17,7 @@ interface Reader {
 interface Pin {
   readonly meta: SnapshotMeta;
   readonly readers: Map<ReplicaId, Reader>;
-  /** `SnapshotService` has the snapshot open, or is about to open it. */
+  /** The snapshot is open (or opening) in `SnapshotService`. If false, only the log is pinned. */
   isOpen: boolean;
 }
 
@@ -31,7 +31,7 @@ export class SnapshotPins {
     this.#pinsMax = pinsMax;
   }
 
-  /** Finds only snapshots that are open. */
+  /** Looks up a pinned snapshot by its digest. Returns undefined unless the snapshot is open. */
   metaOf(digest: string): SnapshotMeta | undefined {
     const pin = this.#pins.get(digest);
     return pin?.isOpen === true ? pin.meta : undefined;
@@ -41,12 +41,12 @@ export class SnapshotPins {
     return [...this.#pins.values()].filter(({ isOpen }) => isOpen).map(({ meta }) => meta);
   }
 
-  /** The log after each of these slots must be retained. */
+  /** The slots of the pinned snapshots. The log after each of these slots must be retained. */
   get slots(): readonly Slot[] {
     return [...this.#pins.values()].map(({ meta }) => meta.slot);
   }
 
-  /** Records that `peer` reads up to offset `through`. False if too many snapshots are open. */
+  /** Records a read up to offset `through`. Returns false if too many snapshots are open. */
   tryPin(peer: ReplicaId, meta: SnapshotMeta, through: number, nowMs: number): boolean {
     const pin = this.#pins.get(meta.digest) ?? this.#add(meta);
     if (pin === undefined) return false;
@@ -66,16 +66,16 @@ export class SnapshotPins {
 
   #add(meta: SnapshotMeta): Pin | undefined {
     if (this.#pins.size >= this.#pinsMax) {
-      const idle = [...this.#pins].find(([, { isOpen }]) => !isOpen);
-      if (idle === undefined) return undefined;
-      this.#pins.delete(idle[0]);
+      const closedEntry = [...this.#pins].find(([, { isOpen }]) => !isOpen);
+      if (closedEntry === undefined) return undefined;
+      this.#pins.delete(closedEntry[0]);
     }
     const pin = { meta, readers: new Map<ReplicaId, Reader>(), isOpen: true };
     this.#pins.set(meta.digest, pin);
     return pin;
   }
 
-  /** `peer` has finished. The log after the snapshot stays pinned for another `pinMs`. */
+  /** Records that `peer` has finished its download. The log stays pinned for another `pinMs`. */
   markDone(peer: ReplicaId, digest: string, nowMs: number): void {
     const reader = this.#pins.get(digest)?.readers.get(peer);
     if (reader === undefined || reader.isDone) return;
@@ -90,7 +90,7 @@ export class SnapshotPins {
     return isOpen;
   }
 
-  /** Expires readers. Returns the digests of snapshots that can now be closed, each only once. */
+  /** Removes expired readers. Returns the digests of the snapshots that have just become unused. */
   sweep(nowMs: number): string[] {
     const released: string[] = [];
     for (const [digest, pin] of this.#pins) {

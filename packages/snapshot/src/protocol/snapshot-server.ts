@@ -36,13 +36,13 @@ export class SnapshotServer {
   readonly #pins: SnapshotPins;
   /** Durable local snapshots, newest first. */
   #snapshots: readonly SnapshotMeta[] = [];
-  /** In arrival order. */
+  /** Chunk requests whose reads have not started, in arrival order. */
   #queue: ChunkRequest[] = [];
   readonly #reads = new Map<number, ChunkRequest>();
   /** Reads in progress that the peer does not need any more. Their results are discarded. */
   readonly #cancelled = new Set<number>();
   #requestId = 0;
-  /** When `save-needed` was last requested. */
+  /** When this server last requested that a snapshot be saved. */
   #saveRequestedMs = -Infinity;
 
   constructor(options: Options) {
@@ -55,7 +55,7 @@ export class SnapshotServer {
     return this.#snapshots;
   }
 
-  /** The log after each of these slots must be retained. */
+  /** The slots of the pinned snapshots. The log after each of them must be retained. */
   get pinnedSlots(): readonly Slot[] {
     return this.#pins.slots;
   }
@@ -76,7 +76,7 @@ export class SnapshotServer {
     else if (message.kind === 'done') this.#onDone(from, message.digest, nowMs, out);
   }
 
-  /** Replies with an offer. Requests a save if the needed slot is executed but in no snapshot. */
+  /** Offers snapshots. May request a save if the peer must load a newer one than any offered. */
   #onQuery(
     from: ReplicaId,
     request: Query,
@@ -107,10 +107,10 @@ export class SnapshotServer {
   /** Includes deleted snapshots that are still open, so that peers can finish downloading them. */
   get #offeredSnapshots(): readonly SnapshotMeta[] {
     const digests = new Set(this.#snapshots.map(({ digest }) => digest));
-    const others = this.#pins.openSnapshots.filter(({ digest }) => !digests.has(digest));
-    return [...others, ...this.#snapshots]
+    const deleted = this.#pins.openSnapshots.filter(({ digest }) => !digests.has(digest));
+    return [...deleted, ...this.#snapshots]
       .slice(0, offeredSnapshotsMax)
-      .sort((other, b) => b.slot - other.slot);
+      .sort((a, b) => b.slot - a.slot);
   }
 
   #metaOf(digest: string): SnapshotMeta | undefined {
@@ -157,7 +157,7 @@ export class SnapshotServer {
     this.#startReads(nowMs, out);
   }
 
-  /** Notifies every waiting peer immediately, so that it can switch to another source. */
+  /** Notifies all peers that are waiting for this snapshot, so that they can switch sources. */
   #onReadFailed({ digest, peer }: ChunkRequest, isCancelled: boolean, out: SnapshotOutbox): void {
     const peers = new Set(isCancelled ? [] : [peer]);
     for (const request of this.#queue) if (request.digest === digest) peers.add(request.peer);

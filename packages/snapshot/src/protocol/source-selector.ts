@@ -3,7 +3,7 @@ import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 
 /** A leader is busy, so it is ranked as if it had already failed this many times. */
 const leaderPenalty = 3;
-/** Exceeds the size of any group. */
+/** Bounds the number of tracked peers. No group has this many members. */
 const sourcesMax = 256;
 
 interface Source {
@@ -32,7 +32,7 @@ export class SourceSelector {
     this.#sources.set(id, { id, snapshots, isLeader });
   }
 
-  /** The peer has sent its list of snapshots and has not disconnected since. */
+  /** True if the peer has sent its list of snapshots and has not disconnected since. */
   hasResponded(id: ReplicaId): boolean {
     return this.#sources.has(id);
   }
@@ -41,7 +41,7 @@ export class SourceSelector {
     this.#sources.delete(id);
   }
 
-  /** Ignores this snapshot of the peer until the peer offers it again. */
+  /** Stops using the peer as a source of this snapshot, until the peer offers it again. */
   removeOffer(id: ReplicaId, digest: string): void {
     const source = this.#sources.get(id);
     if (source === undefined) return;
@@ -63,7 +63,7 @@ export class SourceSelector {
     return this.bestOffer((meta) => meta.digest === digest)?.from;
   }
 
-  /** The newest matching snapshot among the peers with the lowest penalty. */
+  /** Picks the newest match among the peers with the lowest penalty (roughly, fewest failures). */
   bestOffer(matches: (meta: SnapshotMeta) => boolean): Offer | undefined {
     const offers: Offer[] = [];
     let lowestPenalty = Infinity;

@@ -1,6 +1,6 @@
 /**
- * Limits a byte rate. The bucket holds 100 ms worth of bytes. A request succeeds whenever the
- * bucket is not empty and may overdraw it, which delays later requests.
+ * Limits a byte rate. The bucket holds 100 ms worth of bytes. A request of any size succeeds if the
+ * bucket is not empty. The balance may then go negative, which delays later requests.
  */
 export class TokenBucket {
   readonly #bytesPerMs: number;
@@ -8,7 +8,7 @@ export class TokenBucket {
   #tokens: number;
   #refilledAtMs: number | undefined;
 
-  /** 0 means unlimited. */
+  /** A rate of 0 means unlimited. */
   constructor(bytesPerSecondMax: number) {
     this.#bytesPerMs = bytesPerSecondMax / 1_000;
     this.#capacityBytes = Math.max(1, bytesPerSecondMax / 10);

@@ -23,12 +23,12 @@ type Options = Pick<
  * are always retained. Earlier slots are retained:
  *
  *   - for slightly lagging followers, so that they catch up from the log instead of a snapshot;
- *   - back to the `spareSnapshots` older snapshots, the fallback if the newest is corrupt;
+ *   - back to the oldest of the `spareSnapshots` older snapshots, in case the newest is corrupt;
  *   - back to any snapshot that a peer is copying or has just copied. Otherwise the peer would
- *     install it, miss the next slot, and copy again, forever.
+ *     install it, find that the next slot is already truncated, and start over, forever.
  *
- * `retainSlots` and `retainBytes` size the first case. `keepSlotsMax` and `keepBytesMax` are a hard
- * cap on all three. Byte counts include only values executed since startup.
+ * `retainSlots` and `retainBytes` set how much is retained for followers. `keepSlotsMax` and
+ * `keepBytesMax` cap all three cases. Byte counts include only values executed since startup.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
   const { logSizes, executedThrough, pinned, snapshots } = retention;
@@ -40,8 +40,8 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
   const desired = Math.min(firstForFollowers, oldestSpare + 1, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.keepSlotsMax, options.keepBytesMax);
-  const before = Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1);
-  ensures(() => before <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');
-  ensures(() => before <= executedThrough + 1, 'snap-3 only executed slots are truncated');
-  return before;
+  const first = Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1);
+  ensures(() => first <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');
+  ensures(() => first <= executedThrough + 1, 'snap-3 only executed slots are truncated');
+  return first;
 }

@@ -1,6 +1,6 @@
 /**
- * Tracks the membership of the slot after the last executed one, which is what a snapshot stores.
- * Notifications name their slot, because they can arrive before or after that slot is executed.
+ * Tracks the membership that a snapshot must store: the one for the next slot to be executed. Each
+ * membership notification carries a slot, because it can arrive before or after that slot executes.
  */
 import { requires } from '@rsl/contracts';
 import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';
@@ -20,7 +20,7 @@ export class AppliedMembership {
   /** Notifications for future slots, in slot order. */
   #pending: Notification[] = [];
 
-  /** Undefined until the notification for the next slot has arrived. */
+  /** The membership for the next slot, or undefined until its notification has arrived. */
   get membership(): Membership | undefined {
     return this.#membership;
   }
@@ -30,7 +30,7 @@ export class AppliedMembership {
       () => notification.fromSlot >= (this.#pending.at(-1)?.fromSlot ?? 0),
       'applied-membership-1 notifications arrive in slot order (R8)',
     );
-    // Stale: the loaded snapshot covers the slot, or its configuration has already ended.
+    // Ignore a notification that the loaded snapshot covers, or whose configuration has ended.
     if (notification.fromSlot <= Math.max(this.#loadedSlot, this.#stopSlot)) return;
     this.#pending.push(notification);
     this.#applyPending();
@@ -38,7 +38,7 @@ export class AppliedMembership {
 
   onExecuted(slot: Slot, value: Value): void {
     this.#executedThrough = slot;
-    // The slot after a stop always gets a new notification.
+    // The slot after a stop always gets a new notification, which sets the membership again.
     if (valueKindOf(value) === 'stop') {
       this.#stopSlot = slot;
       this.#membership = undefined;
@@ -46,7 +46,7 @@ export class AppliedMembership {
     this.#applyPending();
   }
 
-  /** A snapshot of `slot` was loaded. `membership` is undefined for a restored backup. */
+  /** Called after a snapshot of `slot` is loaded. A restored backup has no `membership`. */
   onLoaded(slot: Slot, membership: Membership | undefined): void {
     this.#executedThrough = slot;
     this.#loadedSlot = slot;

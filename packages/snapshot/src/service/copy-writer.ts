@@ -17,7 +17,7 @@ export class CopyWriter {
     this.#reporter = reporter;
   }
 
-  /** Starts a copy, or resumes it if it is of the same snapshot. */
+  /** Starts copying a snapshot, or resumes if that snapshot is already being copied. */
   begin(meta: SnapshotMeta, requestId: number): Promise<SnapshotResponse> {
     this.#requestId = requestId;
     return this.#catchFailure(async () => {
@@ -31,7 +31,7 @@ export class CopyWriter {
     });
   }
 
-  /** Returns undefined if the copy has already failed, since that failure was reported. */
+  /** Returns undefined if the copy has already failed, so that a failure is reported only once. */
   async write(bytes: Uint8Array): Promise<SnapshotResponse | undefined> {
     const copy = this.#copy;
     if (copy === undefined) return undefined;

@@ -20,17 +20,17 @@ export type SnapshotProgress =
   /** A snapshot is being loaded into the state machine. `bytes` is the total so far. */
   | { readonly kind: 'loading'; readonly meta: SnapshotMeta; readonly bytes: number }
   | { readonly kind: 'loaded'; readonly meta: SnapshotMeta }
-  /** The snapshot is corrupt or holds a diverged state, and will not be used again. */
+  /** The snapshot is corrupt or holds a state that has diverged. It will not be used again. */
   | { readonly kind: 'quarantined'; readonly meta: SnapshotMeta; readonly error: Error }
   /**
-   * At startup, the log is truncated and no valid snapshot covers the missing slots. The replica
+   * At startup, no valid snapshot covers the slots that were truncated from the log. The replica
    * takes no part in the group until it has fetched a snapshot at or after `neededSlot`.
    */
   | { readonly kind: 'awaiting-snapshot'; readonly neededSlot: Slot; readonly error: Error }
   /**
-   * After `slot`, the states of `others` differ from this replica's: the state machine is not
-   * deterministic, or hardware is faulty. The verdict is `here` if this replica differs from a
-   * quorum (see `onDiverged`), and `elsewhere` if it agrees with one.
+   * The state after executing `slot` differs between this replica and `others`: the state machine
+   * is not deterministic, or hardware is faulty. `verdict` names the side that differs from a
+   * quorum (see `onDiverged`), and is `unknown` if no quorum is known to agree on one state.
    */
   | {
       readonly kind: 'diverged';
@@ -39,12 +39,12 @@ export type SnapshotProgress =
       readonly others: readonly ReplicaId[];
       readonly error: Error;
     }
-  /** No peer has served a snapshot that covers this slot for `giveUpMs`. The fetch continues. */
+  /** For `giveUpMs`, no peer has served a snapshot that covers `neededSlot`. Fetching continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
 const reportIntervalBytes = 16 * 1024 * 1024;
 
-/** Drops frequent byte-count events, and isolates the caller from exceptions in the listener. */
+/** Throttles the events that have a byte count, and catches exceptions thrown by the listener. */
 export class ProgressReporter {
   readonly #listener: ((progress: SnapshotProgress) => void) | undefined;
   readonly #logger: Logger;

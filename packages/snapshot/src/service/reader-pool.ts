@@ -5,7 +5,7 @@ import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 
-/** No chunk request is larger. */
+/** The largest chunk that a peer can request. */
 const readBytesMax = 16 * 1024 * 1024;
 
 export class ReaderPool {
@@ -24,11 +24,11 @@ export class ReaderPool {
     requires(() => bytesMax <= readBytesMax, 'reader-1 the size of a read is bounded');
     const reader = this.#readers.get(digest) ?? (await this.#openReader(digest));
     const length = Math.max(0, Math.min(bytesMax, reader.meta.bytes - offset));
-    const first = await reader.read(offset, length);
-    if (first.length === length) return first;
+    const firstPart = await reader.read(offset, length);
+    if (firstPart.length === length) return firstPart;
     const bytes = new Uint8Array(length);
-    bytes.set(first);
-    for (let filled = first.length; filled < length; ) {
+    bytes.set(firstPart);
+    for (let filled = firstPart.length; filled < length; ) {
       const part = await reader.read(offset + filled, length - filled);
       bytes.set(part, filled);
       filled += part.length;

@@ -9,17 +9,17 @@ import { withFreezeCheck } from '../late-freeze.ts';
 
 export const saveAbortedError = new Error('the save was aborted');
 
-/** A save yields to the event loop after writing this much. */
+/** A save yields to the event loop each time it has written a slice of this many bytes. */
 const sliceBytes = 256 * 1024;
 
 export interface SaveImageHooks {
   readonly isAborted: () => boolean;
   readonly onWritten: (bytes: number) => void;
-  /** Called after each slice of `bytes`. Resolves when the save may continue. */
+  /** Called after each slice, with the slice's size. Resolves when the save may continue. */
   readonly throttle: (bytes: number) => Promise<void>;
 }
 
-/** On failure, deletes the incomplete snapshot. Always closes `image`. */
+/** Deletes the incomplete snapshot if the save fails. Always closes `image`. */
 export async function saveImage(
   store: SnapshotStore,
   descriptor: SnapshotDescriptor,

@@ -9,18 +9,18 @@ const MiB = 1024 * 1024;
 export const defaultSaveOptions = {
   /** Saves after this many executed slots. 0 disables this trigger. */
   everySlots: 1_000_000,
-  /** Saves after this many bytes of executed values, that is, of log growth. 0 disables it. */
+  /** Saves after the log has grown by this many bytes of executed values. 0 disables it. */
   everyBytes: 512 * MiB,
-  /** Saves after this long on the state machine's clock, if a slot was executed. 0 disables it. */
+  /** Saves after this much replicated time, which advances as slots execute. 0 disables it. */
   everyMs: 0,
   /**
-   * Members save at each multiple of this slot count and compare digests. A member skips the slot
-   * if it is already saving, has paused saving, or is a `followersOnly` leader. 0 disables it.
+   * Members save at every multiple of this slot number and compare digests. 0 disables it. A member
+   * skips the slot if it is already saving, has paused saving, or is a `followersOnly` leader.
    */
   compareEverySlots: 10_000_000,
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
   keep: 2,
-  /** The delay after a failed save, for example on a full disk. */
+  /** The delay before retrying a save that failed, for example because the disk was full. */
   saveRetryMs: 30_000,
   /**
    * Limits the disk and CPU load of a save. 0 means unlimited. A slower save uses more memory,
@@ -41,9 +41,9 @@ export interface SaveOptions extends NumericOptions {
    */
   readonly followersOnly: boolean;
   /**
-   * What to do when this replica's state differs from a quorum's. `stop`, the default, sets its
-   * snapshots aside and stops it with RSL_DIVERGED. `warn` only logs, which suits state machines
-   * that may serialize equal states to different bytes.
+   * What to do when this replica's state differs from a quorum's. `stop`, the default, quarantines
+   * the replica's snapshots and stops the replica with RSL_DIVERGED. `warn` only logs, which suits
+   * state machines that may serialize equal states to different bytes.
    */
   readonly onDiverged: 'stop' | 'warn';
   /** Receives events about saves, copies and loads. Exceptions that it throws are logged. */

@@ -1,6 +1,6 @@
 /**
  * Decides when a snapshot is due. Slots and replicated time (the clock recorded in the log) advance
- * identically on all members, so each member offsets its intervals to avoid all saving at once.
+ * identically on all members, so members stagger their intervals to avoid all saving at once.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -28,7 +28,7 @@ class IntervalTrigger {
 
   advance(value: number): void {
     this.#current = value;
-    // The value at any earlier save is unknown, so count from the first value seen.
+    // If no save is known yet, count from the first value seen.
     this.#valueAtLastSave ??= value;
   }
 
@@ -71,7 +71,7 @@ export class SavePolicy {
     this.#bytesThreshold = options.everyBytes;
   }
 
-  /** Offsets this member's saves by `index / members` of an interval. */
+  /** Offsets this member's saves by `index / memberCount` of an interval. */
   stagger(index: number, memberCount: number): void {
     requires(
       () => index >= 0 && index < memberCount,
@@ -81,7 +81,7 @@ export class SavePolicy {
     this.#slotTrigger.stagger(index, memberCount);
     this.#timeTrigger.stagger(index, memberCount);
     if (this.#hasSaved) return;
-    // Staggering the first save is enough, since the byte count grows equally on all members.
+    // The byte count grows equally on all members, so only its first threshold needs staggering.
     this.#bytesThreshold = Math.ceil((this.#options.everyBytes * (index + 1)) / memberCount);
   }
 
@@ -109,7 +109,7 @@ export class SavePolicy {
     return interval > 0 && slot % interval === 0;
   }
 
-  /** A snapshot of this slot exists or is being saved. */
+  /** Restarts the intervals. Called when a save starts, and when a snapshot is loaded. */
   onSaved(slot: Slot, timeMs: number): void {
     this.#slotTrigger.onSaved(slot);
     this.#timeTrigger.onSaved(timeMs);
@@ -128,7 +128,7 @@ export class SavePolicy {
     this.#isSnapshotMissing = true;
   }
 
-  /** A peer needs a snapshot. Even a `followersOnly` leader saves: it may have the only copy. */
+  /** Forces a save, even on a `followersOnly` leader, which may hold the only copy of the state. */
   markNeededByPeer(): void {
     this.#isNeededByPeer = true;
   }

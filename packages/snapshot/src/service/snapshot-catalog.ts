@@ -19,13 +19,13 @@ export class SnapshotCatalog {
 
   constructor(
     store: SnapshotStore,
-    keep: number,
+    keepCount: number,
     logger: Logger,
     reporter: ProgressReporter,
     onChanged: (metas: readonly SnapshotMeta[]) => void,
   ) {
     this.store = store;
-    this.#keepCount = keep;
+    this.#keepCount = keepCount;
     this.#logger = logger;
     this.#reporter = reporter;
     this.#onChanged = onChanged;
@@ -40,7 +40,7 @@ export class SnapshotCatalog {
     return this.snapshots.find((meta) => meta.digest === digest);
   }
 
-  /** Ignores a snapshot restored from a backup, which has no membership and cannot be served. */
+  /** Skips a snapshot restored from a backup: it has no membership, so peers cannot use it. */
   findBySlot(slot: Slot): SnapshotMeta | undefined {
     const hasMembership = ({ membership }: SnapshotMeta): boolean =>
       membership.number > emptyMembership.number;
@@ -52,7 +52,7 @@ export class SnapshotCatalog {
     return this.snapshots;
   }
 
-  /** Call after a commit. Discards all but the newest `keep` snapshots. */
+  /** Call after committing a snapshot. Deletes all but the newest `keepCount` snapshots. */
   async onAdded(): Promise<void> {
     await this.refresh();
     const oldestRetained = this.snapshots[this.#keepCount - 1];
@@ -67,7 +67,7 @@ export class SnapshotCatalog {
     this.#onChanged(this.loadable);
   }
 
-  /** A snapshot disappeared, although this replica did not delete it. */
+  /** Call when a snapshot has disappeared although this replica did not delete it. */
   async onLost(meta: SnapshotMeta): Promise<void> {
     this.#logger.error({ slot: meta.slot }, 'snapshot is missing; check the disk');
     await this.refresh();

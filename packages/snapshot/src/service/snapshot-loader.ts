@@ -1,4 +1,4 @@
-/** Loads snapshots into the state machine, at startup and after a fetch. */
+/** Loads snapshots into the state machine, at startup and after fetching one from a peer. */
 import { FrameError, LogTruncatedError, SnapshotCorruptError, StorageError } from '@rsl/core';
 import {
   type ApplicationLayerContext,
@@ -41,9 +41,9 @@ export class SnapshotLoader {
 
   /**
    * Loads the newest snapshot that passes verification, falling back to older ones. Rejects with
-   * RSL_WRONG_STORE if a snapshot belongs to a different group than the log, even one of the same
-   * name. If the log is truncated and the last snapshot tried hit an I/O error, rejects with that
-   * error, since a restart may succeed.
+   * RSL_WRONG_STORE if a snapshot belongs to a different group than the log, even a group of the
+   * same name. If no snapshot loads, the log is truncated, and the last attempt failed with an I/O
+   * error, rejects with that error, because the snapshot may be readable after a restart.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
     const { catalog, logger } = this.#context;
@@ -56,7 +56,8 @@ export class SnapshotLoader {
       } catch (error) {
         if (errorCodeOf(error) === 'RSL_LOAD_FAILED') throw error;
         lastError = toError(error);
-        // No group yet, so this is a restored backup. If quarantined, a restart would begin empty.
+        // Without a group, the snapshot is a restored backup. Do not quarantine it (set it aside),
+        // or the next start would silently begin with an empty state.
         if (log.group === undefined) throw lastError;
         const { slot } = meta;
         if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
@@ -80,7 +81,7 @@ export class SnapshotLoader {
     return { kind: 'awaiting-snapshot', error };
   }
 
-  /** Pass `verified` to skip verification, if this process checked the content on commit. */
+  /** Mode `verified` skips verification. Use it if this process checked the content on receipt. */
   async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
     const { catalog, logger, state, reporter } = this.#context;
     if (meta.layout !== imageLayout) throw layoutError(meta);
@@ -105,7 +106,7 @@ const layoutError = ({ layout, slot }: SnapshotMeta): FrameError =>
     `the snapshot of slot ${slot} has layout ${layout}; this version supports only ${imageLayout}`,
   );
 
-/** Bootstrapping again creates a different group, even under the same name. */
+/** Compares group IDs, because bootstrapping again creates a new group even under the same name. */
 function checkSameGroup(
   metas: readonly SnapshotMeta[],
   { initialState, group }: LogIdentity,
@@ -122,8 +123,8 @@ function checkSameGroup(
   throw new StorageError('RSL_WRONG_STORE', `${owner}, but ${log}; ${remedy}`);
 }
 
-function stateLostError(firstSlot: Slot, newest: Slot, cause: Error | undefined): Error {
-  if (cause === undefined) return new LogTruncatedError(newest + 1, firstSlot);
+function stateLostError(firstSlot: Slot, newestSlot: Slot, cause: Error | undefined): Error {
+  if (cause === undefined) return new LogTruncatedError(newestSlot + 1, firstSlot);
   const { file = 'the snapshots', offset = 0 } = cause as Partial<SnapshotCorruptError>;
   const problem = `there is no valid snapshot, and the log starts at slot ${firstSlot}`;
   return new SnapshotCorruptError(file, offset, `${problem}: ${cause.message}`);

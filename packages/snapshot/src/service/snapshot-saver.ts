@@ -26,7 +26,7 @@ interface Waiter {
 export const saveCallersMax = 1_024;
 
 export interface SnapshotSaverContext {
-  /** The membership of the slot after the last executed one. */
+  /** Tracks the membership in effect for the next slot to execute. */
   readonly appliedMembership: { readonly membership: Membership | undefined };
   readonly catalog: SnapshotCatalog;
   readonly policy: SavePolicy;
@@ -36,13 +36,13 @@ export interface SnapshotSaverContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
-  /** Called after a save at a multiple of `compareEverySlots`, where members compare digests. */
+  /** Called after a save at a slot where members compare digests (see `compareEverySlots`). */
   readonly onSavedForComparison: (meta: SnapshotMeta) => void;
   /** Stops the replica after an unexpected error. */
   readonly fail: (error: Error) => void;
 }
 
-/** The longest throttling sleep, which bounds how long an abort takes. */
+/** A throttled save sleeps at most this long at a time, so that it notices an abort quickly. */
 const sleepMsMax = 50;
 
 export class SnapshotSaver {
@@ -51,7 +51,7 @@ export class SnapshotSaver {
   /** Pending `saveNow` calls, including those that the running save will answer. */
   #callerCount = 0;
   #runningSave: Promise<void> | undefined;
-  #isRequestedSave = false;
+  #hasWaitingCaller = false;
   #isAborted = false;
   #isSuspended = false;
   #retryAtMs = -Infinity;
@@ -82,7 +82,7 @@ export class SnapshotSaver {
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
     if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
-    this.#runningSave = this.#run(membership, waiters)
+    this.#runningSave = this.#runSave(membership, waiters)
       .then(() => {
         this.#runningSave = undefined;
         this.saveIfDue();
@@ -92,7 +92,7 @@ export class SnapshotSaver {
 
   /** Aborts the running save, unless a `saveNow` caller is waiting for it. */
   abortScheduledSave(): void {
-    if (!this.#isRequestedSave) this.#isAborted = true;
+    if (!this.#hasWaitingCaller) this.#isAborted = true;
   }
 
   /** Aborts the running save, and starts no other until `resume`. */
@@ -119,14 +119,14 @@ export class SnapshotSaver {
   }
 
   /** Captures the state before the first `await`, so that no later slot can affect the snapshot. */
-  async #run(membership: Membership, waiters: readonly Waiter[]): Promise<void> {
+  async #runSave(membership: Membership, waiters: readonly Waiter[]): Promise<void> {
     const { clock, catalog, policy, state } = this.#context;
     const { executedThrough: slot, timeMs } = state;
     const existing = catalog.findBySlot(slot);
     const shouldCompare = policy.isStateComparisonSlot(slot) && state.isComparable;
     policy.onSaved(slot, timeMs);
     this.#isAborted = false;
-    this.#isRequestedSave = waiters.length > 0;
+    this.#hasWaitingCaller = waiters.length > 0;
     try {
       const startMs = clock.nowMs();
       const meta = existing ?? (await this.#write({ slot, membership, layout: imageLayout }));

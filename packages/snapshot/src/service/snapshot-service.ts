@@ -1,6 +1,6 @@
 /**
- * Owns the snapshot store, on the state machine's thread. Loads a snapshot at startup and saves
- * when one is due. Also handles, in order, the disk requests of the engine (which runs Paxos).
+ * Owns the snapshot store, on the state machine's thread. Loads a snapshot at startup and saves one
+ * when due. Also performs, in order, the snapshot I/O that the engine (which runs Paxos) requests.
  */
 import { invariant } from '@rsl/contracts';
 import { DivergedError } from '@rsl/core';
@@ -37,7 +37,7 @@ const queuedRequestsMax = 4_096;
 const immediateKinds = [
   'membership-changed',
   'leadership-changed',
-  'no-source',
+  'no-source', // No peer is serving a snapshot that this replica needs.
   'save-needed',
 ] as const;
 
@@ -46,10 +46,9 @@ type ImmediateRequest = Extract<SnapshotRequest, { kind: (typeof immediateKinds)
 const isImmediate = (request: SnapshotRequest): request is ImmediateRequest =>
   (immediateKinds as readonly string[]).includes(request.kind);
 
-/** Replayed bytes are reported in batches of this size. */
+/** The log bytes replayed at startup are reported to the engine in batches of this size. */
 const replayReportBytes = 1024 * 1024;
 
-/** The components that are created by `start`. */
 interface Components {
   readonly replica: ApplicationLayerContext;
   readonly catalog: SnapshotCatalog;
@@ -91,7 +90,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#components = this.#createComponents(replica);
     const { catalog, loader } = this.#components;
     const result = await loader.loadNewest(firstSlot, replica);
-    // A replica without a group has no peers to fetch from.
+    // A replica that has not joined a group has no peers to fetch a snapshot from.
     if (result.kind === 'awaiting-snapshot' && replica.group === undefined) throw result.error;
     if (result.kind === 'loaded') {
       this.#onLoaded(result.meta, replica);
@@ -136,7 +135,7 @@ export class SnapshotService implements ApplicationLayer {
     return this.#closing;
   }
 
-  /** If no slot has been executed yet, waits for the first. */
+  /** If no slot has been executed yet, the save waits until the first slot is executed. */
   saveNow(): Promise<SavedSnapshot> {
     return this.#startedComponents.saver.saveNow();
   }
@@ -174,7 +173,8 @@ export class SnapshotService implements ApplicationLayer {
     const { state } = replica;
     const reporter = new ProgressReporter(onProgress, logger);
     const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
-      // Not during startup: the engine would truncate the log for snapshots that may be corrupt.
+      // Report nothing during startup. The snapshots are not yet verified, and the engine would
+      // rely on them to truncate the log.
       if (this.#isStartupLoadDone) this.#respond({ kind: 'snapshots', snapshots });
     });
     const saver = new SnapshotSaver({
@@ -230,14 +230,15 @@ export class SnapshotService implements ApplicationLayer {
     this.#policy.stagger(Math.max(0, ids.indexOf(this.#context.self)), Math.max(1, ids.length));
   }
 
+  /** A snapshot without a membership is a backup that was restored to start a new group. */
   #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: ApplicationLayerContext): void {
     const isBackup = membership.number === emptyMembership.number;
     this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
     this.#policy.onSaved(slot, replica.state.timeMs);
     if (!isBackup) return this.#staggerSaves(membership);
-    const { group: from } = membership;
+    const { group: from } = membership; // The group that the backup was taken from.
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
-    // A restored backup has no membership and cannot be served, so save a regular snapshot.
+    // A backup cannot be served to peers, so schedule the save of a regular snapshot.
     this.#policy.markSnapshotMissing();
   }
 
@@ -271,7 +272,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#replayedBytes = 0;
   }
 
-  /** Before stopping, quarantines every snapshot, or a restart would reload the diverged state. */
+  /** If the replica must stop, quarantines all snapshots so that a restart cannot load them. */
   async #onDiverged(request: SnapshotRequest & { kind: 'diverged' }): Promise<void> {
     const { others, slot, verdict } = request;
     const { replica, catalog, saver, reporter } = this.#startedComponents;
@@ -283,7 +284,8 @@ export class SnapshotService implements ApplicationLayer {
     reporter.report({ kind: 'diverged', slot, verdict, others, error });
     if (!shouldStop) return;
     await saver.suspend();
-    // Oldest first: each quarantined file replaces the last, and the newest is best for diagnosis.
+    // The store retains only the file quarantined last. Go from oldest to newest, because the
+    // newest snapshot is the most useful for diagnosis.
     for (const meta of catalog.snapshots.toReversed()) await catalog.quarantine(meta, error);
     replica.fail(error);
   }
@@ -303,12 +305,12 @@ export class SnapshotService implements ApplicationLayer {
     }
   }
 
-  /** Handles a missing or corrupt snapshot. If it was the newest, saves a replacement. */
-  async #onSnapshotLost(meta: SnapshotMeta, error: Error | undefined): Promise<void> {
+  /** Handles a corrupt or missing snapshot. If it was the newest, saves a replacement. */
+  async #onSnapshotLost(meta: SnapshotMeta, corruption: Error | undefined): Promise<void> {
     const { catalog } = this.#startedComponents;
     const isNewest = catalog.snapshots[0]?.digest === meta.digest;
-    if (error !== undefined) await catalog.quarantine(meta, error);
-    // An older snapshot may be gone because retention just deleted it. The newest never is.
+    if (corruption !== undefined) await catalog.quarantine(meta, corruption);
+    // Old snapshots are deleted routinely, so report a missing snapshot only if it is the newest.
     else if (isNewest) await catalog.onLost(meta);
     if (!isNewest) return;
     this.#policy.markSnapshotMissing();
@@ -330,13 +332,14 @@ export class SnapshotService implements ApplicationLayer {
     }
     await saver.suspend();
     try {
-      // While awaiting a snapshot, this may be the local file that failed to load at startup.
+      // A snapshot copied from a peer was verified on commit. But a replica that is awaiting a
+      // snapshot may be retrying the local file that failed to load at startup, so verify again.
       await loader.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'verified');
     } catch (cause) {
       const error = toError(cause);
       // The state machine may be partially loaded, so nothing more may be executed on it.
       if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return replica.fail(error);
-      // An I/O error may be transient, and this may be the only local snapshot.
+      // Do not quarantine for an I/O error, which may be transient: there may be no other snapshot.
       if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
       this.#respond({ kind: 'install-failed', code: errorCodeOf(error) });
       return saver.resume();

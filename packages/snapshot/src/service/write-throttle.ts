@@ -1,6 +1,6 @@
-/** Limits the write rate of a save. */
+/** Limits the rate at which a snapshot is written to disk. */
 
-/** A delayed writer may catch up on this much lost time. More would allow a burst. */
+/** A writer that was delayed may make up for this much lost time. The cap prevents large bursts. */
 const creditMsMax = 20;
 
 export class WriteThrottle {
@@ -8,7 +8,7 @@ export class WriteThrottle {
   /** The time at which the bytes written so far no longer exceed the rate limit. */
   #nextWriteAtMs = -Infinity;
 
-  /** 0 means unlimited. */
+  /** A rate of 0 means unlimited. */
   constructor(bytesPerSecondMax: number) {
     this.#bytesPerMs = bytesPerSecondMax === 0 ? Infinity : bytesPerSecondMax / 1_000;
   }

@@ -13,8 +13,8 @@ import {
 const deflateLevel = 1;
 
 /**
- * Writes consecutive chunks, each with its length and checksum prefix, starting at chunk number
- * `first`. A deflated chunk fills only the start of its range; the rest is a sparse-file hole.
+ * Writes consecutive chunks, starting at number `first`. Each chunk in `chunks` has a length and
+ * checksum prefix. A deflated chunk keeps its file offset, and the bytes saved become a hole.
  */
 export async function writeChunks(
   file: OpenFile,
@@ -61,7 +61,7 @@ export async function readChunk(
   return offsets.compression === 'deflate' ? decompress(stored, contentBytes) : undefined;
 }
 
-/** Safe, as callers see only overwritten bytes. Not a `Buffer`, whose `slice` would not copy. */
+/** Callers never see the uninitialized bytes. Avoids `Buffer`, whose `slice` would not copy. */
 const allocateUninitialized = (bytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
 

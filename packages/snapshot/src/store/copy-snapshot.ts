@@ -12,7 +12,7 @@ export interface CopySnapshotOptions {
   /** The group name that the replica was started with. */
   readonly group: string;
   readonly meta: SnapshotMeta;
-  /** Returns at least one byte of content from `offset` on, for example via `Snapshots.open`. */
+  /** Reads at least one byte of the snapshot at `offset`, for example using `Snapshots.open`. */
   readonly read: (offset: number) => Promise<Uint8Array>;
   /** Called with the number of bytes copied so far, out of `meta.bytes`. */
   readonly onBytes?: (bytes: number) => void;
@@ -32,9 +32,9 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
   const context = { group, logger: silentLogger };
   const store = await FileSnapshotStore.open(directory, storeOptions, context, nodeFileSystem);
   try {
-    const existing = await store.list();
-    for (const other of existing) checkSameGroup(directory, other, meta);
-    if (!existing.some(({ digest }) => digest === meta.digest)) await copyContent(store, options);
+    const snapshots = await store.list();
+    for (const other of snapshots) checkSameGroup(directory, other, meta);
+    if (!snapshots.some(({ digest }) => digest === meta.digest)) await copyContent(store, options);
     return store.locationOf(meta);
   } finally {
     await store.close();
@@ -42,8 +42,8 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
 }
 
 /**
- * A group that was bootstrapped again, for example after a disaster, may have the same name and
- * lower slots. Restoring the newest snapshot of a mixed directory would then restore the old group.
+ * A group that is bootstrapped again may reuse its name, but its slot numbers may be lower. If both
+ * groups shared a directory, the old group's snapshot would look newest and would be restored.
  */
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];

@@ -1,11 +1,11 @@
 /**
- * Writes aligned blocks with direct I/O, and unaligned ends through the page cache. A new snapshot
- * is unlikely to be read soon, and a large one would evict more useful pages.
+ * Writes aligned blocks with direct I/O, and the unaligned ends through the page cache. A new
+ * snapshot is unlikely to be read soon, and caching a large one would evict more useful pages.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { allocateAlignedBytes, directBlockBytes } from '@rsl/storage/direct-io';
 
-/** Bounds how long one write can delay the Paxos log, if that is on the same disk. */
+/** Bounds how long one write can delay the Paxos log, if the log is on the same disk. */
 export const directBytesMax = 256 * 1024;
 /** Smaller writes are not worth the two extra system calls for their unaligned ends. */
 const directBytesMin = 64 * 1024;
@@ -18,7 +18,7 @@ interface WriteResult {
   readonly bytesWritten: number;
 }
 
-/** One file with a buffered and a direct handle. Allows one write at a time; it may be partial. */
+/** One file with a buffered and a direct handle. Writes may be short and must not be concurrent. */
 export class DirectFile implements WritableHandle {
   readonly #buffered: WritableHandle;
   readonly #direct: WritableHandle;

@@ -6,12 +6,12 @@
  *        8      4  length of the header JSON, at most 1 MiB
  *       12      4  CRC-32 of the header JSON
  *       16      …  header: { version, group, slot, layout, chunkBytes, membership } as UTF-8 JSON,
- *                  zero-padded to a multiple of 4,096. Version 2 adds { compression }. `layout` is
- *                  the format version of the content
- *        …      …  chunks: length (4), CRC-32 (4) over the 4-byte chunk number and the data, data.
- *                  All but the last hold `chunkBytes` of content, and none is empty. In version 2,
- *                  data shorter than its content is deflated, and is followed by a sparse-file hole
- *                  so that offsets do not depend on the content
+ *                  zero-padded to end at a multiple of 4,096. Version 2 adds { compression }.
+ *                  `layout` is the format version of the content, which is the saved state
+ *        …      …  chunks, each: data length (4), CRC-32 of the 4-byte chunk number and data (4),
+ *                  data. All but the last hold `chunkBytes` of content, and none is empty. In
+ *                  version 2, a length below the content's length means that the data is deflated.
+ *                  A sparse-file hole fills the difference, so compression does not change offsets
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
  *    end−40     32  SHA-256 of the content
@@ -74,7 +74,7 @@ export function encodeHeader(header: SnapshotHeader): Uint8Array {
 const dataStart = (textBytes: number): number =>
   Math.ceil((headerPrefixBytes + textBytes) / alignment) * alignment;
 
-/** The padded header length, from its first 16 bytes. Undefined if they are invalid. */
+/** Returns the padded header length, given the first 16 bytes, or undefined if they are invalid. */
 export function decodeHeaderLength(prefix: Uint8Array): number | undefined {
   const bytes = Buffer.from(prefix.buffer, prefix.byteOffset, prefix.byteLength);
   if (bytes.length < headerPrefixBytes) return undefined;
@@ -85,16 +85,16 @@ export function decodeHeaderLength(prefix: Uint8Array): number | undefined {
 
 /** Undefined if the header is corrupt, incomplete or of an unknown version. */
 export function decodeHeader(header: Uint8Array): SnapshotHeader | undefined {
-  const parsed = parseFields(header);
-  return parsed && parseHeader(parsed);
+  const parsed = parseHeaderJson(header);
+  return parsed && validateHeader(parsed);
 }
 
-/** The header is intact, but was written by newer software. */
+/** Returns true if the header is intact but was written by newer software. */
 export const isNewerFormatVersion = (header: Uint8Array): boolean =>
-  Number(parseFields(header)?.['version']) > 2;
+  Number(parseHeaderJson(header)?.['version']) > 2;
 
-/** The JSON of an intact header, without validating its fields. */
-function parseFields(header: Uint8Array): Record<string, unknown> | undefined {
+/** Parses the JSON of an intact header, without validating its fields. */
+function parseHeaderJson(header: Uint8Array): Record<string, unknown> | undefined {
   if (decodeHeaderLength(header) !== header.length) return undefined;
   const bytes = Buffer.from(header.buffer, header.byteOffset, header.byteLength);
   const textEnd = headerPrefixBytes + bytes.readUInt32LE(8);
@@ -108,7 +108,7 @@ function parseFields(header: Uint8Array): Record<string, unknown> | undefined {
   }
 }
 
-function parseHeader(parsed: Record<string, unknown>): SnapshotHeader | undefined {
+function validateHeader(parsed: Record<string, unknown>): SnapshotHeader | undefined {
   const compression = compressionOf(parsed);
   if (compression === undefined) return undefined;
   const { chunkBytes, group, layout, slot } = parsed;
@@ -129,30 +129,30 @@ const isInRange = (value: unknown, min: number, max: number): value is number =>
   Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= max;
 
 /** `stored` is the chunk's data as written to disk, possibly deflated. */
-export function encodeChunkPrefix(number: number, stored: Uint8Array): Uint8Array {
+export function encodeChunkPrefix(chunkNumber: number, stored: Uint8Array): Uint8Array {
   const prefix = Buffer.alloc(chunkPrefixBytes);
   prefix.writeUInt32LE(stored.length, 0);
-  prefix.writeUInt32LE(chunkChecksum(number, stored), 4);
+  prefix.writeUInt32LE(chunkChecksum(chunkNumber, stored), 4);
   return prefix;
 }
 
-/** Returns the stored data, or undefined if it is corrupt. `rest` follows the prefix on disk. */
+/** Returns the chunk's stored data, or undefined if it is corrupt. `afterPrefix` may be longer. */
 export function decodeChunk(
-  number: number,
+  chunkNumber: number,
   prefix: Uint8Array,
-  rest: Uint8Array,
+  afterPrefix: Uint8Array,
 ): Uint8Array | undefined {
   const bytes = Buffer.from(prefix.buffer, prefix.byteOffset, chunkPrefixBytes);
   const length = bytes.readUInt32LE(0);
-  const stored = rest.subarray(0, length);
+  const stored = afterPrefix.subarray(0, length);
   if (length === 0 || stored.length !== length) return undefined;
-  return bytes.readUInt32LE(4) === chunkChecksum(number, stored) ? stored : undefined;
+  return bytes.readUInt32LE(4) === chunkChecksum(chunkNumber, stored) ? stored : undefined;
 }
 
 /** Includes the chunk number, so that a chunk at the wrong offset fails the check. */
-function chunkChecksum(number: number, stored: Uint8Array): number {
+function chunkChecksum(chunkNumber: number, stored: Uint8Array): number {
   const numberBytes = Buffer.alloc(4);
-  numberBytes.writeUInt32LE(number);
+  numberBytes.writeUInt32LE(chunkNumber);
   return crc32(stored, crc32(numberBytes));
 }
 
@@ -189,24 +189,24 @@ export class ChunkOffsets {
   }
 
   /** The number of the chunk that contains this content offset. */
-  chunkIndexOf(offset: number): number {
-    return Math.floor(offset / this.chunkBytes);
+  chunkIndexOf(contentOffset: number): number {
+    return Math.floor(contentOffset / this.chunkBytes);
   }
 
   /** The file offset of the chunk's prefix. */
-  chunkOffset(number: number): number {
-    return this.#start + number * (chunkPrefixBytes + this.chunkBytes);
+  chunkOffset(chunkNumber: number): number {
+    return this.#start + chunkNumber * (chunkPrefixBytes + this.chunkBytes);
   }
 
-  /** The space that the chunk occupies, with its prefix. `bytes` is the total content length. */
-  chunkLength(number: number, bytes: number): number {
-    return chunkPrefixBytes + Math.min(this.chunkBytes, bytes - number * this.chunkBytes);
+  /** The chunk's size in the file, with its prefix. `totalBytes` is the content length. */
+  chunkLength(number: number, totalBytes: number): number {
+    return chunkPrefixBytes + Math.min(this.chunkBytes, totalBytes - number * this.chunkBytes);
   }
 
-  footerOffset(bytes: number): number {
-    const fullChunks = this.chunkIndexOf(bytes);
-    const rest = bytes - fullChunks * this.chunkBytes;
-    return this.chunkOffset(fullChunks) + (rest === 0 ? 0 : chunkPrefixBytes + rest);
+  footerOffset(totalBytes: number): number {
+    const fullChunks = this.chunkIndexOf(totalBytes);
+    const tailBytes = totalBytes - fullChunks * this.chunkBytes;
+    return this.chunkOffset(fullChunks) + (tailBytes === 0 ? 0 : chunkPrefixBytes + tailBytes);
   }
 }
 

@@ -60,7 +60,7 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #committed = new Map<Slot, SnapshotMeta>();
   readonly #readers = new Set<SnapshotReader>();
   readonly #deleter: ThrottledDeleter;
-  /** Readers that are being opened, and so are not in `#readers` yet. */
+  /** The number of readers that are being opened, and so are not in `#readers` yet. */
   #pendingOpens = 0;
   #saveWriter: SnapshotWriter | 'opening' | undefined;
   #copyWriter: SnapshotWriter | 'opening' | undefined;
@@ -84,8 +84,8 @@ export class FileSnapshotStore implements SnapshotStore {
   }
 
   /**
-   * Rejects with RSL_STORAGE_UNUSABLE, with RSL_STORAGE_LOCKED if another store has the directory
-   * open, or with RSL_WRONG_STORE if it holds another group's snapshots.
+   * Rejects with RSL_STORAGE_LOCKED if another store has the directory open, RSL_WRONG_STORE if the
+   * snapshots are from another group or a newer version, or RSL_STORAGE_UNUSABLE for an I/O error.
    */
   static async open(
     directory: string,
@@ -196,12 +196,12 @@ export class FileSnapshotStore implements SnapshotStore {
     if (last === undefined) return;
     await withStorageErrors(this.#directory, async () => {
       for (const slot of slots) await this.#files.remove(committedPath(this.#directory, slot));
-      await this.#remove(last);
+      await this.#removeAndSync(last);
     });
   }
 
-  /** Deletes a file, throttled if configured. The directory fsync covers earlier deletions too. */
-  async #remove(slot: Slot): Promise<void> {
+  /** Deletes a snapshot, gradually if so configured. Also makes earlier deletions durable. */
+  async #removeAndSync(slot: Slot): Promise<void> {
     const name = committedPath(this.#directory, slot);
     const isBeingRead =
       this.#pendingOpens > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
@@ -244,7 +244,7 @@ export class FileSnapshotStore implements SnapshotStore {
     const files = this.#files;
     await files.makeDirectory(this.#directory);
     this.#lock = await files.lock(this.#directory);
-    // A crash may have left a snapshot's rename unsynced, and log truncation will rely on it.
+    // Log truncation relies on durable snapshots, and a crash may have left a rename unsynced.
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
     for (const name of names.filter(isDraftFileName)) await files.remove(this.#pathOf(name));

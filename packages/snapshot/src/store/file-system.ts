@@ -1,6 +1,6 @@
 /**
- * The system calls that the store makes, behind an interface so that tests can simulate I/O errors,
- * a full disk, and the loss of unsynced data in a crash.
+ * The system calls that the snapshot store makes. They are behind an interface so that tests can
+ * simulate I/O errors, a full disk, and the loss of unsynced data in a crash.
  */
 import fs from 'node:fs/promises';
 import path from 'node:path';
@@ -11,7 +11,7 @@ import { DirectFile, type WritableHandle } from './direct-file.ts';
 export interface OpenFile {
   /** Writes all parts consecutively, starting at `position`. */
   write(parts: readonly Uint8Array[], position: number): Promise<void>;
-  /** Fills the parts from `position` on. Returns the bytes read, which are fewer only at EOF. */
+  /** Reads into `parts` from `position`. Returns the byte count, which is short only at EOF. */
   read(parts: readonly Uint8Array[], position: number): Promise<number>;
   length(): Promise<number>;
   linkCount(): Promise<number>;
@@ -152,7 +152,7 @@ class NodeFile implements OpenFile {
   }
 }
 
-/** Returns the parts without their first `bytes` bytes. */
+/** Returns `parts` with the first `bytes` bytes of their concatenation removed. */
 export function skipBytes(parts: readonly Uint8Array[], bytes: number): Uint8Array[] {
   const remaining: Uint8Array[] = [];
   let toSkip = bytes;

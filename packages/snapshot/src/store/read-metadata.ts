@@ -23,24 +23,24 @@ export interface UnreadableSnapshot {
   readonly header: SnapshotHeader | undefined;
   readonly offset: number;
   readonly problem: string;
-  /** The file is not corrupt, but was written by newer software. */
+  /** True if the file is unreadable because newer software wrote it, not because it is corrupt. */
   readonly isNewerVersion?: boolean;
 }
 
-/** Does not read or verify the chunks. */
+/** Reads the header and footer, and checks the file size. Does not read or verify the chunks. */
 export async function readMetadata(file: OpenFile): Promise<SnapshotFileInfo | UnreadableSnapshot> {
-  const bytes = await readHeaderBytes(file);
-  const header = decodeHeader(bytes);
+  const rawHeader = await readHeaderBytes(file);
+  const header = decodeHeader(rawHeader);
   if (header === undefined) {
-    const isNewerVersion = isNewerFormatVersion(bytes);
+    const isNewerVersion = isNewerFormatVersion(rawHeader);
     const problem = isNewerVersion ? 'written by a newer version' : 'invalid snapshot header';
     return { header, offset: 0, problem, isNewerVersion };
   }
   const fileBytes = await file.length();
-  const offset = Math.max(bytes.length, fileBytes - footerBytes);
-  const footer = decodeFooter(bytes, await readBytesAt(file, offset, footerBytes));
+  const offset = Math.max(rawHeader.length, fileBytes - footerBytes);
+  const footer = decodeFooter(rawHeader, await readBytesAt(file, offset, footerBytes));
   if (footer === undefined) return { header, offset, problem: 'invalid snapshot footer' };
-  const offsets = new ChunkOffsets(bytes.length, header);
+  const offsets = new ChunkOffsets(rawHeader.length, header);
   if (offsets.footerOffset(footer.bytes) + footerBytes !== fileBytes) {
     const problem = `file size ${fileBytes} does not match content size ${footer.bytes}`;
     return { header, offset, problem };
@@ -51,7 +51,7 @@ export async function readMetadata(file: OpenFile): Promise<SnapshotFileInfo | U
 export const isReadable = (info: SnapshotFileInfo | UnreadableSnapshot): info is SnapshotFileInfo =>
   'meta' in info;
 
-/** Undefined if the file does not start with a valid header. */
+/** Returns undefined if the file does not start with a valid header. */
 export async function readHeader(
   file: OpenFile,
 ): Promise<{ readonly bytes: Uint8Array; readonly header: SnapshotHeader } | undefined> {
@@ -60,7 +60,7 @@ export async function readHeader(
   return header && { bytes, header };
 }
 
-/** Empty if the file does not start with a valid header prefix. */
+/** Returns no bytes if the header's prefix, which holds the header's length, is invalid. */
 async function readHeaderBytes(file: OpenFile): Promise<Uint8Array> {
   const length = decodeHeaderLength(await readBytesAt(file, 0, headerPrefixBytes));
   return length === undefined ? new Uint8Array(0) : readBytesAt(file, 0, length);

@@ -7,7 +7,7 @@ import { withStorageErrors } from '../errors.ts';
 import type { OpenFile } from './file-system.ts';
 import type { ChunkOffsets } from './file-format.ts';
 
-/** Read-ahead limits; at least one chunk is always allowed. Node has four file I/O threads. */
+/** Read-ahead is always at least one chunk, and uses at most three of Node's four I/O threads. */
 const aheadChunksMax = 3;
 const aheadBytesMax = 4 * 1024 * 1024;
 
@@ -19,7 +19,7 @@ export class FileSnapshotReader implements SnapshotReader {
   readonly #offsets: ChunkOffsets;
   readonly #onClosed: () => void;
   #file: OpenFile | undefined;
-  /** The last chunk read. Its content is undefined once the buffer has been given to a caller. */
+  /** The number and content of the last chunk read. The content is unset once a caller owns it. */
   #lastNumber = -1;
   #lastContent: Uint8Array | undefined;
   /** Reads in progress for the following chunks, since most access is sequential. */
@@ -29,13 +29,13 @@ export class FileSnapshotReader implements SnapshotReader {
   #queue: Promise<void> = Promise.resolve();
 
   constructor(
-    name: string,
+    path: string,
     meta: SnapshotMeta,
     file: OpenFile,
     offsets: ChunkOffsets,
     onClosed: () => void,
   ) {
-    this.#path = name;
+    this.#path = path;
     this.meta = meta;
     this.#file = file;
     this.#offsets = offsets;

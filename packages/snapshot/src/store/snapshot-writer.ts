@@ -1,4 +1,4 @@
-/** Writes a snapshot file: chunks, then the footer, an fsync, and a rename to its final name. */
+/** Writes a snapshot's chunks and footer to a temporary file, then fsyncs and renames the file. */
 import { createHash, type Hash } from 'node:crypto';
 import { SnapshotCorruptError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotWriter } from '@rsl/core/protocol';
@@ -17,12 +17,12 @@ import {
 } from './file-format.ts';
 
 const MiB = 1024 * 1024;
-/** Limits for a batch: the chunks (at least one) that are written while the next batch fills. */
+/** A batch is a run of one or more chunks that is written while the next batch is being filled. */
 const batchChunksMax = 4;
 const batchBytesMax = MiB;
 /**
- * The bytes between fsyncs. One interval is synced while the next is written, so the Paxos log on
- * the same disk waits for at most two. Copies from a peer sync less often, to catch up sooner.
+ * The bytes between fsyncs. One interval is synced while the next is written, so at most two can
+ * delay a Paxos log on the same disk. A copy from a peer syncs less often, to finish sooner.
  */
 const syncIntervalBytes = { save: 2 * MiB, copy: 8 * MiB };
 
@@ -48,22 +48,22 @@ export class FileSnapshotWriter implements SnapshotWriter {
   readonly #hash: Hash = createHash('sha256');
   readonly #headerBytes: Uint8Array;
   #file: OpenFile | undefined;
-  /** Chunks in their on-disk form. Two buffers alternate, to avoid garbage. */
+  /** Chunks in their on-disk form. This buffer and the spare alternate, to avoid allocations. */
   #batch: Buffer;
   #spareBatch: Buffer | undefined;
   /** The number of the batch's first chunk. */
   #batchFirstChunk = 0;
   /** The size of the batch's complete chunks, including their prefixes. */
   #batchBytes = 0;
-  /** The content bytes in the incomplete chunk that follows them. */
+  /** The content bytes in the incomplete chunk at the end of the batch. */
   #tailBytes = 0;
   #chunkCount = 0;
   /** The write of the previous batch. */
   #writing: Promise<void> = Promise.resolve();
-  /** The latest fsync. The kernel reports a failure only once, so fsyncs must never overlap. */
+  /** The latest fsync. If two overlapped, the kernel might report a failure to only one. */
   #syncing: Promise<void> = Promise.resolve();
   #hasSyncFailed = false;
-  /** Bytes written since that fsync started. */
+  /** Bytes written since the latest fsync started. */
   #unsyncedBytes = 0;
   /** An fsync is pending or has failed, so data that reads back correctly may not be on disk. */
   #isDurabilityInDoubt = false;
@@ -106,7 +106,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   async commit(): Promise<SnapshotMeta> {
-    const { directory, file: name, files, header, target, expected } = this.#options;
+    const { directory, file: tempFile, files, header, target, expected } = this.#options;
     const { bytes } = this;
     if (this.#tailBytes > 0) this.#sealChunk();
     await this.#flushBatch();
@@ -116,15 +116,15 @@ export class FileSnapshotWriter implements SnapshotWriter {
     if (expected !== undefined && (expected.bytes !== bytes || expected.digest !== digest)) {
       await this.abort();
       const problem = 'the copy does not match its digest and was deleted; use another source';
-      throw new SnapshotCorruptError(name, 0, problem);
+      throw new SnapshotCorruptError(tempFile, 0, problem);
     }
     const footer = encodeFooter(this.#headerBytes, { bytes, digest });
-    await withStorageErrors(name, async () => {
+    await withStorageErrors(tempFile, async () => {
       await this.#openFile.write([footer], this.#offsets.footerOffset(bytes));
       this.#isDurabilityInDoubt = true;
       await this.#openFile.sync();
       await this.#close();
-      await files.rename(name, target);
+      await files.rename(tempFile, target);
       await files.syncDirectory(directory);
     });
     const meta = toSnapshotMeta(header.descriptor, { bytes, digest });
@@ -180,9 +180,9 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   /**
-   * Accepts the valid full chunks at the start of the file, and truncates the rest. Rewrites the
-   * last two sync intervals, whose fsync may have failed just before the previous process died.
-   * Such data reads back correctly from the page cache, but no later fsync would write it to disk.
+   * Keeps the valid full chunks at the start of the file, and truncates the rest. The last two sync
+   * intervals are rewritten, because their fsync may have failed just before a crash. Such data
+   * reads back correctly from the page cache, but no later fsync would write it to disk.
    */
   async #resume(file: OpenFile): Promise<void> {
     const { expected } = this.#options;
@@ -232,7 +232,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   /** Waits for the previous batch, starts writing this one, and swaps the buffers. */
   async #flushBatch(): Promise<void> {
     await this.#writing;
-    // Throw at once after a failed fsync, because resuming rewrites only two sync intervals.
+    // Rethrow a failed fsync now, while its data is still within the range that `#resume` rewrites.
     if (this.#hasSyncFailed) await this.#syncing;
     if (this.#batchBytes === 0) return;
     const batch = this.#batch.subarray(0, this.#batchBytes);

@@ -6,8 +6,9 @@ import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts
 /** Options for `fileSnapshots`. */
 export interface FileSnapshotsOptions {
   /**
-   * The unit of checksumming and reading: 512 bytes to 16 MiB, defaults to 1 MiB. Snapshots with
-   * other sizes stay readable. Up to four chunks are compressed in parallel if they fit in 1 MiB.
+   * The unit of checksumming and reading, from 512 bytes to 16 MiB. Defaults to 1 MiB. Existing
+   * snapshots stay readable if it changes. Up to four chunks, totaling at most 1 MiB, are
+   * compressed in parallel.
    */
   readonly chunkBytes?: number;
   /**
@@ -17,14 +18,14 @@ export interface FileSnapshotsOptions {
   readonly compression?: Compression;
   /**
    * Saves with `O_DIRECT` where supported, so a large save does not evict the page cache. The file
-   * is still fsynced. Snapshots downloaded from peers stay buffered, as they are usually loaded
-   * next. Defaults to false.
+   * is still fsynced. Snapshots downloaded from peers always go through the page cache, as they are
+   * usually loaded right away. Defaults to false.
    */
   readonly direct?: boolean;
   /**
-   * Limits how fast a deleted snapshot's disk space is freed, for large states on a file system
-   * mounted with `discard`. Defaults to 0, which is unlimited. Another process still reading
-   * the file sees it truncated, unless that process has made a hard link to it.
+   * Limits how fast a deleted snapshot's disk space is freed. On a file system mounted with
+   * `discard`, freeing a large file at once can stall the log. Defaults to 0 (unlimited). With a
+   * limit, another process that is reading the file sees it shrink, unless the file is hard-linked.
    */
   readonly freeBytesPerSecondMax?: number;
 }

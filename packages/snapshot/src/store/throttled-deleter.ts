@@ -1,6 +1,6 @@
 /**
- * Frees a deleted snapshot's disk space gradually. A file system mounted with `discard` trims each
- * freed block, which stalls the Paxos log on the same disk. Based on RocksDB's DeleteScheduler.
+ * Frees a deleted snapshot's disk space gradually, like RocksDB's DeleteScheduler. With the mount
+ * option `discard`, freeing many blocks at once causes TRIMs that stall the log on the same disk.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OpenFile } from './file-system.ts';
@@ -10,9 +10,9 @@ const stepMs = 25;
 export class ThrottledDeleter {
   readonly #stepBytes: number;
   readonly #onError: (error: unknown) => void;
-  /** The latest file, which is freed gradually. Queuing another frees the rest of it at once. */
-  #file: OpenFile | undefined;
-  #done: Promise<unknown> = Promise.resolve();
+  /** The last file enqueued. Only this file is freed gradually; earlier ones are freed at once. */
+  #latest: OpenFile | undefined;
+  #allFreed: Promise<unknown> = Promise.resolve();
 
   constructor(bytesPerSecondMax: number, onError: (error: unknown) => void) {
     this.#stepBytes = Math.ceil((bytesPerSecondMax * stepMs) / 1_000);
@@ -21,21 +21,21 @@ export class ThrottledDeleter {
 
   /** Takes ownership of a file that has no readers and is durably unlinked. */
   enqueue(file: OpenFile): void {
-    this.#file = file;
-    this.#done = this.#done.then(() => this.#free(file)).catch(this.#onError);
+    this.#latest = file;
+    this.#allFreed = this.#allFreed.then(() => this.#free(file)).catch(this.#onError);
   }
 
   /** Frees the remaining space at once. */
   async flush(): Promise<void> {
-    this.#file = undefined;
-    await this.#done;
+    this.#latest = undefined;
+    await this.#allFreed;
   }
 
   async #free(file: OpenFile): Promise<void> {
     try {
-      // Do not truncate a file that has another hard link, such as a backup.
+      // The file is already unlinked, so any remaining link is another name, such as a backup.
       if ((await file.linkCount()) > 0) return;
-      for (let length = await file.length(); length > this.#stepBytes && this.#file === file; ) {
+      for (let length = await file.length(); length > this.#stepBytes && this.#latest === file; ) {
         length -= this.#stepBytes;
         await file.truncate(length);
         await sleep(stepMs);

@@ -1,4 +1,4 @@
-/** The replicas of one child process, with a state machine that blocks on request. */
+/** Runs the replicas of one child process. A `block` command stalls their state machine. */
 import { join } from 'node:path';
 import { type PeerAddress, type Replica, startReplica, typed } from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
@@ -70,43 +70,43 @@ export class BlockingReplicas {
   }
 
   async bootstrap(group: string, members: readonly PeerAddress[]): Promise<void> {
-    await this.#replicaIn(group).replica.bootstrap(members);
+    await this.#getLocal(group).replica.bootstrap(members);
   }
 
   status(group: string): BlockingReplicaStatus {
-    const { ballot, counters, executedThrough, leader } = this.#replicaIn(group).replica.status();
+    const { ballot, counters, executedThrough, leader } = this.#getLocal(group).replica.status();
     const { appends = 0, framesSent = 0 } = counters;
     return { leader, round: ballot.round, appends, framesSent, executedThrough };
   }
 
   startProbe(group: string): void {
-    const local = this.#replicaIn(group);
+    const local = this.#getLocal(group);
     local.probe = new LatencyProbe(local.replica);
   }
 
   stopProbe(group: string): ProbeStats {
-    const { probe } = this.#replicaIn(group);
+    const { probe } = this.#getLocal(group);
     if (probe === undefined) throw new Error(`group ${group} has no probe; call startProbe first`);
     return probe.stop();
   }
 
   async block(group: string, ms: number): Promise<void> {
     const command = { kind: 'block', id: this.#options.id, ms } as const;
-    await this.#replicaIn(group).replica.propose(command, { timeoutMs: ms + 60_000 });
+    await this.#getLocal(group).replica.propose(command, { timeoutMs: ms + 60_000 });
   }
 
   measureThroughput(group: string, ms: number): Promise<number> {
-    const { encodedAdd, replica } = this.#replicaIn(group);
+    const { encodedAdd, replica } = this.#getLocal(group);
     return measureThroughput(replica, encodedAdd, ms);
   }
 
   async close(group: string): Promise<void> {
-    const { replica } = this.#replicaIn(group);
+    const { replica } = this.#getLocal(group);
     this.#groups.delete(group);
     await replica.close();
   }
 
-  #replicaIn(group: string): LocalReplica {
+  #getLocal(group: string): LocalReplica {
     const local = this.#groups.get(group);
     if (local === undefined) throw new Error(`group ${group} is not open; call open first`);
     return local;

@@ -1,4 +1,4 @@
-/** The loads of `rsl-bench block`: a light one to measure latency, and one for peak throughput. */
+/** Generates load for `rsl-bench block`: light load for latency, and full load for throughput. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
 import { roundTo } from '../../math.ts';

@@ -47,14 +47,14 @@ export class MultiProcessGroup {
     return this.rpc(id).status(this.name);
   }
 
-  /** Waits until all replicas agree on a leader, and returns its id. */
+  /** Waits until all replicas agree on a leader, and returns the leader's ID. */
   waitForLeader(): Promise<number> {
-    const find = async () => {
+    const agreedLeader = async () => {
       const statuses = await Promise.all(this.ids.map((id) => this.status(id)));
       const leaders = new Set(statuses.map(({ leader }) => leader));
       return this.ids.find((id) => leaders.size === 1 && leaders.has(id));
     };
-    return waitFor(`group ${this.name} to agree on a leader`, find, { timeoutMs });
+    return waitFor(`group ${this.name} to agree on a leader`, agreedLeader, { timeoutMs });
   }
 
   async close(): Promise<void> {

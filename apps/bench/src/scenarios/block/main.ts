@@ -1,7 +1,7 @@
 /**
- * `rsl-bench block`: one process leads two groups, and the state machine of one group blocks. If
- * consensus runs on worker threads (`isolation: 'thread'`), neither group may change its leader,
- * and the other replicas must keep serving commands.
+ * `rsl-bench block`: one process leads two groups, and one group's state machine blocks its main
+ * thread. With consensus on worker threads (`isolation: 'thread'`), both groups must keep their
+ * leader, and the replicas in the other processes must keep serving commands.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,12 +19,12 @@ const loadMs = 5_000;
 const bootstrapAttemptsMax = 10;
 const catchUpTimeoutMs = 300_000;
 /** The minimum commands per second for each group, summed over its two unblocked replicas. */
-const perSecondMin = 10;
+const commandsPerSecondMin = 10;
 
 interface GroupResult extends ProbeStats {
   readonly leaderWasBlocked: boolean;
   readonly leaderChanges: number;
-  /** `logAppends` and `framesSent` count the activity of the blocked process during the block. */
+  /** `logAppends` and `framesSent` count what this group's leader did while it was blocked. */
   readonly logAppends: number;
   readonly framesSent: number;
   /** The time from the end of the block until the blocked replica had caught up. */
@@ -52,7 +52,7 @@ async function measure(isolation: BlockingReplicasOptions['isolation'], seconds:
   }
 }
 
-/** Creates the second group, retrying until both groups have their leader in the same process. */
+/** Creates the second (bystander) group, retrying until one process leads both groups. */
 async function startBystander(first: MultiProcessGroup, folder: string, processes: ProcessesById) {
   for (let attempt = 1; attempt <= bootstrapAttemptsMax; attempt += 1) {
     const leaderId = await first.waitForLeader();
@@ -73,9 +73,9 @@ async function blockLeader(
   seconds: number,
 ): Promise<[GroupResult, GroupResult]> {
   const initial = await Promise.all([first.status(leaderId), second.status(leaderId)]);
-  const block = first.rpc(leaderId).block(first.name, 1_000 * seconds);
-  // A failure is reported when `observe` awaits the call.
-  block.catch(() => {});
+  const blockEnded = first.rpc(leaderId).block(first.name, 1_000 * seconds);
+  // Avoid an unhandled rejection. `observe` awaits this promise later and throws any error.
+  blockEnded.catch(() => {});
   // Let the block begin before the probes start.
   await sleep(100);
 
@@ -86,7 +86,7 @@ async function blockLeader(
     const probes = await Promise.all(others.map((id) => group.rpc(id).stopProbe(group.name)));
     const statuses = await Promise.all(others.map((id) => group.status(id)));
     const after = await group.status(leaderId);
-    await block;
+    await blockEnded;
     const unblockedAtMs = performance.now();
     await waitForSlot(group, leaderId, Math.max(...statuses.map((s) => s.executedThrough)));
     const valuesOf = (name: keyof ProbeStats): number[] => probes.map((probe) => probe[name]);
@@ -118,8 +118,8 @@ async function waitForSlot(group: MultiProcessGroup, id: number, slot: number): 
 /** Whether the blocked process remained the leader, kept voting, and served the other replicas. */
 function stayedAvailable(group: GroupResult, seconds: number): boolean {
   const isStable = group.leaderChanges === 0 && group.errors === 0;
-  const isBusy = group.acknowledged >= perSecondMin * seconds && group.logAppends > 0;
-  return group.leaderWasBlocked && isStable && isBusy;
+  const madeProgress = group.acknowledged >= commandsPerSecondMin * seconds && group.logAppends > 0;
+  return group.leaderWasBlocked && isStable && madeProgress;
 }
 
 export async function run({ seconds }: { readonly seconds: number }): Promise<Verdict> {

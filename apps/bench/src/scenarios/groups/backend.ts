@@ -22,7 +22,7 @@ export interface StartReplicaOptions {
   readonly timings: Partial<Timings>;
 }
 
-/** Hosts three replicas of any number of groups in this process. */
+/** Hosts any number of groups in this process, each with three replicas. */
 export interface GroupBackend {
   /** Returns the members for a new group. */
   members(): readonly PeerAddress[];
@@ -58,7 +58,7 @@ async function openMemoryBackend(): Promise<GroupBackend> {
   };
 }
 
-/** Three runtimes connected by TCP. All groups in a runtime share its transport and file log. */
+/** Opens three runtimes connected by TCP. A runtime's replicas share its transport and file log. */
 async function openSharedBackend(): Promise<GroupBackend> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
   const runtimes = await Promise.all(

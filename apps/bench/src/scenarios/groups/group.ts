@@ -11,14 +11,14 @@ export interface InProcessGroup {
 /** Bootstraps a group and executes one command on it. */
 async function startGroup(
   backend: GroupBackend,
-  group: string,
+  groupName: string,
   timings: Partial<Timings>,
 ): Promise<InProcessGroup> {
   const members = backend.members();
   const replicas = await Promise.all(
     members.map(({ id }) => {
       const stateMachine = new DigestMachine();
-      return backend.start({ group, self: id, stateMachine, timings }, members);
+      return backend.start({ group: groupName, self: id, stateMachine, timings }, members);
     }),
   );
   await replicas[0]?.bootstrap(members);
@@ -40,8 +40,8 @@ export async function startGroups(
 ): Promise<InProcessGroup[]> {
   const groups: InProcessGroup[] = [];
   const batchSize = 50;
-  for (let from = 0; from < count; from += batchSize) {
-    const length = Math.min(batchSize, count - from);
+  for (let startedCount = 0; startedCount < count; startedCount += batchSize) {
+    const length = Math.min(batchSize, count - startedCount);
     const names = Array.from({ length }, () => `group ${(groupCount += 1)}`);
     const batch = await Promise.all(names.map((name) => startGroup(backend, name, timings)));
     await afterBatch(batch);

@@ -12,6 +12,7 @@ export interface IdleReport {
   readonly groups: number;
   /** The time until all groups had started and quiesced. */
   readonly startupSeconds: number;
+  /** How long the idle CPU usage was measured. */
   readonly seconds: number;
   /** The CPU usage of all idle groups together, as a percentage of one core. */
   readonly cpuPercent: number;
@@ -68,7 +69,7 @@ async function waitForQuiescence(groups: readonly InProcessGroup[]): Promise<voi
   await waitFor(() => `${active.length} groups to quiesce`, areQuiescent, { intervalMs: 100 });
 }
 
-/** Times a command on a follower of a quiescent group, which must wake itself and the leader. */
+/** Times a command proposed on a follower of each idle group. The follower must wake the leader. */
 async function measureWakeLatency(
   groups: readonly InProcessGroup[],
 ): Promise<{ p50: number; max: number }> {

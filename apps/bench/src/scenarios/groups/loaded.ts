@@ -19,7 +19,7 @@ export interface LoadedReport {
   readonly cpuRatio: number;
 }
 
-/** Higher values do not speed up the single group, and barely speed up the many groups. */
+/** Commands in flight per group. More would not help one group, and barely helps many groups. */
 const singleGroupInFlight = 64_000;
 const perGroupInFlight = 4_000;
 /** Slow ticks limit the timer cost of many groups. A long timeout avoids elections under load. */
@@ -69,19 +69,19 @@ async function measureRate(backend: GroupBackend, count: number, inFlight: numbe
     startLoad(leader, inFlight, state);
   }
   await sleep(warmUpMs);
-  const before = state.commands;
+  const commandsBefore = state.commands;
   const cpu = process.cpuUsage();
   const startMs = performance.now();
   await sleep(measureMs);
   const seconds = (performance.now() - startMs) / 1_000;
   const { user, system } = process.cpuUsage(cpu);
-  const commands = state.commands - before;
+  const commands = state.commands - commandsBefore;
   state.isOver = true;
   await closeGroups(groups);
   return { perSecond: commands / seconds, perCpuSecond: (commands * 1e6) / (user + system) };
 }
 
-/** A closed loop. The commands completed in one event loop iteration are replaced in one call. */
+/** Keeps `inFlight` commands pending. Refills with one `proposeMany` per event loop iteration. */
 function startLoad(
   leader: Replica,
   inFlight: number,

@@ -1,4 +1,4 @@
-/** `rsl-bench groups`: measures many idle groups and many loaded groups in one process. */
+/** `rsl-bench groups`: measures many groups in one process, first idle and then under load. */
 import { ChildRpc } from '../../child.ts';
 import type { Verdict } from '../../verdict.ts';
 import { type BackendKind, type GroupBackend, openBackend } from './backend.ts';
@@ -8,20 +8,21 @@ import { measureLoaded } from './loaded.ts';
 interface Options {
   readonly groups: number;
   readonly seconds: number;
-  /** The number of loaded groups. `groups` is the number of idle groups. */
+  /** The number of groups in the measurement under load. The idle measurement uses `groups`. */
   readonly loaded: number;
   readonly rounds: number;
   readonly backend: BackendKind;
 }
 
 const cpuPercentMax = 5;
-/** Per group of three replicas. */
+/** The memory allowed for one idle group of three replicas. */
 const residentBytesMax = 3 * 128 * 1024;
+/** The limit on the median latency of a command that wakes an idle group. */
 const wakeMsMax = 100;
 /** The minimum total throughput of many groups, relative to that of a single group. */
 const ratioMin = 0.8;
 
-/** With a small young generation, each minor GC would copy the many pending commands again. */
+/** Enlarges V8's young generation, so that minor GCs do not keep copying the pending commands. */
 const largeYoungSpaceFlag = '--max-semi-space-size=64';
 
 export async function run(options: Options): Promise<Verdict> {
@@ -37,7 +38,7 @@ export async function run(options: Options): Promise<Verdict> {
   return verdict;
 }
 
-/** Each measurement gets a new process, because leftover heap from one would slow the next. */
+/** Each measurement gets a new process, so that garbage from one cannot slow down the next. */
 async function runInChild<T>(
   nodeFlags: readonly string[],
   call: (child: ChildRpc<typeof childFunctions>) => Promise<T>,

@@ -14,12 +14,12 @@ const warmUpAppendsMax = 2_000;
 /** Appends one vote at a time, and truncates the log periodically so that it does not fill. */
 export async function measureAppendLatency(
   logFactory: Port<LogStore>,
-  bytes: number,
+  valueBytes: number,
   appendCount: number,
 ): Promise<AppendLatency> {
   const log = await logFactory.open(portContext);
   await log.recover(() => {});
-  const value = { bytes: new Uint8Array(bytes).fill(1), checksum: 0 };
+  const value = { bytes: new Uint8Array(valueBytes).fill(1), checksum: 0 };
   value.checksum = crc32(value.bytes);
   const timesNs: number[] = [];
   const warmUpAppends = Math.min(warmUpAppendsMax, appendCount / 4);

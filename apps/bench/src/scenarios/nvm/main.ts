@@ -18,8 +18,8 @@ import { type AppendLatency, measureAppendLatency } from './latency.ts';
 
 const MiB = 1024 * 1024;
 const sizes = [64, 1024, 16 * 1024];
-const commits = 20_000;
-const commitsOnDisk = 300;
+const commitCount = 20_000;
+const diskCommitCount = 300;
 /** Targets for the median latency of a 1 KiB commit. */
 const targetsNs = { native: 2_000, typescript: 5_000 };
 
@@ -50,8 +50,8 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
     const nvm = nvmLog(join(inMemory, `${bytes}`), { bytes: 64 * MiB, assumePmem: true });
     const row = {
       native: measureNative(program, inMemory, bytes),
-      typescript: await measureAppendLatency(nvm, bytes, commits),
-      file: await measureAppendLatency(fileLog(join(onDisk, `${bytes}`)), bytes, commitsOnDisk),
+      typescript: await measureAppendLatency(nvm, bytes, commitCount),
+      file: await measureAppendLatency(fileLog(join(onDisk, `${bytes}`)), bytes, diskCommitCount),
     };
     console.log(`${bytes} B`, JSON.stringify(row));
     rows[`${bytes} B`] = row;
@@ -72,11 +72,11 @@ function measureNative(program: string, inMemory: string, bytes: number): Append
   const file = join(inMemory, 'native');
   writeFileSync(file, '');
   truncateSync(file, 65 * MiB);
-  const output = execFileSync(program, [file, `${bytes}`, `${commits}`]).toString();
+  const output = execFileSync(program, [file, `${bytes}`, `${commitCount}`]).toString();
   return JSON.parse(output) as AppendLatency;
 }
 
-/** For each kind of log, returns the p50 latency in µs of a group with one command in flight. */
+/** For each kind of log, returns a replica group's p50 latency in µs with one command in flight. */
 function measureGroups({ inMemory, onDisk }: Folders): Record<string, number> {
   const bench = [...process.execArgv, programPath()];
   const logs = {

@@ -9,8 +9,8 @@ import { median, roundTo } from '../../math.ts';
 import type { Verdict } from '../../verdict.ts';
 import { redisBenchmark, redisCli, ServerProcesses, waitForLeaderPort } from './servers.ts';
 
-/** A multiple of 64, because redis-benchmark always sends a full pipeline. */
-const increments = 64_000;
+/** The number of INCRs to send. A multiple of 64, as redis-benchmark sends only full pipelines. */
+const incrCount = 64_000;
 const perSecondMin = 200_000;
 /** The minimum throughput of rsl-server relative to redis-server. */
 const ratioMin = 0.3;
@@ -18,7 +18,7 @@ const ratioMin = 0.3;
 export async function run({ small = false }: { readonly small?: boolean }): Promise<Verdict> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-set-'));
   const servers = new ServerProcesses(folder);
-  // A signal makes the measurement fail, so that the cleanup below runs.
+  // On SIGINT or SIGTERM, abort the measurement instead of exiting, so that the cleanup below runs.
   const interrupted = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interrupted.abort());
   try {
@@ -36,13 +36,13 @@ async function measure(
 ): Promise<Verdict> {
   const rounds = small ? 1 : 5;
   const requests = small ? 64_000 : 1_000_000;
-  const load = ['-t', 'set', '-P', '64', '-d', '64', '-r', '100000', '-n', String(requests)];
+  const args = ['-t', 'set', '-P', '64', '-d', '64', '-r', '100000', '-n', String(requests)];
   const redisPort = await servers.startRedis();
   const ports = await servers.startReplicas();
   const results: { rsl: number; redis: number }[] = [];
   for (let i = 0; i <= rounds; i += 1) {
-    const rsl = await redisBenchmark(await waitForLeaderPort(ports), load, signal);
-    const redis = await redisBenchmark(redisPort, load, signal);
+    const rsl = await redisBenchmark(await waitForLeaderPort(ports), args, signal);
+    const redis = await redisBenchmark(redisPort, args, signal);
     // The first round is the warm-up.
     if (i > 0) results.push({ rsl, redis });
   }
@@ -59,10 +59,10 @@ async function measure(
 
 /** A lost SET would go unnoticed, so this sends pipelined INCRs and checks each replica's sum. */
 async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
-  const load = ['-t', 'incr', '-P', '64', '-n', String(increments)];
-  await redisBenchmark(await waitForLeaderPort(ports), load, signal);
+  const args = ['-t', 'incr', '-P', '64', '-n', String(incrCount)];
+  await redisBenchmark(await waitForLeaderPort(ports), args, signal);
   const sums = await Promise.all(
     ports.map((port) => redisCli(port, 'get', 'counter:__rand_int__')),
   );
-  return sums.every((sum) => Number(sum) === increments);
+  return sums.every((sum) => Number(sum) === incrCount);
 }

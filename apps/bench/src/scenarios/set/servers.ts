@@ -19,12 +19,12 @@ export class ServerProcesses {
     this.#folder = folder;
   }
 
-  /** Starts a redis-server that syncs every write before it replies. Returns its port. */
+  /** Starts a redis-server that fsyncs every write before it replies. Returns its port. */
   async startRedis(): Promise<number> {
     const [port] = (await freePorts(1)) as [number];
-    const location = ['--bind', '127.0.0.1', '--port', String(port), '--dir', this.#folder];
-    const durable = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
-    await this.#start('redis-server', [...location, ...durable], 'Ready to accept');
+    const locationArgs = ['--bind', '127.0.0.1', '--port', String(port), '--dir', this.#folder];
+    const durabilityArgs = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
+    await this.#start('redis-server', [...locationArgs, ...durabilityArgs], 'Ready to accept');
     return port;
   }
 
@@ -33,10 +33,10 @@ export class ServerProcesses {
     const ports = await freePorts(3);
     const [peers, sessions] = [await freeAddresses(3), await freeAddresses(3)];
     const members = peers.map((peer, i) => `${i + 1}=${peer}/${sessions[i]}`).join(',');
-    const program = ['--initial-old-space-size=512', serverProgram(), 'start'];
+    const startArgs = ['--initial-old-space-size=512', serverProgramPath(), 'start'];
     await Promise.all(
       ports.map((port, i) => {
-        const args = [...program, '--id', String(i + 1), '--members', members];
+        const args = [...startArgs, '--id', String(i + 1), '--members', members];
         args.push('--data', join(this.#folder, String(i + 1)), '--client', `127.0.0.1:${port}`);
         args.push('--session-listen', sessions[i] as string, ...(i === 0 ? ['--bootstrap'] : []));
         return this.#start(process.execPath, args, '"event":"ready"');
@@ -70,7 +70,7 @@ export class ServerProcesses {
   }
 }
 
-function serverProgram(): string {
+function serverProgramPath(): string {
   const manifest = new URL(import.meta.resolve('@rsl/server/package.json'));
   const { bin } = JSON.parse(readFileSync(manifest, 'utf8')) as { bin: { 'rsl-server': string } };
   return fileURLToPath(new URL(bin['rsl-server'], manifest));

@@ -25,25 +25,25 @@ export async function measureLinkBandwidth(
   const { id, listen, members, routes } = options;
   const transport = await routedTcp({ listen, routes }).open(portContext);
   const frame = new Uint8Array(frameBytes);
-  let [bytes, isUp, isOver] = [0, false, false];
+  let [bytes, isConnected, isFinished] = [0, false, false];
   const send = (): void => {
-    while (!isOver && id === from && endpoint.send(to, 'bulk', [frame])) bytes += frameBytes;
+    while (!isFinished && id === from && endpoint.send(to, 'bulk', [frame])) bytes += frameBytes;
   };
   const endpoint = transport.open(
     { group: 'link', id, store: `000000000000000${id}`, instance: id },
     {
       frame: (_, { length }) => void (bytes += length),
-      peer: (_, up) => void (isUp = up),
+      peer: (_, up) => void (isConnected = up),
       drain: send,
     },
   );
   try {
     endpoint.setPeers(members.filter((member) => member.id === (id === from ? to : from)));
-    await waitFor(`replicas ${from} and ${to} to connect`, () => isUp, { intervalMs: 2 });
+    await waitFor(`replicas ${from} and ${to} to connect`, () => isConnected, { intervalMs: 2 });
     const startMs = performance.now();
     send();
     await sleep(ms);
-    isOver = true;
+    isFinished = true;
     return (1_000 * bytes) / (performance.now() - startMs);
   } finally {
     // Keep the connection open until the other end has finished measuring.

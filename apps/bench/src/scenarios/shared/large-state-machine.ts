@@ -12,7 +12,7 @@ const keyBytes = 4;
 const chunkBytes = 64 * 1024;
 const emptyResult = new Uint8Array(0);
 
-/** Encodes a command that creates `count` values, starting at key `from`, when it executes. */
+/** Encodes a command that creates `count` values under consecutive keys, starting at `from`. */
 export function encodeFill(from: number, count: number): Uint8Array {
   const command = Buffer.alloc(9);
   command.writeUInt8(kinds.fill, 0);
@@ -21,7 +21,7 @@ export function encodeFill(from: number, count: number): Uint8Array {
   return new Uint8Array(command);
 }
 
-/** Encodes a command that overwrites the start of one value. Its size `bytes` is at least 5. */
+/** Encodes a command of `bytes` bytes (at least 5) that overwrites the start of one value. */
 export function encodePatch(key: number, bytes: number): Uint8Array {
   const command = Buffer.alloc(bytes, key & 0xff);
   command.writeUInt8(kinds.patch, 0);
@@ -47,10 +47,10 @@ export class LargeStateMachine implements StateMachine {
   execute(batch: Batch, results: BatchResults): void {
     const bytes = bufferOf(batch.bytes);
     for (let i = 0; i < batch.count; i += 1) {
-      const at = batch.start(i);
-      const key = bytes.readUInt32LE(at + 1);
-      if (bytes[at] === kinds.patch) this.#store.patch(key, bytes.subarray(at + 5, batch.end(i)));
-      else this.#fill(key, bytes.readUInt32LE(at + 5));
+      const pos = batch.start(i);
+      const key = bytes.readUInt32LE(pos + 1);
+      if (bytes[pos] === kinds.patch) this.#store.patch(key, bytes.subarray(pos + 5, batch.end(i)));
+      else this.#fill(key, bytes.readUInt32LE(pos + 5));
       results.push(emptyResult);
     }
   }
@@ -62,36 +62,36 @@ export class LargeStateMachine implements StateMachine {
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     this.#store = new valueStores[this.#valueStoreKind](this.#valueBytes);
     const entryBytes = keyBytes + this.#valueBytes;
-    const loadEntry = (bytes: Buffer, at: number): void => {
-      this.#store.patch(bytes.readUInt32LE(at), bytes.subarray(at + keyBytes, at + entryBytes));
+    const loadEntry = (bytes: Buffer, pos: number): void => {
+      this.#store.patch(bytes.readUInt32LE(pos), bytes.subarray(pos + keyBytes, pos + entryBytes));
     };
     // Holds the first entry of each chunk, which may have started in an earlier chunk.
     const partial = Buffer.alloc(entryBytes);
     let partialBytes = 0;
     for await (const chunk of chunks) {
       const bytes = bufferOf(chunk);
-      let at = bytes.copy(partial, partialBytes);
-      partialBytes += at;
+      let pos = bytes.copy(partial, partialBytes);
+      partialBytes += pos;
       if (partialBytes < entryBytes) continue;
       loadEntry(partial, 0);
-      for (; at + entryBytes <= bytes.length; at += entryBytes) loadEntry(bytes, at);
-      partialBytes = bytes.copy(partial, 0, at);
+      for (; pos + entryBytes <= bytes.length; pos += entryBytes) loadEntry(bytes, pos);
+      partialBytes = bytes.copy(partial, 0, pos);
     }
   }
 
   *#encodeChunks(frozen: Iterable<[number, ValueWriter]>): Generator<Uint8Array> {
     const entryBytes = keyBytes + this.#valueBytes;
-    let [chunk, at] = [Buffer.allocUnsafeSlow(chunkBytes), 0];
+    let [chunk, pos] = [Buffer.allocUnsafeSlow(chunkBytes), 0];
     for (const [key, write] of frozen) {
-      if (at + entryBytes > chunkBytes) {
-        yield chunk.subarray(0, at);
-        [chunk, at] = [Buffer.allocUnsafeSlow(chunkBytes), 0];
+      if (pos + entryBytes > chunkBytes) {
+        yield chunk.subarray(0, pos);
+        [chunk, pos] = [Buffer.allocUnsafeSlow(chunkBytes), 0];
       }
-      chunk.writeUInt32LE(key, at);
-      write(chunk, at + keyBytes);
-      at += entryBytes;
+      chunk.writeUInt32LE(key, pos);
+      write(chunk, pos + keyBytes);
+      pos += entryBytes;
     }
-    yield chunk.subarray(0, at);
+    yield chunk.subarray(0, pos);
   }
 
   #fill(from: number, count: number): void {

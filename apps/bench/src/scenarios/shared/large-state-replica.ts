@@ -78,7 +78,7 @@ export class LargeStateReplica {
     await this.#startedReplica.bootstrap(this.#options.members);
   }
 
-  /** Bytes per second over the transport alone. Call it at both ends, before `open`. */
+  /** Measures the transport alone, in bytes per second. Call it on both replicas before `open`. */
   measureLinkBandwidth(link: LinkBandwidthOptions): Promise<number> {
     return measureLinkBandwidth(this.#options, link);
   }

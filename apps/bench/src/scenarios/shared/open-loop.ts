@@ -7,7 +7,7 @@ import { encodePatch } from './large-state-machine.ts';
 import type { LoadOptions, PhaseStats } from './types.ts';
 
 const commandsPerCall = 1_000;
-const commandCount = 16_384;
+const commandPoolSize = 16_384;
 const timeoutMs = 60_000;
 
 class PhaseRecorder {
@@ -48,7 +48,7 @@ class PhaseRecorder {
 /** Generates commands that update pseudo-random keys. The seed is fixed. */
 function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   let state = 1;
-  return Array.from({ length: commandCount }, () => {
+  return Array.from({ length: commandPoolSize }, () => {
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
     return encodePatch((state >>> 4) % keys, commandBytes);
   });
@@ -74,7 +74,7 @@ export class OpenLoopLoad {
     this.#timer = setInterval(() => this.#tick(), 1);
   }
 
-  /** Ends the current phase. Commands that become due after this call belong to the new phase. */
+  /** Ends the current phase and starts a new one, which covers the commands sent from here on. */
   startPhase(name: string): void {
     this.#phase.end();
     this.#phase = new PhaseRecorder();
@@ -98,20 +98,20 @@ export class OpenLoopLoad {
 
   /** Sends all commands that have become due, no matter how late the timer is. */
   #tick(): void {
-    const due = Math.floor((performance.now() - this.#startMs) * this.#commandsPerMs);
-    while (this.#sent < due) this.#send(Math.min(commandsPerCall, due - this.#sent));
+    const dueCount = Math.floor((performance.now() - this.#startMs) * this.#commandsPerMs);
+    while (this.#sent < dueCount) this.#send(Math.min(commandsPerCall, dueCount - this.#sent));
   }
 
   #send(count: number): void {
     const phase = this.#phase;
-    const first = this.#sent;
-    const from = first % this.#commands.length;
+    const firstIndex = this.#sent;
+    const from = firstIndex % this.#commands.length;
     const commands = this.#commands.slice(from, from + count);
     this.#sent += commands.length;
     this.#inFlight += commands.length;
     phase.offered += commands.length;
     const result = (i: number): void => {
-      const dueMs = this.#startMs + (first + i) / this.#commandsPerMs;
+      const dueMs = this.#startMs + (firstIndex + i) / this.#commandsPerMs;
       const latencyUs = 1_000 * (performance.now() - dueMs);
       phase.latencyUs.record(Math.max(1, Math.round(latencyUs)));
       this.#phase.acknowledged += 1;
@@ -135,7 +135,7 @@ export class OpenLoopLoad {
   }
 }
 
-/** Saturates the replica with a closed loop, and returns commands per second. */
+/** Saturates the replica with a closed loop, and returns the throughput in commands per second. */
 export async function measureMaxThroughput(
   replica: Replica,
   load: LoadOptions,
@@ -145,7 +145,7 @@ export async function measureMaxThroughput(
   const callsInFlight = 10;
   let [completed, isRunning] = [0, true];
   const propose = (call: number): void => {
-    const from = (call * commandsPerCall) % (commandCount - commandsPerCall);
+    const from = (call * commandsPerCall) % (commandPoolSize - commandsPerCall);
     let remaining = commandsPerCall;
     const onCompleted = (): void => {
       completed += 1;
@@ -157,8 +157,8 @@ export async function measureMaxThroughput(
   };
   for (let i = 0; i < callsInFlight; i += 1) propose(i);
   await sleep(ms / 4);
-  const [before, startMs] = [completed, performance.now()];
+  const [completedAtStart, startMs] = [completed, performance.now()];
   await sleep(ms);
   isRunning = false;
-  return Math.round((1_000 * (completed - before)) / (performance.now() - startMs));
+  return Math.round((1_000 * (completed - completedAtStart)) / (performance.now() - startMs));
 }

@@ -1,4 +1,4 @@
-/** Starts and observes the replica processes of `snapshot-save` and `snapshot-transfer`. */
+/** Starts and monitors replica processes for the benchmarks that save and transfer snapshots. */
 import { mkdirSync, readFileSync } from 'node:fs';
 import { ChildRpc } from '../../child.ts';
 import { waitFor } from '../../wait-for.ts';

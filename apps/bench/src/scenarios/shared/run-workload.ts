@@ -6,22 +6,22 @@ import type { WorkloadSummary } from '../../summary.ts';
 /** The flags that `--small` appends to each workload. */
 export const smallRunFlags = '--warm-up 0 --runs 1 --seconds 0.5';
 
-/** Also prints the run's output. Throws if the run fails, but not if individual commands fail. */
-export function runBenchProcess(options: string): WorkloadSummary {
-  console.log(`\nrsl-bench ${options}`);
+/** Runs `rsl-bench` and prints its output. Throws if the run fails, but not for failed commands. */
+export function runBenchProcess(flags: string): WorkloadSummary {
+  console.log(`\nrsl-bench ${flags}`);
   const { signal, status, stdout } = spawnSync(
     process.execPath,
-    [...process.execArgv, programPath(), '--json', ...options.split(' ')],
+    [...process.execArgv, programPath(), '--json', ...flags.split(' ')],
     { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] },
   );
   const lines = stdout.trim().split('\n');
-  const last = lines.pop() ?? '';
+  const json = lines.pop() ?? '';
   console.log(lines.join('\n'));
-  if (!last.startsWith('{')) throw new Error(`rsl-bench exited with ${signal ?? `code ${status}`}`);
-  return JSON.parse(last) as WorkloadSummary;
+  if (!json.startsWith('{')) throw new Error(`rsl-bench exited with ${signal ?? `code ${status}`}`);
+  return JSON.parse(json) as WorkloadSummary;
 }
 
-/** The entries of `all` with these names, or every entry if there are no names. */
+/** Returns the entries that have the given names, or all entries if `names` is empty. */
 export function selectByName<T>(all: Readonly<Record<string, T>>, names: string[]): [string, T][] {
   return Object.entries(all).filter(([name]) => names.length === 0 || names.includes(name));
 }

@@ -1,4 +1,4 @@
-/** The data that `snapshot-save` and `snapshot-transfer` exchange with their replica processes. */
+/** The data that the snapshot benchmarks exchange with their replica processes. */
 import type { Limits, PeerAddress } from '@rsl/core';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
@@ -34,7 +34,7 @@ export interface PhaseStats {
   /** The number of commands sent. */
   readonly offered: number;
   readonly errors: number;
-  /** Counts all commands acknowledged during the phase, even those that were due earlier. */
+  /** Counts all commands acknowledged during the phase, even those scheduled in an earlier one. */
   readonly acknowledgedPerSecond: number;
   /** Latency is measured from when a command was due, not from when it was sent. */
   readonly p50Ms: number;

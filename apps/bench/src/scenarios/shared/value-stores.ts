@@ -12,7 +12,7 @@ export interface ValueStore {
   freeze(): Iterable<[key: number, write: ValueWriter]>;
 }
 
-/** Stores each value as a string. At 1 GiB, GC then costs more than saving a snapshot does. */
+/** Stores each value as a string. With 1 GiB of values, GC costs more than saving a snapshot. */
 class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();
   readonly #scratch: Buffer;
@@ -64,7 +64,7 @@ class PagedStore implements ValueStore {
   /** One flag per cell: 1 if the cell was assigned after the last freeze, so no view uses it. */
   readonly #unshared: Uint8Array[] = [];
   /** Cells that only views still use. They are freed when the last view ends. */
-  readonly #viewOnly: number[] = [];
+  readonly #viewOnlyCells: number[] = [];
 
   constructor(valueBytes: number) {
     this.#valueBytes = valueBytes;
@@ -78,7 +78,7 @@ class PagedStore implements ValueStore {
     const existing = this.#map.get(key);
     const isInPlace =
       existing !== undefined && (this.#viewCount === 0 || this.#isUnshared(existing));
-    const cell = isInPlace ? existing : this.#move(key, existing);
+    const cell = isInPlace ? existing : this.#assignCell(key, existing);
     this.#pageOf(cell).set(bytes, this.#startOf(cell));
   }
 
@@ -93,16 +93,16 @@ class PagedStore implements ValueStore {
       for (const [key, cell] of frozen) yield [key, (into, at) => this.#copy(cell, into, at)];
     } finally {
       this.#viewCount -= 1;
-      if (this.#viewCount === 0) this.#free = this.#free.concat(this.#viewOnly.splice(0));
+      if (this.#viewCount === 0) this.#free = this.#free.concat(this.#viewOnlyCells.splice(0));
     }
   }
 
-  #move(key: number, existing: number | undefined): number {
+  #assignCell(key: number, existing: number | undefined): number {
     // A new value needs a cell that has never been used, because it must be all zeros.
     const cell = (existing === undefined ? undefined : this.#free.pop()) ?? this.#allocateCell();
     if (existing !== undefined) {
       this.#copy(existing, this.#pageOf(cell), this.#startOf(cell));
-      this.#viewOnly.push(existing);
+      this.#viewOnlyCells.push(existing);
     }
     this.#unsharedFlagsOf(cell)[cell % cellsPerPage] = 1;
     this.#map.set(key, cell);

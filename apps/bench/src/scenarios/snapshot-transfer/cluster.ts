@@ -13,7 +13,7 @@ export const valueBytes = 1_024;
 
 const ids = [...sourceIds, followerId];
 const cacheBytesMax = 64 * 1024;
-/** Replicas save only on request. The saves precede the measurement, so they are not throttled. */
+/** Replicas save snapshots only on request, and unthrottled, since saving is not being measured. */
 const manualSaves = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
 
 /** The proxies between the follower and one source. Either side may dial, so there are two. */

@@ -34,17 +34,17 @@ const overheadSeconds = 10;
 const slowdownMax = 3;
 /**
  * Limits on memory growth. A source needs memory for its send queues, the chunks being read, and
- * the garbage of two threads. The follower's growth excludes the snapshot size itself; it covers
- * per-value overhead and loaded chunks that are not yet garbage-collected.
+ * its two threads' garbage. The snapshot size is subtracted from the follower's growth, which
+ * leaves the per-value overhead and the loaded chunks that are not yet garbage-collected.
  */
 const growthMiBMax = { source: 256, follower: 512 };
-const cacheEvictionMs = 1_000;
+const evictionLoadMs = 1_000;
 /** The follower has caught up once it is within this many slots of the surviving source. */
 const lagSlotsMax = 200;
 /** More frequent polling would slow down the follower. */
 const pollIntervalMs = 50;
 
-/** Runs in a child process, because the proxies need the V8 heap flag that children are given. */
+/** Runs in a child process, because the proxies need the larger V8 heap that `ChildRpc` sets. */
 export async function run(options: Options): Promise<Verdict> {
   const child = new ChildRpc<typeof childFunctions>('snapshot-transfer');
   try {
@@ -81,7 +81,7 @@ async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: n
   return { link: link as number, disk };
 }
 
-/** Makes the follower lag beyond the sources' truncated logs. Returns the snapshot size. */
+/** Stops the follower until the sources truncate slots that it needs. Returns the snapshot size. */
 async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<number> {
   const sources = sourceIds.map((id) => cluster.replica(id));
   const all = [...sources, cluster.replica(followerId)];
@@ -93,8 +93,8 @@ async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<numb
   await cluster.replica(followerId).kill();
   const leader = await waitForLeader(sources);
   await leader.rpc.fill(0, load.keys);
-  // A leader can serve truncated slots from its cache, so evict them with more commands.
-  await leader.rpc.measureMaxThroughput(load, cacheEvictionMs);
+  // A leader can serve truncated slots from its cache, so run more commands to evict those slots.
+  await leader.rpc.measureMaxThroughput(load, evictionLoadMs);
   await waitForCatchUp([leader, ...sources]);
   const saved = await saveSameSlot(sources);
   await Promise.all(
@@ -188,9 +188,9 @@ async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdi
   const result = await catchUp(cluster, workload, snapshotBytes);
   const secondsMax = roundTo((slowdownMax * snapshotBytes) / link + overheadSeconds, 1);
   const followerGrowthMiB = result.followerMiB - emptyProcessMiB - Math.round(snapshotBytes / MiB);
-  const isBounded =
+  const isMemoryBounded =
     result.sourceGrowthMiB <= growthMiBMax.source && followerGrowthMiB <= growthMiBMax.follower;
-  const verdict = { isCorrect: isBounded, isFast: result.seconds <= secondsMax };
+  const verdict = { isCorrect: isMemoryBounded, isFast: result.seconds <= secondsMax };
   const report = {
     stateMiB,
     valueStoreKind,

@@ -6,20 +6,20 @@ export class CountingProxy {
   readonly address: string;
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
-  /** `upstream` is from the dialer to the target, and `downstream` is the reverse. */
+  /** The bytes forwarded from clients to the target (`upstream`), and back (`downstream`). */
   bytes = { upstream: 0, downstream: 0 };
 
-  private constructor(server: Server, to: string) {
+  private constructor(server: Server, target: string) {
     this.#server = server;
     const address = server.address();
     this.address = `127.0.0.1:${typeof address === 'object' ? address?.port : 0}`;
-    server.on('connection', (socket) => this.#connectUpstream(socket, to));
+    server.on('connection', (socket) => this.#connectUpstream(socket, target));
   }
 
-  static async open(to: string): Promise<CountingProxy> {
+  static async open(target: string): Promise<CountingProxy> {
     const server = createServer({ noDelay: true }).listen(0, '127.0.0.1');
     await once(server, 'listening');
-    return new CountingProxy(server, to);
+    return new CountingProxy(server, target);
   }
 
   /** The proxy still accepts new connections afterwards. */
@@ -32,21 +32,21 @@ export class CountingProxy {
     this.resetConnections();
   }
 
-  #connectUpstream(client: Socket, to: string): void {
-    const [host = '', port] = to.split(':');
+  #connectUpstream(client: Socket, target: string): void {
+    const [host = '', port] = target.split(':');
     const upstream = connect({ host, port: Number(port), noDelay: true });
     this.#forward(client, upstream, (bytes) => (this.bytes.upstream += bytes));
     this.#forward(upstream, client, (bytes) => (this.bytes.downstream += bytes));
   }
 
-  #forward(from: Socket, to: Socket, count: (bytes: number) => void): void {
+  #forward(from: Socket, to: Socket, countBytes: (bytes: number) => void): void {
     this.#sockets.add(from);
     from.on('error', () => {});
     from.on('close', () => {
       this.#sockets.delete(from);
       to.destroy();
     });
-    from.on('data', ({ length }) => count(length));
+    from.on('data', ({ length }) => countBytes(length));
     from.pipe(to);
   }
 }

@@ -25,11 +25,11 @@ function toResult(metric: string, value: number, target: string, isMet: boolean)
 const atLeast = (metric: string, value: number, min: number): TargetResult =>
   toResult(metric, value, `≥ ${min}`, value >= min);
 
-const perSecond = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>
+const throughputAtLeast = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>
   atLeast('commands/s', commandsPerSecond, min);
 
-// Latency targets use the median latency over all runs. The summary's own latency is that of the
-// run with the median throughput, which is an arbitrary run if the rate is fixed.
+// Latency targets use the median latency over all runs, not the latency in the summary. That one
+// comes from the run with the median throughput, which is an arbitrary run if the rate is fixed.
 
 function p99Below({ runs }: WorkloadSummary, ms: number): TargetResult {
   const p99Ms = median(runs.map(({ p99Us }) => p99Us)) / 1_000;
@@ -46,7 +46,7 @@ const inMemory = '--store memory --in-flight 8192';
 export const standardWorkloads: Readonly<Record<string, StandardWorkload>> = {
   headline: {
     options: '--preset headline',
-    evaluate: (summary) => [perSecond(summary, 1_000_000), p99Below(summary, 10)],
+    evaluate: (summary) => [throughputAtLeast(summary, 1_000_000), p99Below(summary, 10)],
   },
   'in-flight-1024': {
     options: '--in-flight 1024',
@@ -60,18 +60,18 @@ export const standardWorkloads: Readonly<Record<string, StandardWorkload>> = {
     options: '--rate 100000',
     evaluate: (summary) => [p50RatioAtMost(summary, 1.5), p99Below(summary, 5)],
   },
-  memory: { options: inMemory, evaluate: (summary) => [perSecond(summary, 3_000_000)] },
+  memory: { options: inMemory, evaluate: (summary) => [throughputAtLeast(summary, 3_000_000)] },
   'payload-1kib': {
     options: '--payload 1024 --in-flight 2048',
     evaluate: (summary) => [atLeast('MB/s', (1_024 * summary.commandsPerSecond) / 1e6, 250)],
   },
   linearizable: {
     options: `--reads linearizable ${inMemory}`,
-    evaluate: (summary) => [perSecond(summary, 1_000_000)],
+    evaluate: (summary) => [throughputAtLeast(summary, 1_000_000)],
   },
   'at-least': {
     options: `--reads at-least ${inMemory}`,
-    evaluate: (summary) => [perSecond(summary, 1_500_000)],
+    evaluate: (summary) => [throughputAtLeast(summary, 1_500_000)],
   },
 };
 

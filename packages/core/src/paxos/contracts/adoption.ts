@@ -1,7 +1,7 @@
 /**
- * Postconditions of phase 1, checked against a naive restatement of how a new leader chooses
- * (adopts) the values to propose from its first slot (the base) on. A vote is "lost" if its value
- * is unreadable. IDs such as (P4) name rules in docs/internals/protocol.md.
+ * Postconditions of phase 1. They restate naively how a new leader chooses (adopts) the values to
+ * propose, starting at its first slot (the base). A vote is "lost" if its value is unreadable. IDs
+ * such as (P4) name rules in docs/internals/protocol.md.
  */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -11,7 +11,7 @@ import type { Adoption } from '../election/adoption.ts';
 import type { Slot } from '../slot.ts';
 import { valueKindOf, sameValue, type Value } from '../value.ts';
 
-/** The complete promises, and the adoption computed from them. */
+/** The promises that were received in full, and the adoption that was computed from them. */
 export interface AdoptionStep {
   readonly adoption: Adoption;
   readonly promises: ReadonlyMap<ReplicaId, readonly SlotReport[]>;
@@ -42,14 +42,14 @@ const adoptedAt = ({ adoption }: AdoptionStep, slot: Slot): Value | undefined =>
 const isDecided = (step: AdoptionStep, slot: Slot): boolean =>
   reportsInState(step, 'decided').some((report) => report.slot === slot);
 
-/** A lost vote in `ballot` is covered by a reported decision, or a vote in `ballot` or higher. */
+/** A lost vote is covered if its slot is reported as decided or has a vote in `ballot` or later. */
 const isCovered = (step: AdoptionStep, slot: Slot, ballot: Ballot): boolean =>
   isDecided(step, slot) ||
   reportsInState(step, 'voted').some(
     (report) => report.slot === slot && compareBallots(report.ballot, ballot) >= 0,
   );
 
-/** Counts the promises that are valid for `slot`: those without an uncovered lost vote there. */
+/** Counts the promises that are valid for `slot`: any lost vote in that slot must be covered. */
 const countPromisesFor = (step: AdoptionStep, slot: Slot): number =>
   [...step.promises.values()].filter((reports) =>
     reports.every((r) => r.slot !== slot || r.state !== 'lost' || isCovered(step, slot, r.ballot)),

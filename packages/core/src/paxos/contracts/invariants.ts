@@ -1,6 +1,6 @@
 /**
- * The invariants of a replica's state and of each step. `MultiPaxos.step` checks all of them when
- * assertions are enabled. A failure prints the name, as listed in docs/internals/invariants.md.
+ * The invariants of a replica's state and of each step (see docs/internals/invariants.md). With
+ * assertions enabled, `MultiPaxos.step` checks all of them and prints the name of any that fails.
  * "Dispatched" means passed to the state machine, and a "stop" ends a configuration. A leader's
  * "base" is the first slot it proposes in; its "barrier" is the last slot it adopted in phase 1.
  */
@@ -27,7 +27,7 @@ export interface PaxosComponents {
   readonly view: ReplicaView;
 }
 
-/** A copy of the state that the step invariants compare. */
+/** A copy of a replica's state. The step invariants compare copies from before and after a step. */
 export interface PaxosState {
   readonly promised: Ballot;
   readonly firstSlot: Slot;

@@ -10,9 +10,10 @@ export interface LeadStep {
   /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
   readonly nextSlot: Slot;
+  /** The last slot adopted in phase 1. Earlier leaders cannot have decided any later slot. */
   readonly barrier: Slot;
   readonly inFlight: number;
-  /** Whether one of those values was a stop, which ends the configuration. */
+  /** Whether one of the adopted values was a stop, the value that ends a configuration. */
   readonly stopProposed: boolean;
   /** For each follower, the last slot that it has acknowledged. */
   readonly followerWatermarks: readonly Slot[];

@@ -21,7 +21,7 @@ const isAbovePromise = ({ message, before }: Step1a): boolean =>
   compareBallots(message.ballot, before.promised) > 0;
 const isRepeated = ({ message, before }: Step1a): boolean =>
   sameBallot(message.ballot, before.promised);
-const isPromised = (step: Step1a): boolean => !isBelowPromise(step);
+const isAtOrAbovePromise = (step: Step1a): boolean => !isBelowPromise(step);
 
 const reportsIn = (step: Step1a): readonly SlotReport[] =>
   promisesIn(step.effects).flatMap(({ reports }) => reports);
@@ -35,10 +35,10 @@ function slotsToReport({ before, message }: Step1a): readonly number[] {
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;
 
-/** A large promise is split into several 1b messages. True if this one covers `slot`. */
-const isInThisPart = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
+/** True if this step's 1b covers `slot`. A large promise is split into several 1b messages. */
+const isCoveredBy1b = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
 
-/** True if the report matches the acceptor's state. A lost vote is one with an unreadable value. */
+/** True if the report matches the acceptor's state. A vote is *lost* if its value is unreadable. */
 function isAccurate(report: SlotReport, { decided, lost, votes }: AcceptorState): boolean {
   const vote = votes.get(report.slot);
   const lostBallot = lost.get(report.slot);
@@ -93,7 +93,7 @@ export const on1aClauses = {
   '1a-7 only a nack is sent without waiting for the log (P2)': ({ effects }) =>
     immediateSendsOf(effects).every(({ kind }) => kind === 'nack'),
   '1a-8 a 1b carries the 1a’s ballot and goes to its proposer': {
-    when: isPromised,
+    when: isAtOrAbovePromise,
     holds: ({ effects, message }) =>
       durableSendsOf(effects).every(
         (send) =>
@@ -101,9 +101,9 @@ export const on1aClauses = {
       ),
   },
   '1a-9 each known undispatched slot from fromSlot to nextSlot is reported once (P4)': {
-    when: isPromised,
+    when: isAtOrAbovePromise,
     holds: (step) => {
-      const expected = slotsToReport(step).filter((slot) => isInThisPart(step, slot));
+      const expected = slotsToReport(step).filter((slot) => isCoveredBy1b(step, slot));
       const slots = reportsIn(step).map(({ slot }) => slot);
       return slots.join() === expected.join();
     },
@@ -113,18 +113,18 @@ export const on1aClauses = {
     holds: (step) => reportsIn(step).every((report) => isAccurate(report, step.before)),
   },
   '1a-11 a lost vote is never omitted (S3)': {
-    when: (step) => step.before.lost.size > 0 && isPromised(step),
+    when: (step) => step.before.lost.size > 0 && isAtOrAbovePromise(step),
     holds: (step) =>
       [...step.before.lost.keys()].every(
         (slot) =>
           slot < step.message.fromSlot ||
           slot <= step.before.dispatchedThrough ||
-          !isInThisPart(step, slot) ||
+          !isCoveredBy1b(step, slot) ||
           reportsIn(step).some((report) => report.slot === slot),
       ),
   },
   '1a-12 each 1b carries the current firstSlot and decidedThrough (R7)': {
-    when: isPromised,
+    when: isAtOrAbovePromise,
     holds: ({ before, effects }) =>
       promisesIn(effects).every(
         ({ decidedThrough, firstSlot }) =>
@@ -132,7 +132,7 @@ export const on1aClauses = {
       ),
   },
   '1a-13 exactly one 1b is sent, starting at fromSlot and non-empty if possible (P4)': {
-    when: isPromised,
+    when: isAtOrAbovePromise,
     holds: (step) => {
       const [promise, ...more] = promisesIn(step.effects);
       if (promise === undefined || more.length > 0) return false;
@@ -141,7 +141,7 @@ export const on1aClauses = {
     },
   },
   '1a-14 nextSlot is the first known slot that the 1b omits, if any (P4)': {
-    when: isPromised,
+    when: isAtOrAbovePromise,
     holds: (step) => nextSlotOf(step) === slotsToReport(step)[reportsIn(step).length],
   },
 } satisfies Clauses<Step1a>;

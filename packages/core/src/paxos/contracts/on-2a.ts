@@ -37,16 +37,16 @@ const isTooFarAhead = (step: Step2a): boolean =>
 const isVotable = (step: Step2a): boolean =>
   !isBelowPromise(step) && !isDecided(step) && !isTooFarAhead(step);
 
-const hadVoted = (step: Step2a): boolean => {
+const hadVotedInBallot = (step: Step2a): boolean => {
   const vote = step.before.votes.get(step.message.slot);
   return isVotable(step) && vote !== undefined && sameBallot(vote.ballot, step.message.ballot);
 };
 
-const isRepeated = (step: Step2a): boolean => hadVoted(step) && sameValueAsVoted(step);
+const isRepeated = (step: Step2a): boolean => hadVotedInBallot(step) && sameValueAsVoted(step);
 
-const isSecondValue = (step: Step2a): boolean => hadVoted(step) && !sameValueAsVoted(step);
+const isSecondValue = (step: Step2a): boolean => hadVotedInBallot(step) && !sameValueAsVoted(step);
 
-const isNewVote = (step: Step2a): boolean => isVotable(step) && !hadVoted(step);
+const isNewVote = (step: Step2a): boolean => isVotable(step) && !hadVotedInBallot(step);
 
 function sameValueAsVoted({ before, message }: Step2a): boolean {
   const vote = before.votes.get(message.slot);
@@ -61,8 +61,8 @@ const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effe
 const isUnchanged = ({ before, after }: Step2a): boolean =>
   sameBallot(before.promised, after.promised) && sameVotes(before, after);
 
-/** True if each slot from `base` to `through` (the watermark) is decided or voted in `ballot`. */
-function covers(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
+/** Whether each slot from `base` to `through` (a watermark) is decided or voted on in `ballot`. */
+function coversSlots(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
   for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
     const voted = vote !== undefined && sameBallot(vote.ballot, ballot);
@@ -161,7 +161,7 @@ export const on2aClauses = {
     when: ({ effects }) => acknowledgementsIn(effects).length > 0,
     holds: ({ after, effects, message }) =>
       acknowledgementsIn(effects).every(({ ballot, through }) =>
-        covers(after, ballot, message.base, through),
+        coversSlots(after, ballot, message.base, through),
       ),
   },
   '2a-20 a 2b’s watermark is as high as possible (P6)': {
@@ -169,7 +169,7 @@ export const on2aClauses = {
     holds: ({ after, effects, message }) =>
       acknowledgementsIn(effects).every(({ ballot, through }) => {
         const next = Math.max(message.base, through + 1);
-        return through >= message.base - 1 && !covers(after, ballot, next, next);
+        return through >= message.base - 1 && !coversSlots(after, ballot, next, next);
       }),
   },
   // A lost vote is one whose value cannot be read from the log.

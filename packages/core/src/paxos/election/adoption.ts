@@ -3,7 +3,7 @@ import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
 export interface Adoption {
-  /** The first slot to propose in. All earlier slots are decided and must be learned. */
+  /** The first slot to propose in. Earlier slots are decided, so the leader only learns them. */
   readonly base: Slot;
   /** The values for consecutive slots, starting at `base`. */
   readonly values: readonly Value[];

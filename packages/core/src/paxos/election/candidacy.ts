@@ -1,4 +1,4 @@
-/** Sends the 1a messages of one ballot. A large promise arrives in parts, one 1b for each 1a. */
+/** Sends the 1a messages of one ballot. A large promise spans several 1bs, each needing a 1a. */
 import { requires } from '@rsl/contracts';
 import type { Acceptor } from '../acceptor.ts';
 import type { Adoption } from './adoption.ts';
@@ -16,7 +16,7 @@ export interface CandidacyOptions {
   readonly others: readonly ReplicaId[];
   /** Opaque data to include in every 1a. */
   readonly cookie: Uint8Array;
-  /** The ballot whose leader gave up its lease, so acceptors need not wait for it to expire. */
+  /** The ballot whose leader released its lease. Acceptors need not wait for that lease to end. */
   readonly releasedLease: Ballot;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
@@ -26,7 +26,7 @@ export class Candidacy {
   readonly #options: CandidacyOptions;
   readonly #phase1: Phase1;
   #isPromiseDurable = false;
-  #hasProgressed = false;
+  #hasNewPeerPart = false;
 
   constructor(options: CandidacyOptions, out: Outbox) {
     const { acceptor, ballot, fromSlot, others, quorum } = options;
@@ -45,20 +45,20 @@ export class Candidacy {
     const isOwn = from === this.#options.ballot.proposer;
     if (isOwn) this.#isPromiseDurable = true;
     if (!this.#phase1.on1b(from, message)) return false;
-    if (!isOwn) this.#hasProgressed = true;
-    this.#requestRest(from, out);
+    if (!isOwn) this.#hasNewPeerPart = true;
+    this.#requestNextPart(from, out);
     return this.#phase1.nextSlotOf(from) === undefined;
   }
 
   /**
-   * Asks again for the missing promises and parts, which is cheaper than a new ballot that discards
-   * the parts received. Returns false and sends nothing if no peer sent a part since the last call.
+   * Requests the missing 1b parts again, which is cheaper than starting over with a new ballot.
+   * Returns false and sends nothing if no peer has sent a part since the last call.
    */
   resend1a(out: Outbox): boolean {
     requires(() => !this.isPersistingPromise, 'campaign-7 the promise is durable first (P2)');
-    if (!this.#hasProgressed) return false;
-    this.#hasProgressed = false;
-    for (const to of this.#options.others) this.#requestRest(to, out);
+    if (!this.#hasNewPeerPart) return false;
+    this.#hasNewPeerPart = false;
+    for (const to of this.#options.others) this.#requestNextPart(to, out);
     return true;
   }
 
@@ -67,7 +67,7 @@ export class Candidacy {
     return this.#phase1.tryAdopt(dispatchedThrough);
   }
 
-  #requestRest(to: ReplicaId, out: Outbox): void {
+  #requestNextPart(to: ReplicaId, out: Outbox): void {
     const nextSlot = this.#phase1.nextSlotOf(to);
     if (nextSlot !== undefined) out.persist([], [{ to, message: this.#create1a(nextSlot) }]);
   }

@@ -12,14 +12,14 @@ export interface ElectionOptions {
   readonly nowMs: number;
 }
 
-/** The wait for promises doubles with each consecutive campaign, up to this many campaigns. */
+/** The wait for promises doubles with each consecutive campaign, and stops growing at this one. */
 const campaignsMax = 6;
 
 export class Election {
   readonly #options: ElectionOptions;
   readonly #grants = new Set<ReplicaId>();
   #deadlineMs: number;
-  /** The number of campaigns since the last contact with a leader, up to `failuresMax`. */
+  /** The number of campaigns since the last contact with a leader, up to `campaignsMax`. */
   #campaigns = 0;
   #leaderContactMs = -Infinity;
 
@@ -28,7 +28,7 @@ export class Election {
     this.#deadlineMs = options.nowMs + this.#randomTimeout(options.timings.electionTimeoutMsMin);
   }
 
-  /** Also called after sending a 1b, so that a deposed leader does not campaign at once. */
+  /** Sending a 1b also counts as contact, so that a deposed leader does not campaign at once. */
   onLeaderContact(nowMs: number): void {
     requires(() => nowMs >= this.#leaderContactMs, 'elect-4 time is monotonic (L5)');
     this.#leaderContactMs = nowMs;
@@ -47,7 +47,7 @@ export class Election {
     this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
   }
 
-  /** Schedules another campaign soon. Contact with a new leader before then postpones it. */
+  /** Schedules a prompt retry of a rejected campaign. Contact with a new leader postpones it. */
   onNack(nowMs: number): void {
     this.#deadlineMs = nowMs + 10 + this.#options.random.nextInt(40);
     ensures(() => !this.isDue(nowMs), 'elect-7 a nack is not retried immediately (L6)');
@@ -69,7 +69,7 @@ export class Election {
     ensures(() => !this.isDue(nowMs), 'elect-6 a pre-vote is not retried immediately (L6)');
   }
 
-  /** Backs off exponentially, because promises on slow disks can take longer than the timeout. */
+  /** Backs off exponentially, because a slow disk can delay a promise beyond the base timeout. */
   onCampaignStarted(nowMs: number): void {
     this.#campaigns = Math.min(campaignsMax, this.#campaigns + 1);
     this.extendCampaignDeadline(nowMs);

@@ -1,7 +1,7 @@
 /**
- * Transfers leadership to a healthier member, if there is one, when the leader's log is stalled or
- * full, or when the leader cannot learn the slots decided before its first proposal (its `base`).
- * The leader keeps leading in case the transfer fails, but does not campaign against its successor.
+ * Transfers leadership to a healthier member when the leader's log is stalled or full, or when the
+ * leader cannot learn the decided slots below `base`, the first slot that it proposes. The leader
+ * does not step down, because the transfer may fail, but it will not campaign against a successor.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '../membership.ts';
@@ -13,15 +13,15 @@ const backoffMsMax = 60_000;
 
 export class LeadershipTransfer {
   readonly #proposer: Proposer;
-  readonly #stallMs: number;
+  readonly #stallMsMax: number;
   /** The minimum time between transfer attempts, doubled after each one. */
   #backoffMs: number;
   #attemptedAtMs = -Infinity;
 
-  constructor(proposer: Proposer, stallMs: number) {
+  constructor(proposer: Proposer, stallMsMax: number) {
     this.#proposer = proposer;
-    this.#stallMs = stallMs;
-    this.#backoffMs = stallMs;
+    this.#stallMsMax = stallMsMax;
+    this.#backoffMs = stallMsMax;
   }
 
   /** True shortly after an attempt, when a higher ballot probably belongs to the next leader. */
@@ -31,10 +31,10 @@ export class LeadershipTransfer {
 
   /** Called on the leader only. */
   onTick(isDiskFull: boolean, nowMs: number, out: Outbox): void {
-    const isStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMs;
-    const isBehind = this.#proposer.learnStalledMs(nowMs) > this.#stallMs;
-    if ((!isStalled && !isDiskFull && !isBehind) || this.isInProgress(nowMs)) return;
-    const nextLeader = this.#chooseNextLeader(isBehind ? this.#proposer.base - 1 : 0, nowMs);
+    const isLogStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMsMax;
+    const cannotLearn = this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;
+    if ((!isLogStalled && !isDiskFull && !cannotLearn) || this.isInProgress(nowMs)) return;
+    const nextLeader = this.#chooseNextLeader(cannotLearn ? this.#proposer.base - 1 : 0, nowMs);
     if (nextLeader === undefined) return;
     if (this.#attemptedAtMs > -Infinity)
       this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);
@@ -45,13 +45,13 @@ export class LeadershipTransfer {
     ensures(() => this.isInProgress(nowMs), 'transfer-1 one transfer runs at a time (L6)');
   }
 
-  /** Picks the fastest responsive voter that has free space and has executed far enough. */
+  /** Picks the most responsive voter that has disk space and has executed the given slot. */
   #chooseNextLeader(executedThroughMin: Slot, nowMs: number): ReplicaId | undefined {
     const eligible = this.#proposer
       .transferCandidates(nowMs)
       .filter(({ executedThrough }) => executedThrough >= executedThroughMin)
       .map((progress) => ({ progress, ms: progress.ackStalledMs(nowMs) }))
-      .filter(({ progress, ms }) => !progress.isDiskFull && ms < this.#stallMs / 2);
+      .filter(({ progress, ms }) => !progress.isDiskFull && ms < this.#stallMsMax / 2);
     eligible.sort((a, b) => a.ms - b.ms || b.progress.acceptedThrough - a.progress.acceptedThrough);
     return eligible[0]?.progress.id;
   }

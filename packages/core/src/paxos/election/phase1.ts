@@ -9,7 +9,7 @@ import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 import { noOp, type Value } from '../value.ts';
 
-/** A large promise is split into several 1b messages (parts). Holds those received so far. */
+/** The parts of one acceptor's promise received so far. A large promise spans several 1bs. */
 interface PartialPromise {
   readonly reports: SlotReport[];
   /** The first slot of the next part, or undefined if the promise is complete. */
@@ -21,7 +21,8 @@ export class Phase1 {
   readonly #quorum: Quorum;
   readonly #fromSlot: Slot;
   readonly #promises = new Map<ReplicaId, PartialPromise>();
-  readonly #complete = new Set<ReplicaId>();
+  /** The acceptors whose promises are complete. */
+  readonly #promisers = new Set<ReplicaId>();
   /** The first slot to propose in. All earlier slots are known to be decided. */
   #base: Slot;
   /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
@@ -42,9 +43,9 @@ export class Phase1 {
   }
 
   /**
-   * Returns true if this is the next expected part. The acceptor may build the parts at different
-   * times. Earlier parts stay valid because it casts no more votes in lower ballots, and any slot
-   * that it has passed to its state machine meanwhile is covered by the part's `decidedThrough`.
+   * Returns true if `message` is the next expected part. The acceptor may build a later part after
+   * its state has changed. Earlier parts stay valid: the acceptor casts no more votes in lower
+   * ballots, and the later part's `decidedThrough` covers any slot dispatched in the meantime.
    */
   on1b(from: ReplicaId, message: Phase1b): boolean {
     requires(() => sameBallot(message.ballot, this.ballot), 'promise-1 the ballot matches (P4)');
@@ -52,16 +53,16 @@ export class Phase1 {
     if (message.fromSlot !== this.nextSlotOf(from)) return false;
     const promise = this.#promises.get(from) ?? { reports: [], nextSlot: undefined };
     this.#promises.set(from, promise);
-    // No `push(...reports)`: the candidate's own 1b is not split and can exceed the argument limit.
+    // The candidate's own 1b is never split, so `push(...reports)` could overflow the stack.
     for (const report of message.reports) promise.reports.push(report);
     promise.nextSlot = message.nextSlot;
     // Slots below an acceptor's `firstSlot` or up to its `decidedThrough` are decided, and its 1b
-    // omits their votes. They must be learned: proposing there could overwrite the decision.
+    // omits their votes. The leader must learn them, since a proposal could overwrite a decision.
     const decidedThrough = Math.max(message.firstSlot - 1, message.decidedThrough);
     this.#knownDecidedThrough = Math.max(this.#knownDecidedThrough, decidedThrough);
-    if (promise.nextSlot === undefined) this.#complete.add(from);
+    if (promise.nextSlot === undefined) this.#promisers.add(from);
     ensures(
-      () => this.#complete.has(from) === (message.nextSlot === undefined),
+      () => this.#promisers.has(from) === (message.nextSlot === undefined),
       'promise-2 a promise counts only when it is complete (P4)',
     );
     ensures(
@@ -73,11 +74,11 @@ export class Phase1 {
 
   /**
    * Returns the values to propose, or undefined until every slot has a quorum of promises. Skips
-   * the slots up to `dispatchedThrough`, which this replica has passed to its state machine.
+   * the slots up to `dispatchedThrough`, which were already dispatched to the state machine.
    */
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     this.#base = Math.max(this.#base, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
-    if (!this.#quorum.isMetBy(this.#complete)) return undefined;
+    if (!this.#quorum.isMetBy(this.#promisers)) return undefined;
     const best = new Map<Slot, SlotReport>();
     for (const report of this.#relevantReports())
       if (outranks(report, best)) best.set(report.slot, report);
@@ -90,7 +91,7 @@ export class Phase1 {
   }
 
   #captureStep(adoption: Adoption, dispatchedThrough: Slot): AdoptionStep {
-    const promises = new Map([...this.#complete].map((from) => [from, this.#reportsFrom(from)]));
+    const promises = new Map([...this.#promisers].map((from) => [from, this.#reportsFrom(from)]));
     const { size: quorumSize } = this.#quorum;
     const knownDecidedThrough = this.#knownDecidedThrough;
     return { adoption, promises, quorumSize, knownDecidedThrough, dispatchedThrough };
@@ -103,9 +104,9 @@ export class Phase1 {
   #adopt(best: ReadonlyMap<Slot, SlotReport>): Adoption {
     const values: Value[] = [];
     const decided = new Map<Slot, Value>();
-    let last = this.#base - 1;
-    for (const slot of best.keys()) last = Math.max(last, slot);
-    for (let slot = this.#base; slot <= last; slot += 1) {
+    let lastSlot = this.#base - 1;
+    for (const slot of best.keys()) lastSlot = Math.max(lastSlot, slot);
+    for (let slot = this.#base; slot <= lastSlot; slot += 1) {
       const report = best.get(slot);
       const value = report === undefined || report.state === 'lost' ? noOp : report.value;
       if (report?.state === 'decided') decided.set(slot, value);
@@ -116,24 +117,25 @@ export class Phase1 {
 
   /** The reports for `#base` and later slots, from complete promises only. */
   *#relevantReports(): Iterable<SlotReport> {
-    for (const from of this.#complete) {
+    for (const from of this.#promisers) {
       for (const report of this.#reportsFrom(from)) if (report.slot >= this.#base) yield report;
     }
   }
 
   /**
-   * A vote is lost if its value is unreadable. A promise with a lost vote counts for that slot only
-   * if the best report `covers` the vote. Returns, for each affected slot, the members that count.
+   * A vote is lost if its value is unreadable. In that slot, its promise counts toward the quorum
+   * only if the best report `covers` the vote. Returns the members that count in each such slot.
    */
   #votersForLostSlots(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
     const voters = new Map<Slot, Set<ReplicaId>>();
-    for (const from of this.#complete) {
+    for (const from of this.#promisers) {
       for (const report of this.#reportsFrom(from)) {
-        const top = best.get(report.slot);
-        if (report.state !== 'lost' || top === undefined || covers(top, report.ballot)) continue;
-        const others = voters.get(report.slot) ?? new Set(this.#complete);
-        others.delete(from);
-        voters.set(report.slot, others);
+        const winner = best.get(report.slot);
+        if (report.state !== 'lost' || winner === undefined || covers(winner, report.ballot))
+          continue;
+        const remaining = voters.get(report.slot) ?? new Set(this.#promisers);
+        remaining.delete(from);
+        voters.set(report.slot, remaining);
       }
     }
     return voters.values();
@@ -150,7 +152,7 @@ function outranks(candidate: SlotReport, best: ReadonlyMap<Slot, SlotReport>): b
 }
 
 /** True if `best` is a decision, or a vote in the lost vote's ballot or a higher one. */
-function covers(best: SlotReport, lost: Ballot): boolean {
+function covers(best: SlotReport, lostBallot: Ballot): boolean {
   if (best.state === 'decided') return true;
-  return best.state === 'voted' && compareBallots(best.ballot, lost) >= 0;
+  return best.state === 'voted' && compareBallots(best.ballot, lostBallot) >= 0;
 }

@@ -19,7 +19,7 @@ export class PreVote {
     return this.#isActive;
   }
 
-  /** Requests pre-votes for a ballot above `ballot`. True if this replica alone is a quorum. */
+  /** Requests pre-votes for a ballot above `ballot`. Returns true if no other vote is needed. */
   start(ballot: Ballot, nowMs: number, out: Outbox): boolean {
     this.#isActive = true;
     this.#round = ballot.round;
@@ -28,7 +28,7 @@ export class PreVote {
     return this.#election.hasPreVoteQuorum();
   }
 
-  /** True once a quorum has granted the pre-vote. Ignores grants for another round. */
+  /** Returns true once a quorum has granted the pre-vote. Ignores grants for another round. */
   onGranted(from: ReplicaId, ballot: Ballot): boolean {
     if (!this.#isActive || ballot.round !== this.#round) return false;
     this.#election.onPreVoteGranted(from);

@@ -9,7 +9,7 @@ export class CatchUpScheduler {
   #pending: { readonly to: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
   #nextSourceIndex = 0;
   #missing: { readonly slot: Slot; readonly sinceMs: number } | undefined;
-  /** The last source that returned values, and so probably has more. */
+  /** The last source (replica) that returned values, and so probably has more. */
   #preferred: ReplicaId | undefined;
 
   constructor(retryMs: number) {
@@ -17,8 +17,8 @@ export class CatchUpScheduler {
   }
 
   /**
-   * The replica to ask for `slot` now, if any. Reordered 2a messages leave brief gaps, so a slot is
-   * requested only after it has been missing for `graceMs`.
+   * Returns the replica to ask for `slot` now, if any, and records the request as sent. Reordered
+   * 2a messages leave brief gaps, so a slot is requested only after it is missing for `graceMs`.
    */
   nextSource(
     slot: Slot,
@@ -47,7 +47,7 @@ export class CatchUpScheduler {
     return next;
   }
 
-  /** True if the reply answers the pending request with values, so another request can follow. */
+  /** Returns true if the pending request was answered with values, so the next can be sent. */
   onReply(from: ReplicaId, reply: LearnReply): boolean {
     if (this.#pending?.to !== from || this.#pending.fromSlot !== reply.fromSlot) return false;
     this.#pending = undefined;

@@ -1,8 +1,8 @@
 /**
- * Periodically writes a `decided-through` record for the slots dispatched to the state machine. It
- * limits how many slots a restarted replica must learn again, hold in memory and report in a 1b.
- * This is safe because the log already has each of these values, as a decided record or as a vote
- * that the leader announced as decided.
+ * Periodically writes a `decided-through` record, which marks the slots dispatched to the state
+ * machine as decided. This limits how many slots a restarted replica must learn again, hold in
+ * memory and report in a 1b. The record needs no values, because the log already has each slot's
+ * value: in a `decided` record, or in a vote that the leader announced as decided.
  */
 import { ensures, old } from '@rsl/contracts';
 import type { Executor } from '../executor.ts';
@@ -44,8 +44,8 @@ export class DecidedThroughWriter {
   }
 
   /**
-   * Excludes a stop (the value that ends a configuration), which is recorded together with the next
-   * configuration. Otherwise a restart would resume after the stop, but in the old configuration.
+   * A *stop* (the value that ends a configuration) is recorded only with the next configuration. If
+   * it were recorded here, a restart could resume after the stop, but in the old configuration.
    */
   #lastRecordable(): Slot {
     const { dispatchedThrough, stoppedAt } = this.#executor;

@@ -45,9 +45,9 @@ export class LogRepair {
     if (from === this.#settings.self) return;
     this.#context.learner.noteDecidedThrough(through);
     if (this.#sources.has(from)) return;
-    const oldest = [...this.#sources][this.#memberCount];
+    const oldestExtra = [...this.#sources][this.#memberCount];
     const isFull = this.#sources.size >= this.#memberCount + extraSourcesMax;
-    if (isFull && oldest !== undefined) this.#sources.delete(oldest);
+    if (isFull && oldestExtra !== undefined) this.#sources.delete(oldestExtra);
     this.#sources.add(from);
     ensures(
       () => this.#sources.size <= this.#memberCount + extraSourcesMax,
@@ -55,19 +55,19 @@ export class LogRepair {
     );
   }
 
-  /** Waits half a heartbeat interval before requesting a slot, in case its 2a is merely late. */
+  /** Requests a missing slot, but only after half a heartbeat interval, in case its 2a is late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
   }
 
-  /** Serves from the cache if possible, else from the log. Ignores undispatched slots. */
+  /** Serves values from the cache if possible, else from the log. Serves only dispatched slots. */
   onRequest(from: ReplicaId, { fromSlot, bytesMax }: LearnRequest, out: Outbox): void {
     const { firstSlot } = this.#context.acceptor;
     const decidedThrough = this.#context.learner.dispatchedThrough;
     if (fromSlot > decidedThrough) return;
-    const max = Math.min(bytesMax, this.#settings.limits.replyValueBytesMax);
+    const byteLimit = Math.min(bytesMax, this.#settings.limits.replyValueBytesMax);
     if (fromSlot >= firstSlot && fromSlot < this.#context.learner.cacheFirstSlot) {
-      const slots = { fromSlot, through: decidedThrough, bytesMax: max };
+      const slots = { fromSlot, through: decidedThrough, bytesMax: byteLimit };
       return out.add({ kind: 'serve', to: from, ...slots, firstSlot, decidedThrough });
     }
     const values: Value[] = [];
@@ -76,7 +76,7 @@ export class LogRepair {
       const value = this.#context.learner.valueOf(slot);
       if (value === undefined) break;
       bytes += value.bytes.length;
-      if (values.length > 0 && bytes > max) break;
+      if (values.length > 0 && bytes > byteLimit) break;
       values.push(value);
     }
     ensures(
@@ -90,7 +90,7 @@ export class LogRepair {
     out.send(from, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
   }
 
-  /** True if the reply proves that this leader was deposed. See `Proposer.contradicts`. */
+  /** True if the reply proves that this replica was deposed as leader (`Proposer.contradicts`). */
   contradictsProposals({ fromSlot, values }: LearnReply): boolean {
     return values.some((value, i) => this.#context.proposer.contradicts(fromSlot + i, value));
   }
@@ -121,8 +121,8 @@ export class LogRepair {
 
   #learn(slot: Slot, value: Value, nowMs: number, out: Outbox): void {
     const { acceptor, learner, proposer } = this.#context;
-    const known = learner.valueOf(slot);
-    if (known !== undefined && !sameValue(known, value)) {
+    const knownValue = learner.valueOf(slot);
+    if (knownValue !== undefined && !sameValue(knownValue, value)) {
       const reason = `received a conflicting decided value for slot ${slot}`;
       return out.add({ kind: 'alarm', reason });
     }
@@ -149,7 +149,7 @@ export class LogRepair {
     const { executor, learner, proposer } = this.#context;
     const fromSlot = learner.dispatchedThrough + 1;
     if (learner.knownThrough < fromSlot || executor.stoppedAt !== undefined) return;
-    // `base` is the leader's first proposal. It decides those slots itself, by counting votes.
+    // A leader decides the slots from `base` (its first slot) on by counting votes.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));
     const source = this.#catchUp.nextSource(fromSlot, sources, graceMs, nowMs);

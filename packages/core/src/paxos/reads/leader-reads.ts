@@ -1,6 +1,6 @@
 /**
- * The leader's side of linearizable reads in one ballot. A heartbeat round confirms that no quorum
- * has promised a higher ballot, and covers the reads that arrived before it was sent.
+ * The leader's side of linearizable reads in one ballot. A quorum of replies to a heartbeat round
+ * confirms that it is still the leader, so it may answer the reads that arrived before that round.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { Lease, type LeaseTerms } from './lease.ts';
@@ -13,13 +13,13 @@ export interface ReadIndexRequest {
   readonly number: number;
 }
 
-/** Send times are retained for this many rounds. Older replies do not count as contact. */
+/** The number of send times retained. A reply to an older round does not count as contact. */
 const roundsRetained = 1_024;
 
 interface Round {
   readonly number: number;
   readonly requests: readonly ReadIndexRequest[];
-  /** A replica may serve these reads once it has executed through this slot. */
+  /** A replica may serve these reads once it has executed through this slot (the read index). */
   readonly target: Slot;
 }
 
@@ -42,7 +42,7 @@ export class LeaderReads {
     for (const voter of quorum.voters) this.#contactMs.set(voter, nowMs);
   }
 
-  /** The number of the last heartbeat. */
+  /** The round number of the last heartbeat sent. */
   get round(): number {
     return this.#round;
   }
@@ -76,7 +76,7 @@ export class LeaderReads {
 
   /**
    * Starts a round for all waiting reads, unless one is running. If it returns true, the caller
-   * must send a heartbeat. `target` must cover every slot that is decided or adopted in phase 1.
+   * must send a heartbeat. `target` must be at or above every decided or adopted (phase 1) slot.
    */
   startRound(target: Slot): boolean {
     if (this.#runningRound !== undefined || this.#waiting.length === 0) return false;
@@ -92,7 +92,7 @@ export class LeaderReads {
     return true;
   }
 
-  /** Contact is dated from when the heartbeat was sent, however late the reply arrives. */
+  /** Records contact with `from` as of the heartbeat's send time, however late the reply is. */
   onHeartbeatReply(from: ReplicaId, round: number): void {
     requires(() => round <= this.#round, 'read-1 a reply is for a round that was sent (Q1)');
     requires(() => from !== this.#self, 'read-6 the leader does not reply to itself (P5)');
@@ -106,7 +106,7 @@ export class LeaderReads {
     );
   }
 
-  /** Records a lease grant, which is also dated from when its heartbeat was sent. */
+  /** Records a lease grant, which runs from the send time of the heartbeat that requested it. */
   onGrant(from: ReplicaId, round: number): void {
     requires(() => round <= this.#round, 'lease-1 a grant is for a round that was sent (Q2)');
     this.lease.onGrant(from, this.#sentAtMs.get(round) ?? -Infinity);
@@ -129,8 +129,8 @@ export class LeaderReads {
 
   #countReplies(round: number): number {
     const others = this.#quorum.voters.filter((m) => m !== this.#self);
-    const own = this.#quorum.voters.length - others.length;
-    return own + others.filter((m) => (this.#lastRepliedRound.get(m) ?? -1) >= round).length;
+    const selfCount = this.#quorum.voters.length - others.length;
+    return selfCount + others.filter((m) => (this.#lastRepliedRound.get(m) ?? -1) >= round).length;
   }
 
   /** The send time of the newest heartbeat that this member has replied to. */
@@ -138,14 +138,14 @@ export class LeaderReads {
     return this.#contactMs.get(id) ?? -Infinity;
   }
 
-  /** When a quorum, counting this leader, was last in contact. Infinity for a sole voter. */
+  /** When this leader last had contact with a quorum, itself included. Infinity if sole voter. */
   quorumContactMs(): number {
     const contactOf = (m: ReplicaId): number =>
       m === this.#self ? Infinity : this.lastContactMs(m);
     return this.#quorum.highestReached(contactOf);
   }
 
-  /** Removes and returns all unanswered requests, to answer them by lease or to reject them. */
+  /** Removes and returns all unanswered requests, to be answered under the lease or rejected. */
   drain(): readonly ReadIndexRequest[] {
     const requests = [...(this.#runningRound?.requests ?? []), ...this.#waiting];
     this.#runningRound = undefined;

@@ -1,7 +1,7 @@
 /**
- * Grants leases to the leader. While a grant lasts, this replica neither promises to another
- * proposer nor campaigns. It still votes in a higher ballot: that ballot's leader must already have
- * promises from a quorum of replicas that no grant was binding.
+ * Grants leases to the leader. While a grant lasts, this replica does not campaign or send promises
+ * to other proposers. It still votes in a higher ballot. That is safe because the leader of that
+ * ballot must already have promises from a quorum of replicas that were not bound by a grant.
  */
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../ballot.ts';
 import type { LogRecord } from '../log-record.ts';
@@ -20,7 +20,7 @@ export interface LeaseGrantorOptions {
 
 export class LeaseGrantor {
   readonly #options: LeaseGrantorOptions;
-  /** A lease granted before a restart may last until this time. Its holder is not recorded. */
+  /** A lease granted before the restart, to an unknown holder, may last until this time. */
   readonly #restartWaitUntilMs: number;
   /** The highest ballot to which a lease was granted. */
   #ballot: Ballot = zeroBallot;
@@ -48,8 +48,8 @@ export class LeaseGrantor {
   }
 
   /**
-   * Grants the lease that a heartbeat requests; its ballot must not be below the promise. The grant
-   * is sent once the log records a lease at least this long, so that a restart can wait it out.
+   * Grants the lease that a heartbeat requests. Requires a ballot no lower than the promised one.
+   * The lease's duration is made durable first, so that a restarted replica knows how long to wait.
    */
   onHeartbeat({ ballot, leaseMs, round }: Heartbeat, nowMs: number, out: Outbox): void {
     if (leaseMs === 0 || leaseMs >= this.#options.electionTimeoutMsMin) return;
@@ -70,7 +70,7 @@ export class LeaseGrantor {
     if (sameBallot(ballot, this.#ballot)) this.#untilMs = -Infinity;
   }
 
-  /** True if no grant forbids a promise to `proposer`. The leaseholder may use a new ballot. */
+  /** True if no grant forbids a promise to `proposer`. A grant never blocks its own holder. */
   canPromise(proposer: ReplicaId, nowMs: number): boolean {
     if (nowMs < this.#restartWaitUntilMs) return false;
     return nowMs >= this.#untilMs || this.#ballot.proposer === proposer;

@@ -32,8 +32,8 @@ export const leaseUsableMs = ({ durationMs, drift }: LeaseTerms): number =>
 
 /**
  * While the lease is held, no quorum can have promised another leader, so nothing is decided
- * without this leader. The lease runs from when the heartbeat was sent, before any follower starts
- * its timer, and is shortened in case a follower's clock is fast and the leader's is slow.
+ * without this leader. A heartbeat requests the lease. The leader counts from the send time, before
+ * any follower starts its timer, and shortens the lease in case the follower's clock runs faster.
  */
 export class Lease {
   readonly #self: ReplicaId;
@@ -65,7 +65,7 @@ export class Lease {
     );
   }
 
-  /** Gives up the lease in this ballot, on reconfiguration, leader transfer or system suspend. */
+  /** Gives up the lease for the rest of the ballot: on reconfiguration, transfer or suspend. */
   relinquish(): void {
     this.#isRelinquished = true;
   }

@@ -15,27 +15,27 @@ export class ReadIndex {
   readonly #self: ReplicaId;
   readonly #proposer: Proposer;
   readonly #executor: Executor;
-  readonly #reads: PendingReads;
+  readonly #localReads: PendingReads;
 
   constructor(settings: PaxosSettings, proposer: Proposer, executor: Executor) {
     const { self, timings, random } = settings;
     this.#self = self;
     this.#proposer = proposer;
     this.#executor = executor;
-    this.#reads = new PendingReads(timings.electionTimeoutMsMin, random.nextInt(2 ** 47));
+    this.#localReads = new PendingReads(timings.electionTimeoutMsMin, random.nextInt(2 ** 47));
   }
 
   /** True if no local read is pending and, on the leader, no request is unanswered. */
   get isIdle(): boolean {
-    return this.#reads.isIdle && (this.#proposer.reads?.isIdle ?? true);
+    return this.#localReads.isIdle && (this.#proposer.reads?.isIdle ?? true);
   }
 
   add(read: ReadId): void {
-    this.#reads.add(read);
+    this.#localReads.add(read);
   }
 
   cancel(read: ReadId): void {
-    this.#reads.cancel(read);
+    this.#localReads.cancel(read);
   }
 
   /** A replica that is not the leader rejects the request, and the sender retries. */
@@ -46,7 +46,7 @@ export class ReadIndex {
   }
 
   onReply({ number, slot }: ReadReply): void {
-    this.#reads.onReply(number, slot);
+    this.#localReads.onReply(number, slot);
   }
 
   /** Rejects all unanswered requests. Called before the leader steps down. */
@@ -56,24 +56,24 @@ export class ReadIndex {
     }
   }
 
-  /** Sends due requests, answers confirmed ones and emits ready reads. Runs after every input. */
+  /** Runs after every input. Sends and answers read requests, and emits reads that are ready. */
   advance(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
-    // Answering a request can unblock more local reads, so loop to send their request at once.
+    // Only one local request is in flight at a time, so loop to send the next after each answer.
     do this.#sendRequest(leader, nowMs, out);
     while (this.#serveRequests(nowMs, out));
-    this.#reads.emitReady(this.#executor.executedThrough, out);
+    this.#localReads.emitReady(this.#executor.executedThrough, out);
   }
 
   #sendRequest(leader: LeaderView | undefined, nowMs: number, out: Outbox): void {
-    const number = leader === undefined ? undefined : this.#reads.nextRequest(leader, nowMs);
+    const number = leader === undefined ? undefined : this.#localReads.nextRequest(leader, nowMs);
     if (leader === undefined || number === undefined) return;
     if (leader.id === this.#self) this.onRequest(leader.id, number, out);
     else out.send(leader.id, { kind: 'read-request', number });
   }
 
   /**
-   * Answers all requests if the lease is held. Otherwise they need a heartbeat round to confirm the
-   * leadership, so starts one unless one is running. Returns true if any request was answered.
+   * Answers all requests if the lease is held. Otherwise starts a heartbeat round, unless one is
+   * running, and answers the requests that a round has confirmed. Returns true if it answered any.
    */
   #serveRequests(nowMs: number, out: Outbox): boolean {
     // `barrier` is the last slot adopted in phase 1, which an earlier leader may have decided.
@@ -100,7 +100,7 @@ export class ReadIndex {
   }
 
   #reply(to: ReplicaId, number: number, slot: Slot | undefined, out: Outbox): void {
-    if (to === this.#self) this.#reads.onReply(number, slot);
+    if (to === this.#self) this.#localReads.onReply(number, slot);
     else out.send(to, { kind: 'read-reply', number, slot });
   }
 }

@@ -14,7 +14,7 @@ export interface ExecutedBatch {
 
 export class AgreementChecker {
   readonly #firstExecutions = new Map<Slot, ExecutedBatch>();
-  /** The highest slot with a batch that any replica has executed. */
+  /** The highest slot in which any replica has executed a batch. */
   lastSlot: Slot = 0;
   #lastTimeMs = 0;
 
@@ -33,7 +33,7 @@ export class AgreementChecker {
       });
       return false;
     }
-    // Slots without a batch are not reported. A slot may thus be skipped, but not reported later.
+    // Gaps are allowed, since slots without a batch are not reported, but no gap is filled later.
     const { lastSlot } = this;
     check(slot > lastSlot, () => `agreement: slot ${slot} was executed after slot ${lastSlot}`);
     check(

@@ -4,12 +4,12 @@
  */
 export class BacktrackingList<T> {
   readonly all: readonly T[];
-  /** Index `all.length` is the sentinel. */
+  /** The links form a circular list, whose sentinel head has the index `all.length`. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   /** One bit per item, set while the item is taken (removed from the list). */
   readonly #takenBits: Uint32Array;
-  /** A stack with one entry per taken item: the highest index that was taken at that point. */
+  /** A stack with one entry per `take`: the highest index among all items taken so far. */
   readonly #highestTaken: number[] = [];
 
   constructor(all: readonly T[]) {
@@ -54,7 +54,7 @@ export class BacktrackingList<T> {
     this.#highestTaken.pop();
   }
 
-  /** Encodes the set of taken items, omitting leading all-one and trailing all-zero words. */
+  /** A memoization key for the set of taken items. Omits leading full and trailing empty words. */
   takenKey(): string {
     const first = this.#after(this.all.length) >>> 5;
     const last = (this.#highestTaken.at(-1) ?? -1) >> 5;

@@ -8,7 +8,7 @@ export interface ResourceUsage {
   readonly limits: Limits;
   /** The size of the values that were appended to the log but are not durable yet. */
   readonly unwrittenBytes: number;
-  /** The size of the longest send queue. */
+  /** The most bytes that are queued for any one peer. */
   readonly longestQueueBytes: number;
 }
 
@@ -19,7 +19,7 @@ export function checkBounds(usage: ResourceUsage): void {
     ['pendingBytesMax', status.pendingBytes, limits.pendingBytesMax],
     // A peer has two send queues (lanes), and the limit applies to each.
     ['sendQueueBytesMax, both lanes', longestQueueBytes, 2 * limits.sendQueueBytesMax],
-    // The limit is checked once per pass of the event loop, so one pass may overshoot it.
+    // The engine checks this limit once per event loop pass, so one pass may overshoot it.
     ['logQueueBytesMax', unwrittenBytes, limits.logQueueBytesMax + 2 * limits.frameBytesMax],
   ];
   for (const [name, used, max] of bounds) {

@@ -1,4 +1,4 @@
-/** Checks liveness for callers: every call ends soon after its deadline. */
+/** Checks liveness for callers: no API call stays pending long after its deadline. */
 
 export interface OpenCall {
   readonly description: string;
@@ -6,20 +6,20 @@ export interface OpenCall {
 }
 
 export class CallChecker {
-  readonly #open = new Set<OpenCall>();
+  readonly #openCalls = new Set<OpenCall>();
 
   begin(call: OpenCall): OpenCall {
-    this.#open.add(call);
+    this.#openCalls.add(call);
     return call;
   }
 
   end(call: OpenCall): void {
-    this.#open.delete(call);
+    this.#openCalls.delete(call);
   }
 
   /** Returns true if every call with a deadline before `timeMs` has ended. */
   hasNoneDueBefore(timeMs: number): boolean {
-    for (const { deadlineMs } of this.#open) if (deadlineMs < timeMs) return false;
+    for (const { deadlineMs } of this.#openCalls) if (deadlineMs < timeMs) return false;
     return true;
   }
 }

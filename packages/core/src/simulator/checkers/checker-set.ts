@@ -1,4 +1,4 @@
-/** Passes every execution, durable record and sent frame of a simulation to the checkers. */
+/** Passes every executed batch, durable record and sent frame of a simulation to the checkers. */
 import type { LogRecord } from '../../paxos/log-record.ts';
 import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
 import { CallChecker } from './calls.ts';
@@ -27,7 +27,7 @@ export class CheckerSet {
     this.#onFailure = onFailure;
   }
 
-  /** Starts observing a process's disks. Call it again whenever they are replaced. */
+  /** Starts observing a process's disks. Must be called again whenever the disks are replaced. */
   attachDisks(process: SimProcess): void {
     const { disk } = process;
     disk.onPersisted = (record) =>

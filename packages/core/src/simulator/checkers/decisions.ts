@@ -36,8 +36,8 @@ interface Decision {
 }
 
 /**
- * A ballot has one value per slot. No member votes below its promise. Once a quorum has voted for a
- * value, no higher ballot proposes a different one.
+ * Checks that a ballot has one value per slot, that no member votes below its promise, and that
+ * once a quorum has voted for a value, no higher ballot proposes a different one.
  */
 export class DecisionChecker {
   readonly #memberships = new Map<number, Membership>();
@@ -55,7 +55,7 @@ export class DecisionChecker {
     return [...this.#memberships.values()];
   }
 
-  /** The members of each stop that may still be decided: any later leader may adopt it. */
+  /** The member list of each stop that may still be decided because a later leader can adopt it. */
   get possibleNextMembers(): readonly (readonly Member[])[] {
     return this.#votedStops
       .filter(
@@ -113,7 +113,7 @@ export class DecisionChecker {
     this.#checkDecided(slot, checksum, `replica ${replica} executed`);
   }
 
-  /** Configurations are consecutive, follow a decided stop, and are identical on all replicas. */
+  /** Checks that configurations are consecutive, follow a decided slot and match everywhere. */
   #onConfiguration(member: number, membership: Membership): void {
     const { firstSlot, number } = membership;
     const existing = this.#memberships.get(number);
@@ -137,7 +137,7 @@ export class DecisionChecker {
     });
   }
 
-  /** A replica may promise or vote only if, with this store ID, it is a voter for the ballot. */
+  /** A replica may promise or vote only if the configuration lists its ID and store as a voter. */
   checkVoter(member: number, store: string | undefined, { configuration }: Ballot): void {
     const membership = this.#memberships.get(configuration);
     const entry = membership && memberOf(membership, member, store ?? '');

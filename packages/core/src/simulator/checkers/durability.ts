@@ -26,7 +26,7 @@ export interface ProcessDisks {
 
 type ReportedVote = Extract<Phase1b['reports'][number], { readonly state: 'voted' }>;
 
-/** A member's highest 2b in a ballot. A 2b acknowledges all of the ballot's slots to `through`. */
+/** A member's highest 2b in a ballot. A 2b acknowledges the ballot's slots up to `through`. */
 interface Highest2b {
   ballot: Ballot;
   through: Slot;
@@ -104,10 +104,10 @@ export class DurabilityChecker {
     for (const report of reports) {
       if (report.state !== 'voted' || this.#wasTruncated(from, disk, report)) continue;
       const stored = disk.values.get(report.slot);
-      // If the slot's decided value was lost, the earlier vote record is still in the log.
+      // If a decided value replaced the vote and was then corrupted, look for the vote's record.
       const durable =
         stored === undefined
-          ? hasVote(disk, report.slot, report.ballot)
+          ? hasVoteRecord(disk, report.slot, report.ballot)
           : isAtLeast(stored.ballot, report.ballot);
       check(durable, () => {
         return `member ${from} reported a vote for slot ${report.slot} that is not durable (P2)`;
@@ -115,12 +115,12 @@ export class DurabilityChecker {
     }
   }
 
-  /** The log may be truncated while a 1b waits for its promise to become durable. */
+  /** A reported vote may be truncated from the log while the 1b waits for its promise's fsync. */
   #wasTruncated(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: ReportedVote): boolean {
     return slot < firstSlot && this.#decisions.hasVoted(from, slot, ballot);
   }
 
-  /** Each slot that a 2b covers must have a vote in its ballot, be decided, or be in a snapshot. */
+  /** A slot that a 2b covers must have a vote in that ballot, be decided, or be in a snapshot. */
   #check2b(from: number, disks: ProcessDisks, { ballot, through }: Phase2b): void {
     const { disk, snapshotDisk } = disks;
     const base = this.#firstProposedSlots.get(this.#keyOf(ballot));
@@ -143,11 +143,11 @@ export class DurabilityChecker {
   }
 }
 
-const hasVote = (disk: MemoryDisk, slot: Slot, ballot: Ballot): boolean =>
+const hasVoteRecord = (disk: MemoryDisk, slot: Slot, ballot: Ballot): boolean =>
   disk.records.some(
     (r) => r.kind === 'vote' && r.slot === slot && sameBallot(r.vote.ballot, ballot),
   );
 
-/** A decided value has no ballot and supersedes any vote. */
+/** `stored` is undefined for a decided value, which has no ballot and supersedes any vote. */
 const isAtLeast = (stored: Ballot | undefined, ballot: Ballot): boolean =>
   stored === undefined || compareBallots(stored, ballot) >= 0;

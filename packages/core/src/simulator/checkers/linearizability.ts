@@ -24,13 +24,13 @@ export interface SequentialModel<State, Input, Output> {
     input: Input,
     output: Output | undefined,
   ): { readonly ok: boolean; readonly state: State };
-  /** Optimization: true if the operation never changes the state. Returning false is safe. */
+  /** Optimization: true if the operation never changes the state. False is always a safe answer. */
   isRead?(input: Input, output: Output): boolean;
   /** Optimization: true if the operation is valid in any state and always yields the same state. */
   overwrites?(input: Input): boolean;
   /**
    * Optimization: true if no order of the remaining operations (sorted by start time) is valid from
-   * `state`, so that the search can backtrack early. Returning false is safe.
+   * `state`, so that the search can backtrack early. False is always a safe answer.
    */
   isDeadEnd?(state: State, remaining: RemainingOperations<Input, Output>): boolean;
   /** States with equal keys are equivalent. By default, states are compared with `===`. */
@@ -51,7 +51,7 @@ export interface RemainingOperations<Input, Output> {
 export interface LinearizabilityOptions<Input> {
   /** Partitions the history into independent objects, which are checked separately. */
   readonly objectOf?: (input: Input) => string;
-  /** Model steps per object, after which the verdict is `unknown`. Defaults to 2,000,000. */
+  /** The verdict is `unknown` after this many `step` calls on one object. Default: 2,000,000. */
   readonly stepsMax?: number;
 }
 
@@ -86,16 +86,16 @@ export function checkLinearizability<State, Input, Output>(
   options: LinearizabilityOptions<Input> = {},
 ): LinearizabilityResult<State, Input, Output> {
   const { objectOf = () => '', stepsMax = defaultStepsMax } = options;
-  const unknown: string[] = [];
+  const inconclusive: string[] = [];
   let steps = 0;
   for (const [object, operations] of operationsByObject(history, objectOf)) {
     const search = new Search(model, operations, stepsMax);
     const verdict = search.run();
     steps += search.steps;
     if (verdict === 'violation') return { verdict, object, ...search.furthest };
-    if (verdict === 'unknown') unknown.push(object);
+    if (verdict === 'unknown') inconclusive.push(object);
   }
-  if (unknown.length > 0) return { verdict: 'unknown', objects: unknown, steps };
+  if (inconclusive.length > 0) return { verdict: 'unknown', objects: inconclusive, steps };
   return { verdict: 'linearizable', steps };
 }
 
@@ -106,9 +106,9 @@ function operationsByObject<Input, Output>(
   const byObject = new Map<string, Operation<Input, Output>[]>();
   for (const operation of history) {
     const object = objectOf(operation.input);
-    const others = byObject.get(object);
-    if (others === undefined) byObject.set(object, [operation]);
-    else others.push(operation);
+    const operations = byObject.get(object);
+    if (operations === undefined) byObject.set(object, [operation]);
+    else operations.push(operation);
   }
   return byObject;
 }
@@ -143,7 +143,7 @@ interface Move<State> {
   readonly list: 'known' | 'unknown';
   readonly index: number;
   readonly state: State;
-  /** If true, no other move is tried from the same node. */
+  /** True for a valid read, which is the only move that needs to be tried from its node. */
   readonly isRead?: boolean;
 }
 
@@ -199,7 +199,7 @@ class Search<State, Input, Output> {
         continue;
       }
       this.#listOf(move).take(move.index);
-      if (move.isRead !== true && (this.#visit(move.state) || this.#isDeadEnd(move.state))) {
+      if (move.isRead !== true && (this.#checkVisited(move.state) || this.#isDeadEnd(move.state))) {
         this.#listOf(move).putBack(move.index);
       } else path.push(this.#nodeAfter(move, move.state));
     }
@@ -214,8 +214,8 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Skips overwrites directly after an operation of unknown outcome. Omitting the unknown operation
-   * gives the same state, and leaves that operation available for later.
+   * Yields the valid moves. Directly after an operation of unknown outcome, overwrites are skipped:
+   * the overwrite alone gives the same state, and leaves the unknown operation available for later.
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const possible: Move<State>[] = [];
@@ -231,7 +231,7 @@ class Search<State, Input, Output> {
     yield* this.#unknownMovesFrom(state, isAfterUnknown);
   }
 
-  /** Yields the operations that started before any other remaining operation ended. */
+  /** Yields the known operations that may come next: no other one ended before they started. */
   *#nextKnown(): Generator<readonly [number, Operation<Input, Output>]> {
     let endMs = Number.POSITIVE_INFINITY;
     for (const [index, operation] of this.#known.entries()) {
@@ -245,14 +245,14 @@ class Search<State, Input, Output> {
   *#unknownMovesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const known = [...this.#nextKnown()].map(([, operation]) => operation);
     const endMs = Math.min(...known.map((operation) => operation.endMs ?? Infinity));
-    const inputs = new Set<unknown>();
+    const triedInputs = new Set<unknown>();
     const useful: Move<State>[] = [];
     const others: Move<State>[] = [];
     for (const [index, operation] of this.#unknown.entries()) {
       if (operation.startMs > endMs) break;
-      // Unknown operations have no end time, so the earliest with a given input stands for all.
-      if (inputs.has(this.#inputKeys[index])) continue;
-      inputs.add(this.#inputKeys[index]);
+      // Unknown operations never end, so of those with equal inputs, only the earliest is tried.
+      if (triedInputs.has(this.#inputKeys[index])) continue;
+      triedInputs.add(this.#inputKeys[index]);
       if (isAfterUnknown && this.#overwrites(operation)) continue;
       const { ok, state: after } = this.#step(state, operation);
       if (!ok || this.#isSame(after, state)) continue;
@@ -289,8 +289,8 @@ class Search<State, Input, Output> {
     return this.#model.key === undefined ? state : this.#model.key(state);
   }
 
-  /** Marks this state with the operations taken so far as visited. True if it already was. */
-  #visit(state: State): boolean {
+  /** Records this pair of state and linearized operations. Returns true if it was seen before. */
+  #checkVisited(state: State): boolean {
     const taken = `${this.#known.takenKey()} ${this.#unknown.takenKey()}`;
     const states = this.#visited.get(taken);
     const key = this.#keyOf(state);

@@ -8,7 +8,7 @@ type Progress = Pick<
   'firstSlot' | 'dispatchedThrough' | 'executedThrough' | 'timeMs' | 'ballot'
 >;
 
-const initial: Progress = {
+const initialProgress: Progress = {
   firstSlot: 0,
   dispatchedThrough: 0,
   executedThrough: 0,
@@ -16,14 +16,14 @@ const initial: Progress = {
   ballot: zeroBallot,
 };
 
-/** Covers one replica from a start to the next exit. */
+/** Each instance checks one run of one replica, from its start until it exits. */
 export class MonotonicityChecker {
-  #previous: Progress = initial;
+  #previous: Progress = initialProgress;
 
   onStatus(status: ReplicaStatus): void {
     const { self } = status;
     const previous = this.#previous;
-    // A replica that lost its snapshots has a truncated log, but has executed nothing.
+    // A replica that lost its snapshots is exempt: its log is truncated, yet it executed nothing.
     const isInactive = ['non-voter', 'waiting', 'stopped'].includes(status.state);
     const isAwaitingSnapshot = status.executedThrough === 0 && isInactive;
     check(isAwaitingSnapshot || status.firstSlot <= status.executedThrough + 1, () => {

@@ -8,7 +8,7 @@ export interface CommandPosition {
   readonly offset: number;
 }
 
-/** No command runs twice. An acknowledged one has run, and a `not-executed` one never runs. */
+/** No command executes twice, an acknowledged one has executed, and a `not-executed` never does. */
 export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
@@ -28,37 +28,37 @@ export class OutcomeChecker {
     return this.#executed.size;
   }
 
-  /** Called when the first replica executes the command. */
-  onExecuted(command: number, position: CommandPosition): void {
-    const previous = this.#executed.get(command);
+  /** Called only for the first replica that executes the slot of the command. */
+  onExecuted(commandId: number, position: CommandPosition): void {
+    const previous = this.#executed.get(commandId);
     check(previous === undefined, () => {
-      return `command ${command} executed twice: ${format(previous)} and ${format(position)}`;
+      return `command ${commandId} executed twice: ${format(previous)} and ${format(position)}`;
     });
-    check(!this.#notExecuted.has(command), () => {
-      return `command ${command} executed at ${format(position)} after a not-executed outcome`;
+    check(!this.#notExecuted.has(commandId), () => {
+      return `command ${commandId} executed at ${format(position)} after a not-executed outcome`;
     });
-    this.#executed.set(command, position);
+    this.#executed.set(commandId, position);
   }
 
   /** Records an acknowledgement and returns where the command was executed. */
-  onResult(command: number): CommandPosition {
-    const position = this.#executed.get(command);
-    check(position !== undefined, () => `command ${command} was acknowledged but not executed`);
-    check(!this.#acknowledged.has(command), () => `command ${command} was acknowledged twice`);
-    this.#acknowledged.add(command);
+  onResult(commandId: number): CommandPosition {
+    const position = this.#executed.get(commandId);
+    check(position !== undefined, () => `command ${commandId} was acknowledged but not executed`);
+    check(!this.#acknowledged.has(commandId), () => `command ${commandId} was acknowledged twice`);
+    this.#acknowledged.add(commandId);
     return position as CommandPosition;
   }
 
-  onError(command: number, outcome: Outcome): void {
+  onError(commandId: number, outcome: Outcome): void {
     if (outcome !== 'not-executed') {
       this.unknown += 1;
       return;
     }
-    check(!this.#executed.has(command), () => {
-      const where = format(this.#executed.get(command));
-      return `command ${command} has a not-executed outcome, but executed at ${where}`;
+    check(!this.#executed.has(commandId), () => {
+      const where = format(this.#executed.get(commandId));
+      return `command ${commandId} has a not-executed outcome, but executed at ${where}`;
     });
-    this.#notExecuted.add(command);
+    this.#notExecuted.add(commandId);
   }
 }
 

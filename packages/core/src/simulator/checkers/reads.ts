@@ -5,7 +5,7 @@ import { check } from './check.ts';
 export class ReadChecker {
   /** The highest slot that any client has seen, in an acknowledgement or a read. */
   highestObservedSlot: Slot = 0;
-  /** Always a slot that holds commands, whereas a read may also return a slot with a no-op. */
+  /** Unlike `highestObservedSlot`, this slot always holds commands, never a no-op. */
   highestAcknowledgedSlot: Slot = 0;
   count = 0;
 
@@ -14,7 +14,7 @@ export class ReadChecker {
     this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
   }
 
-  /** The read had to reflect at least `minSlot`, and claims to reflect `slot`. */
+  /** Checks a read that returned the state at `slot` and had to reflect at least `minSlot`. */
   onRead(replica: number, minSlot: Slot, slot: Slot, executedThrough: Slot): void {
     check(slot >= minSlot, () => `stale read at ${replica}: slot ${slot}, expected ${minSlot}`);
     check(executedThrough >= slot, () => {

@@ -1,6 +1,6 @@
 /**
- * Checks that a replica's snapshots and log leave no gap, that every loaded state was once saved,
- * and that the number of snapshots stays bounded.
+ * Checks that there is no gap between a replica's snapshots and its log, that every state that is
+ * loaded was saved earlier, and that the number of snapshots stays bounded.
  */
 import type { Slot } from '../../paxos/slot.ts';
 import type { SnapshotMeta } from '../../ports/snapshot-store.ts';
@@ -21,7 +21,7 @@ export interface SnapshotCounts {
   readonly loads: number;
   readonly truncations: number;
   readonly quarantined: number;
-  /** How often each fault hit each operation, with keys such as `full in a copy`. */
+  /** How often each fault hit each operation. Keys have the form `<fault> in a <operation>`. */
   readonly faultHits: Readonly<Record<string, number>>;
 }
 
@@ -37,7 +37,7 @@ export class SnapshotChecker {
     quarantined: 0,
     faultHits: {} as Record<string, number>,
   };
-  /** The checksum of every saved state, by slot and digest of the executed history. */
+  /** The checksum of every saved state, keyed by its slot and the digest of its history. */
   readonly #savedChecksums = new Map<string, number>();
   readonly #checkMeta: CheckMeta;
 
@@ -45,7 +45,7 @@ export class SnapshotChecker {
     this.#checkMeta = checkMeta;
   }
 
-  /** Starts observing a process's disks. Call it again whenever they are replaced. */
+  /** Starts observing a process's disks. Call this again whenever the disks are replaced. */
   attachDisks(process: SimProcess, runGuarded: (run: () => void) => void): void {
     const { disk, snapshotDisk } = process;
     disk.onTruncate = (before) => runGuarded(() => this.#onTruncate(process, before));
@@ -104,7 +104,7 @@ export class SnapshotChecker {
     check(before <= covered + 1, () => {
       return `replica ${id} truncated its log below ${before}, but its snapshot ends at ${covered}`;
     });
-    keepOneIntact(process, snapshotDisk.intactSlots, Math.max(before, disk.firstSlot));
+    ensureIntactSnapshot(process, snapshotDisk.intactSlots, Math.max(before, disk.firstSlot));
   }
 
   #onRemoving(process: SimProcess, slots: readonly Slot[], reason: RemovalReason): void {
@@ -117,15 +117,15 @@ export class SnapshotChecker {
       return `replica ${id} ${reason} the snapshots at ${slots.join()}, but ${log} (S6)`;
     });
     const intact = snapshotDisk.intactSlots.filter((slot) => !slots.includes(slot));
-    keepOneIntact(process, intact, disk.firstSlot);
+    ensureIntactSnapshot(process, intact, disk.firstSlot);
   }
 }
 
 /**
- * Repairs the latest snapshot if no intact one would cover the truncated part of the log. Only the
- * `snapshotLoss` fault may cause that, because it first checks that the group can survive the loss.
+ * Repairs the latest snapshot if no intact snapshot would cover the truncated slots. Only the
+ * `snapshotLoss` fault may leave them uncovered, as it first checks that the group can recover.
  */
-function keepOneIntact(
+function ensureIntactSnapshot(
   { snapshotDisk }: SimProcess,
   intact: readonly Slot[],
   firstSlot: Slot,
@@ -134,7 +134,7 @@ function keepOneIntact(
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 
-/** Extra snapshots: a save and a fetch may both commit before older snapshots are discarded. */
+/** Allows for a save and a fetch that both commit before older snapshots are discarded. */
 const extraSnapshotsMax = 2;
 
 const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

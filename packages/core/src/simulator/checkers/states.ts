@@ -4,16 +4,16 @@ import type { SimProcess } from '../process.ts';
 import { check } from './check.ts';
 
 export async function checkStates(processes: readonly SimProcess[]): Promise<void> {
-  const states = new Map<string, string>();
+  const stateByHistory = new Map<string, string>();
   for (const { id, stateMachine, recorder } of processes) {
     if (stateMachine === undefined || recorder === undefined) continue;
-    let digest = 0;
-    for await (const chunk of stateMachine.save()) digest = crc32(chunk, digest);
-    const key = `${recorder.slot} ${recorder.digest}`;
-    const state = `${digest}`;
-    check((states.get(key) ?? state) === state, () => {
+    let stateChecksum = 0;
+    for await (const chunk of stateMachine.save()) stateChecksum = crc32(chunk, stateChecksum);
+    const history = `${recorder.slot} ${recorder.digest}`;
+    const state = `${stateChecksum}`;
+    check((stateByHistory.get(history) ?? state) === state, () => {
       return `the state of replica ${id} differs after slot ${recorder.slot} (P7)`;
     });
-    states.set(key, state);
+    stateByHistory.set(history, state);
   }
 }

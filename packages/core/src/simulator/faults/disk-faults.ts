@@ -8,7 +8,7 @@ import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 import { SnapshotDiskFaults } from './snapshot-disk-faults.ts';
 
-/** The chance that a write is slow, by fault level. */
+/** The chance, in percent, that a write is slow. Indexed by the level of the `slowDisk` fault. */
 const slowPercent = [0, 1, 4, 12] as const;
 
 export class DiskFaults {
@@ -47,7 +47,7 @@ export class DiskFaults {
       this.#stalledUntilMs.set(id, world.nowMs + 100 + random.nextInt(3_000));
     }
     if (context.shouldInject('writeFailure')) this.#failWrites(context.pickVictim());
-    if (context.shouldInject('diskFull')) this.#fill(context.pickVictim());
+    if (context.shouldInject('diskFull')) this.#fillDisk(context.pickVictim());
     if (context.shouldInject('lowDiskSpace')) this.#shrinkFreeSpace(context.pickVictim());
     if (context.shouldInject('readError')) this.#failReads(context.pickVictim());
     if (context.shouldInject('logCorruption')) this.#corruptLog(context.pickVictim());
@@ -75,8 +75,8 @@ export class DiskFaults {
     });
   }
 
-  /** Fills the disk for a while. A replica cannot start meanwhile, as it must append a record. */
-  #fill(victim: SimProcess): void {
+  /** Fills the disk for a while. Until then, a replica cannot start, because startup appends. */
+  #fillDisk(victim: SimProcess): void {
     const { random, world } = this.#context;
     const { disk } = victim;
     this.#context.recordFault('diskFull', victim.id);
@@ -110,7 +110,7 @@ export class DiskFaults {
     });
   }
 
-  /** Crashes the replica and corrupts some of its latest values. */
+  /** Crashes the replica and corrupts some of the latest values in its log. */
   #corruptLog(victim: SimProcess): void {
     const { lossBudget, random } = this.#context;
     const { disk, id } = victim;
@@ -146,7 +146,7 @@ export class DiskFaults {
     this.#backups.set(id, { disk: disk.copy(), snapshotDisk: snapshotDisk.copy() });
   }
 
-  /** Returns a function that reports whether all currently pending writes have completed. */
+  /** Returns a function that reports whether the writes that are pending now have completed. */
   trackPendingWrites(): () => boolean {
     const { processes } = this.#context;
     const lastAppends = processes.map(({ disk }) => ({ disk, last: disk.pending.at(-1) }));
@@ -154,8 +154,8 @@ export class DiskFaults {
   }
 
   /**
-   * Restores one replica's disks from a backup. Call it only after a fault-free period in which the
-   * peers have recorded the store's log position, which they need in order to detect the rollback.
+   * Restores one replica's disks from a backup. Call this only after a fault-free period, because
+   * peers detect the rollback only if they have recorded the replica's latest log position.
    */
   rollBackStore(): SimProcess | undefined {
     const { lossBudget, processes, random } = this.#context;

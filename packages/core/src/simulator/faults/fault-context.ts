@@ -10,8 +10,8 @@ import type { LossBudget } from './loss-budget.ts';
 /** How often each injector gets a chance to start a fault. */
 export const faultIntervalMs = 50;
 
-/** The probability of a fault per interval, in thousandths, by fault level. */
-const perMille = [0, 3, 10, 30] as const;
+/** The probability of a fault per interval, in thousandths, indexed by `FaultLevel` (0 to 3). */
+const faultChancePerMille = [0, 3, 10, 30] as const;
 
 export interface FaultContextOptions {
   readonly world: SimWorld;
@@ -38,8 +38,8 @@ export class FaultContext {
   readonly allProcesses: readonly SimProcess[];
   readonly counts: Record<string, number> = {};
   readonly #recordTrace: (line: string) => void;
-  /** Decides which snapshot writes survive a crash, without affecting other random draws. */
-  readonly #snapshotNextInt: (limit: number) => number;
+  /** A separate random stream that decides which unfinished snapshot writes survive a crash. */
+  readonly #nextSnapshotRandomInt: (limit: number) => number;
   /** New faults start only while this is true. */
   isFaultPhase = false;
 
@@ -54,13 +54,13 @@ export class FaultContext {
     this.allProcesses = options.allProcesses;
     this.#recordTrace = options.recordTrace;
     const snapshotRandom = options.random.fork('shelves at a crash');
-    this.#snapshotNextInt = (limit) => snapshotRandom.nextInt(limit);
+    this.#nextSnapshotRandomInt = (limit) => snapshotRandom.nextInt(limit);
   }
 
   /** Returns true if a fault of this kind should start in the current interval. */
   shouldInject(kind: FaultKind, random = this.random): boolean {
     if (!this.isFaultPhase || this.faultProfile[kind] === 0) return false;
-    return random.nextInt(1_000) < perMille[this.faultProfile[kind]];
+    return random.nextInt(1_000) < faultChancePerMille[this.faultProfile[kind]];
   }
 
   recordFault(kind: FaultKind, id: number): void {
@@ -79,10 +79,10 @@ export class FaultContext {
     return this.processes.filter((process) => process.isLeader);
   }
 
-  /** Kills a process and restarts it after `downMs`. `appendsKept` pending log appends survive. */
+  /** Kills a process and restarts it later. The first `appendsKept` pending appends survive. */
   crash(process: SimProcess, downMs: number, appendsKept = this.random.nextInt(3)): void {
     if (!process.isUp) return;
-    process.kill(appendsKept, this.#snapshotNextInt);
+    process.kill(appendsKept, this.#nextSnapshotRandomInt);
     this.scheduleRestart(process, downMs);
   }
 

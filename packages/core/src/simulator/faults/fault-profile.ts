@@ -1,7 +1,7 @@
 /** The kinds of faults, and the choice of their intensity for each seed. */
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 
-/** Every kind of fault, with a description. The order of the keys affects what each seed does. */
+/** Every kind of fault. Reordering the keys changes which faults a given seed produces. */
 export const faultKinds = {
   loss: 'a frame is dropped',
   duplicate: 'a frame is delivered twice',
@@ -84,13 +84,13 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
   kinds.map((kind) => [kind, 0]),
 ) as FaultProfile;
 
-/** Swarm testing (Groce et al.): each seed enables only some faults, to test them more deeply. */
+/** Swarm testing (Groce et al.): each seed enables only some faults, which explores them better. */
 export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every seed needs frequent fault events. If only these kinds are enabled, add crashes.
+  // Every seed needs frequent fault events, and the kinds below may not provide any.
   const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
   const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));
   return hasEvents ? profile : { ...profile, crash: 2 };

@@ -1,6 +1,6 @@
 /**
  * Blocks a leader's outbound traffic, then its inbound traffic too. Soon after a successor is
- * elected, the successor crashes and the old leader returns with votes that no other replica has.
+ * elected, crashes the successor and reconnects the old leader, with votes that its peers lack.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';
@@ -27,7 +27,7 @@ export class LeaderChurnFaults {
     this.#network = network;
   }
 
-  /** Runs more often than other injectors, so that the successor's term is short. */
+  /** Called more often than other injectors' ticks, so that the successor's term is short. */
   tick(): void {
     const { isFaultPhase, faultProfile, random, world } = this.#context;
     if (!isFaultPhase || faultProfile.leaderChurn === 0) return;

@@ -1,6 +1,6 @@
 /**
- * Limits faults that destroy durable data to a minority of each configuration that is still needed,
- * so that the group can be required to stay live.
+ * Limits the faults that destroy durable data. Only a minority of each configuration that is still
+ * needed may lose data, so the simulator can require the group to keep making progress.
  */
 import {
   type Member,
@@ -11,7 +11,7 @@ import {
 } from '../../paxos/membership.ts';
 
 export interface LossBudgetOptions {
-  /** Returns the ID of the store that the replica currently has. */
+  /** Returns the ID of the replica's current store (its durable data). A wipe changes the ID. */
   readonly storeOf: (id: ReplicaId) => StoreId;
   /** Every configuration so far. */
   readonly configurations: () => Iterable<Membership>;
@@ -41,24 +41,24 @@ export class LossBudget {
     this.#options = options;
   }
 
-  /** Call after bootstrap, which cannot tolerate any loss. */
+  /** Starts allowing losses. Call it after bootstrap, which cannot tolerate any loss. */
   enable(): void {
     this.#isEnabled = true;
   }
 
   /**
-   * Forbids new losses for the duration of a membership change, because the next configuration
-   * might not tolerate them. Returns false instead if a recent loss may still be undetected.
+   * Forbids new losses during a membership change, because the next configuration might not
+   * tolerate them. Does nothing and returns false if a recent loss may still be undetected.
    */
-  tryBeginChange(forMs: number): boolean {
+  tryBeginChange(timeoutMs: number): boolean {
     const { configurations, nowMs } = this.#options;
     if (nowMs() - this.#lastLossMs < detectionMs) return false;
     const configurationCount = [...configurations()].length;
-    this.#pendingChange = { untilMs: nowMs() + forMs + detectionMs, configurationCount };
+    this.#pendingChange = { untilMs: nowMs() + timeoutMs + detectionMs, configurationCount };
     return true;
   }
 
-  /** Returns true if at most a minority of a proposed configuration's voters have lost data. */
+  /** Given a proposed configuration's voters, returns true if at most a minority lost data. */
   canTolerate(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
     const keys = [...retained.map(storeKeyOf), ...added.map((id) => this.#currentKeyOf(id))];
     const lost = keys.filter((key) => this.#lostStores.has(key));
@@ -78,14 +78,14 @@ export class LossBudget {
     return nowMs() < untilMs && [...configurations()].length === configurationCount;
   }
 
-  /** Records that every member of configuration `number` has all slots of the earlier ones. */
+  /** Records that all members of configuration `number` have every slot that precedes it. */
   markCaughtUp(number: number): void {
     this.#oldestNeededConfiguration = Math.max(this.#oldestNeededConfiguration, number);
   }
 
   canLose(id: ReplicaId): boolean {
     if (!this.#isEnabled || this.#isChanging) return false;
-    // A wiped replica's new store may become a voter at any time, so it must not be lost too.
+    // A wiped replica's new store may become a voter at any time, so that store must stay intact.
     if (this.isWiped(id) && !this.#options.isUnlimited) return false;
     const key = this.#currentKeyOf(id);
     const { configurations, isUnlimited, possibleNextMembers } = this.#options;

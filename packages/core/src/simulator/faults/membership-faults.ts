@@ -29,11 +29,11 @@ export interface MembershipFaultsOptions {
   readonly onDiskReplaced: (process: SimProcess) => void;
 }
 
-/** Scales the gap between changes. Some gaps are zero, so that changes overlap. */
+/** The gap between changes is 0, 1 or 5 times this value. A zero gap makes changes overlap. */
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/** The chance that `onNewConfiguration` destroys a replica, multiplied by the fault level. */
+/** The chance, per unit of `replicaLoss`, that `onNewConfiguration` destroys a replica. */
 const immediateLossPercent = 20;
 /** Just long enough for a replica to announce a new configuration before it is lost. */
 const announceMs = 0.15;
@@ -93,8 +93,8 @@ export class MembershipFaults {
   }
 
   /**
-   * Returns false if the retirement is a bug: the configuration in the error did not remove the
-   * replica. A replica that has since been added again stays active and is restarted as usual.
+   * Returns false if the retirement is a bug, because the configuration named in the error did not
+   * remove the replica. A replica that has since been added again stays active and is restarted.
    */
   handleRetirement(process: SimProcess, { configuration }: RetiredError): boolean {
     const { disk, id } = process;
@@ -114,17 +114,17 @@ export class MembershipFaults {
     this.#retired.add(process);
   }
 
-  /** Returns true if every active process has executed this slot. Calls `#retireStrays` first. */
+  /** Retires stranded replicas, then returns true if every active process has executed `slot`. */
   haveAllExecuted(slot: Slot): boolean {
-    this.#retireStrays();
+    this.#retireStranded();
     return this.#options.activeProcesses.every(({ recorder }) => (recorder?.slot ?? 0) >= slot);
   }
 
   /**
-   * Kills strays, as an operator would. A stray is a non-member that cannot find the group, because
-   * every replica that it knew was replaced while it was down.
+   * Kills stranded replicas, as an operator would. A non-member is stranded if it cannot find the
+   * group, because every peer that it knew was replaced while it was down.
    */
-  #retireStrays(): void {
+  #retireStranded(): void {
     const { activeProcesses } = this.#options;
     const reachable = new Set(activeProcesses.filter((p) => this.isMember(p)).map(({ id }) => id));
     if (reachable.size === 0) return;
@@ -133,8 +133,8 @@ export class MembershipFaults {
       for (const p of activeProcesses)
         if (knownPeersOf(p).some((id) => reachable.has(id))) reachable.add(p.id);
     }
-    const strays = activeProcesses.filter(({ id, replica }) => replica && !reachable.has(id));
-    for (const process of strays) {
+    const stranded = activeProcesses.filter(({ id, replica }) => replica && !reachable.has(id));
+    for (const process of stranded) {
       process.kill();
       this.#retire(process);
     }
@@ -162,11 +162,11 @@ export class MembershipFaults {
     const random = this.#random;
     const { allProcesses, activeProcesses } = this.#options;
     const members = membership.members.map(({ id }) => id);
-    const dead = members.filter((id) => !activeProcesses.some((process) => process.id === id));
+    const lost = members.filter((id) => !activeProcesses.some((process) => process.id === id));
     const spares = allProcesses.map(({ id }) => id).filter((id) => !members.includes(id));
     const voters = votersOf(membership).map(({ id }) => id);
     // Bring back some destroyed members with empty disks, and add them under their new store IDs.
-    const revived = dead.filter(() => random.chance(30));
+    const revived = lost.filter(() => random.chance(30));
     for (const id of revived) this.#activate(id);
     if (revived.length > 0) return { renew: revived };
     const roll = random.nextInt(10);
@@ -174,7 +174,7 @@ export class MembershipFaults {
     if (roll === 1) return { demote: [random.pick(voters)] };
     if (roll === 2) return { promote: [random.pick(members)] };
     if (roll < 5) return this.#addEdit(spares.slice(0, 1 + random.nextInt(2)));
-    const removed = dead.length > 0 ? dead : [random.pick(members)];
+    const removed = lost.length > 0 ? lost : [random.pick(members)];
     if (roll < 7) return { remove: removed };
     return { ...this.#addEdit(spares.slice(0, removed.length)), remove: removed };
   }
@@ -223,7 +223,7 @@ export class MembershipFaults {
   }
 }
 
-/** Returns the members that a replica knows, or else the peers it was started with. */
+/** Returns the members known to the replica or, if there are none, its initial peers. */
 function knownPeersOf({ peers, replica }: SimProcess): ReplicaId[] {
   const members = replica?.status().members ?? [];
   return (members.length > 0 ? members : peers).map(({ id }) => id);

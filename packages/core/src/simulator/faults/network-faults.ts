@@ -2,14 +2,14 @@
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** The chance that a frame is affected, by fault level. */
+/** The chance that a frame is affected, indexed by the level (intensity) of the fault. */
 const frameFaultPercent = {
   loss: [0, 1, 5, 20],
   duplicate: [0, 1, 5, 15],
   delay: [0, 1, 4, 20],
 } as const;
 
-/** The wire codes of 1a, 1b, 2b and lease-grant. Each may be sent only after a durable write. */
+/** The wire codes of 1a, 1b, 2b and lease-grant, which may be sent only after a durable write. */
 const kindsNeedingDurability = new Set([1, 2, 4, 12]);
 
 /** Returns a key for one direction between two replicas. */
@@ -26,7 +26,7 @@ export class NetworkFaults {
     context.network.isReachable = (a, b) => !(this.isBlocked(a, b) && this.isBlocked(b, a));
   }
 
-  /** Returns the delay of each delivery of a frame: none if it is lost, two if it is duplicated. */
+  /** Returns one delay per delivery. A lost frame has no deliveries; a duplicated frame has two. */
   deliveryDelays(from: ReplicaId, to: ReplicaId, frame: Uint8Array): readonly number[] {
     const { random, isFaultPhase, faultProfile, allProcesses } = this.#context;
     const sender = allProcesses[from - 1];
@@ -38,12 +38,12 @@ export class NetworkFaults {
       this.#context.recordFault('loss', from);
       return [];
     }
-    const arrivals = [blockedMs + this.#delayMs(from, to)];
+    const delays = [blockedMs + this.#delayMs(from, to)];
     if (random.chance(frameFaultPercent.duplicate[faultProfile.duplicate])) {
       this.#context.recordFault('duplicate', from);
-      arrivals.push(blockedMs + this.#delayMs(from, to));
+      delays.push(blockedMs + this.#delayMs(from, to));
     }
-    return arrivals;
+    return delays;
   }
 
   isBlocked(from: ReplicaId, to: ReplicaId): boolean {
@@ -67,13 +67,13 @@ export class NetworkFaults {
 
   tick(): void {
     const { random } = this.#context;
-    if (this.#context.shouldInject('isolate')) this.#isolateFromMost('both');
+    if (this.#context.shouldInject('isolate')) this.#isolateFromMostPeers('both');
     if (this.#context.shouldInject('oneWayPartition'))
-      this.#isolateFromMost(random.chance(50) ? 'in' : 'out');
+      this.#isolateFromMostPeers(random.chance(50) ? 'in' : 'out');
     if (this.#context.shouldInject('partition')) this.#partition();
     if (this.#context.shouldInject('flap')) this.#flap(3 + random.nextInt(15));
     if (this.#context.shouldInject('connectionReset')) this.#resetConnection();
-    if (this.#context.shouldInject('slowLink')) this.#slowDown();
+    if (this.#context.shouldInject('slowLink')) this.#slowDownLinks();
   }
 
   heal(): void {
@@ -100,6 +100,7 @@ export class NetworkFaults {
 
   #maybeCrashSender(from: ReplicaId, frame: Uint8Array): void {
     const { random, faultProfile, world, allProcesses } = this.#context;
+    // Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel.
     const needsDurability = frame[2] === 0 && kindsNeedingDurability.has(frame[3] ?? 0);
     if (faultProfile.crashAfterSend === 0 || !needsDurability) return;
     const sender = allProcesses[from - 1];
@@ -111,7 +112,7 @@ export class NetworkFaults {
     });
   }
 
-  #isolateFromMost(direction: 'in' | 'out' | 'both'): void {
+  #isolateFromMostPeers(direction: 'in' | 'out' | 'both'): void {
     const { random, processes } = this.#context;
     const { id } = this.#context.pickVictim();
     const forMs = 100 + random.nextInt(2_500);
@@ -157,7 +158,7 @@ export class NetworkFaults {
     this.#applyBlocks(random.nextInt(300));
   }
 
-  #slowDown(): void {
+  #slowDownLinks(): void {
     const { random, world, processes } = this.#context;
     const { id } = this.#context.pickVictim();
     const untilMs = world.nowMs + 500 + random.nextInt(4_000);
@@ -174,7 +175,7 @@ export class NetworkFaults {
     this.#blockedUntilMs.set(directionKey(from, to), this.#context.world.nowMs + forMs);
   }
 
-  /** Drops blocked connections now, and reconnects after `forMs`. */
+  /** Drops the connections that are blocked in both directions, and reconnects after `forMs`. */
   #applyBlocks(forMs: number): void {
     const { network, world } = this.#context;
     network.updateConnections();

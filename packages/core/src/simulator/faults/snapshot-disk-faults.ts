@@ -10,9 +10,9 @@ import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** The chances of a slow operation and of a crash during a commit, by fault level. */
-const slowPercent = [0, 2, 8, 25] as const;
-const midSavePercent = [0, 1, 2, 5] as const;
+/** The chances of a slow operation, and of a crash during a commit, indexed by fault level. */
+const slowOperationPercent = [0, 2, 8, 25] as const;
+const crashPercent = [0, 1, 2, 5] as const;
 
 export class SnapshotDiskFaults {
   readonly #context: FaultContext;
@@ -28,7 +28,7 @@ export class SnapshotDiskFaults {
     const faults: readonly [FaultKind, (victim: SimProcess) => void][] = [
       ['snapshotCorruption', (victim) => this.#corruptOne(victim)],
       ['snapshotLoss', (victim) => this.#corruptAll(victim)],
-      ['snapshotDiskFull', (victim) => this.#fill(victim)],
+      ['snapshotDiskFull', (victim) => this.#fillDisk(victim)],
       ['snapshotWriteFailure', (victim) => this.#failWrites(victim)],
       ['snapshotReadError', (victim) => this.#failReads(victim)],
       ['snapshotDiskStall', (victim) => this.#stall(victim)],
@@ -43,7 +43,8 @@ export class SnapshotDiskFaults {
       const { id, snapshotDisk } = process;
       if (faultProfile.slowSnapshotDisk > 0)
         snapshotDisk.extraLatencyMs = () => this.#extraLatencyMs(id, snapshotDisk);
-      if (faultProfile.crashMidSave > 0) snapshotDisk.onCommit = () => this.#onCommit(process);
+      if (faultProfile.crashMidSave > 0)
+        snapshotDisk.onCommit = () => this.#maybeCrashDuringCommit(process);
     }
   }
 
@@ -65,9 +66,9 @@ export class SnapshotDiskFaults {
     return this.#random.pick(readers.length > 0 && this.#random.chance(70) ? readers : processes);
   }
 
-  #onCommit(process: SimProcess): void {
+  #maybeCrashDuringCommit(process: SimProcess): void {
     const { startCount } = process;
-    if (!this.#random.chance(midSavePercent[this.#context.faultProfile.crashMidSave])) return;
+    if (!this.#random.chance(crashPercent[this.#context.faultProfile.crashMidSave])) return;
     this.#schedule(this.#random.nextInt(100) / 100, () => {
       if (process.startCount !== startCount || !process.isUp) return;
       this.#context.recordFault('crashMidSave', process.id);
@@ -107,7 +108,7 @@ export class SnapshotDiskFaults {
     this.#context.crash(victim, 20 + this.#random.nextInt(1_000));
   }
 
-  #fill({ id, snapshotDisk }: SimProcess): void {
+  #fillDisk({ id, snapshotDisk }: SimProcess): void {
     const random = this.#random;
     this.#context.recordFault('snapshotDiskFull', id);
     snapshotDisk.bytesFree = random.nextInt(random.pick([1, 200, 5_000]));
@@ -150,7 +151,7 @@ export class SnapshotDiskFaults {
     const { faultProfile, world } = this.#context;
     const stalledMs = (this.#stalledUntilMs.get(disk) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
-    if (!this.#random.chance(slowPercent[faultProfile.slowSnapshotDisk])) return 0;
+    if (!this.#random.chance(slowOperationPercent[faultProfile.slowSnapshotDisk])) return 0;
     this.#context.recordFault('slowSnapshotDisk', id);
     return this.#random.nextInt(300);
   }
