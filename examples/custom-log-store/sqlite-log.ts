@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { LogTruncatedError, type RslError, StorageError } from '@rsl/core';
 import { higherBallot, zeroBallot } from '@rsl/core/protocol';
-import type { LogInfo, LogRecord, LogStore, Port, Slot, StoredValue } from '@rsl/core/protocol';
+import type { Factory, LogInfo, LogRecord, LogStore, Slot, StoredValue } from '@rsl/core/protocol';
 import { ItemTable } from './item-table.ts';
 
 /** The header, at position 0, holds the store's identity and the state that survives truncation. */
@@ -18,7 +18,7 @@ type Header = ReturnType<typeof createHeader>;
 const promiseOf = (record: LogRecord) =>
   record.kind === 'vote' ? record.vote.ballot : 'ballot' in record ? record.ballot : zeroBallot;
 
-export const sqliteLog = (directory: string): Port<LogStore> => ({
+export const sqliteLog = (directory: string): Factory<LogStore> => ({
   async open({ group, self }) {
     const table = new ItemTable(join(directory, 'log.db'));
     try {
@@ -90,7 +90,7 @@ class SqliteLogStore implements LogStore {
   }
 
   /** Assigns a new store ID, and discards all promises and undecided votes. */
-  async renew(): Promise<string> {
+  async changeStoreId(): Promise<string> {
     const { decidedThrough, firstSlot, owner, position } = this.#header;
     this.#transact(() => {
       this.#table.remove("kind = 'promise' OR kind = 'vote' AND slot > ?", decidedThrough);

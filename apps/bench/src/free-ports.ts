@@ -7,7 +7,7 @@ const firstPort = 10_000;
 const lastPort = 32_767;
 
 /** Never returns the same port twice in one process. */
-export async function freePorts(count: number): Promise<number[]> {
+export async function findFreePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
     ports.push(await getPort({ host: '127.0.0.1', port: candidates(), reserve: true }));
@@ -15,8 +15,8 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-export async function freeAddresses(count: number): Promise<string[]> {
-  return (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
+export async function findFreeAddresses(count: number): Promise<string[]> {
+  return (await findFreePorts(count)).map((port) => `127.0.0.1:${port}`);
 }
 
 /** Starts at a random port, so that concurrent processes are unlikely to pick the same one. */

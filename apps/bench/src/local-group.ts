@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ReplicaMetrics } from '@rsl/core';
 import { ChildRpc } from './child.ts';
 import { ClientPool } from './client-pool.ts';
-import { freePorts } from './free-ports.ts';
+import { findFreePorts } from './free-ports.ts';
 import type { BenchReplicaStatus } from './processes/bench-replica.ts';
 import type { ReplicaFunctions } from './processes/replica.ts';
 import type { GroupTrace } from './tracing/explain.ts';
@@ -41,7 +41,9 @@ export class LocalGroup {
   /** Resolves once the load is running. */
   async start(directory: string): Promise<void> {
     const workload = this.#workload;
-    const listen = (await freePorts(workload.replicas)).map((port) => `${workload.host}:${port}`);
+    const listen = (await findFreePorts(workload.replicas)).map(
+      (port) => `${workload.host}:${port}`,
+    );
     const sharedKey = randomBytes(32).toString('hex');
     const clientAddresses = await Promise.all(
       listen.map((address, i) => {

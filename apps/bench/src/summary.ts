@@ -65,10 +65,10 @@ export function computeStats({ completed, latencies, ms }: Measurement): Perform
   const histogram = LatencyHistogram.merge([latencies]);
   return {
     commandsPerSecond: Math.round((1_000 * completed) / ms),
-    p50Us: histogram.percentile(50),
-    p99Us: histogram.percentile(99),
-    p999Us: histogram.percentile(99.9),
-    maxUs: histogram.max,
+    p50Us: histogram.percentileUs(50),
+    p99Us: histogram.percentileUs(99),
+    p999Us: histogram.percentileUs(99.9),
+    maxUs: histogram.maxUs,
   };
 }
 
@@ -122,7 +122,7 @@ function computePercentiles(
   const baseline = LatencyHistogram.merge(baselines.map(({ latencies }) => latencies));
   return percents.map((percent) => ({
     percent,
-    us: groupHistogram.percentile(percent),
-    ...(baselines.length === 0 ? {} : { baselineUs: baseline.percentile(percent) }),
+    us: groupHistogram.percentileUs(percent),
+    ...(baselines.length === 0 ? {} : { baselineUs: baseline.percentileUs(percent) }),
   }));
 }

@@ -127,12 +127,12 @@ test('a failed save is reported in its reply and in INFO', async () => {
   const saving = client.call('SAVE');
   await fake.saveRequested;
   admin.onProgress({ kind: 'saving', slot: 8, bytes: 0 });
-  expect(admin.state.inProgress).toMatchObject([{ kind: 'saving', slot: 8 }]);
+  expect(admin.status.inProgress).toMatchObject([{ kind: 'saving', slot: 8 }]);
   admin.onProgress({ kind: 'save-failed', slot: 8, error });
   fake.failSave(error);
   expect(textOf(await saving)).toBe('RSL_STORAGE_FULL disk full');
   expect(textOf(await client.call('INFO', 'persistence'))).toContain('rdb_last_bgsave_status:err');
-  expect(admin.state).toMatchObject({ lastError: 'disk full', inProgress: [] });
+  expect(admin.status).toMatchObject({ lastError: 'disk full', inProgress: [] });
 });
 
 test('INFO reports the progress of a copy and a load until they finish', async () => {
@@ -146,7 +146,7 @@ test('INFO reports the progress of a copy and a load until they finish', async (
   admin.onProgress({ kind: 'copied', meta });
   admin.onProgress({ kind: 'loaded', meta: metaOf(8) });
   expect(textOf(await client.call('INFO', 'snapshots'))).not.toContain('_bytes_total');
-  expect(admin.state.counters).toMatchObject({ copied: 1, loaded: 1 });
+  expect(admin.status.counters).toMatchObject({ copied: 1, loaded: 1 });
 });
 
 test('automatic snapshots can be paused and resumed', async () => {

@@ -13,7 +13,7 @@ import type {
   ApplicationLayerContext,
   ApplicationLayer,
   LayerRequest,
-  PortContext,
+  OpenContext,
 } from '@rsl/core/protocol';
 import type {
   ChangeCallOptions,
@@ -53,7 +53,7 @@ const bootstrapWaitMs = 2_000;
 const pollIntervalMs = 50;
 
 export class ChangeService implements ApplicationLayer {
-  readonly #context: PortContext;
+  readonly #context: OpenContext;
   readonly #retireOptions: RetireOptions;
   readonly #calls = new Map<ChangeRequestId, Call>();
   readonly #deferred = new Map<ChangeRequestId, DeferredCall>();
@@ -63,7 +63,7 @@ export class ChangeService implements ApplicationLayer {
   #lastRequestId: ChangeRequestId;
   #stopLingerTimer: (() => void) | undefined;
 
-  constructor(context: PortContext, retireOptions: RetireOptions) {
+  constructor(context: OpenContext, retireOptions: RetireOptions) {
     this.#context = context;
     this.#lastRequestId = context.random.nextInt(2 ** 47);
     this.#retireOptions = retireOptions;

@@ -1,6 +1,12 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
-import type { ApplicationLayer, EngineLayer, Layer, Port, PortContext } from '@rsl/core/protocol';
+import type {
+  ApplicationLayer,
+  EngineLayer,
+  Layer,
+  Factory,
+  OpenContext,
+} from '@rsl/core/protocol';
 import type { ChangeCallOptions, ChangeResult, GroupStatus, MembersEdit } from './api.ts';
 import { ChangeService, type RetireOptions } from './change-service.ts';
 import { changeChannel } from './messages.ts';
@@ -55,7 +61,7 @@ export function configChange({
 }
 
 /** Returns a factory for the layer's protocol code. Exported for a worker thread to import. */
-export const configChangeWorkerEntry = (options: ChangeEngineOptions): Port<EngineLayer> => ({
+export const configChangeWorkerEntry = (options: ChangeEngineOptions): Factory<EngineLayer> => ({
   open: async () => createChangeEngineLayer(options),
 });
 
@@ -63,8 +69,8 @@ class ConfigChangeLayer implements ConfigChange {
   readonly name = 'config-change';
   readonly channel = changeChannel;
   readonly isLast = true;
-  readonly engine: Port<EngineLayer>;
-  readonly application: Port<ApplicationLayer>;
+  readonly engine: Factory<EngineLayer>;
+  readonly application: Factory<ApplicationLayer>;
   readonly #retireOptions: RetireOptions;
   #service: ChangeService | undefined;
 
@@ -88,7 +94,7 @@ class ConfigChangeLayer implements ConfigChange {
     return this.#service.change(edit, options);
   }
 
-  async #open(context: PortContext): Promise<ApplicationLayer> {
+  async #open(context: OpenContext): Promise<ApplicationLayer> {
     if (this.#service?.isRunning === true) {
       const reason = 'this configChange() is in use by a running replica; create one per replica';
       throw new InvalidOptionError('layers', reason);

@@ -8,7 +8,7 @@ import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
 import type { Layer } from './ports/layer.ts';
 import type { LogStore } from './ports/log-store.ts';
-import type { Port } from './ports/port.ts';
+import type { Factory } from './ports/factory.ts';
 import type { Random } from './ports/random.ts';
 import type { CommandCodec, StateMachine } from './ports/state-machine.ts';
 import type { PeerAddress, Transport } from './ports/transport.ts';
@@ -23,8 +23,8 @@ export interface ReplicaOptions<C, R> {
   /** `typed({…})` or a raw `StateMachine`. Commands (C) and results (R) default to Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
   /** The log and the transport are given as factories, which the replica opens. */
-  readonly log: Port<LogStore>;
-  readonly transport: Port<Transport>;
+  readonly log: Factory<LogStore>;
+  readonly transport: Factory<Transport>;
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
   /** Members to contact to discover the group, while this replica has no configuration. */

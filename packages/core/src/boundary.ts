@@ -31,7 +31,7 @@ export interface ExecutionProgress {
 /** Supplies the engine with the commands of local callers. */
 export interface CommandSource {
   /** A random number that identifies this run of the replica. It changes with every restart. */
-  readonly epoch: number;
+  readonly runId: number;
   /**
    * Removes queued commands to send to the leader of `ballot`, and returns them as segments
    * (encoded runs of commands). Stays within both limits, except that it takes at least one command

@@ -37,7 +37,7 @@ export * from './ports/layer.ts';
 export * from './ports/layer-outbox.ts';
 export * from './ports/log-store.ts';
 export * from './ports/logger.ts';
-export * from './ports/port.ts';
+export * from './ports/factory.ts';
 export * from './ports/random.ts';
 export * from './ports/snapshot-store.ts';
 export * from './ports/state-machine.ts';

@@ -8,16 +8,16 @@ import { mergeWithDefaults, optionValueMax } from './options.ts';
 import type { Clock } from './ports/clock.ts';
 import type { LogStore } from './ports/log-store.ts';
 import { type Logger, silentLogger } from './ports/logger.ts';
-import type { Port, ProcessContext } from './ports/port.ts';
+import type { Factory, ProcessContext } from './ports/factory.ts';
 import type { Random } from './ports/random.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from './ports/transport.ts';
 
 /** Options for `openRuntime`. Only `transport` is required. */
 export interface RuntimeOptions<T extends Transport = Transport> {
   /** A factory for the transport, which is opened once and shared by all groups. */
-  readonly transport: Port<T, ProcessContext>;
+  readonly transport: Factory<T, ProcessContext>;
   /** The default log factory, called once per replica. Some factories let groups share files. */
-  readonly log?: Port<LogStore>;
+  readonly log?: Factory<LogStore>;
   /**
    * The default limits of each replica. `frameBytesMax` and `sendQueueBytesMax` apply to the shared
    * transport, so a replica cannot override them.
@@ -38,7 +38,7 @@ export interface RuntimeReplicaOptions<C, R>
   extends Omit<ReplicaOptions<C, R>, (typeof sharedOptions)[number] | 'log' | 'runtime'> {
   readonly runtime: Runtime;
   /** Defaults to the runtime's `log`. */
-  readonly log?: Port<LogStore>;
+  readonly log?: Factory<LogStore>;
 }
 
 /**

@@ -15,7 +15,7 @@ import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
 import { type ResolvedOptions, resolveOptions } from './options.ts';
 import { silentLogger } from './ports/logger.ts';
-import type { PortContext } from './ports/port.ts';
+import type { OpenContext } from './ports/factory.ts';
 import { rawCodec } from './raw-codec.ts';
 import { type ReplicaSides, RunningReplica } from './running-replica.ts';
 import type { RuntimeReplicaOptions } from './runtime.ts';
@@ -40,7 +40,7 @@ const startByIsolation = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<
 type StartSides = <C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
-  context: PortContext,
+  context: OpenContext,
   events: ReplicaEventEmitter,
 ) => Promise<ReplicaSides>;
 
@@ -57,7 +57,7 @@ export async function startReplicaWith<C, R>(
   if (skip.size > 0) {
     logger.warn({ skip: [...skip] }, 'skipping slots; every replica must skip the same slots');
   }
-  const context: PortContext = { group, self, limits, clock, random, logger };
+  const context: OpenContext = { group, self, limits, clock, random, logger };
   const events = new ReplicaEventEmitter(logger, (run) => clock.defer(run));
   const sides = await start(options, resolved, context, events);
   const codec = stateMachine.codec ?? rawCodec<C, R>();
@@ -68,7 +68,7 @@ export async function startReplicaWith<C, R>(
 async function startInline<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
-  context: PortContext,
+  context: OpenContext,
   events: ReplicaEventEmitter,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
@@ -82,11 +82,11 @@ async function startInline<C, R>(
   };
   try {
     const { log, recovered } = resources;
-    const epoch = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
+    const runId = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
-      epoch,
+      runId,
       limits,
       skip,
       clock,
@@ -96,7 +96,7 @@ async function startInline<C, R>(
       engine: () => engine,
     });
     const deps = { ...instrumentation, application };
-    const engine = createEngine({ timings, peers, lease, epoch }, context, resources, deps);
+    const engine = createEngine({ timings, peers, lease, runId }, context, resources, deps);
     applicationLayers = await ApplicationLayers.open(layers, context, {
       state: application.state,
       group: recovered.membership?.group,
@@ -109,7 +109,7 @@ async function startInline<C, R>(
     application.attachLayers(applicationLayers);
     const source = applicationLayers.isEmpty ? undefined : applicationLayers;
     await restoreStateMachine(log, recovered.restored, stateMachine, application.progress, source);
-    startEngine(engine, context, resources, epoch);
+    startEngine(engine, context, resources, runId);
     return { application, engine, store: recovered.info.store, close };
   } catch (error) {
     await close();

@@ -27,7 +27,7 @@ const lowerBallot: Ballot = { configuration: 7, round: 257, proposer: 2 };
 const cookie = Uint8Array.of(0xc0, 0x0c, 0x1e);
 const commands = ['one', '', 'three'].map((text) => new TextEncoder().encode(text));
 
-const origin = { origin: 2, epoch: 2 ** 40 + 5 };
+const origin = { origin: 2, runId: 2 ** 40 + 5 };
 export const segment = encodeSegment({ ...origin, firstSequence: 9 }, commands);
 const session = { slot: 2 ** 33 + 6, offset: 7, firstSequence: 2 ** 34 + 8, acknowledged: 2 ** 34 };
 /** A plain segment, a session segment and a control segment. */
@@ -66,7 +66,7 @@ export const membershipWithInitialState: Membership = {
 
 /** One message of each kind, with non-default values so that a dropped field is detected. */
 export const messages: readonly Message[] = [
-  { kind: '1a', ballot, fromSlot: 17, releasedLease: lowerBallot, cookie },
+  { kind: '1a', ballot, fromSlot: 17, releasedLeaseBallot: lowerBallot, cookie },
   {
     kind: '1b',
     ballot,
@@ -98,7 +98,7 @@ export const messages: readonly Message[] = [
 
 export const engineMessages: readonly EngineMessage[] = [
   { kind: 'forward', ballot, number: 4, segments: new Uint8Array(segments) },
-  { kind: 'forward-ack', ballot, epoch: 2 ** 40 + 5, received: 4 },
+  { kind: 'forward-ack', ballot, runId: 2 ** 40 + 5, received: 4 },
   { kind: 'quiesce', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
   { kind: 'quiesce-ack', ballot, round: 2 ** 33 + 1 },
   { kind: 'wake', ballot },
@@ -107,7 +107,7 @@ export const engineMessages: readonly EngineMessage[] = [
   { kind: 'bootstrap-accepted', group: envelope.group },
   { kind: 'bootstrap-refused', group: envelope.group, reason: 'another set was agreed to' },
   { kind: 'bootstrapped', membership },
-  { kind: 'settled', membership },
+  { kind: 'reconfiguration-complete', membership },
   {
     kind: 'store-version',
     wantsReply: true,

@@ -8,7 +8,7 @@ import {
   transportCases,
 } from '@rsl/core/conformance';
 import { defaultLimits, type Limits, silentLogger, StorageError } from '@rsl/core';
-import type { PortContext } from '@rsl/core/protocol';
+import type { OpenContext } from '@rsl/core/protocol';
 import {
   MemoryDisk,
   MemoryNetwork,
@@ -21,7 +21,7 @@ import {
 import { describe, test } from 'vitest';
 import { systemClock } from '../src/ports/system-clock.ts';
 
-const context = (self: number, limits: Partial<Limits> = {}): PortContext => ({
+const context = (self: number, limits: Partial<Limits> = {}): OpenContext => ({
   group: 'conformance',
   self,
   limits: { ...defaultLimits, ...limits },

@@ -77,7 +77,7 @@ export const sendResults = (
 ): void => {
   const session = { ...sessionKey, firstSequence, acknowledged: 0 };
   const segment = encodeSegment(
-    { origin: 0, epoch: 0, firstSequence, session },
+    { origin: 0, runId: 0, firstSequence, session },
     results.map(bytes),
   );
   replica.send({ kind: 'results', segment });

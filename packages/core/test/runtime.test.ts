@@ -3,7 +3,7 @@ import { until } from './real-time.ts';
 import {
   type RuntimeReplicaOptions,
   openRuntime,
-  type Port,
+  type Factory,
   type Replica,
   type Runtime,
   startReplica,
@@ -31,7 +31,7 @@ const invalidOption = (option: string) =>
   expect.objectContaining({ code: 'RSL_INVALID_OPTION', option });
 
 /** Returns a log port that has a separate disk for each group. */
-function createLogPort(): Port<LogStore> {
+function createLogPort(): Factory<LogStore> {
   const disks = new Map<string, MemoryDisk>();
   return {
     open: (context) => {

@@ -5,7 +5,7 @@ import type {
   LogInfo,
   LogRecord,
   LogStore,
-  PortContext,
+  OpenContext,
   Slot,
   StoredValue,
   StoreId,
@@ -54,7 +54,7 @@ export class FileLogStore implements LogStore {
   static open(
     directory: string,
     options: ResolvedOptions,
-    context: PortContext,
+    context: OpenContext,
     overrides: TestOverrides = {},
   ): Promise<FileLogStore> {
     return lockAndOpen(directory, options, overrides, async (locked) => {
@@ -93,7 +93,7 @@ export class FileLogStore implements LogStore {
    * The promised ballot and the votes that are not known to be decided are discarded. All other
    * records are kept.
    */
-  renew(): Promise<StoreId> {
+  changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const { directory, context, appender } = this.#components;
     const plan = () => planStoreIdChange(directory, context, this.#state);
@@ -119,7 +119,7 @@ export class FileLogStore implements LogStore {
       bytesFree: this.#bytesFree(),
       damaged: this.#state.lost.damagedSlots(firstSlot),
       position,
-      copied: this.#copyStatus,
+      copyStatus: this.#copyStatus,
       mode: modeDescriptions[options.sync],
     };
   }

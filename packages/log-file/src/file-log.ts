@@ -1,5 +1,5 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
-import type { LogStore, Port } from '@rsl/core/protocol';
+import type { LogStore, Factory } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
@@ -14,7 +14,7 @@ export interface FileLogArguments {
  * options. Opening the log creates the directory if needed, and can fail with `RSL_STORAGE_LOCKED`
  * (the directory is in use), `RSL_WRONG_STORE` (it is another replica's) or `RSL_LOG_CORRUPT`.
  */
-export function fileLog(directory: string, options: FileLogOptions = {}): Port<LogStore> {
+export function fileLog(directory: string, options: FileLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(directory, options);
   const entryPoint = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
@@ -30,6 +30,6 @@ export function fileLog(directory: string, options: FileLogOptions = {}): Port<L
   };
 }
 
-/** Recreates the result of `fileLog` on a worker thread; see `Port.remote`. */
-export const remoteFileLog = ({ directory, options }: FileLogArguments): Port<LogStore> =>
+/** Recreates the result of `fileLog` on a worker thread; see `Factory.remote`. */
+export const remoteFileLog = ({ directory, options }: FileLogArguments): Factory<LogStore> =>
   fileLog(directory, options);

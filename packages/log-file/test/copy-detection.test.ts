@@ -33,9 +33,9 @@ async function readCopyStatus(directory: string, moved = false): Promise<string>
   expect(formatRecords(records)).toEqual(
     formatRecords(range(1, 20).map((slot) => vote(slot, 1, 9_000))),
   );
-  const { copied } = log.info();
+  const { copyStatus } = log.info();
   await log.close();
-  return copied;
+  return copyStatus;
 }
 
 function copyDirectory(directory: string): string {
@@ -61,7 +61,7 @@ describe('copy detection (S2a)', () => {
     const directory = createTempDirectory();
     for (const round of range(0, 3)) {
       const { log } = await openAndRecover(directory);
-      expect(log.info().copied).toBe('no');
+      expect(log.info().copyStatus).toBe('no');
       for (const slot of range(1, 40)) {
         await append(log, [vote(round * 40 + slot, 1, 9_000)]);
         log.truncate(round * 40 + slot);
@@ -71,7 +71,7 @@ describe('copy detection (S2a)', () => {
     const newPath = path.join(createTempDirectory(), 'renamed');
     fs.renameSync(directory, newPath);
     const { log } = await openAndRecover(newPath);
-    expect(log.info().copied).toBe('no');
+    expect(log.info().copyStatus).toBe('no');
     await log.close();
   });
 
@@ -140,17 +140,17 @@ describe('copy detection (S2a)', () => {
   test('stops reporting a copy once the store is renewed', async () => {
     const copy = copyDirectory(await createClosedLog());
     const { log } = await openAndRecover(copy);
-    expect(log.info().copied).toBe('files');
-    await log.renew();
-    expect(log.info().copied).toBe('no');
+    expect(log.info().copyStatus).toBe('files');
+    await log.changeStoreId();
+    expect(log.info().copyStatus).toBe('no');
     await append(log, [vote(50)]);
     await log.close();
     const reopened = await openAndRecover(copy);
-    expect(reopened.log.info().copied).toBe('no');
+    expect(reopened.log.info().copyStatus).toBe('no');
     await reopened.log.close();
     // A copy of the renewed store is detected.
     const { log: secondCopy } = await openAndRecover(copyDirectory(copy));
-    expect(secondCopy.info().copied).toBe('files');
+    expect(secondCopy.info().copyStatus).toBe('files');
     await secondCopy.close();
   });
 });

@@ -224,7 +224,7 @@ describe('options', () => {
       ['storeBytesMax', { segmentBytes: 1 * MiB, storeBytesMax: 3 * MiB - 1 }],
       ['moved', { moved: 'yes' }],
       ['sync', { sync: 'sometimes' }],
-      ['segmentsBytes', { segmentsBytes: 1 }],
+      ['bytesInSegments', { bytesInSegments: 1 }],
     ];
     for (const [option, options] of invalid) {
       expect(() => fileLog(option === 'directory' ? '' : '/tmp/x', options)).toThrow(

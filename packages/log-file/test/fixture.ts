@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import type { LogRecord, PortContext } from '@rsl/core/protocol';
+import type { LogRecord, OpenContext } from '@rsl/core/protocol';
 import { afterAll, vi } from 'vitest';
 import { FileLogStore } from '../src/file-log-store.ts';
 import type { FileSystem } from '../src/format/file-system.ts';
@@ -44,7 +44,7 @@ export function openFileLog(
   directory: string,
   options: FileLogOptions = smallOptions,
   files?: FileSystem,
-  context: PortContext = createContext(),
+  context: OpenContext = createContext(),
   writer?: Writer,
 ): Promise<FileLogStore> {
   return FileLogStore.open(directory, resolveOptions(directory, options), context, {
@@ -66,7 +66,7 @@ export async function openAndRecover(
 }
 
 /** Returns a context whose monotonic time the test controls. */
-export const contextWithClock = (nowMs: () => number): PortContext =>
+export const contextWithClock = (nowMs: () => number): OpenContext =>
   createContext({ clock: { ...testClock, nowMs } });
 
 /** Creates a context whose timers fire only when the test calls `fireTimers`. */

@@ -40,7 +40,7 @@ test('advances the position with each durable append, and never lowers it', asyn
       files.note(slot);
     }
     log.truncate(round * 10 + 5);
-    await log.renew();
+    await log.changeStoreId();
     before = log.info().position;
     await log.close();
   }
@@ -94,7 +94,7 @@ test('retains the newest store versions across truncation and renewal', async ()
   const { log } = await openAndRecover(directory);
   await append(log, [storeVersionsRecord(1)]);
   await append(log, [storeVersionsRecord(2)]);
-  await log.renew();
+  await log.changeStoreId();
   for (const slot of range(1, 30)) await append(log, [vote(slot, 1, 9_000)]);
   log.truncate(30);
   await append(log, []);

@@ -1,7 +1,7 @@
 /** Builds contexts and records. Does not import vitest, so that child processes can use it. */
 import { crc32 } from 'node:zlib';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
-import type { LogRecord, LogStore, PortContext, Random, Value } from '@rsl/core/protocol';
+import type { LogRecord, LogStore, OpenContext, Random, Value } from '@rsl/core/protocol';
 
 export const testClock: Clock = {
   nowMs: () => performance.now(),
@@ -25,7 +25,7 @@ export function seededRandom(seed: number): Random {
   return { nextInt: (limit) => Math.floor((nextUint32() / 2 ** 32) * limit) };
 }
 
-export const createContext = (overrides: Partial<PortContext> = {}): PortContext => ({
+export const createContext = (overrides: Partial<OpenContext> = {}): OpenContext => ({
   group: 'test',
   self: 1,
   limits: defaultLimits,

@@ -111,7 +111,7 @@ describe('a writer thread that exits', () => {
     const error: unknown = first?.status === 'rejected' ? first.reason : undefined;
     for (const result of results) expect(result).toEqual({ status: 'rejected', reason: error });
     await expect(append(log, [vote(4)])).rejects.toBe(error);
-    await expect(log.renew()).rejects.toBe(error);
+    await expect(log.changeStoreId()).rejects.toBe(error);
     await log.close();
     const reopened = await openAndRecover(directory);
     expect(reopened.records).toHaveLength(1);

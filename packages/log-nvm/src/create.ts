@@ -1,6 +1,6 @@
 /** Creates a new NVM log file. If two processes race to create it, exactly one succeeds. */
 import fs from 'node:fs';
-import type { PortContext } from '@rsl/core/protocol';
+import type { OpenContext } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
 import { fileIdOfPath, createViaTempFile } from './temp-file.ts';
 import { openFailedError } from './errors.ts';
@@ -12,7 +12,7 @@ import type { NativeLog } from './native-log.ts';
 export async function createLog(
   file: string,
   ringBytes: number,
-  context: PortContext,
+  context: OpenContext,
   openNative: (path: string) => NativeLog,
 ): Promise<NativeLog | undefined> {
   const { random } = context;

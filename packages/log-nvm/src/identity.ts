@@ -1,5 +1,5 @@
 /** The record that ties an NVM log to a group, a replica, a store ID and a physical file. */
-import type { PortContext, Slot, StoreId } from '@rsl/core/protocol';
+import type { OpenContext, Slot, StoreId } from '@rsl/core/protocol';
 import type { FileId } from '@rsl/storage';
 
 /** Stored as JSON, so the property names are part of the format. */
@@ -16,7 +16,7 @@ export interface NvmIdentity {
 }
 
 export const createIdentity = (
-  { group, self }: PortContext,
+  { group, self }: OpenContext,
   store: StoreId,
   origin: FileId,
 ): NvmIdentity => ({ group, replica: self, store, lifeFrom: 0, formerThrough: 0, origin });

@@ -4,7 +4,7 @@ import type {
   LogInfo,
   LogRecord,
   LogStore,
-  PortContext,
+  OpenContext,
   Slot,
   StoredValue,
   StoreId,
@@ -21,7 +21,7 @@ import { scanRing } from './scan.ts';
 
 export class NvmLogStore implements LogStore {
   readonly #path: string;
-  readonly #context: PortContext;
+  readonly #context: OpenContext;
   readonly #native: NativeLog;
   readonly #state: RingState;
   readonly #committer: Committer;
@@ -33,7 +33,7 @@ export class NvmLogStore implements LogStore {
   private constructor(
     path: string,
     { assumePmem }: ResolvedOptions,
-    context: PortContext,
+    context: OpenContext,
     { native, state, created, copied }: OpenLogResult,
   ) {
     this.#path = path;
@@ -50,7 +50,7 @@ export class NvmLogStore implements LogStore {
   static async open(
     path: string,
     options: ResolvedOptions,
-    context: PortContext,
+    context: OpenContext,
     openNative: NativeLogFactory = openNativeLog,
   ): Promise<NvmLogStore> {
     const opened = await openLog(path, options, context, openNative);
@@ -96,7 +96,7 @@ export class NvmLogStore implements LogStore {
 
   async read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]> {
     if (this.#closing !== undefined) throw closedError();
-    const { firstSlot, lost: lostValues } = this.#state;
+    const { firstSlot, lostValues } = this.#state;
     if (from < firstSlot) throw new LogTruncatedError(from, firstSlot);
     const values: StoredValue[] = [];
     let bytes = 0;
@@ -129,7 +129,7 @@ export class NvmLogStore implements LogStore {
   }
 
   /** Switches to a new store ID, and discards the promise and the undecided votes. */
-  renew(): Promise<StoreId> {
+  changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const store = generateStoreId(this.#context.random);
     const newIdentity = () => this.#state.nextIdentity(store, fileIdOfPath(this.#path));
@@ -143,7 +143,7 @@ export class NvmLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { identity, firstSlot, lastSlot, tail, lost: lostValues, ringBytes } = this.#state;
+    const { identity, firstSlot, lastSlot, tail, lostValues, ringBytes } = this.#state;
     // Truncated records count as free space, so measure from as far as the head could advance.
     const bytesUsed = tail - this.#state.findFurthestHead().from;
     return {
@@ -155,7 +155,7 @@ export class NvmLogStore implements LogStore {
       bytesFree: Math.max(0, ringBytes - bytesUsed - this.#committer.waitingBytes),
       damaged: lostValues.damagedSlots(firstSlot),
       position: tail,
-      copied: this.#copyStatus,
+      copyStatus: this.#copyStatus,
       mode: this.#mode,
     };
   }

@@ -1,5 +1,5 @@
 /** The factory for a log on non-volatile memory, passed to a replica as its `log` option. */
-import type { LogStore, Port } from '@rsl/core/protocol';
+import type { LogStore, Factory } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
@@ -14,7 +14,7 @@ export interface NvmLogArguments {
  * `RSL_INVALID_OPTION`. The factory's `open` creates the file if necessary, and can reject with
  * `RSL_STORAGE_LOCKED`, `RSL_WRONG_STORE`, `RSL_LOG_CORRUPT` or `RSL_DEVICE_UNAVAILABLE`.
  */
-export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore> {
+export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(path, options);
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
@@ -28,5 +28,5 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): Port<LogStore
 }
 
 /** Recreates the result of `nvmLog` on a worker thread; see `Factory.remote`. */
-export const remoteNvmLog = ({ path, options }: NvmLogArguments): Port<LogStore> =>
+export const remoteNvmLog = ({ path, options }: NvmLogArguments): Factory<LogStore> =>
   nvmLog(path, options);

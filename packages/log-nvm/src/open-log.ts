@@ -1,7 +1,7 @@
 /** Opens or creates an NVM log and recovers its state. Never replaces an unreadable log. */
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
-import type { PortContext } from '@rsl/core/protocol';
+import type { OpenContext } from '@rsl/core/protocol';
 import { compareFileIds, type CopyStatus } from '@rsl/storage';
 import { createLog } from './create.ts';
 import { fileIdOfPath, removeTempFiles } from './temp-file.ts';
@@ -26,7 +26,7 @@ export interface OpenLogResult {
 export async function openLog(
   path: string,
   options: ResolvedOptions,
-  context: PortContext,
+  context: OpenContext,
   openNative: NativeLogFactory,
 ): Promise<OpenLogResult> {
   const openFile = (file: string): NativeLog => {
@@ -63,7 +63,7 @@ function recoverState(
   path: string,
   native: NativeLog,
   { moved }: ResolvedOptions,
-  context: PortContext,
+  context: OpenContext,
 ): { readonly state: RingState; readonly copied: CopyStatus } {
   const status = native.open();
   if (status !== 'ok') throw openFailedError(path, status);
@@ -87,14 +87,14 @@ function recoverState(
  * A leader rejects commands while less than `logReserveBytes` of its log is free. With a ring
  * buffer barely larger than that reserve, the leader would reject almost every command.
  */
-function checkRingSize(ringBytes: number, { limits }: PortContext): void {
+function checkRingSize(ringBytes: number, { limits }: OpenContext): void {
   const bytesMin = 2 * limits.logReserveBytes;
   if (ringBytes >= bytesMin) return;
   const expected = `at least ${bytesMin} (twice logReserveBytes) for a leader to accept commands`;
   throw new InvalidOptionError('bytes', `expected ${expected}, got ${ringBytes}`);
 }
 
-function checkIdentity(path: string, identity: NvmIdentity, { group, self }: PortContext): void {
+function checkIdentity(path: string, identity: NvmIdentity, { group, self }: OpenContext): void {
   const mismatchError = (field: string, actual: unknown, expected: unknown) =>
     new StorageError(
       'RSL_WRONG_STORE',

@@ -29,7 +29,7 @@ export class RingState {
   tail: number;
   firstSlot: Slot;
   readonly ringBytes: number;
-  readonly lost = new LostValues();
+  readonly lostValues = new LostValues();
 
   readonly #index = new SlotIndex();
   readonly #metadata = new MetadataRecords();
@@ -96,7 +96,7 @@ export class RingState {
       this.markLost(slot, ballot, position);
       return;
     }
-    this.lost.markIntact(slot, ballot);
+    this.lostValues.markIntact(slot, ballot);
     const indexed = this.#index.find(slot);
     // A vote never replaces a decided value.
     if (indexed !== undefined && indexed.ballot === undefined && ballot !== undefined) return;
@@ -108,9 +108,9 @@ export class RingState {
   /** Records a corrupt ("lost") value. An intact replacement in the index keeps the slot usable. */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
-    this.lost.markLost(slot, ballot);
+    this.lostValues.markLost(slot, ballot);
     if (indexed !== undefined && indexed.position !== position)
-      this.lost.markIntact(slot, indexed.ballot);
+      this.lostValues.markIntact(slot, indexed.ballot);
   }
 
   #getOrStartSpan(position: number): Span {
@@ -162,7 +162,7 @@ export class RingState {
     this.#metadata.clearPromise();
     for (const span of this.#spans) span.metadata = withoutPromise(span.metadata);
     this.#index.dropVotesAbove(formerThrough, () => {});
-    this.lost.dropVotesAbove(formerThrough);
+    this.lostValues.dropVotesAbove(formerThrough);
   }
 }
 

@@ -118,7 +118,7 @@ class StepRunner {
       const count = expected.includes(undefined) ? expected.indexOf(undefined) : expected.length;
       expect(values.map(({ value }) => crc32(value.bytes))).toEqual(expected.slice(0, count));
     } else if (step.kind === 'renew') {
-      await this.log.renew();
+      await this.log.changeStoreId();
       model.renew();
     } else {
       await this.log.close();

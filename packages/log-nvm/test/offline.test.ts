@@ -65,7 +65,13 @@ test("growNvmLog adds space, and preserves the store's identity and records", as
   await growNvmLog(file, 3 * MiB);
 
   const log = await openLog(file);
-  expect(log.info()).toMatchObject({ store, position, firstSlot, copied: 'no', created: false });
+  expect(log.info()).toMatchObject({
+    store,
+    position,
+    firstSlot,
+    copyStatus: 'no',
+    created: false,
+  });
   // Slightly less than 2 MiB, because truncated space is released in chunks.
   expect(log.info().bytesFree).toBeGreaterThan(bytesFree + 1.9 * MiB);
   expect(await recoverRecords(log)).toEqual(records);
@@ -81,6 +87,6 @@ test('growNvmLog does not hide that a file is a copy (S2a)', async () => {
   fs.copyFileSync(original, copy);
   await growNvmLog(copy, 2 * MiB);
   const log = await openLog(copy);
-  expect(log.info()).toMatchObject({ copied: 'files', lastSlot: 3 });
+  expect(log.info()).toMatchObject({ copyStatus: 'files', lastSlot: 3 });
   await log.close();
 });

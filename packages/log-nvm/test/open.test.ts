@@ -106,7 +106,7 @@ test('reports a copy until it is opened with moved: true (S2a)', async () => {
   ] as const) {
     const reopened = await openLog(file, { ...testOptions, moved });
     expect(await recoverRecords(reopened)).toEqual([vote(1)]);
-    expect(reopened.info().copied).toBe(copied);
+    expect(reopened.info().copyStatus).toBe(copied);
     await reopened.close();
   }
 });

@@ -1,7 +1,7 @@
 /** Builds contexts, records and logs. Does not import vitest, so child processes can use it. */
 import { crc32 } from 'node:zlib';
 import { type Clock, defaultLimits, silentLogger } from '@rsl/core';
-import type { LogRecord, LogStore, PortContext } from '@rsl/core/protocol';
+import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/core/testing';
 import { nvmLog, type NvmLogOptions } from '../src/index.ts';
 
@@ -12,7 +12,7 @@ export const testOptions: NvmLogOptions = { assumePmem: true, bytes: MiB };
 export const openLog = (
   file: string,
   options: NvmLogOptions = testOptions,
-  context: PortContext = createContext(),
+  context: OpenContext = createContext(),
 ): Promise<LogStore> => nvmLog(file, options).open(context);
 
 export const testClock: Clock = {
@@ -25,7 +25,7 @@ export const testClock: Clock = {
   defer: (run) => void setImmediate(run),
 };
 
-export const createContext = (overrides: Partial<PortContext> = {}): PortContext => ({
+export const createContext = (overrides: Partial<OpenContext> = {}): OpenContext => ({
   group: 'test',
   self: 1,
   limits: { ...defaultLimits, logReserveBytes: 64 * 1024 },

@@ -54,7 +54,7 @@ export { PeerTransport } from './transport/peer-transport.ts';
 export { ChunkQueue, SlabPool } from './connection/chunk-queue.ts';
 export {
   type ConnectionContext,
-  type ListenerContext,
+  type HandshakeContext,
   type TransportContext,
   createClientConnectionContext,
   createConnectionContext,

@@ -20,7 +20,7 @@ export interface StateDigest {
  * Which replica's state is wrong. `this-replica`: a quorum agrees on a different state.
  * `other-replica`: a quorum agrees with this replica. `unknown`: no quorum agrees yet.
  */
-export type DivergenceVerdict = 'here' | 'elsewhere' | 'unknown';
+export type DivergenceVerdict = 'this-replica' | 'other-replica' | 'unknown';
 
 /** A message between replicas. */
 export type SnapshotMessage =

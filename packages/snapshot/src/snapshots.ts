@@ -4,8 +4,8 @@ import type {
   ApplicationLayer,
   EngineLayer,
   Layer,
-  Port,
-  PortContext,
+  Factory,
+  OpenContext,
   SnapshotMeta,
   SnapshotReader,
   SnapshotStore,
@@ -29,7 +29,7 @@ import { snapshotChannel } from './messages.ts';
 /** Options for `snapshots()`. See docs/reference/limits.md for defaults and ranges. */
 export interface SnapshotsOptions extends Partial<SaveOptions>, Partial<SnapshotProtocolOptions> {
   /** A factory for the snapshot storage, usually `fileSnapshots(directory)`. */
-  readonly store: Port<SnapshotStore>;
+  readonly store: Factory<SnapshotStore>;
 }
 
 /** The snapshot layer of one replica, with its administrative API. */
@@ -79,20 +79,24 @@ const leaderDownloadOptions = ({
 });
 
 /** A factory for the layer's protocol code. Exported so that a worker thread can import it. */
-export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Port<EngineLayer> => ({
+export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Factory<EngineLayer> => ({
   open: async ({ limits }) => createSnapshotEngineLayer(clampToLimits(options, limits)),
 });
 
 class SnapshotsImpl implements Snapshots {
   readonly name = 'snapshots';
   readonly channel = snapshotChannel;
-  readonly engine: Port<EngineLayer>;
-  readonly application: Port<ApplicationLayer>;
-  readonly #store: Port<SnapshotStore>;
+  readonly engine: Factory<EngineLayer>;
+  readonly application: Factory<ApplicationLayer>;
+  readonly #store: Factory<SnapshotStore>;
   readonly #options: SaveOptions;
   #service: SnapshotService | undefined;
 
-  constructor(store: Port<SnapshotStore>, options: SaveOptions, protocol: SnapshotProtocolOptions) {
+  constructor(
+    store: Factory<SnapshotStore>,
+    options: SaveOptions,
+    protocol: SnapshotProtocolOptions,
+  ) {
     const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
     const module = new URL(file, import.meta.url).href;
     this.#store = store;
@@ -129,7 +133,7 @@ class SnapshotsImpl implements Snapshots {
     throw new ClosedError('the replica that uses this snapshots() is not running');
   }
 
-  async #open(context: PortContext): Promise<ApplicationLayer> {
+  async #open(context: OpenContext): Promise<ApplicationLayer> {
     if (this.#service?.isRunning === true) {
       const reason = 'this snapshots() is in use by a running replica; create one per replica';
       throw new InvalidOptionError('layers', reason);

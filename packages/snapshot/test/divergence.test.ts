@@ -62,7 +62,7 @@ test('a diverged replica quarantines its snapshots and stops; a restart repairs 
     until('replica 3 stops', () => reason !== undefined),
   ]);
   expect(reason).toBe('RSL_DIVERGED');
-  expect(events.find(({ verdict }) => verdict === 'here')?.others).toEqual([1, 2]);
+  expect(events.find(({ verdict }) => verdict === 'this-replica')?.others).toEqual([1, 2]);
   expect(events.filter(({ slot }) => slot < divergesAt)).toEqual([]);
   expect(group.snapshotDisk(3).snapshots.size).toBe(0);
   await group.stop(3);
@@ -92,8 +92,10 @@ test('with onDiverged set to warn, a diverged replica reports it and continues',
   const events = collectDivergences();
   await group.bootstrap();
   await group.proposeCommands(60);
-  await until('the divergence is reported', () => events.some(({ verdict }) => verdict === 'here'));
-  expect(events.some(({ verdict }) => verdict === 'elsewhere')).toBe(true);
+  await until('the divergence is reported', () =>
+    events.some(({ verdict }) => verdict === 'this-replica'),
+  );
+  expect(events.some(({ verdict }) => verdict === 'other-replica')).toBe(true);
   expect(group.replica(3).status().state).not.toBe('stopped');
   expect(group.snapshotDisk(3).snapshots.size).toBeGreaterThan(0);
 });

@@ -1,6 +1,6 @@
 /** Replicas with snapshots in one process, with simulated time and in-memory ports. */
 import { type Limits, type Replica, startReplica } from '@rsl/core';
-import type { Port, SnapshotStore, StateMachine } from '@rsl/core/protocol';
+import type { Factory, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import {
   DigestMachine,
   MemoryDisk,
@@ -29,7 +29,7 @@ export interface GroupOptions {
   readonly limits?: Partial<Limits>;
   readonly machine?: (id: number) => StateMachine;
   /** A store on disk instead of in memory. The group then runs on real time. */
-  readonly store?: (id: number) => Port<SnapshotStore>;
+  readonly store?: (id: number) => Factory<SnapshotStore>;
 }
 
 const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } });

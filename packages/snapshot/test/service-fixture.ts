@@ -3,7 +3,7 @@ import type {
   Clock,
   Logger,
   Membership,
-  Port,
+  Factory,
   ReplicaId,
   Slot,
   SnapshotMeta,
@@ -64,7 +64,7 @@ export class TestClock implements Clock {
 
 export interface ServiceFixtureOptions extends Partial<SaveOptions> {
   readonly self?: ReplicaId;
-  readonly store?: Port<SnapshotStore>;
+  readonly store?: Factory<SnapshotStore>;
   /** The log's group. Defaults to that of `membership`; an explicit undefined means no group. */
   readonly group?: string | undefined;
 }

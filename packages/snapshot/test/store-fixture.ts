@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { defaultLimits, silentLogger } from '@rsl/core';
-import type { PortContext } from '@rsl/core/protocol';
+import type { OpenContext } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/core/testing';
 import { afterAll } from 'vitest';
 import { FileSnapshotStore } from '../src/store/file-snapshot-store.ts';
@@ -33,7 +33,7 @@ const failOnClockUse = (): never => {
   throw new Error('a snapshot store must not use the clock');
 };
 
-export const createPortContext = (group = 'kit'): PortContext => ({
+export const createPortContext = (group = 'kit'): OpenContext => ({
   group,
   self: 1,
   limits: defaultLimits,

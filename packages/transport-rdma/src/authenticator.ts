@@ -13,7 +13,7 @@ import {
 import type { NativeNetwork } from './native.ts';
 import type { RdmaSettings } from './options.ts';
 import type { RdmaSocket } from './rdma-socket.ts';
-import { Opener, authTagBytes, Sealer } from './seal.ts';
+import { Unsealer, authTagBytes, Sealer } from './seal.ts';
 
 /** The size of the header that the addon prepends to each message. */
 const headerBytes = 4;
@@ -91,7 +91,7 @@ export class Authenticator {
     const slotBytes = Math.min(hellos[0].slotBytes, hellos[1].slotBytes);
     socket.seal = {
       sealer: new Sealer(deriveSealKey(sharedKey, side, hellos)),
-      opener: new Opener(deriveSealKey(sharedKey, otherSide, hellos)),
+      opener: new Unsealer(deriveSealKey(sharedKey, otherSide, hellos)),
       plaintextBytesMax: slotBytes - headerBytes - authTagBytes,
     };
   }

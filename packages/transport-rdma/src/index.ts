@@ -3,7 +3,7 @@
  *
  * @module @rsl/transport-rdma
  */
-import type { Port, ProcessContext } from '@rsl/core';
+import type { Factory, ProcessContext } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import { loadAddon } from '@rsl/addon';
@@ -30,7 +30,7 @@ export interface RdmaTransport extends Transport {
  * RSL_INVALID_OPTION. The factory's `open` starts listening. It rejects with RSL_LISTEN_FAILED, or
  * with RSL_DEVICE_UNAVAILABLE and a message that names the missing prerequisite.
  */
-export function rdma(options: RdmaOptions): Port<RdmaTransport, ProcessContext> {
+export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);
   return {
     open: async (context) => {

@@ -3,7 +3,7 @@ import { DeviceUnavailableError, ListenError } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/peering';
 import {
   type RdmaAddon,
-  closeReasonDisconnected,
+  closeReasonPeerClosed,
   eventKinds,
   type NativeNetwork,
   type NativeNetworkOptions,
@@ -117,8 +117,7 @@ export class LaneManager {
     else if (kind === eventKinds.established) socket.onEstablished();
     else if (kind === eventKinds.remoteEnded) socket.onRemoteEnd();
     else if (kind === eventKinds.finished) socket.onFinish();
-    else
-      socket.onClose(arg1 === closeReasonDisconnected ? undefined : createCloseError(arg1, arg2));
+    else socket.onClose(arg1 === closeReasonPeerClosed ? undefined : createCloseError(arg1, arg2));
   }
 }
 

@@ -81,4 +81,4 @@ export const closeReasons = [
   'received a malformed message',
   'the device was removed',
 ] as const;
-export const closeReasonDisconnected = 3;
+export const closeReasonPeerClosed = 3;

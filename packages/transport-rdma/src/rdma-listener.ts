@@ -86,7 +86,7 @@ export class RdmaListener implements PeerListener {
     const { counters, log, time } = this.#context;
     counters.increment('deviceRemovals');
     const message = 'RDMA device removed; waiting for it to return';
-    log.rateLimited('warn', 'device', { address: this.#addressText }, message);
+    log.writeLimited('warn', 'device', { address: this.#addressText }, message);
     this.#retryAtMs = time.nowMs + this.#backoff.nextDelayMs();
   }
 
@@ -99,7 +99,7 @@ export class RdmaListener implements PeerListener {
       this.#laneManager = lanes;
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      log.rateLimited('warn', 'no device', { reason }, 'there is no RDMA device yet; retrying');
+      log.writeLimited('warn', 'no device', { reason }, 'there is no RDMA device yet; retrying');
       this.#retryAtMs = time.nowMs + this.#backoff.nextDelayMs();
       return;
     }

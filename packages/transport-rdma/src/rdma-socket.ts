@@ -6,7 +6,7 @@ import { EventEmitter } from 'node:events';
 import { FrameError } from '@rsl/core';
 import type { SocketLike } from '@rsl/peering';
 import type { NativeNetwork } from './native.ts';
-import type { Opener, Sealer } from './seal.ts';
+import type { Unsealer, Sealer } from './seal.ts';
 
 interface PendingWrite {
   readonly bytes: Uint8Array;
@@ -24,7 +24,7 @@ export interface SocketReader {
 /** The ciphers of an encrypted connection: `sealer` encrypts and `opener` decrypts. */
 export interface SealState {
   readonly sealer: Sealer;
-  readonly opener: Opener;
+  readonly opener: Unsealer;
   /** The most plaintext that fits in one message. */
   readonly plaintextBytesMax: number;
 }

@@ -1,15 +1,15 @@
 /** Tests message sealing. */
 import { randomBytes } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { Opener, Sealer } from './seal.ts';
+import { Unsealer, Sealer } from './seal.ts';
 
 const key = randomBytes(32);
 const messages = ['one', 'two', 'three'].map((text) => Buffer.from(text));
 
 /** Each case needs a fresh pair, because an opener is unusable after an error. */
-function sealMessages(): { readonly opener: Opener; readonly sent: readonly Uint8Array[] } {
+function sealMessages(): { readonly opener: Unsealer; readonly sent: readonly Uint8Array[] } {
   const sealer = new Sealer(key);
-  return { opener: new Opener(key), sent: messages.map((message) => sealer.seal(message)) };
+  return { opener: new Unsealer(key), sent: messages.map((message) => sealer.seal(message)) };
 }
 
 test('hides the plaintext and opens messages in order', () => {

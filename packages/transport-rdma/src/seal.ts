@@ -33,7 +33,7 @@ export class Sealer {
 }
 
 /** Decrypts messages. Detects messages that were modified, replayed, reordered or dropped. */
-export class Opener {
+export class Unsealer {
   readonly #key: Buffer;
   readonly #nonce = new Nonce();
 

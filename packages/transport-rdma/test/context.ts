@@ -1,5 +1,5 @@
 /** Creates the context that a port needs when it is opened without a replica. */
-import { type Clock, defaultLimits, type Limits, type Logger, type PortContext } from '@rsl/core';
+import { type Clock, defaultLimits, type Limits, type Logger, type OpenContext } from '@rsl/core';
 import type { Random } from '@rsl/core';
 
 export const realClock: Clock = {
@@ -46,7 +46,7 @@ export function createPortContext(
     readonly seed?: number;
     readonly lines?: LogLine[];
   } = {},
-): PortContext {
+): OpenContext {
   return {
     group: 'test',
     self: 1,

@@ -1,6 +1,6 @@
 /** A group of three replicas in this process, and a failover scenario for it. */
 import assert from 'node:assert/strict';
-import { lanes, type Port, type ProcessContext, type Replica, startReplica } from '@rsl/core';
+import { lanes, type Factory, type ProcessContext, type Replica, startReplica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { DigestMachine, MemoryDisk, memoryLog } from '@rsl/core/testing';
 import { tcp } from '@rsl/transport-tcp';
@@ -51,7 +51,7 @@ export class ThreeReplicas {
     return { rdma: `${this.#host}:${port}`, tcp: `${this.#host}:${port + ids.length}` };
   }
 
-  #createTransport(id: number, choice: TransportChoice): Port<Transport, ProcessContext> {
+  #createTransport(id: number, choice: TransportChoice): Factory<Transport, ProcessContext> {
     const addresses = this.#addressesOf(id);
     const reconnectDelayMsMax = 200;
     const votes = rdma({ ...this.#options, listen: addresses.rdma, reconnectDelayMsMax });

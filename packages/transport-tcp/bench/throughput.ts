@@ -9,10 +9,10 @@
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { defaultLimits, type PortContext, silentLogger } from '@rsl/core';
+import { defaultLimits, type OpenContext, silentLogger } from '@rsl/core';
 import { tcp } from '../src/index.ts';
 
-const context: PortContext = {
+const context: OpenContext = {
   group: 'bench',
   self: 1,
   limits: defaultLimits,

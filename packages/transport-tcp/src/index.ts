@@ -7,7 +7,7 @@ import type {
   ClientConnector,
   ClientListener,
   ClientTransportLimits,
-  Port,
+  Factory,
   ProcessContext,
 } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
@@ -50,7 +50,7 @@ export interface TcpClientConnector extends ClientConnector, CounterSource {}
  * Returns a factory for a TCP transport between replicas. Throws RSL_INVALID_OPTION if `listen` is
  * invalid. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED.
  */
-export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessContext> {
+export function tcp(listen: string | TcpOptions): Factory<TcpTransport, ProcessContext> {
   const settings = parseTcpOptions(listen);
   return {
     open: (context) => PeerTransport.open({ ...settings, backend: tcpBackend }, context),
@@ -65,7 +65,7 @@ export function tcp(listen: string | TcpOptions): Port<TcpTransport, ProcessCont
 export function tcpListener(
   address: string,
   options: TcpListenerOptions = {},
-): Port<TcpClientListener> {
+): Factory<TcpClientListener> {
   const settings = parseListenerOptions(address, options);
   return { open: (context) => listener.TcpClientListener.open(settings, context) };
 }

@@ -9,7 +9,7 @@ import {
   formatAddress,
   type HandshakeHandler,
   type HostPort,
-  type ListenerContext,
+  type HandshakeContext,
   type PeerListener,
   PendingHandshakes,
   type TransportBackend,
@@ -52,10 +52,10 @@ export function dial<Hello>(
 
 export class SocketListener<Hello> implements PeerListener {
   readonly #server: Server;
-  readonly #context: ListenerContext;
+  readonly #context: HandshakeContext;
   readonly #pending: PendingHandshakes<Hello>;
 
-  constructor(context: ListenerContext, handler: HandshakeHandler<Hello>) {
+  constructor(context: HandshakeContext, handler: HandshakeHandler<Hello>) {
     this.#context = context;
     this.#pending = new PendingHandshakes(context, handler);
     this.#server = createServer({ ...socketOptions }, (socket) => this.#onSocket(socket));
@@ -99,6 +99,6 @@ export class SocketListener<Hello> implements PeerListener {
   #onAcceptError(error: Error): void {
     const { counters, log } = this.#context;
     counters.increment('acceptsFailed');
-    log.rateLimited('warn', 'accept', { error: error.message }, 'failed to accept a connection');
+    log.writeLimited('warn', 'accept', { error: error.message }, 'failed to accept a connection');
   }
 }

@@ -105,7 +105,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
       const { remote } = this;
       const fields = { remote, error: String(cause.stack ?? cause.message) };
       const message = 'closed a connection because its frame handler threw';
-      this.#owner.context.log.rateLimited('warn', `${remote} frame`, fields, message);
+      this.#owner.context.log.writeLimited('warn', `${remote} frame`, fields, message);
       this.fail(cause);
     }
   }

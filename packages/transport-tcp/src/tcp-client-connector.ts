@@ -10,7 +10,7 @@ import {
 } from '@rsl/core';
 import {
   type HostPort,
-  type ListenerContext,
+  type HandshakeContext,
   parseAddress,
   createClientConnectionContext,
   tickMs,
@@ -35,7 +35,7 @@ interface DialEvents extends ClientConnectionEvents {
 }
 
 export class TcpClientConnector implements ClientConnector, ClientConnectionOwner {
-  readonly context: ListenerContext;
+  readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
   readonly #clock: Clock;
   readonly #connections = new Set<TcpClientConnection>();

@@ -4,14 +4,14 @@ import type {
   ClientConnectionEvents,
   ClientListener,
   ClientTransportLimits,
-  PortContext,
+  OpenContext,
 } from '@rsl/core';
 import { InvalidOptionError } from '@rsl/core';
 import {
   type Connection,
   formatAddress,
   type HandshakeHandler,
-  type ListenerContext,
+  type HandshakeContext,
   createClientConnectionContext,
   tickMs,
 } from '@rsl/peering';
@@ -25,7 +25,7 @@ type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 export class TcpClientListener
   implements ClientListener, HandshakeHandler<ClientHello>, ClientConnectionOwner
 {
-  readonly context: ListenerContext;
+  readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
   readonly #connectionsMax: number;
   readonly #socketListener: SocketListener<ClientHello>;
@@ -35,7 +35,7 @@ export class TcpClientListener
   #address = '';
   #closing: Promise<void> | undefined;
 
-  private constructor(settings: ResolvedListenerSettings, { clock, logger }: PortContext) {
+  private constructor(settings: ResolvedListenerSettings, { clock, logger }: OpenContext) {
     this.limits = settings;
     this.context = createClientConnectionContext(settings, clock, logger);
     this.#connectionsMax = settings.connectionsMax;
@@ -44,7 +44,7 @@ export class TcpClientListener
   }
 
   /** Rejects with RSL_INVALID_OPTION or RSL_LISTEN_FAILED. */
-  static async open(settings: ListenerSettings, context: PortContext): Promise<TcpClientListener> {
+  static async open(settings: ListenerSettings, context: OpenContext): Promise<TcpClientListener> {
     const listener = new TcpClientListener(settings.resolve(context.limits), context);
     try {
       listener.#address = formatAddress(await listener.#socketListener.listen(settings.listen));

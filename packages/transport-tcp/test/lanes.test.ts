@@ -1,5 +1,5 @@
 /** Runs the transport conformance suite on `lanes`, with a different transport for each lane. */
-import { lanes, type Port, type ProcessContext } from '@rsl/core';
+import { lanes, type Factory, type ProcessContext } from '@rsl/core';
 import { transportCases } from '@rsl/core/conformance';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import type { Transport } from '@rsl/core/protocol';
@@ -10,7 +10,7 @@ import { createPortContext } from './context.ts';
 type Ports = Parameters<typeof lanes<Transport, Transport>>[0];
 
 function defineConformanceTests(
-  assignLanes: (memory: Port<Transport, ProcessContext>) => Ports,
+  assignLanes: (memory: Factory<Transport, ProcessContext>) => Ports,
 ): void {
   for (const testCase of transportCases) {
     const network = new MemoryNetwork();

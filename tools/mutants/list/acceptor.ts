@@ -44,15 +44,15 @@ const voting = inFile(
     {
       name: 'sends 1a before the candidate’s own promise is durable',
       rule: 'P2',
-      find: "out.persist([{ kind: 'promise', ballot }], then);",
+      find: "out.persist([{ kind: 'promise', ballot }], sendsAfterWrite);",
       replace: `out.persist([{ kind: 'promise', ballot }]);
-    for (const { to, message } of then) out.send(to, message as never);`,
+    for (const { to, message } of sendsAfterWrite) out.send(to, message as never);`,
     },
     {
       name: 'does not persist the candidate’s ballot, so a restart can reuse it',
       rule: 'P1, P2',
-      find: "out.persist([{ kind: 'promise', ballot }], then);",
-      replace: 'out.persist([], then);',
+      find: "out.persist([{ kind: 'promise', ballot }], sendsAfterWrite);",
+      replace: 'out.persist([], sendsAfterWrite);',
     },
     {
       name: 'casts a vote below the promised ballot',
@@ -76,14 +76,14 @@ const voting = inFile(
     {
       name: 'overwrites a vote with a second value in the same ballot',
       rule: 'P3',
-      find: 'if (voted !== undefined && sameBallot(voted.ballot, ballot)) {',
-      replace: `if (voted !== undefined && sameBallot(voted.ballot, ballot) &&
-      sameValue(voted.value, value)) {`,
+      find: 'if (previousVote !== undefined && sameBallot(previousVote.ballot, ballot)) {',
+      replace: `if (previousVote !== undefined && sameBallot(previousVote.ballot, ballot) &&
+      sameValue(previousVote.value, value)) {`,
     },
     {
       name: 'acknowledges a second value in the same ballot',
       rule: 'P3',
-      find: 'if (sameValue(voted.value, value)) return this.acknowledge(ballot, base, out);',
+      find: 'if (sameValue(previousVote.value, value)) return this.acknowledge(ballot, base, out);',
       replace: 'return this.acknowledge(ballot, base, out);',
     },
     {
@@ -110,16 +110,16 @@ const voting = inFile(
     {
       name: 'votes in a decided slot',
       rule: 'P1',
-      find: 'if (this.#learner.isDecided(slot)) this.#handleDecided2a(from, message, out);',
-      replace: 'if (slot < 0) this.#handleDecided2a(from, message, out);',
+      find: 'if (this.#learner.isDecided(slot)) this.#on2aWhenDecided(from, message, out);',
+      replace: 'if (slot < 0) this.#on2aWhenDecided(from, message, out);',
       killers: [acceptorTest, decidingTest],
     },
     {
       name: 'votes in a decided slot that is not dispatched yet',
       rule: 'P1',
-      find: 'if (this.#learner.isDecided(slot)) this.#handleDecided2a(from, message, out);',
+      find: 'if (this.#learner.isDecided(slot)) this.#on2aWhenDecided(from, message, out);',
       replace: `if (slot <= this.#learner.dispatchedThrough)
-      this.#handleDecided2a(from, message, out);`,
+      this.#on2aWhenDecided(from, message, out);`,
       killers: [acceptorTest, decidingTest],
     },
     {
@@ -199,7 +199,7 @@ const replies = inFile(
     {
       name: 'omits lost votes from a 1b',
       rule: 'S3',
-      find: 'for (const [slot, ballot] of this.#lost) bySlot',
+      find: 'for (const [slot, ballot] of this.#lostVotes) bySlot',
       replace: 'for (const [slot, ballot] of new Map<Slot, Ballot>()) bySlot',
       killers: [phase1Test, acceptorTest],
     },
@@ -232,7 +232,7 @@ const replies = inFile(
     {
       name: 'does not limit the size of a 1b',
       rule: 'bounds',
-      find: 'const reports = allReports.slice(0, countWithin(allReports, bytesMax));',
+      find: 'const reports = allReports.slice(0, countReportsThatFit(allReports, bytesMax));',
       replace: 'const reports = allReports;',
       killers: [acceptorTest, 'packages/core/test/cluster.test.ts'],
     },
@@ -248,8 +248,8 @@ const replies = inFile(
     {
       name: 'lets firstSlot decrease',
       rule: 'P11',
-      find: 'this.#firstSlot = Math.max(this.#firstSlot, before);',
-      replace: 'this.#firstSlot = before;',
+      find: 'this.#firstSlot = Math.max(this.#firstSlot, newFirstSlot);',
+      replace: 'this.#firstSlot = newFirstSlot;',
       killers: [acceptorTest, truncationTest],
     },
     {
@@ -264,7 +264,7 @@ const replies = inFile(
     {
       name: 'still reports a slot as lost after a new vote in it',
       rule: 'S3',
-      find: `this.#lost.delete(slot);
+      find: `this.#lostVotes.delete(slot);
     out.persist(`,
       replace: 'out.persist(',
       killers: [acceptorTest],

@@ -66,8 +66,8 @@ const bootstrapper = inFile(
     {
       name: 'adopts an initial membership that this store never accepted',
       rule: 'S10',
-      find: 'if (isFirst && isMember && this.#agreed?.group !== membership.group) {',
-      replace: 'if (isFirst && membership.members.length === 0) {',
+      find: 'if (isInitial && isMember && this.#agreed?.group !== membership.group) {',
+      replace: 'if (isInitial && membership.members.length === 0) {',
     },
     {
       name: 'counts a bootstrap acceptance from a non-member store',

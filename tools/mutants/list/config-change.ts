@@ -146,7 +146,7 @@ const configExchange = inFile(
       rule: 'L6',
       file: 'packages/config-change/src/protocol/follow-timer.ts',
       find: 'Math.min(idleIntervalMs, 2 * this.#backoffMs)',
-      replace: 'activeIntervalMs',
+      replace: 'learningIntervalMs',
     },
     {
       name: 'treats a connected but silent peer as down',
@@ -158,7 +158,7 @@ const configExchange = inFile(
     {
       name: 'treats any leader-info reply as naming a leader',
       rule: 'R5',
-      find: 'if (isKnown) this.#followTimer.onLeaderKnown();',
+      find: 'if (isLeaderKnown) this.#followTimer.onLeaderKnown();',
       replace: 'this.#followTimer.onLeaderKnown();',
     },
     {
@@ -177,8 +177,8 @@ const configAnnouncer = inFile(
     {
       name: 'releases old members before the new ones have caught up',
       rule: 'R5',
-      find: 'isMember && number >= current && through >= firstSlot - 1;',
-      replace: 'isMember && number >= current;',
+      find: 'isMember && number >= ownNumber && through >= firstSlot - 1;',
+      replace: 'isMember && number >= ownNumber;',
     },
     {
       name: 'counts a new member as caught up before its own log is durable',

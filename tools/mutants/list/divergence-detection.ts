@@ -12,8 +12,8 @@ const divergenceDetector = inFile(
     {
       name: 'declares local divergence when any one peer differs',
       rule: 'P7',
-      find: "if (quorum.isMetBy(new Set(ids))) return 'here';",
-      replace: "if (ids.length > 0) return 'here';",
+      find: "if (quorum.isMetBy(new Set(ids))) return 'this-replica';",
+      replace: "if (ids.length > 0) return 'this-replica';",
     },
     {
       name: 'counts peers with different digests as one quorum',
@@ -24,8 +24,8 @@ const divergenceDetector = inFile(
     {
       name: 'declares local divergence although a quorum agrees',
       rule: 'P7',
-      find: "if (quorum.isMetBy(agreeing)) return 'elsewhere';",
-      replace: "if (quorum.isMetBy(agreeing)) return 'here';",
+      find: "if (quorum.isMetBy(agreeing)) return 'other-replica';",
+      replace: "if (quorum.isMetBy(agreeing)) return 'this-replica';",
     },
     {
       name: 'compares digests of different layouts',
@@ -36,7 +36,7 @@ const divergenceDetector = inFile(
     {
       name: 'reports the same divergence repeatedly',
       rule: 'L6',
-      find: 'if (this.#reported.get(slot) === verdict) return;',
+      find: 'if (this.#lastVerdicts.get(slot) === verdict) return;',
       replace: '',
     },
     {
@@ -109,8 +109,8 @@ const service: readonly Mutant[] = [
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
     killers: [divergenceTest],
-    find: "verdict === 'here' && this.#options.onDiverged === 'stop'",
-    replace: "verdict === 'here'",
+    find: "verdict === 'this-replica' && this.#options.onDiverged === 'stop'",
+    replace: "verdict === 'this-replica'",
   },
 ];
 

@@ -32,16 +32,16 @@ const groupCommit = inFile(
       name: 'does not wait for earlier writes when a persist has no records',
       rule: 'P2',
       find: `for (const send of sends) this.#queueSend(send);
-    this.#dirty = true;`,
+    this.#needsFlush = true;`,
       replace: `if (records.length === 0) for (const send of sends) this.#deliver(send);
     else for (const send of sends) this.#queueSend(send);
-    this.#dirty = true;`,
+    this.#needsFlush = true;`,
     },
     {
       name: 'drops the newer of two 2b messages in one turn',
       rule: 'P6',
-      find: 'if (earlier >= 0) this.#sends.splice(earlier, 1);',
-      replace: 'if (earlier >= 0) return;',
+      find: 'if (earlierIndex >= 0) this.#sends.splice(earlierIndex, 1);',
+      replace: 'if (earlierIndex >= 0) return;',
     },
     {
       name: 'runs a whenDurable callback immediately',
@@ -59,14 +59,14 @@ const localEngine = inFile(
     {
       name: 'serves catch-up from the log before the dispatched slots are durable',
       rule: 'R1, P8',
-      find: 'return this.#afterCommit(() => this.#catchUpServer.serve(effect));',
+      find: 'return this.#afterDurable(() => this.#catchUpServer.serve(effect));',
       replace: 'return this.#catchUpServer.serve(effect);',
     },
     {
       name: 'truncates the log only after a later decided-through record',
       rule: 'P11',
       find: 'return log.truncate(effect.before);',
-      replace: 'return this.#afterCommit(() => log.truncate(effect.before));',
+      replace: 'return this.#afterDurable(() => log.truncate(effect.before));',
     },
   ],
 );
@@ -104,15 +104,15 @@ const stateMachineRunner = inFile(
       name: 'delivers results of commands from an earlier start',
       rule: 'P9',
       file: resultDispatcherSource,
-      find: 'header.origin === this.#self && header.epoch === epoch;',
+      find: 'header.origin === this.#self && header.runId === runId;',
       replace: 'header.origin === this.#self;',
     },
     {
       name: 'delivers results of commands from another replica',
       rule: 'P9',
       file: resultDispatcherSource,
-      find: 'header.origin === this.#self && header.epoch === epoch;',
-      replace: 'header.epoch === epoch;',
+      find: 'header.origin === this.#self && header.runId === runId;',
+      replace: 'header.runId === runId;',
     },
     {
       name: 'accepts too few results from the state machine',
@@ -131,8 +131,8 @@ const proposalQueue = inFile(
     {
       name: 'also requeues commands that were sent in the current ballot',
       rule: 'P9',
-      find: 'const stale = this.#sentRuns.filter((run) => compareBallots(run.ballot, ballot) < 0);',
-      replace: 'const stale = this.#sentRuns;',
+      find: 'const stale = this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) < 0);',
+      replace: 'const stale = this.#sentRanges;',
     },
     {
       name: 'requeues commands that already have a result',
@@ -216,7 +216,7 @@ const forwarding = inFile(
     {
       name: 'accepts a forward-ack for another start',
       rule: 'P9',
-      find: ' || epoch !== this.#proposals.epoch) return;',
+      find: '|| runId !== this.#proposals.runId) return;',
       replace: ') return;',
     },
     {

@@ -16,8 +16,8 @@ export const inspectMutants: readonly Mutant[] = [
       {
         name: 'reports a record group that is being written as corrupt during inspection',
         rule: 'S1',
-        find: 'if (retriedAt !== scan.end && !this.#damage.isFull) {',
-        replace: 'if (retriedAt < 0) {',
+        find: 'if (retriedOffset !== scan.end && !this.#damage.isFull) {',
+        replace: 'if (retriedOffset < 0) {',
         killers: [inUseTest],
       },
       {

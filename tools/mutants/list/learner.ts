@@ -115,10 +115,10 @@ const logRepair = inFile(
       name: 'sends a learn reply with a gap',
       rule: 'R1',
       find: `for (let slot = fromSlot; slot >= firstSlot && slot <= decidedThrough; slot += 1) {
-      const value = this.#context.learner.valueOf(slot);
+      const value = this.#context.learner.decidedValue(slot);
       if (value === undefined) break;`,
       replace: `for (let slot = fromSlot; slot <= this.#context.learner.knownThrough; slot += 1) {
-      const value = this.#context.learner.valueOf(slot);
+      const value = this.#context.learner.decidedValue(slot);
       if (value === undefined) continue;`,
     },
     {
@@ -137,7 +137,7 @@ const logRepair = inFile(
     {
       name: 'does not limit the size of a learn reply',
       rule: 'L6',
-      find: 'if (values.length > 0 && bytes > max) break;',
+      find: 'if (values.length > 0 && bytes > byteLimit) break;',
       replace: '',
     },
     {
@@ -149,8 +149,8 @@ const logRepair = inFile(
     {
       name: 'raises no alarm for conflicting decided values',
       rule: 'P5',
-      find: 'if (known !== undefined && !sameValue(known, value)) {',
-      replace: 'if (known === value && !sameValue(known, value)) {',
+      find: 'if (knownValue !== undefined && !sameValue(knownValue, value)) {',
+      replace: 'if (knownValue === value && !sameValue(knownValue, value)) {',
     },
     {
       name: 'retains learned values arbitrarily far ahead',

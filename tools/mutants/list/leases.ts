@@ -202,13 +202,13 @@ const grantEnforcement = inFile(
     {
       name: 'does not release the old leader’s lease on timeout-now',
       rule: 'L4',
-      find: 'this.leaseGrantor.release(releasedLease);',
+      find: 'this.leaseGrantor.release(releasedLeaseBallot);',
       replace: '',
     },
     {
       name: 'omits the released lease from the next leader’s 1a',
       rule: 'L4',
-      find: 'this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, releasedLease);',
+      find: 'this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, releasedLeaseBallot);',
       replace: 'this.proposer.startPhase1(this.#maxRound, nowMs, this.#out);',
     },
     {
@@ -252,7 +252,7 @@ const suspendDetection = [
       {
         name: 'mistakes a preempted thread for a suspend',
         rule: 'L6',
-        find: 'if (hasJumped && reading < readingsMax) continue;',
+        find: 'if (hasJumped && attempt < attemptsMax) continue;',
         replace: '',
       },
     ],
@@ -318,7 +318,7 @@ const atLeastReads = [
       {
         name: 'never times out an atLeast read',
         rule: 'Q3',
-        find: 'for (const waiters of this.#bySlot.values()) yield* waiters;',
+        find: 'for (const waiters of this.#waitersBySlot.values()) yield* waiters;',
         replace: '',
       },
     ],

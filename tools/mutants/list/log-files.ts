@@ -8,7 +8,7 @@ const directoryTest = 'packages/log-file/test/directory.test.ts';
 const formatTest = 'packages/log-file/test/format.test.ts';
 const lostValuesTest = 'packages/log-file/test/lost-values.test.ts';
 const syncMarkersTest = 'packages/log-file/test/sync-markers.test.ts';
-const renewalTest = 'packages/log-file/test/renewal.test.ts';
+const renewalTest = 'packages/log-file/test/change-store-id.test.ts';
 const recordTest = 'packages/log-file/src/format/record.test.ts';
 const copyDetectionTest = 'packages/log-file/test/copy-detection.test.ts';
 const mutantScenariosTest = 'packages/log-file/test/mutant-scenarios.test.ts';
@@ -88,7 +88,7 @@ const segmentReader = inFile(
     {
       name: 'treats a torn value in the last group as lost',
       rule: 'S1, S3',
-      find: `if (damage.lost === undefined || durable <= end)
+      find: `if (damage.lost === undefined || syncedEnd <= end)
           return stop(`,
       replace: 'if (damage.lost === undefined) return stop(',
       killers: [lostValuesTest],

@@ -6,7 +6,7 @@ const damageTest = 'packages/log-file/test/integration/damage.test.ts';
 const lostValuesTest = 'packages/log-file/test/lost-values.test.ts';
 const syncMarkersTest = 'packages/log-file/test/sync-markers.test.ts';
 const modelTest = 'packages/log-file/test/model.test.ts';
-const renewalTest = 'packages/log-file/test/renewal.test.ts';
+const renewalTest = 'packages/log-file/test/change-store-id.test.ts';
 const diskSpaceTest = 'packages/log-file/test/disk-space.test.ts';
 const mutantScenariosTest = 'packages/log-file/test/mutant-scenarios.test.ts';
 
@@ -19,7 +19,7 @@ const groupSync = inFile(
       rule: 'P2',
       find: 'const length = batch.seal();',
       replace: `const length = batch.seal();
-    for (const done of batch.callbacks.splice(0)) queueMicrotask(() => invoke(done));`,
+    for (const done of batch.callbacks.splice(0)) queueMicrotask(() => runCallback(done));`,
       killers: [mutantScenariosTest],
     },
     {
@@ -32,8 +32,8 @@ const groupSync = inFile(
     {
       name: 'completes the appends of one write in reverse order',
       rule: 'P2',
-      find: 'for (const done of callbacks) invoke(done);',
-      replace: 'for (const done of callbacks.toReversed()) invoke(done);',
+      find: 'for (const done of callbacks) runCallback(done);',
+      replace: 'for (const done of callbacks.toReversed()) runCallback(done);',
     },
     {
       name: 'accepts appends after a failed write',
@@ -149,7 +149,7 @@ const segmentReclaimer = inFile(
       name: 'deletes a segment before the truncation is durable',
       rule: 'P11, S6',
       find: 'return oldest.sequence < this.oldestNeededSegment ? oldest : undefined;',
-      replace: 'return oldest.sequence < this.#state.oldestNeededSegment() ? oldest : undefined;',
+      replace: 'return oldest.sequence < this.#catalog.oldestNeededSegment() ? oldest : undefined;',
     },
     {
       name: 'deletes a segment while it is being read',
@@ -229,7 +229,7 @@ const renewal = [
         name: 'reuses the store ID when renewing a store',
         rule: 'S2',
         find: 'const store = generateStoreId(context.random);',
-        replace: 'const { store } = state;',
+        replace: 'const { store } = catalog;',
       },
       {
         name: 'completes a renewal before the new identity is durable',

@@ -32,14 +32,14 @@ const phase1 = inFile(
     {
       name: 'proposes without a quorum of promises',
       rule: 'P4',
-      find: 'if (!this.#quorum.isMetBy(this.#complete)) return undefined;',
+      find: 'if (!this.#quorum.isMetBy(this.#promisers)) return undefined;',
       replace: '',
     },
     {
       name: 'counts a promise before all its parts have arrived',
       rule: 'P4',
-      find: 'if (promise.nextSlot === undefined) this.#complete.add(from);',
-      replace: 'this.#complete.add(from);',
+      find: 'if (promise.nextSlot === undefined) this.#promisers.add(from);',
+      replace: 'this.#promisers.add(from);',
     },
     {
       name: 'accepts a part of a 1b that follows a gap',
@@ -76,20 +76,20 @@ const phase1 = inFile(
     {
       name: 'counts a member towards the quorum for a slot whose vote it lost',
       rule: 'S3',
-      find: 'others.delete(from);',
+      find: 'remaining.delete(from);',
       replace: '',
     },
     {
       name: 'lets a vote in a lower ballot cover a lost vote',
       rule: 'S3',
-      find: 'compareBallots(best.ballot, lost) >= 0;',
-      replace: 'compareBallots(best.ballot, lost) > -Infinity;',
+      find: 'compareBallots(best.ballot, lostBallot) >= 0;',
+      replace: 'compareBallots(best.ballot, lostBallot) > -Infinity;',
     },
     {
       name: 'does not let a vote in the same ballot cover a lost vote',
       rule: 'S3',
-      find: 'compareBallots(best.ballot, lost) >= 0;',
-      replace: 'compareBallots(best.ballot, lost) > 0;',
+      find: 'compareBallots(best.ballot, lostBallot) >= 0;',
+      replace: 'compareBallots(best.ballot, lostBallot) > 0;',
     },
     {
       name: 'lets one lost vote cover another',
@@ -114,7 +114,7 @@ const candidacy = inFile(
     {
       name: 'does not request the rest of a partial 1b',
       rule: 'P4',
-      find: 'this.#requestRest(from, out);',
+      find: 'this.#requestNextPart(from, out);',
       replace: '',
     },
     {
@@ -126,20 +126,20 @@ const candidacy = inFile(
     {
       name: 'starts a new campaign when a part of a 1b is lost',
       rule: 'P4, L6',
-      find: 'if (!isOwn) this.#hasProgressed = true;',
+      find: 'if (!isOwn) this.#hasNewPeerPart = true;',
       replace: '',
     },
     {
       name: 'resends 1a forever without progress',
       rule: 'L6',
-      find: 'this.#hasProgressed = false;',
+      find: 'this.#hasNewPeerPart = false;',
       replace: '',
     },
     {
       name: 'counts the candidate’s own 1b as progress',
       rule: 'L6',
-      find: 'if (!isOwn) this.#hasProgressed = true;',
-      replace: 'this.#hasProgressed = true;',
+      find: 'if (!isOwn) this.#hasNewPeerPart = true;',
+      replace: 'this.#hasNewPeerPart = true;',
       killers: ['packages/core/src/paxos/multi-paxos.test.ts'],
     },
   ],

@@ -79,7 +79,7 @@ export const quorumLossMutants: readonly Mutant[] = [
       {
         name: 'recovers a group whatever the operator types to confirm',
         rule: 'S9',
-        find: 'if (answer?.trim() !== name) throw',
+        find: 'if (answer?.trim() !== groupName) throw',
         replace: 'if (answer === undefined) throw',
       },
       {

@@ -63,8 +63,8 @@ const readIndex = inFile(
     {
       name: 'serves a read once its slot is dispatched rather than executed',
       rule: 'Q1',
-      find: 'this.#reads.emitReady(this.#executor.executedThrough, out);',
-      replace: 'this.#reads.emitReady(this.#executor.dispatchedThrough, out);',
+      find: 'this.#localReads.emitReady(this.#executor.executedThrough, out);',
+      replace: 'this.#localReads.emitReady(this.#executor.dispatchedThrough, out);',
     },
   ],
 );
@@ -82,8 +82,8 @@ const pendingReads = inFile(
     {
       name: 'serves a read before its slot is executed',
       rule: 'Q1',
-      find: 'const ready = this.#granted.filter((g) => g.target <= executedThrough);',
-      replace: 'const ready = this.#granted;',
+      find: 'const ready = this.#answered.filter((g) => g.target <= executedThrough);',
+      replace: 'const ready = this.#answered;',
     },
     {
       name: 'keeps waiting for a read target from an earlier leader',

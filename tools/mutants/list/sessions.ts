@@ -78,7 +78,7 @@ const sessionTable = inFile(
     {
       name: 'does not limit the number of sessions',
       rule: 'bounds',
-      find: 'if (this.#open.size >= sessionsMax) return undefined;',
+      find: 'if (this.#byId.size >= sessionsMax) return undefined;',
       replace: '',
     },
     {
@@ -117,7 +117,7 @@ const sessionTable = inFile(
       killers: [slotPlanPropertyTest],
       name: 'retains packed results that were acknowledged in their own slot',
       rule: 'bounds',
-      find: ' && first > session.acknowledged) {',
+      find: '&& firstSequence > session.acknowledged) {',
       replace: ') {',
     },
     {
@@ -186,13 +186,13 @@ const slotPlan = inFile(
     {
       name: 'returns no result for a repeated command',
       rule: 'P9',
-      find: 'this.#outcomes.set(run.position, this.#resultOf(run));',
+      find: 'this.#outcomes.set(run.position, this.#outcomeOfDuplicate(run));',
       replace: 'continue;',
     },
     {
       name: 'retains a result only on the replica whose caller awaits it',
       rule: 'P9',
-      find: 'return !this.#isPlain && this.#runOf[this.positionOf(i)] !== 0;',
+      find: 'return !this.#isPlain && this.#runNumbers[this.positionOf(i)] !== 0;',
       replace: 'return false;',
     },
     {
@@ -236,13 +236,13 @@ const stateMachineRunner = inFile(
     {
       name: 'does not report an expired session to the state machine',
       rule: 'P9',
-      find: 'this.#notifyEnded(this.sessions.expire());',
+      find: 'this.#notifySessionsEnded(this.sessions.expire());',
       replace: 'this.sessions.expire();',
     },
     {
       name: 'never expires sessions',
       rule: 'P9',
-      find: 'this.#notifyEnded(this.sessions.expire());',
+      find: 'this.#notifySessionsEnded(this.sessions.expire());',
       replace: '',
     },
     {
@@ -305,8 +305,8 @@ const localSession = inFile(
     {
       name: 'acknowledges session commands that are still pending',
       rule: 'P9',
-      find: 'while (this.#finished.delete(this.#ref.acknowledged + 1))',
-      replace: 'while (this.#ref.acknowledged < sequence)',
+      find: 'while (this.#finished.delete(this.#session.acknowledged + 1))',
+      replace: 'while (this.#session.acknowledged < sequence)',
     },
     {
       name: 'does not end a local session that has expired',
@@ -317,7 +317,7 @@ const localSession = inFile(
     {
       name: 'does not limit the pending commands of a local session',
       rule: 'bounds',
-      find: 'if (first + count - 1 - this.#ref.acknowledged > sessionWindowMax) {',
+      find: 'if (first + count - 1 - this.#session.acknowledged > sessionWindowMax) {',
       replace: 'if (first < 0) {',
     },
   ],

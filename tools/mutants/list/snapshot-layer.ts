@@ -59,7 +59,7 @@ const snapshotLayer: readonly Mutant[] = inFile(
       name: 'forwards the behind effect to the engine',
       rule: 'R8',
       killers: [farBehindTest],
-      find: "hasBehindEffect ? effects.filter(({ kind }) => kind !== 'behind') : effects",
+      find: "needsSnapshot ? effects.filter(({ kind }) => kind !== 'snapshot-needed') : effects",
       replace: 'effects',
     },
     {
@@ -157,8 +157,8 @@ const fetching: readonly Mutant[] = [
         rule: 'L6',
         killers: [farBehindTest],
         find: `const waitMs =
-      this.#failures === 1 ? 0 :`,
-        replace: 'const waitMs = this.#failures > 0 ? 0 :',
+      this.#failureCount === 1 ? 0 :`,
+        replace: 'const waitMs = this.#failureCount > 0 ? 0 :',
       },
       {
         name: 'does not penalize a peer that served a corrupt snapshot',

@@ -43,7 +43,7 @@ export const snapshotLimitMutants: readonly Mutant[] = [
     rule: 'S5',
     file: snapshotLayerSource,
     killers: [snapshotLayerTest],
-    find: 'if (slot > this.#logSizes.lastSlot) this.#logSizes.add(slot, bytes);',
+    find: 'if (slot > this.#logSizes.lastSampledSlot) this.#logSizes.add(slot, bytes);',
     replace: '',
   },
 ];

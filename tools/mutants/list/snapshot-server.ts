@@ -35,7 +35,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'stops offering a discarded snapshot that a peer is still reading',
         rule: 'L6',
-        find: 'return [...others, ...this.#snapshots]',
+        find: 'return [...deleted, ...this.#snapshots]',
         replace: 'return [...this.#snapshots]',
       },
       {
@@ -66,8 +66,8 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'does not limit the number of pinned snapshots',
         rule: 'S5',
-        find: 'if (idle === undefined) return undefined;',
-        replace: 'if (idle === undefined) return { meta, readers: new Map(), isOpen: true };',
+        find: 'if (closedEntry === undefined) return undefined;',
+        replace: 'if (closedEntry === undefined) return { meta, readers: new Map(), isOpen: true };',
       },
       {
         name: 'unpins the log as soon as a peer has copied its snapshot',

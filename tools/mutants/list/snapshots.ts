@@ -101,7 +101,7 @@ const replicatedState = inFile(
 );
 
 const savedImage = inFile(
-  'packages/core/src/application/saved-image.ts',
+  'packages/core/src/application/image-stream.ts',
   [replicatedStateTest],
   [
     {
@@ -323,7 +323,7 @@ const fileFormat = inFile(
     {
       name: 'does not verify the checksum of a snapshot chunk',
       rule: 'S6',
-      find: 'return bytes.readUInt32LE(4) === chunkChecksum(number, stored) ? stored',
+      find: 'return bytes.readUInt32LE(4) === chunkChecksum(chunkNumber, stored) ? stored',
       replace: 'return bytes.readUInt32LE(4) >= 0 ? stored',
     },
   ],
@@ -349,9 +349,9 @@ const snapshotWriter = inFile(
     {
       name: 'reports a snapshot as committed before it is durable',
       rule: 'R8',
-      find: `await withStorageErrors(name, async () => {
+      find: `await withStorageErrors(tempFile, async () => {
       await this.#openFile.write([footer]`,
-      replace: `void withStorageErrors(name, async () => {
+      replace: `void withStorageErrors(tempFile, async () => {
       await this.#openFile.write([footer]`,
     },
     {

@@ -8,27 +8,25 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'never detects a store rollback',
       rule: 'S2a',
-      find: 'const isRollback = known !== undefined && !isSameStart && isLater(known, atStartup);',
+      find: 'const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);',
       replace: 'const isRollback = false;',
     },
     {
       name: 'misses a rollback to an earlier position',
       rule: 'S2a',
-      find: 'known.count > atStartup.count || known.position > atStartup.position',
-      replace: 'known.count > atStartup.count',
+      find: 'lastSeen.count > atStartup.count || lastSeen.position > atStartup.position',
+      replace: 'lastSeen.count > atStartup.count',
     },
     {
       name: 'misses a rollback with the same start count and another nonce',
       rule: 'S2a',
-      find: 'return known.count === atStartup.count && known.nonce !== atStartup.nonce;',
+      find: 'return lastSeen.count === atStartup.count && lastSeen.nonce !== atStartup.nonce;',
       replace: 'return false;',
     },
     {
       name: 'admits a store before a quorum has confirmed its version',
       rule: 'S2a',
-      find:
-        'if (quorum.isMetBy(new Set([...this.#confirmed, ' +
-        'this.#context.self.id]))) this.#admit();',
+      find: 'if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id]))) this.#admit();',
       replace: 'this.#admit();',
     },
     {
@@ -78,7 +76,7 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'does not record store versions on a clean shutdown',
       rule: 'S2a',
-      find: "if (this.#growth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);",
+      find: "if (this.#positionGrowth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);",
       replace: '',
     },
     {

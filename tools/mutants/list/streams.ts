@@ -13,8 +13,8 @@ const stateMachineRunner = inFile(
     {
       name: 'streams the commands of void and skipped batches',
       rule: 'P9',
-      find: 'this.#retain(slot, isUsableBatch && !isSkipped ? value : undefined);',
-      replace: "this.#retain(slot, valueKindOf(value) === 'batch' ? value : undefined);",
+      find: 'this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);',
+      replace: "this.#recordExecuted(slot, valueKindOf(value) === 'batch' ? value : undefined);",
     },
     {
       name: 'streams repeated commands and session control commands',
@@ -77,13 +77,13 @@ const executedStream = inFile(
     {
       name: 'never yields to the event loop while streaming',
       rule: 'L1',
-      find: 'bytes >= bytesPerYield',
-      replace: 'bytes >= Infinity',
+      find: 'bytesSinceYield >= bytesPerYield',
+      replace: 'bytesSinceYield >= Infinity',
     },
     {
       name: 'streams a slot twice',
       rule: 'P7',
-      find: '      next += 1;\n',
+      find: 'nextSlot += 1;',
       replace: '',
       killers: [executedStreamPropertyTest],
     },

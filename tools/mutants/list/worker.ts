@@ -11,8 +11,8 @@ const ring = inFile(
     {
       name: 'overwrites an unread ring record',
       rule: 'P7',
-      find: 'if (this.usedBytes + skipped + needed > this.capacity) return false;',
-      replace: 'if (needed > this.capacity) return false;',
+      find: 'if (this.usedBytes + paddingBytes + recordBytes > this.capacity) return false;',
+      replace: 'if (recordBytes > this.capacity) return false;',
     },
     {
       name: 'delivers the last fragment of a ring record as the whole record',
@@ -48,8 +48,8 @@ const slotFeed = inFile(
     {
       name: 'skips a slot that did not fit in the ring',
       rule: 'P7',
-      find: 'const isNext = this.#sentThrough === this.#dispatchedThrough && !this.#isReading;',
-      replace: 'const isNext = true;',
+      find: 'const canSendNow = this.#sentThrough === this.#dispatchedThrough && !this.#isReading;',
+      replace: 'const canSendNow = true;',
     },
     {
       name: 'reads slots back from the log before they are durable',
@@ -81,7 +81,7 @@ const commands: readonly Mutant[] = [
       {
         name: 'gives commands staged for one leader to the next',
         rule: 'P9',
-        find: 'this.#retain((segment) => sameBallot(segment.ballot, ballot));',
+        find: 'this.#retainOnly((segment) => sameBallot(segment.ballot, ballot));',
         replace: '',
       },
       {
@@ -174,13 +174,13 @@ const signaling: readonly Mutant[] = [
       {
         name: 'starts the engine before the log is replayed',
         rule: 'P7',
-        find: 'if (executedThrough >= this.#replayThrough) this.#start(',
-        replace: 'if (executedThrough >= 0) this.#start(',
+        find: 'if (executedThrough >= this.#replayThrough) this.#startEngine(',
+        replace: 'if (executedThrough >= 0) this.#startEngine(',
       },
       {
         name: 'starts the engine before the application accepts slots',
         rule: 'P7',
-        find: 'this.#hasBegun && resources !== undefined',
+        find: 'this.#isReplayStarted && resources !== undefined',
         replace: 'resources !== undefined',
       },
     ],

@@ -10,7 +10,7 @@ export function encodeAck(bytes: number): Uint8Array {
 }
 
 /** Acknowledgements are cumulative, so only the last one in each received chunk is reported. */
-export function onAck(socket: Socket, listener: (bytes: number) => void): void {
+export function listenForAcks(socket: Socket, listener: (bytes: number) => void): void {
   let remainder = Buffer.alloc(0);
   socket.on('data', (bytes) => {
     const buffered = remainder.length === 0 ? bytes : Buffer.concat([remainder, bytes]);

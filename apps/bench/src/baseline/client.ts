@@ -7,7 +7,7 @@ import { startFixedRate } from '../load/fixed-rate.ts';
 import { LatencyHistogram } from '../load/latency-histogram.ts';
 import { waitFor } from '../wait-for.ts';
 import type { Measurement, Workload } from '../workload.ts';
-import { onAck } from './ack.ts';
+import { listenForAcks } from './ack.ts';
 
 export interface BaselineClientOptions {
   readonly port: number;
@@ -58,7 +58,7 @@ class BaselineClient {
     this.#socket = socket;
     this.#payloadBytes = payloadBytes;
     this.#filler = new Uint8Array(payloadBytes * Math.max(inFlight, perSecond ?? 0)).fill(1);
-    onAck(socket, (bytes) => {
+    listenForAcks(socket, (bytes) => {
       const count = this.#completeEntries(bytes / payloadBytes);
       if (perSecond === undefined) this.#send(count, performance.now());
     });

@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Workload } from '../workload.ts';
 import { LogThread } from './log-thread.ts';
-import { encodeAck, onAck } from './ack.ts';
+import { encodeAck, listenForAcks } from './ack.ts';
 
 export interface BaselineReplicaOptions {
   readonly folder: string;
@@ -68,7 +68,7 @@ class BaselineReplica {
     await once(socket, 'connect');
     this.#followers.push(socket);
     const index = this.#durableBytes.push(0) - 1;
-    onAck(socket, (bytes) => {
+    listenForAcks(socket, (bytes) => {
       this.#durableBytes[index] = bytes;
       this.#acknowledgeMajority();
     });

@@ -35,12 +35,12 @@ export class LatencyHistogram {
   }
 
   /** Returns the latency at this percentile. Like `max`, it is in microseconds. */
-  percentile(percent: number): number {
+  percentileUs(percent: number): number {
     // The histogram rounds up, so its result could exceed the true maximum.
-    return Math.min(this.#flushedHistogram.getValueAtPercentile(percent), this.max);
+    return Math.min(this.#flushedHistogram.getValueAtPercentile(percent), this.maxUs);
   }
 
-  get max(): number {
+  get maxUs(): number {
     return this.#flushedHistogram.maxValue;
   }
 

@@ -41,11 +41,11 @@ test('a merged histogram covers the commands of all processes', () => {
   slow.record(70_000);
   const merged = LatencyHistogram.merge([fast.encoded, slow.encoded]);
   expect(merged.count).toBe(100);
-  expect(merged.percentile(50)).toBe(100);
-  expect(merged.percentile(99)).toBeGreaterThanOrEqual(5_000);
-  expect(merged.percentile(99)).toBeLessThan(5_010);
+  expect(merged.percentileUs(50)).toBe(100);
+  expect(merged.percentileUs(99)).toBeGreaterThanOrEqual(5_000);
+  expect(merged.percentileUs(99)).toBeLessThan(5_010);
   // A latency beyond the range is recorded as the maximum, not dropped.
-  expect(merged.max).toBeGreaterThanOrEqual(59_900_000);
+  expect(merged.maxUs).toBeGreaterThanOrEqual(59_900_000);
 });
 
 test('the state depends on every command and on their order', async () => {

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import {
   type PeerAddress,
-  type Port,
+  type Factory,
   type ProcessContext,
   type Replica,
   silentLogger,
@@ -95,13 +95,13 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
   };
 }
 
-function createLog({ assumesPmem: assumePmem, store }: Workload, path: string): Port<LogStore> {
+function createLog({ assumesPmem: assumePmem, store }: Workload, path: string): Factory<LogStore> {
   if (store === 'nvm') return nvmLog(path, { bytes: nvmLogBytes, assumePmem });
   if (store === 'memory') return memoryLog();
   return fileLog(path, store === 'unsynced' ? { sync: 'none' } : {});
 }
 
-function createTransport(options: BenchReplicaOptions): Port<Transport, ProcessContext> {
+function createTransport(options: BenchReplicaOptions): Factory<Transport, ProcessContext> {
   const { listen, sharedKey, workload } = options;
   if (workload.transport === 'rdma') return rdma({ listen, sharedKey });
   return workload.transport === 'memory' ? memoryTransport(network, listen) : tcp(listen);

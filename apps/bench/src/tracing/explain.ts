@@ -54,8 +54,8 @@ export function computeBreakdown(trace: GroupTrace, overhead?: TracingOverhead):
 export function summarizeSpan({ name, subject, intervals }: Span): StageStats {
   const latencies = new LatencyHistogram();
   for (const [fromMs, toMs] of intervals) latencies.record(toMs - fromMs);
-  const [p50Us, p99Us] = [latencies.percentile(50), latencies.percentile(99)];
-  return { name, subject, count: latencies.count, p50Us, p99Us, maxUs: latencies.max };
+  const [p50Us, p99Us] = [latencies.percentileUs(50), latencies.percentileUs(99)];
+  return { name, subject, count: latencies.count, p50Us, p99Us, maxUs: latencies.maxUs };
 }
 
 /** Compares total times, because those add up to the overall latency and percentiles do not. */

@@ -1,5 +1,5 @@
 /** Wraps a replica's log, transport and state machine to record events while tracing is on. */
-import type { Batch, BatchResults, Port, ProcessContext, StateMachine } from '@rsl/core';
+import type { Batch, BatchResults, Factory, ProcessContext, StateMachine } from '@rsl/core';
 import type { Endpoint, LogStore, Transport, TransportEvents } from '@rsl/core/protocol';
 import { isSampled, type Tracer } from './tracer.ts';
 
@@ -13,7 +13,7 @@ const votedThroughOffset = 32 + 10;
 const proposedSlotOffset = votedThroughOffset + 8;
 
 /** Records when each vote is appended and when it becomes durable. */
-export function traceLog(log: Port<LogStore>, tracer: Tracer): Port<LogStore> {
+export function traceLog(log: Factory<LogStore>, tracer: Tracer): Factory<LogStore> {
   return { open: async (context) => wrapStore(await log.open(context), tracer) };
 }
 
@@ -30,14 +30,14 @@ function wrapStore(log: LogStore, tracer: Tracer): LogStore {
     },
     recover: (visit) => log.recover(visit),
     read: (from, to, bytesMax) => log.read(from, to, bytesMax),
-    renew: () => log.renew(),
+    changeStoreId: () => log.changeStoreId(),
     truncate: (before) => log.truncate(before),
     info: () => log.info(),
     close: () => log.close(),
   };
 }
 
-type TransportFactory = Port<Transport, ProcessContext>;
+type TransportFactory = Factory<Transport, ProcessContext>;
 
 /** Records when each 2a and 2b is sent or received. */
 export function traceTransport(factory: TransportFactory, tracer: Tracer): TransportFactory {

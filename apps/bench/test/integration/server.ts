@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { freePorts } from '../../src/free-ports.ts';
+import { findFreePorts } from '../../src/free-ports.ts';
 import { nodeArgsFor } from './program.ts';
 
 const program = nodeArgsFor('server');
@@ -17,7 +17,7 @@ export class SingleNodeServer {
   readonly address: string;
 
   static async start(): Promise<SingleNodeServer> {
-    const [peer, session] = await freePorts(2);
+    const [peer, session] = await findFreePorts(2);
     const server = new SingleNodeServer(`127.0.0.1:${peer}`, `127.0.0.1:${session}`);
     for await (const line of createInterface(server.#child.stdout ?? process.stdin)) {
       if (line.includes('"event":"leading"')) return server;

@@ -3,7 +3,7 @@ import type { HostPort } from '@rsl/transport-tcp';
 import type { Command } from 'commander';
 import {
   clientOption,
-  collectSlot,
+  collectSkipSlot,
   parseGroupName,
   parseReplicaId,
   parseSlot,
@@ -65,7 +65,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .description('Executes the log of a stopped replica without modifying its data.')
     .requiredOption('--data <directory>', 'data directory of the replica')
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
-    .option('--skip-slot <n>', 'a slot that the servers were started to skip', collectSlot, [])
+    .option('--skip-slot <n>', 'a slot that the servers were started to skip', collectSkipSlot, [])
     .option('--to <directory>', 'save the result as a snapshot here (empty or missing)')
     .action((options: ReplayOptions) => actions.replay(options));
   addRecoverCommand(root, actions);

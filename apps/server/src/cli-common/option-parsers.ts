@@ -20,7 +20,7 @@ export const parseSlot = (text: string): number =>
   parseBoundedInteger(text, 0, Number.MAX_SAFE_INTEGER, ' (a slot)');
 
 /** Parses one occurrence of the repeatable `--skip-slot`. */
-export function collectSlot(text: string, previous: readonly number[]): readonly number[] {
+export function collectSkipSlot(text: string, previous: readonly number[]): readonly number[] {
   const slot = parseBoundedInteger(text, 1, Number.MAX_SAFE_INTEGER, ' (the slot that failed)');
   if (previous.length < skippedSlotsMax) return [...previous, slot];
   throw new InvalidArgumentError(`At most ${skippedSlotsMax} slots can be skipped.`);

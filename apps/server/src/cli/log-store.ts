@@ -1,7 +1,7 @@
 /** Selects the replica's log store: files under `--data`, or a file on persistent memory. */
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogStore, Port } from '@rsl/core/protocol';
+import type { LogStore, Factory } from '@rsl/core/protocol';
 import { fileLog } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { defaultSaveOptions, defaultProtocolOptions } from '@rsl/snapshot';
@@ -22,9 +22,9 @@ export function parseNvmLogPath(text: string): string {
 }
 
 /** Returns a factory for the log. The replica opens the log when it starts. */
-export function openLog(
+export function createLogFactory(
   settings: LogSettings & Pick<StartSettings, 'direct' | 'moved'>,
-): Port<LogStore> {
+): Factory<LogStore> {
   const { data, direct, log, logBytes: bytes, moved } = settings;
   if (log !== undefined) return nvmLog(log, { bytes, moved });
   return fileLog(join(data, 'log'), { direct, moved });

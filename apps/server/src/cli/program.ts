@@ -5,7 +5,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { addBackupCommands, type BackupActions } from '../backup/backup-command.ts';
 import {
   clientOption,
-  collectSlot,
+  collectSkipSlot,
   parseBoundedInteger,
   parseGroupName,
   parseHostPort,
@@ -90,7 +90,7 @@ function addReplicaOptions(command: Command): Command {
     .option('--session-listen <host:port>', 'listen address for @rsl/core/client', parseHostPort)
     .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default')
     .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
-    .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSlot, [])
+    .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
     .option('--lease <ms:drift>', 'serve leader reads under a lease; see README.md', parseLease)
     .addOption(
       new Option('--isolation <kind>', 'with thread, slow commands do not delay consensus')

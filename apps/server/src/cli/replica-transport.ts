@@ -1,6 +1,6 @@
 /** Creates the transport between replicas: TCP, RDMA with a shared key, or both. */
 import { readFileSync } from 'node:fs';
-import { InvalidOptionError, lanes, type Port, type ProcessContext } from '@rsl/core';
+import { InvalidOptionError, lanes, type Factory, type ProcessContext } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { rdma } from '@rsl/transport-rdma';
 import { formatAddress, tcp } from '@rsl/transport-tcp';
@@ -12,7 +12,9 @@ type TransportSettings = Pick<
 >;
 
 /** Throws RSL_INVALID_OPTION if RDMA is selected and the shared key cannot be read. */
-export function openTransport(settings: TransportSettings): Port<Transport, ProcessContext> {
+export function createTransportFactory(
+  settings: TransportSettings,
+): Factory<Transport, ProcessContext> {
   const { allowPlaintext, listen, listenRdma = listen, sharedKeyFile, transport } = settings;
   const overTcp = tcp({ listen: formatAddress(listen), allowPlaintext });
   if (transport === 'tcp') return overTcp;

@@ -13,9 +13,9 @@ import { MembersAdmin } from '../members/members-admin.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { bootstrapGroup } from './bootstrap-group.ts';
 import { logReplicaEvents } from './event-logging.ts';
-import { computeSnapshotLimits, openLog } from './log-store.ts';
+import { computeSnapshotLimits, createLogFactory } from './log-store.ts';
 import { createLogger } from './logger.ts';
-import { openTransport } from './replica-transport.ts';
+import { createTransportFactory } from './replica-transport.ts';
 import type { StartSettings } from './start-settings.ts';
 import { scaleSlowThresholds, scaleTimings } from './timings.ts';
 
@@ -74,8 +74,8 @@ function openReplica(
     self: id,
     stateMachine: machine,
     layers,
-    log: openLog(settings),
-    transport: openTransport(settings),
+    log: createLogFactory(settings),
+    transport: createTransportFactory(settings),
     peers: members.filter((member) => member.id !== id),
     skip: settings.skipSlots,
     limits: {

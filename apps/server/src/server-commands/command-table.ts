@@ -8,7 +8,7 @@ import { connectionCommands, slotCommand } from './connection-commands.ts';
 import { infoCommands } from './info.ts';
 import { commandCommand } from './introspection.ts';
 import { membersCommand } from './members.ts';
-import { persistenceCommands, snapshotCommands } from './snapshots.ts';
+import { immediateSnapshotCommands, asyncSnapshotCommands } from './snapshots.ts';
 import { transactionCommands } from './transactions.ts';
 
 const bucketCount = 256;
@@ -56,8 +56,8 @@ export const allCommands = new CommandTable([
   ...connectionCommands,
   slotCommand,
   ...infoCommands,
-  ...persistenceCommands,
-  ...snapshotCommands,
+  ...immediateSnapshotCommands,
+  ...asyncSnapshotCommands,
   membersCommand,
   clientCommand,
   commandCommand,

@@ -49,7 +49,7 @@ export const infoCommands: readonly ConnectionCommand[] = [
     run({ server }, _, reply) {
       const { counters, address, machine, snapshots } = server;
       const keys = machine.keyspace.size;
-      const serverStatus = { address, keys, ...counters, snapshots: snapshots?.state };
+      const serverStatus = { address, keys, ...counters, snapshots: snapshots?.status };
       jsonReply({ ...server.replica.status(), server: serverStatus })(reply);
     },
   },
@@ -95,12 +95,12 @@ const sections: Readonly<
   Persistence: ({ snapshots, startedAtMs }, status) => ({
     // Redis clients wait for 0 here. They need not wait, as a starting replica queues commands.
     loading: 0,
-    ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.state, startedAtMs)),
+    ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.status, startedAtMs)),
     aof_enabled: 1,
     aof_current_size: status.log.bytesUsed,
   }),
   Snapshots: ({ snapshots }): InfoFields =>
-    snapshots === undefined ? {} : snapshotInfoFields(snapshots.state),
+    snapshots === undefined ? {} : snapshotInfoFields(snapshots.status),
   Stats: ({ counters }) => ({
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,

@@ -21,7 +21,7 @@ const commonFields = {
 /** The maximum size of a reply to RSL.SNAPSHOT READ. */
 const readBytesMax = 256 * 1024;
 
-export const persistenceCommands: readonly ConnectionCommand[] = [
+export const immediateSnapshotCommands: readonly ConnectionCommand[] = [
   {
     ...commonFields,
     kind: 'connection',
@@ -50,7 +50,7 @@ export const persistenceCommands: readonly ConnectionCommand[] = [
 ];
 
 /** While one of these commands runs, only the connection that sent it waits. */
-export const snapshotCommands: readonly AsyncCommand[] = [
+export const asyncSnapshotCommands: readonly AsyncCommand[] = [
   {
     ...commonFields,
     kind: 'async',

@@ -38,7 +38,7 @@ export class SnapshotAdmin {
     this.#snapshots = snapshots;
   }
 
-  get state(): SnapshotStatus {
+  get status(): SnapshotStatus {
     return this.#tracker.getStatus(this.list, this.#isPaused);
   }
 

@@ -6,7 +6,7 @@ import { Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { crc32 } from 'node:zlib';
 import { defaultLimits, silentLogger } from '@rsl/core';
-import type { LogRecord, LogStore, Membership, Port, PortContext } from '@rsl/core/protocol';
+import type { LogRecord, LogStore, Membership, Factory, OpenContext } from '@rsl/core/protocol';
 import { fileLog, sharedFileLog } from '@rsl/log-file';
 import { fileSnapshots } from '@rsl/snapshot';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -34,7 +34,7 @@ function temporaryDirectory(): string {
   return directory;
 }
 
-const contextOf = (group: string): PortContext => ({
+const contextOf = (group: string): OpenContext => ({
   group,
   self: 1,
   limits: defaultLimits,
@@ -61,7 +61,11 @@ function vote(slot: number, bytes: Uint8Array): LogRecord {
   return { kind: 'vote', slot, vote: { ballot, value: { bytes, checksum: crc32(bytes) } } };
 }
 
-async function appendRecords(port: Port<LogStore>, group: string, records: readonly LogRecord[]) {
+async function appendRecords(
+  port: Factory<LogStore>,
+  group: string,
+  records: readonly LogRecord[],
+) {
   const log = await port.open(contextOf(group));
   await log.recover(() => undefined);
   await new Promise<void>((resolve, reject) => {

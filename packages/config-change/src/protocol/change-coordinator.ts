@@ -40,7 +40,7 @@ export interface ChangeCoordinatorContext {
   propose(value: Value, nowMs: number): void;
 }
 
-/** How long after `PeerTracker.silentMsMax` the leader waits before it refuses a change. */
+/** How long after `PeerTracker.peerTimeoutMs` the leader waits before it refuses a change. */
 const refusalMarginMs = 500;
 const progressIntervalMs = 250;
 
@@ -70,7 +70,7 @@ export class ChangeCoordinator {
     return this.#removedPeers.length + this.#addedPeers.length > 0;
   }
 
-  get current(): ActiveChange | undefined {
+  get activeChange(): ActiveChange | undefined {
     return this.#change && { target: this.#change.target, lagging: this.#lagging };
   }
 
@@ -150,7 +150,7 @@ export class ChangeCoordinator {
     const refusal = change.checkQuorum(context);
     // Wait before refusing: an idle group sends no heartbeats, so live peers may appear to be down.
     // Never refuse while a stop is in flight (`freeSlots` is 0), because it may still be decided.
-    const graceMs = context.peers.silentMsMax + refusalMarginMs;
+    const graceMs = context.peers.peerTimeoutMs + refusalMarginMs;
     const canRefuse =
       context.freeSlots > 0 &&
       nowMs - Math.max(this.#leaderSinceMs, change.firstRequestedMs) >= graceMs;

@@ -51,7 +51,7 @@ export class ConfigAnnouncer {
   }
 
   /** True only once, when this replica has all earlier slots and should send itself a status. */
-  shouldAckSelf(through: Slot): boolean {
+  takeDueSelfAck(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
     if (this.#hasAckedSelf || !hasEarlierSlots || !this.#unconfirmed.has(this.#self)) return false;
     this.#hasAckedSelf = true;

@@ -83,7 +83,7 @@ export class ConfigExchange {
       renewsLostStores,
       send: (to, message, nowMs) => this.#send(to, message, nowMs),
       announce: (to) => this.#announce(to),
-      setExtraPeers: (peers) => outbox.add({ kind: 'add-peers', peers }),
+      setExtraPeers: (peers) => outbox.add({ kind: 'set-extra-peers', peers }),
       propose: (value, nowMs) => context.stepProtocol({ kind: 'propose', value }, nowMs),
     });
   }
@@ -230,7 +230,7 @@ export class ConfigExchange {
     const view = this.#context.view();
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
-    if (this.#announcer.shouldAckSelf(view.dispatchedThrough)) this.#sendStatus(self);
+    if (this.#announcer.takeDueSelfAck(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);
     const { leader } = view;
@@ -251,7 +251,7 @@ export class ConfigExchange {
 
   #onAllMembersCaughtUp(): void {
     this.#areAllMembersCaughtUp = true;
-    if (this.#membership.number > 1) this.#context.outbox.add({ kind: 'settled' });
+    if (this.#membership.number > 1) this.#context.outbox.add({ kind: 'reconfiguration-complete' });
   }
 
   /** Runs after each event loop pass. A leader notifies non-members of new decisions at once. */
@@ -264,7 +264,7 @@ export class ConfigExchange {
   }
 
   #pollMembers({ dispatchedThrough: through }: ReplicaView, nowMs: number): void {
-    if (!this.#followTimer.isDue(through, nowMs)) return;
+    if (!this.#followTimer.restartIfDue(through, nowMs)) return;
     const { layerContext, outbox } = this.#context;
     const { members, number } = this.#membership;
     const message: ConfigMessage = { kind: 'follow', number, store: this.#storeToSend, through };
@@ -288,7 +288,7 @@ export class ConfigExchange {
 
   /** Broadcasts and returns the change that this replica is driving as leader, if any. */
   #broadcastChange(): ActiveChange | undefined {
-    const change = this.#coordinator.current;
+    const change = this.#coordinator.activeChange;
     if (change === undefined) return undefined;
     const { layerContext, outbox } = this.#context;
     const recipients = new Set([

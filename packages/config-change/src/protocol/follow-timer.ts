@@ -21,7 +21,7 @@ export class FollowTimer {
   }
 
   /** Restarts the timer and returns true if a poll is due. The caller must then send `follow`. */
-  isDue(learnedThrough: Slot, nowMs: number): boolean {
+  restartIfDue(learnedThrough: Slot, nowMs: number): boolean {
     const hasAdvanced = learnedThrough > this.#sentThrough;
     const waitMs = this.#isLeaderKnown ? idleIntervalMs : this.#backoffMs;
     if (nowMs - this.#sentAtMs < (hasAdvanced ? learningIntervalMs : waitMs)) return false;

@@ -28,10 +28,10 @@ export class PeerTracker {
   readonly #connected = new Set<ReplicaId>();
   readonly #nonMembers = new Set<ReplicaId>();
   /** A peer that is silent for this long is considered down. */
-  readonly silentMsMax: number;
+  readonly peerTimeoutMs: number;
 
   constructor({ electionTimeoutMsMin }: Pick<Timings, 'electionTimeoutMsMin'>) {
-    this.silentMsMax = Math.max(peerTimeoutMsMin, electionTimeoutMsMin);
+    this.peerTimeoutMs = Math.max(peerTimeoutMsMin, electionTimeoutMsMin);
   }
 
   recordContact(id: ReplicaId, nowMs: number): PeerState {
@@ -99,7 +99,7 @@ export class PeerTracker {
   isUp(id: ReplicaId, nowMs: number, store?: StoreId): boolean {
     const peer = this.#peers.get(id);
     if (peer === undefined || (store !== undefined && peer.store !== store)) return false;
-    return nowMs - peer.lastContactMs < this.silentMsMax;
+    return nowMs - peer.lastContactMs < this.peerTimeoutMs;
   }
 
   /** Non-members that are replicating the group's log. */

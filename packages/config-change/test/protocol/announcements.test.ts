@@ -333,7 +333,7 @@ test('installing a snapshot from after the stop moves a voter to the next config
   cluster.rejoin(3);
   cluster.wait(1_000);
   expect(cluster.node(3).membership.number).toBe(1);
-  expect(cluster.node(3).events.some(({ kind }) => kind === 'behind')).toBe(true);
+  expect(cluster.node(3).events.some(({ kind }) => kind === 'snapshot-needed')).toBe(true);
   cluster.install(3, 1);
   expect(cluster.node(3).membership).toMatchObject({ number: 2, firstSlot: 3 });
   cluster.propose(1, 'c');

@@ -209,7 +209,7 @@ export class ChainNode {
         this.appliedMembership = effect.membership;
         return this.#options.onPeersChanged();
       }
-      case 'add-peers':
+      case 'set-extra-peers':
         this.extraPeers = effect.peers.map(({ id }) => id);
         return this.#options.onPeersChanged();
       case 'layer-request':

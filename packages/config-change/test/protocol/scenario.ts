@@ -143,7 +143,7 @@ export class Scenario {
   #installSnapshots(): void {
     const { cluster } = this;
     for (const node of cluster.running) {
-      const isBehind = node.events.some(({ kind }) => kind === 'behind');
+      const isBehind = node.events.some(({ kind }) => kind === 'snapshot-needed');
       node.events = [];
       if (!isBehind) continue;
       const source = cluster.running.find(

@@ -91,7 +91,7 @@ test('an early 1a from a non-member is ignored', () => {
     kind: '1a',
     ballot,
     fromSlot: 1,
-    releasedLease: zero,
+    releasedLeaseBallot: zero,
     cookie: new Uint8Array(),
   } as const;
   const envelope = {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Layer } from '../ports/layer.ts';
 import { silentLogger } from '../ports/logger.ts';
-import type { PortContext } from '../ports/port.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import { ApplicationLayers, type ApplicationLayersOptions } from './application-layers.ts';
 
 test('closes the remaining layers if one fails to close', async () => {
@@ -20,7 +20,7 @@ test('closes the remaining layers if one fails to close', async () => {
   const logger = { ...silentLogger, warn: (_: object, line: string) => void lines.push(line) };
   const opened = await ApplicationLayers.open(
     layers,
-    { logger } as PortContext,
+    { logger } as OpenContext,
     {} as ApplicationLayersOptions,
   );
   await opened.close();

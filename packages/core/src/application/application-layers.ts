@@ -9,7 +9,7 @@ import type {
   LayerRequest,
 } from '../ports/layer.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { PortContext } from '../ports/port.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { SnapshotSource } from './restore.ts';
 
 export interface ApplicationLayersOptions extends Omit<ApplicationLayerContext, 'respond'> {
@@ -29,7 +29,7 @@ export class ApplicationLayers implements SnapshotSource {
   /** Opens all layers. If one fails, closes those that were already opened. */
   static async open(
     layers: readonly Layer[],
-    context: PortContext,
+    context: OpenContext,
     options: ApplicationLayersOptions,
   ): Promise<ApplicationLayers> {
     const instance = new ApplicationLayers(options, context.logger);

@@ -28,7 +28,7 @@ function setUp() {
   const settings = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
   const application = new LocalApplication({
     self: 1,
-    epoch: 1,
+    runId: 1,
     limits: defaultLimits,
     skip: new Set<number>(),
     clock,

@@ -25,7 +25,7 @@ import { LocalReplicatedState } from './replicated-state.ts';
 export interface LocalApplicationOptions {
   readonly self: ReplicaId;
   /** A random 48-bit number that identifies this run of the replica. */
-  readonly epoch: number;
+  readonly runId: number;
   readonly limits: Limits;
   /** Slots whose commands must not be executed. */
   readonly skip: ReadonlySet<Slot>;
@@ -51,12 +51,12 @@ export class LocalApplication implements Application, ProposalSink {
   #closed: { readonly failure: RslError | undefined } | undefined;
 
   constructor(options: LocalApplicationOptions) {
-    const { self, epoch, limits, skip, clock, stateMachine, metrics } = options;
+    const { self, runId, limits, skip, clock, stateMachine, metrics } = options;
     this.#engine = options.engine;
     this.emit = options.emit;
     this.metrics = metrics;
     this.leadership = new LeadershipTracker(this.emit);
-    this.#proposals = new ProposalQueue({ self, epoch, limits });
+    this.#proposals = new ProposalQueue({ self, runId, limits });
     this.#barriers = new ReadBarriers(limits);
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
@@ -183,7 +183,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
     this.#proposals.closeAll(failure);
-    this.#barriers.closeAll(failure);
+    this.#barriers.rejectAll(failure);
     this.#runner.executedSlots.close(failure);
   }
 

@@ -26,7 +26,7 @@ export class OfflineState {
     machine: StateMachine,
     skip: ReadonlySet<Slot> = new Set(),
   ): Promise<OfflineState> {
-    const noProposals = new ProposalQueue({ self: 1, epoch: 1, limits: defaultLimits });
+    const noProposals = new ProposalQueue({ self: 1, runId: 1, limits: defaultLimits });
     const runner = new StateMachineRunner(machine, 1, noProposals, skip);
     runner.begin(0, (await machine.open?.()) ?? 0);
     return new OfflineState(machine, runner);

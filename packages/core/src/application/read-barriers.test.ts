@@ -81,7 +81,7 @@ test('does not resolve an aborted read when its slot executes', async () => {
 test('rejects all waiters on close', async () => {
   const barriers = createBarriers();
   const read = barriers.waitForSlot(5, 1_000, undefined);
-  barriers.closeAll(undefined);
+  barriers.rejectAll(undefined);
   await expect(read).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   expect(barriers.waiterCount).toBe(0);
 });

@@ -111,7 +111,7 @@ export class ReadBarriers {
     }
   }
 
-  closeAll(cause: RslError | undefined): void {
+  rejectAll(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
     for (const waiter of this.#all()) this.#fail(waiter, new ClosedError(`the replica ${reason}`));
     this.#inFlight.clear();

@@ -12,7 +12,7 @@ import { StandaloneMachine } from '../testing/standalone-machine.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
-import { imageChunkBytes } from './saved-image.ts';
+import { imageChunkBytes } from './image-stream.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 1 });
 
@@ -216,7 +216,7 @@ describe('an invalid image leaves the state unchanged', () => {
 
 async function imageWith(header: { slot: number; timeMs: number; highestBatchBallot: Ballot }) {
   const machine = new DigestMachine();
-  const proposals = new ProposalQueue({ self: 1, epoch: 7, limits });
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(machine, 1, proposals);
   const sessions = new StateMachineRunner(machine, 1, proposals).sessions;
   runner.install(header.slot, { ...header, sessions });
@@ -237,7 +237,7 @@ test('throws RSL_LOAD_FAILED if the state machine fails to load', async () => {
 test('a command sent before a load has an unknown outcome and is not resent', async () => {
   // The snapshot may include the command. If the snapshot's higher ballot were taken as proof that
   // it does not, the command would execute twice.
-  const proposals = new ProposalQueue({ self: 1, epoch: 7, limits });
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(new DigestMachine(), 1, proposals);
   const outcomes: string[] = [];
   const sink: ResultListener = {
@@ -256,9 +256,9 @@ test('a command sent before a load has an unknown outcome and is not resent', as
 
 test('streams of executed slots restart after a loaded snapshot', async () => {
   const { standalone } = machineAfter('a', 'b', 'c');
-  const proposals = new ProposalQueue({ self: 1, epoch: 7, limits });
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(new DigestMachine(), 1, proposals);
-  const segment = encodeSegment({ origin: 9, epoch: 1, firstSequence: 1 }, [Uint8Array.of(1)]);
+  const segment = encodeSegment({ origin: 9, runId: 1, firstSequence: 1 }, [Uint8Array.of(1)]);
   runner.execute(1, sealBatch(1, ballot(1), [segment]), true);
   const woken = runner.executedSlots.waitForChange(undefined);
   const image = await collect(standalone.state.save());

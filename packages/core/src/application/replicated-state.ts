@@ -7,7 +7,7 @@ import type { ReplicatedState } from '../ports/layer.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 import { encodeImageHeader, type ImageHeader, ImageReader } from './image.ts';
-import { SavedImage } from './saved-image.ts';
+import { ImageStream } from './image-stream.ts';
 
 export class LocalReplicatedState implements ReplicatedState {
   readonly #runner: StateMachineRunner;
@@ -41,11 +41,11 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#runner.sessions.hasAllResults;
   }
 
-  save(): SavedImage {
+  save(): ImageStream {
     requires(() => this.canSave, 'image-1 an image is the state after exactly one slot (P9)');
     const { executedThrough: slot, timeMs, highestBatchBallot, sessions } = this.#runner;
     const header = encodeImageHeader({ slot, timeMs, highestBatchBallot, sessions });
-    return new SavedImage(header, this.#machine.save());
+    return new ImageStream(header, this.#machine.save());
   }
 
   async load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void> {

@@ -87,9 +87,9 @@ export class ResultDispatcher implements BatchResults {
   /** Fills `#sequences` for the commands that this replica proposed since it last started. */
   #findLocalCommands(): void {
     const { count, segments } = this.#reader;
-    const { epoch } = this.#proposals;
-    const isLocalSegment = (header: { origin: number; epoch: number }): boolean =>
-      header.origin === this.#self && header.epoch === epoch;
+    const { runId } = this.#proposals;
+    const isLocalSegment = (header: { origin: number; runId: number }): boolean =>
+      header.origin === this.#self && header.runId === runId;
     this.#hasLocalCommands = segments.some(isLocalSegment);
     if (!this.#hasLocalCommands) return;
     if (this.#sequences.length < count) this.#sequences = new Float64Array(2 * count);

@@ -45,13 +45,13 @@ class Machine implements StateMachine {
 
 function setUp(appliedThrough = 0): { runner: StateMachineRunner; machine: Machine } {
   const machine = new Machine();
-  const proposals = new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
   const runner = new StateMachineRunner(machine, 1, proposals);
   runner.begin(0, appliedThrough);
   return { runner, machine };
 }
 
-const header = { origin: 9, epoch: 1, firstSequence: 1 };
+const header = { origin: 9, runId: 1, firstSequence: 1 };
 const controlSegment = (...controls: SessionControl[]): Uint8Array =>
   encodeSegment({ ...header, isControl: true }, controls.map(encodeControl));
 const sessionSegment = (

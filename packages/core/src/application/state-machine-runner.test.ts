@@ -15,7 +15,7 @@ const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** A batch of another replica's commands. */
 function batch(round: number, stampMs: number, ...commands: string[]): Value {
-  const header = { origin: 9, epoch: 1, firstSequence: 1 };
+  const header = { origin: 9, runId: 1, firstSequence: 1 };
   const segments = commands.length > 0 ? [encodeSegment(header, commands.map(bytesOf))] : [];
   return sealBatch(stampMs, ballot(round), segments);
 }
@@ -26,7 +26,7 @@ function setUp(): {
   executed: ExecutedDigest[];
 } {
   const executed: ExecutedDigest[] = [];
-  const proposals = new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
   const machine = new DigestMachine((digest) => executed.push(digest));
   return { runner: new StateMachineRunner(machine, 1, proposals), proposals, executed };
 }
@@ -73,7 +73,7 @@ test('a no-op only advances the executed slot', () => {
   expect(executed).toEqual([]);
 });
 
-test('delivers results to local callers, ignoring commands from an earlier epoch', () => {
+test('delivers results to local callers, ignoring commands from an earlier run', () => {
   const { runner, proposals } = setUp();
   const results: string[] = [];
   const sink: ResultListener = {
@@ -82,7 +82,7 @@ test('delivers results to local callers, ignoring commands from an earlier epoch
   };
   proposals.add([bytesOf('a'), bytesOf('b')], sink, 1e9);
   const current = proposals.takeSegment(ballot(1), 100, 1_000) as Uint8Array;
-  const earlier = encodeSegment({ origin: 1, epoch: 6, firstSequence: 1 }, [bytesOf('old')]);
+  const earlier = encodeSegment({ origin: 1, runId: 6, firstSequence: 1 }, [bytesOf('old')]);
   runner.execute(1, sealBatch(1, ballot(1), [earlier]), true);
   expect(results).toEqual([]);
   runner.execute(2, sealBatch(1, ballot(1), [earlier, current]), true);

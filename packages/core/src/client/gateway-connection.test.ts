@@ -104,7 +104,7 @@ function createFixture(commandsMax = 100) {
 
 const commands = (firstSequence: number, ...items: string[]): ClientMessage => {
   const session = { slot: 5, offset: 2, firstSequence, acknowledged: firstSequence - 1 };
-  const header = { origin: 0, epoch: 0, firstSequence, session };
+  const header = { origin: 0, runId: 0, firstSequence, session };
   return { kind: 'commands', timeoutMs: 50, segment: encodeSegment(header, items.map(bytes)) };
 };
 
@@ -320,7 +320,7 @@ test('rejects replica-only messages and commands without a session', () => {
   const { handshake, receive } = createFixture();
   handshake();
   expect(() => receive({ kind: 'leader', address: 'x' })).toThrow('leader message from a client');
-  const plain = encodeSegment({ origin: 0, epoch: 0, firstSequence: 1 }, [bytes('x')]);
+  const plain = encodeSegment({ origin: 0, runId: 0, firstSequence: 1 }, [bytes('x')]);
   expect(() => receive({ kind: 'commands', timeoutMs: 1, segment: plain })).toThrow(
     'segment of session commands',
   );

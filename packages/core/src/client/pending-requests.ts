@@ -109,7 +109,7 @@ export class PendingRequests {
     }
   }
 
-  closeAll(error: RslError): void {
+  failAll(error: RslError): void {
     for (const number of this.#pending.keys()) this.#fail(number, error);
   }
 

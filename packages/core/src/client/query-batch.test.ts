@@ -86,5 +86,5 @@ test('rejects an empty batch', () => {
 const threeQueries = (): Uint8Array => encodeQueries(['a', 'b', 'c']);
 
 function encodeQueries(texts: readonly string[]): Uint8Array {
-  return encodeSegment({ origin: 0, epoch: 0, firstSequence: 0 }, texts.map(bytes));
+  return encodeSegment({ origin: 0, runId: 0, firstSequence: 0 }, texts.map(bytes));
 }

@@ -17,7 +17,7 @@ import { parseJsonObject } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
 /** In a segment of commands, these fields identify the sender. Queries do not use them. */
-const blankHeader = { origin: 0, epoch: 0, firstSequence: 0 } as const;
+const blankHeader = { origin: 0, runId: 0, firstSequence: 0 } as const;
 const emptyBytes = new Uint8Array(0);
 
 /** Limits on one response. The client resends any queries whose results did not fit. */

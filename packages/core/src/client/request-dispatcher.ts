@@ -84,7 +84,7 @@ export class RequestDispatcher implements ProposalSink {
     const { clock, limits, logger } = options;
     this.#effectiveLimits = { ...limits };
     this.#responseTimeout = new ResponseTimeout(options.timings);
-    this.#proposals = new ProposalQueue({ self: 0, epoch: 0, limits: this.#effectiveLimits });
+    this.#proposals = new ProposalQueue({ self: 0, runId: 0, limits: this.#effectiveLimits });
     this.#requests = new PendingRequests(limits.pendingRequestsMax);
     const on = {
       up: (welcome: Welcome) => this.#onUp(welcome),
@@ -138,7 +138,7 @@ export class RequestDispatcher implements ProposalSink {
   close(): void {
     this.#isClosed = true;
     this.#connection.close();
-    this.#requests.closeAll(new ClosedError('the client was closed'));
+    this.#requests.failAll(new ClosedError('the client was closed'));
     this.#proposals.closeAll(undefined);
   }
 

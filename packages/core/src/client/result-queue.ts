@@ -24,7 +24,7 @@ class ResultRun extends SegmentBuilder {
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
     // Results are encoded like a segment of commands. The fields that identify a proposer are 0.
-    const header = { origin: 0, epoch: 0, firstSequence: session.firstSequence, session };
+    const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }
 

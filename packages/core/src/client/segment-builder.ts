@@ -3,7 +3,7 @@
  * header followed by a list of byte strings (see codec/segment.ts).
  */
 import { copyTo } from '../codec/bytes.ts';
-import { type SegmentOrigin, SegmentWriter } from '../codec/segment.ts';
+import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 
 export class SegmentBuilder {
   count = 0;
@@ -35,7 +35,7 @@ export class SegmentBuilder {
   }
 
   /** `headerFields` holds the sequence number and, for command results, the session. */
-  encode(headerFields: SegmentOrigin): Uint8Array {
+  encode(headerFields: SegmentFields): Uint8Array {
     const writer = new SegmentWriter(headerFields, this.count, this.usedBytes);
     this.copyInto(writer, 0, this.count);
     return writer.end();

@@ -6,14 +6,14 @@ import { checkInteger } from '../options.ts';
 import type { ClientConnection, ClientListener } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import { type Logger, silentLogger } from '../ports/logger.ts';
-import type { Port } from '../ports/port.ts';
+import type { Factory } from '../ports/factory.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 
 /** Options for `serveClients`. */
 export interface ServeClientsOptions {
   /** A factory for the listener, such as `tcpListener(address)`. */
-  readonly listen: Port<ClientListener>;
+  readonly listen: Factory<ClientListener>;
   /** The state machine passed to `startReplica`. Without it, queries fail. */
   readonly stateMachine?: Pick<StateMachine, 'query'>;
   /** Pauses a connection that has this many pending commands: 1 to 2^20; default 16,384. */

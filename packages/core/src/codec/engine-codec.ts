@@ -24,7 +24,7 @@ export interface ForwardAck {
   readonly kind: 'forward-ack';
   readonly ballot: Ballot;
   /** The random ID that the follower chose at startup, so it can ignore acks for earlier runs. */
-  readonly epoch: number;
+  readonly runId: number;
   readonly received: number;
 }
 
@@ -82,8 +82,8 @@ export interface BootstrappedMessage {
 }
 
 /** Like `bootstrapped`, but also reports that no member needs the previous members' logs. */
-export interface SettledMessage {
-  readonly kind: 'settled';
+export interface ReconfigurationCompleteMessage {
+  readonly kind: 'reconfiguration-complete';
   readonly membership: Membership;
 }
 
@@ -119,7 +119,7 @@ export type EngineMessage =
   | BootstrapAccepted
   | BootstrapRefused
   | BootstrappedMessage
-  | SettledMessage
+  | ReconfigurationCompleteMessage
   | StoreVersionMessage
   | StoreVersionReply;
 export type EngineMessageKind = EngineMessage['kind'];
@@ -138,7 +138,7 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   bootstrapped: [channels.bootstrap, 5],
   'store-version': [channels.bootstrap, 6],
   'store-version-reply': [channels.bootstrap, 7],
-  settled: [channels.bootstrap, 8],
+  'reconfiguration-complete': [channels.bootstrap, 8],
 };
 
 const kindOfCode = indexByWireCode(engineMessageKinds);
@@ -152,7 +152,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return out.bytes(message.segments);
     case 'forward-ack':
       fields.ballot(message.ballot);
-      fields.u64(message.epoch);
+      fields.u64(message.runId);
       return fields.u64(message.received);
     case 'quiesce':
       fields.ballot(message.ballot);
@@ -166,7 +166,7 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'discover':
       return;
     case 'bootstrap-request':
-    case 'settled':
+    case 'reconfiguration-complete':
     case 'bootstrapped':
       return out.bytes(encodeMembership(message.membership));
     case 'bootstrap-accepted':
@@ -205,7 +205,7 @@ function readFields(kind: EngineMessageKind, frame: Frame, membersMax: number): 
       return { kind, ballot, number: fields.u64(), segments: values.nextBytes(fields) };
     }
     case 'forward-ack':
-      return { kind, ballot: fields.ballot(), epoch: fields.u64(), received: fields.u64() };
+      return { kind, ballot: fields.ballot(), runId: fields.u64(), received: fields.u64() };
     case 'quiesce': {
       const ballot = fields.ballot();
       return { kind, ballot, round: fields.u64(), decidedThrough: fields.u64() };
@@ -217,7 +217,7 @@ function readFields(kind: EngineMessageKind, frame: Frame, membersMax: number): 
     case 'discover':
       return { kind };
     case 'bootstrap-request':
-    case 'settled':
+    case 'reconfiguration-complete':
     case 'bootstrapped':
       return { kind, membership: decodeMembership(values.nextBytes(fields), membersMax) };
     case 'bootstrap-accepted':

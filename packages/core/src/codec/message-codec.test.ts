@@ -59,7 +59,7 @@ const membership: Arbitrary<Membership> = fc
 const storeVersion = fc.record({ count: slot, nonce: slot, position: slot });
 const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
   fc.record({ kind: kind('forward'), ballot, number: slot, segments: bytes(900) }),
-  fc.record({ kind: kind('forward-ack'), ballot, epoch: slot, received: slot }),
+  fc.record({ kind: kind('forward-ack'), ballot, runId: slot, received: slot }),
   fc.record({ kind: kind('discover') }),
   fc.record({ kind: kind('bootstrap-request'), membership }),
   fc.record({ kind: kind('bootstrap-accepted'), group: hex16 }),
@@ -261,7 +261,7 @@ test('round-trips commands from several origins through segments and a batch', (
   fc.assert(
     fc.property(segments, slot, ballot, (lists, stampMs, sealedIn) => {
       const encoded = lists.map((list, i) =>
-        encodeSegment({ origin: i + 1, epoch: 2 ** 41 + i, firstSequence: 1 + i }, list),
+        encodeSegment({ origin: i + 1, runId: 2 ** 41 + i, firstSequence: 1 + i }, list),
       );
       reader.open(sealBatch(stampMs, sealedIn, encoded));
       const decoded = Array.from({ length: reader.count }, (_, i) =>
@@ -280,7 +280,7 @@ test('throws only FrameError when decoding a corrupt segment or batch', () => {
   const encoded = fc
     .tuple(bytes(60), fc.nat(), fc.nat({ max: 255 }))
     .map(([command, index, byte]) => {
-      const header = { origin: 1, epoch: 5, firstSequence: 1 };
+      const header = { origin: 1, runId: 5, firstSequence: 1 };
       const valid = sealBatch(7, { configuration: 1, round: 1, proposer: 1 }, [
         encodeSegment(header, [command, command]),
       ]).bytes;

@@ -38,7 +38,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
   switch (message.kind) {
     case '1a':
       fields.u64(message.fromSlot);
-      fields.ballot(message.releasedLease);
+      fields.ballot(message.releasedLeaseBallot);
       return writeCookie(message.cookie, fields);
     case '1b':
       return write1b(message, out);
@@ -161,8 +161,8 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
 function read1a(fields: ByteReader): Message {
   const ballot = fields.ballot();
   const fromSlot = fields.slot();
-  const releasedLease = fields.ballot();
-  return { kind: '1a', ballot, fromSlot, releasedLease, cookie: readCookie(fields) };
+  const releasedLeaseBallot = fields.ballot();
+  return { kind: '1a', ballot, fromSlot, releasedLeaseBallot, cookie: readCookie(fields) };
 }
 
 function readHeartbeat(fields: ByteReader): Message {

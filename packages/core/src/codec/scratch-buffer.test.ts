@@ -4,7 +4,7 @@ import { ScratchBuffer } from './scratch-buffer.ts';
 import { encodeSegment, SegmentWriter } from './segment.ts';
 
 const session = { slot: 7, offset: 1, firstSequence: 3, acknowledged: 2 };
-const header = { origin: 1, epoch: 9, firstSequence: 5, session };
+const header = { origin: 1, runId: 9, firstSequence: 5, session };
 const command = Uint8Array.of(1, 2, 3);
 
 test('encodes the same segment regardless of stale bytes in the buffer', () => {

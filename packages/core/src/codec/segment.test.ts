@@ -7,19 +7,19 @@ import {
   iterateCommands,
   encodeSegment,
   segmentHeaderBytesOf,
-  segmentBytesOf,
+  encodedCommandBytesOf,
   segmentHeaderBytesMax,
-  type SegmentOrigin,
+  type SegmentFields,
 } from './segment.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-const plain: SegmentOrigin = { origin: 0x0102, epoch: 0x0a0b0c0d0e0f, firstSequence: 2 ** 40 + 3 };
+const plain: SegmentFields = { origin: 0x0102, runId: 0x0a0b0c0d0e0f, firstSequence: 2 ** 40 + 3 };
 const sessionFields = { slot: 2 ** 33 + 5, offset: 6, firstSequence: 7, acknowledged: 4 };
-const withSession: SegmentOrigin = { ...plain, session: sessionFields };
-const control: SegmentOrigin = { ...plain, isControl: true };
-const origins: readonly SegmentOrigin[] = [plain, withSession, control];
+const withSession: SegmentFields = { ...plain, session: sessionFields };
+const control: SegmentFields = { ...plain, isControl: true };
+const origins: readonly SegmentFields[] = [plain, withSession, control];
 const commands = ['first', '', 'third'].map(bytesOf);
 
 const withEdit = (bytes: Uint8Array, edit: (view: DataView) => void): Uint8Array => {
@@ -47,7 +47,7 @@ test('writes the session key, first sequence and acknowledgement at their offset
 });
 
 test.each(origins)('predicts the length of a segment before encoding: %j', (origin) => {
-  const commandBytes = commands.reduce((sum, { length }) => sum + segmentBytesOf(length), 0);
+  const commandBytes = commands.reduce((sum, { length }) => sum + encodedCommandBytesOf(length), 0);
   expect(encodeSegment(origin, commands)).toHaveLength(segmentHeaderBytesOf(origin) + commandBytes);
   expect(segmentHeaderBytesOf(origin)).toBeLessThanOrEqual(segmentHeaderBytesMax);
 });
@@ -125,6 +125,6 @@ test('rejects commands that overlap or leave a gap', () => {
 test('encodes the same buffer as several commands', () => {
   const [repeated, other] = [Uint8Array.of(1, 2, 3), Uint8Array.of(4)];
   const commands = [repeated, repeated, other, repeated];
-  const segment = encodeSegment({ origin: 1, epoch: 1, firstSequence: 1 }, commands);
+  const segment = encodeSegment({ origin: 1, runId: 1, firstSequence: 1 }, commands);
   expect([...iterateCommands(segment, checkSegment(segment))]).toEqual(commands);
 });

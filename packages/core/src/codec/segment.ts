@@ -38,17 +38,17 @@ export interface SegmentSession extends SessionKey {
   readonly acknowledged: number;
 }
 
-export interface SegmentOrigin {
+export interface SegmentFields {
   readonly origin: ReplicaId;
   /** Chosen at random on each start, so that sequence numbers from different runs never collide. */
-  readonly epoch: number;
+  readonly runId: number;
   readonly firstSequence: number;
   /** True for commands that open, keep alive or close sessions. The state machine sees none. */
   readonly isControl?: boolean;
   readonly session?: SegmentSession | undefined;
 }
 
-export interface SegmentHeader extends Required<SegmentOrigin> {
+export interface SegmentHeader extends Required<SegmentFields> {
   readonly count: number;
   /** The length of the whole segment, including its header. */
   readonly bytes: number;
@@ -60,12 +60,12 @@ const sessionPartBytes = 32;
 export const segmentHeaderBytesMax = plainHeaderBytes + sessionPartBytes;
 
 /** The space that a command takes in a segment, including its end offset. */
-export const segmentBytesOf = (commandBytes: number): number => commandBytes + 4;
+export const encodedCommandBytesOf = (commandBytes: number): number => commandBytes + 4;
 
-export const segmentHeaderBytesOf = ({ session }: Pick<SegmentOrigin, 'session'>): number =>
+export const segmentHeaderBytesOf = ({ session }: Pick<SegmentFields, 'session'>): number =>
   session === undefined ? plainHeaderBytes : segmentHeaderBytesMax;
 
-export function encodeSegment(header: SegmentOrigin, commands: readonly Uint8Array[]): Uint8Array {
+export function encodeSegment(header: SegmentFields, commands: readonly Uint8Array[]): Uint8Array {
   const size = commands.reduce((sum, { length }) => sum + length, 0);
   const segment = new SegmentWriter(header, commands.length, size);
   for (const command of commands) segment.add(command, 0, command.length);
@@ -85,7 +85,7 @@ export class SegmentWriter {
   #sourceEnd = 0;
 
   /** `size` is the commands' total length. If `scratch` is given, `end` returns a view into it. */
-  constructor(header: SegmentOrigin, count: number, size: number, scratch?: ScratchBuffer) {
+  constructor(header: SegmentFields, count: number, size: number, scratch?: ScratchBuffer) {
     this.#endOffsetPosition = segmentHeaderBytesOf(header);
     this.#commandsStart = this.#endOffsetPosition + 4 * count;
     const bytes = this.#commandsStart + size;
@@ -117,12 +117,12 @@ export class SegmentWriter {
   }
 }
 
-function writeHeader(bytes: Uint8Array, header: SegmentOrigin, count: number): void {
+function writeHeader(bytes: Uint8Array, header: SegmentFields, count: number): void {
   const { session, isControl = false } = header;
   put16(bytes, 0, header.origin);
   put16(bytes, 2, kinds.indexOf(kindOf(session, isControl)));
   put32(bytes, 4, count);
-  put64(bytes, 8, header.epoch);
+  put64(bytes, 8, header.runId);
   put64(bytes, 16, header.firstSequence);
   put32(bytes, 24, bytes.length);
   put32(bytes, 28, 0);
@@ -146,14 +146,14 @@ export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
   const kind = kinds[reader.u16()];
   if (kind === undefined) throw new FrameError('unknown segment kind');
   const count = reader.u32();
-  const epoch = reader.u64();
+  const runId = reader.u64();
   const firstSequence = reader.u64();
   const size = reader.u32();
   reader.u32();
   const session = kind === 'session' ? readSession(reader, count) : undefined;
   checkCommands(reader, bytes.length - offset, size, count, segmentHeaderBytesOf({ session }));
   const isControl = kind === 'control';
-  return { origin, epoch, firstSequence, isControl, session, count, bytes: size };
+  return { origin, runId, firstSequence, isControl, session, count, bytes: size };
 }
 
 /** Validates concatenated segments and returns their headers. Throws FrameError. */

@@ -234,7 +234,7 @@ const connectCases: readonly ClientCase[] = [
     assert.equal(client.connection.remote, listener.address);
     assert.notEqual(probes[0]?.connection.remote, '');
   }),
-  defineClientCase('delivers a frame sent during accept after open', async (fixture) => {
+  defineClientCase('delivers a frame that the server sends while accepting', async (fixture) => {
     const { listener } = await fixture.startServer((probe) => probe.send('welcome'));
     const client = fixture.dial(listener.address);
     await until(() => client.frames.length > 0, 'the frame arrives');

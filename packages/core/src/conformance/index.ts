@@ -7,7 +7,7 @@ export type { ConformanceCase } from './case.ts';
 export { clientTransportCases } from './client-transport-cases.ts';
 export type { OpenClientNetwork, ClientNetworkUnderTest } from './client-transport-fixture.ts';
 export { transportCases } from './transport-cases.ts';
-export type { TransportUnderTest, OpenTransports } from './transport-fixture.ts';
+export type { TransportUnderTest, OpenTransport } from './transport-fixture.ts';
 export { failingLogStoreCases, fullLogStoreCases, logStoreCases } from './log-store-cases.ts';
 export type {
   FailingLogStore,

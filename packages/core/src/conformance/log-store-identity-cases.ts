@@ -46,8 +46,8 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     name: 'does not report its original files as copied, even after a restart',
     async run(open) {
       const { info, log } = await openAndRecover(open);
-      assert.equal(info.copied, 'no');
-      assert.equal((await reopenLog(log, open)).info.copied, 'no');
+      assert.equal(info.copyStatus, 'no');
+      assert.equal((await reopenLog(log, open)).info.copyStatus, 'no');
     },
   },
   {
@@ -107,11 +107,11 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'renew durably assigns a new store ID',
+    name: 'changeStoreId durably assigns a new store ID',
     async run(open) {
       const log = await openTestLog(open);
       const { store } = log.info();
-      const newStore = await log.renew();
+      const newStore = await log.changeStoreId();
       assert.match(newStore, /^[0-9a-f]{16}$/);
       assert.notEqual(newStore, store);
       const reopened = await reopenLog(log, open);
@@ -120,7 +120,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'renew retains only decided values (S2)',
+    name: 'changeStoreId retains only decided values (S2)',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [
@@ -134,7 +134,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
         decidedRecord(6),
         { kind: 'decided-through', slot: 2 },
       ]);
-      await log.renew();
+      await log.changeStoreId();
       const reopened = await reopenLog(log, open);
       const slots = (kind: 'vote' | 'decided'): number[] =>
         reopened.records.flatMap((record) => (record.kind === kind ? [record.slot] : []));
@@ -151,11 +151,11 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'after renew, stores new votes for slots that the old store voted in',
+    name: 'after changeStoreId, stores new votes for slots that the old store voted in',
     async run(open) {
       const log = await openTestLog(open);
       await appendRecords(log, [voteRecord(1, 5), voteRecord(2, 5)]);
-      await log.renew();
+      await log.changeStoreId();
       const secondLog = (await reopenLog(log, open)).log;
       await appendRecords(secondLog, [voteRecord(1, 2), voteRecord(2, 2)]);
       const { log: thirdLog, records } = await reopenLog(secondLog, open);

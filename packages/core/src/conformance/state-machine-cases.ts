@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { copyBytes } from '../codec/bytes.ts';
-import { SavedImage } from '../application/saved-image.ts';
+import { ImageStream } from '../application/image-stream.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 import type { ConformanceCase } from './case.ts';
 
@@ -139,7 +139,7 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands.slice(0, half), commandsPerSlot);
       // Read the saved state as a replica does: the first chunk immediately, the rest later.
-      const view = new SavedImage(new Uint8Array(0), a.machine.save());
+      const view = new ImageStream(new Uint8Array(0), a.machine.save());
       executeAll(a.machine, a.commands.slice(half), commandsPerSlot, half + 1);
       const chunks: Buffer[] = [];
       for await (const chunk of view) chunks.push(Buffer.from(chunk));

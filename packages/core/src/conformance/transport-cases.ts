@@ -17,7 +17,7 @@ import {
   runRoundTrips,
   numberedFrame,
   numberOf,
-  type OpenTransports,
+  type OpenTransport,
   TransportFixture,
   storeOf,
   textOf,
@@ -25,7 +25,7 @@ import {
   until,
 } from './transport-fixture.ts';
 
-type TransportCase = ConformanceCase<OpenTransports>;
+type TransportCase = ConformanceCase<OpenTransport>;
 
 function defineCase(
   name: string,

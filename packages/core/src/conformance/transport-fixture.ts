@@ -22,7 +22,7 @@ export interface TransportUnderTest {
  * Opens a transport. All transports of one test case must be able to reach each other. `limits`
  * overrides the defaults. The test case closes every transport that it opens.
  */
-export type OpenTransports = (limits?: Partial<Limits>) => Promise<TransportUnderTest>;
+export type OpenTransport = (limits?: Partial<Limits>) => Promise<TransportUnderTest>;
 
 export type RecordedTransportEvent =
   | { readonly kind: 'up' | 'down'; readonly peer: ConnectedPeer }
@@ -61,11 +61,11 @@ export async function until(condition: () => boolean, description: string): Prom
 
 /** Opens transports and peers for one test case, and closes them when the test case ends. */
 export class TransportFixture {
-  readonly #open: OpenTransports;
+  readonly #open: OpenTransport;
   readonly #transports: Transport[] = [];
   #lastInstanceId = 0;
 
-  constructor(open: OpenTransports) {
+  constructor(open: OpenTransport) {
     this.#open = open;
   }
 

@@ -9,7 +9,7 @@ import type {
   BootstrapRequest,
   BootstrappedMessage,
   BootstrapRefused,
-  SettledMessage,
+  ReconfigurationCompleteMessage,
   DiscoverRequest,
 } from '../codec/engine-codec.ts';
 import { groupIdOf, isInitialMembership } from '../codec/membership-codec.ts';
@@ -46,7 +46,7 @@ export type BootstrapMessage =
   | BootstrapAccepted
   | BootstrapRefused
   | BootstrappedMessage
-  | SettledMessage;
+  | ReconfigurationCompleteMessage;
 
 /** A pending `bootstrap` call. */
 interface Attempt {
@@ -92,7 +92,7 @@ export class Bootstrapper {
   }
 
   /** Called once all members have caught up, so that none needs the previous configuration. */
-  onSettled(): void {
+  onReconfigurationComplete(): void {
     this.#areAllCaughtUp = true;
   }
 
@@ -158,7 +158,7 @@ export class Bootstrapper {
       case 'bootstrapped':
         this.#onConfirmed(from, message.membership);
         return this.#onPeerConfiguration(message);
-      case 'settled':
+      case 'reconfiguration-complete':
         return this.#skipAheadIfSafe(message.membership, 1);
       default:
         return unreachable(message);
@@ -174,7 +174,7 @@ export class Bootstrapper {
     if (this.#membership === undefined) return;
     this.#context.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
     if (!this.#areAllCaughtUp) return;
-    this.#context.send(from.id, { kind: 'settled', membership: this.#membership });
+    this.#context.send(from.id, { kind: 'reconfiguration-complete', membership: this.#membership });
   }
 
   #onRequest(from: PeerIdentity, { membership }: BootstrapRequest): void {

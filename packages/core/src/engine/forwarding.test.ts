@@ -13,7 +13,7 @@ const limits = { ...defaultLimits, batchCommandsMax: 1, forwardsInFlightMax: 3 }
 
 function setUp(): { proposals: ProposalQueue; forwarder: Forwarder; sent: ForwardMessage[] } {
   const sent: ForwardMessage[] = [];
-  const proposals = new ProposalQueue({ self: 2, epoch: 7, limits });
+  const proposals = new ProposalQueue({ self: 2, runId: 7, limits });
   const send = (_: number, message: EngineMessage): void =>
     void sent.push(message as ForwardMessage);
   return { proposals, forwarder: new Forwarder(limits, proposals, send), sent };
@@ -26,10 +26,10 @@ const propose = (proposals: ProposalQueue, count: number): void =>
     sink,
     1e9,
   );
-const ack = (round: number, received: number, epoch = 7): ForwardAck => ({
+const ack = (round: number, received: number, runId = 7): ForwardAck => ({
   kind: 'forward-ack',
   ballot: ballot(round),
-  epoch,
+  runId,
   received,
 });
 
@@ -52,7 +52,7 @@ test('resends unacknowledged frames with exponential backoff', () => {
   expect(new Set(sent.map((frame) => frame.number))).toEqual(new Set([1]));
 });
 
-test('ignores an ack for another ballot or epoch', () => {
+test('ignores an ack for another ballot or runId', () => {
   const { proposals, forwarder, sent } = setUp();
   propose(proposals, 1);
   forwarder.pump(leader(1), 0);
@@ -77,11 +77,11 @@ test('restarts numbering in a new ballot and sends only the unsent commands', ()
 
 // ---- the leader's side
 
-const forward = (number: number, round = 1, epoch = 7): ForwardMessage => ({
+const forward = (number: number, round = 1, runId = 7): ForwardMessage => ({
   kind: 'forward',
   ballot: ballot(round),
   number,
-  segments: encodeSegment({ origin: 2, epoch, firstSequence: number }, [Uint8Array.of(number)]),
+  segments: encodeSegment({ origin: 2, runId, firstSequence: number }, [Uint8Array.of(number)]),
 });
 
 function createQueue(): ForwardQueue {
@@ -124,7 +124,7 @@ test('discards queued commands when the ballot changes', () => {
   expect(queue.isEmpty).toBe(true);
 });
 
-test('does not accept a late duplicate from an earlier epoch', () => {
+test('does not accept a late duplicate from an earlier run', () => {
   const queue = createQueue();
   queue.onForward(2, forward(1, 1, 7));
   queue.onForward(2, forward(1, 1, 8));
@@ -153,7 +153,7 @@ test('rejects commands whose origin is not the sender', () => {
 test('accepts an oversized frame if each of its segments fits in a batch', () => {
   // Segments are queued separately. With many sessions, a frame can hold more than one batch.
   const segmentOf = (bytes: number): Uint8Array =>
-    encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [new Uint8Array(bytes)]);
+    encodeSegment({ origin: 2, runId: 7, firstSequence: 1 }, [new Uint8Array(bytes)]);
   const queue = createQueue();
   const large = segmentOf(2 ** 21);
   const many = Uint8Array.from(Buffer.concat([large, large, large]));

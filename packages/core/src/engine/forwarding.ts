@@ -70,8 +70,8 @@ export class Forwarder {
     return this.#unacknowledged.length === 0;
   }
 
-  onAck({ ballot, epoch, received }: ForwardAck, nowMs: number): void {
-    if (!sameBallot(ballot, this.#ballot) || epoch !== this.#proposals.epoch) return;
+  onAck({ ballot, runId, received }: ForwardAck, nowMs: number): void {
+    if (!sameBallot(ballot, this.#ballot) || runId !== this.#proposals.runId) return;
     const countBefore = this.#unacknowledged.length;
     this.#unacknowledged = this.#unacknowledged.filter((frame) => frame.number > received);
     if (this.#unacknowledged.length === countBefore) return;
@@ -90,7 +90,7 @@ export class Forwarder {
 /** A forwarding replica during one run. A restart gives it a new run ID, and so a new `Source`. */
 interface Source {
   readonly id: ReplicaId;
-  readonly epoch: number;
+  readonly runId: number;
   received: number; // The number of the last frame accepted.
   needsAck: boolean;
 }
@@ -133,13 +133,13 @@ export class ForwardQueue {
     if (this.#ballot === undefined || !sameBallot(ballot, this.#ballot)) return;
     const headers = checkSegments(segments);
     const [first] = headers;
-    if (first === undefined || !headers.every((header) => isFrom(header, from, first.epoch))) {
+    if (first === undefined || !headers.every((header) => isFrom(header, from, first.runId))) {
       throw new FrameError(
         `commands forwarded by replica ${from} have another origin or are empty`,
       );
     }
     checkControlCommands(segments, headers);
-    const source = this.#getOrAddSource(from, first.epoch);
+    const source = this.#getOrAddSource(from, first.runId);
     if (source === undefined) return;
     source.needsAck = true;
     // Drop a frame that is out of order or does not fit. The sender will resend it.
@@ -186,23 +186,23 @@ export class ForwardQueue {
     for (const source of this.#sources.values()) {
       if (!source.needsAck) continue;
       source.needsAck = false;
-      const { id, epoch, received } = source;
-      send(id, { kind: 'forward-ack', ballot, epoch, received });
+      const { id, runId, received } = source;
+      send(id, { kind: 'forward-ack', ballot, runId, received });
     }
   }
 
-  #getOrAddSource(id: ReplicaId, epoch: number): Source | undefined {
-    const key = `${id}:${epoch}`;
+  #getOrAddSource(id: ReplicaId, runId: number): Source | undefined {
+    const key = `${id}:${runId}`;
     const existing = this.#sources.get(key);
     if (existing !== undefined || this.#sources.size >= sourcesMax) return existing;
-    const source: Source = { id, epoch, received: 0, needsAck: false };
+    const source: Source = { id, runId, received: 0, needsAck: false };
     this.#sources.set(key, source);
     return source;
   }
 }
 
-const isFrom = (header: SegmentHeader, from: ReplicaId, epoch: number): boolean =>
-  header.origin === from && header.epoch === epoch && header.count > 0;
+const isFrom = (header: SegmentHeader, from: ReplicaId, runId: number): boolean =>
+  header.origin === from && header.runId === runId && header.count > 0;
 
 /** Throws on an undecodable session control command. If decided, it would crash every replica. */
 function checkControlCommands(segments: Uint8Array, headers: readonly SegmentHeader[]): void {

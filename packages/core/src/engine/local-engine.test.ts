@@ -74,7 +74,7 @@ class SlowLog implements Partial<LogStore> {
     return Promise.resolve([]);
   }
 
-  renew(): Promise<string> {
+  changeStoreId(): Promise<string> {
     this.renewals += 1;
     return new Promise(() => {});
   }
@@ -149,7 +149,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
   );
   const application: LocalApplication = new LocalApplication({
     self: 1,
-    epoch: 1,
+    runId: 1,
     limits: merged,
     skip: new Set<number>(),
     clock,
@@ -174,7 +174,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     makeProtocol: () => protocol,
     layers: new Map(),
     peers: [],
-    epoch: 1,
+    runId: 1,
     detectSuspends: true,
   });
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };

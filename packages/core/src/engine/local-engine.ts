@@ -54,7 +54,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly makeProtocol: ProtocolFactory;
   readonly peers: readonly PeerAddress[];
   /** A random 48-bit number that identifies this run of the replica. */
-  readonly epoch: number;
+  readonly runId: number;
   /** Set when leases are enabled, because a lease cannot be trusted after a machine suspend. */
   readonly detectSuspends: boolean;
 }
@@ -118,7 +118,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #createContext(): EngineContext {
-    const { clock, counters, epoch, group, log, logger, metrics, recovered, self } = this.#options;
+    const { clock, counters, runId, group, log, logger, metrics, recovered, self } = this.#options;
     const { info, lastStartNonce, startCount } = recovered;
     const { store, position } = info;
     const count = startCount + 1;
@@ -131,7 +131,7 @@ export class LocalEngine implements Engine, TransportEvents {
       counters,
       metrics,
       versionAtStart: { store, count: startCount, nonce: lastStartNonce, position },
-      currentVersion: () => ({ store, count, nonce: epoch, position: log.info().position }),
+      currentVersion: () => ({ store, count, nonce: runId, position: log.info().position }),
       protocol: () => this.#protocol,
       connectedPeers: () => this.#connected.values(),
       connect: (peers) => this.#endpoint?.setPeers(peers),
@@ -403,15 +403,15 @@ export class LocalEngine implements Engine, TransportEvents {
         return application.onReadReady(effect.read);
       case 'serve':
         return this.#afterDurable(() => this.#catchUpServer.serve(effect));
-      case 'behind':
-        return counters.increment('behind');
+      case 'snapshot-needed':
+        return counters.increment('snapshotsNeeded');
       case 'stopped':
         return counters.increment('configurationsEnded');
       case 'configured':
         return this.#onConfigured(effect.membership);
-      case 'settled':
-        return this.#bootstrapper.onSettled();
-      case 'add-peers':
+      case 'reconfiguration-complete':
+        return this.#bootstrapper.onReconfigurationComplete();
+      case 'set-extra-peers':
         return this.#membershipTracker.setExtraPeers(effect.peers);
       case 'truncate-log':
         // Truncate before any later append. The log lacks the values of slots that a snapshot
@@ -501,7 +501,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Once the rollback check passes, records this start in the log and lets the replica vote. */
   #admit(): void {
-    const { epoch: nonce, recovered } = this.#options;
+    const { runId: nonce, recovered } = this.#options;
     this.#persist({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
       this.#rollbackDetector.onAdmitted();
       if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'admitted' });
@@ -530,7 +530,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
     const error = new StoreRollbackError(recovered.info.position, position);
-    log.renew().then(
+    log.changeStoreId().then(
       () => this.fail(error),
       (failure: unknown) => this.fail(asRslError(failure)),
     );
@@ -592,7 +592,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   counters(): Record<string, number> {
-    const { sent: framesSent, dropped: framesDropped } = this.#outbound;
+    const { framesSent, framesDropped } = this.#outbound;
     const { appends } = this.#groupCommit;
     return { ...this.#options.counters.counts, framesSent, framesDropped, appends };
   }

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { silentLogger } from '../ports/logger.ts';
-import type { PortContext } from '../ports/port.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { Transport } from '../ports/transport.ts';
 import { openEngineResources } from './open-engine.ts';
 
@@ -21,7 +21,7 @@ test('closes the log even if the transport fails to close', async () => {
       transport: { open: async () => transport as Transport },
       layers: [],
     },
-    { logger } as PortContext,
+    { logger } as OpenContext,
   );
   await opened.close();
   expect(events).toEqual(['failed to close the transport', 'the log is closed']);

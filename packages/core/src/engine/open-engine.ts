@@ -6,7 +6,7 @@ import type { ProtocolFactory } from '../paxos/protocol.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
 import type { EngineLayer, Layer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
-import type { Port, PortContext } from '../ports/port.ts';
+import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { Application } from '../boundary.ts';
 import { LocalEngine } from './local-engine.ts';
@@ -14,8 +14,8 @@ import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
 
 export interface EngineFactories {
-  readonly log: Port<LogStore>;
-  readonly transport: Port<Transport>;
+  readonly log: Factory<LogStore>;
+  readonly transport: Factory<Transport>;
   /** Each layer wraps the ones after it, and the last wraps Multi-Paxos. */
   readonly layers: readonly Pick<Layer, 'channel' | 'engine'>[];
 }
@@ -32,7 +32,7 @@ export interface EngineResources {
 /** Opens and recovers the log, then opens layers and transport. Closes the log on failure. */
 export async function openEngineResources(
   factories: EngineFactories,
-  context: PortContext,
+  context: OpenContext,
 ): Promise<EngineResources> {
   const { log, recovered } = await openLog(factories.log, context);
   const warnOnFailure = (name: string, closing: Promise<void>): Promise<void> =>
@@ -58,19 +58,19 @@ export async function openEngineResources(
 
 /** Opens and recovers the log. If its files were copied, gives it a new store ID and reopens it. */
 async function openLog(
-  factory: Port<LogStore>,
-  context: PortContext,
+  factory: Factory<LogStore>,
+  context: OpenContext,
 ): Promise<Pick<EngineResources, 'log' | 'recovered'>> {
   const log = await factory.open(context);
   try {
     const recovered = await recoverLog(log);
-    const { copied, store } = recovered.info; // `store` is the store ID, the log's identity.
-    if (copied === 'device') {
+    const { copyStatus, store } = recovered.info; // `store` is the store ID, the log's identity.
+    if (copyStatus === 'device') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
-    if (copied !== 'files') return { log, recovered };
+    if (copyStatus !== 'files') return { log, recovered };
     // The original files may still be in use, and two voters must never share a store ID.
-    await log.renew();
+    await log.changeStoreId();
     await log.close();
     context.logger.warn({ store }, 'log files were copied; rejoining as a new, non-voting store');
   } catch (error) {
@@ -85,13 +85,13 @@ export interface EngineOptions {
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
   /** A random 48-bit number that identifies this run of the replica. */
-  readonly epoch: number;
+  readonly runId: number;
 }
 
 /** Creates an engine that runs Multi-Paxos wrapped in the layers. Call `startEngine` next. */
 export function createEngine(
-  { timings, peers, lease, epoch }: EngineOptions,
-  context: PortContext,
+  { timings, peers, lease, runId }: EngineOptions,
+  context: OpenContext,
   { layers, log, recovered }: EngineResources,
   deps: Instrumentation & { readonly application: Application },
 ): LocalEngine {
@@ -112,7 +112,7 @@ export function createEngine(
     makePaxos,
   );
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
-  const common = { group, self, limits, timings, clock, logger, peers, epoch, layers: codecs };
+  const common = { group, self, limits, timings, clock, logger, peers, runId, layers: codecs };
   const detectSuspends = lease !== undefined;
   return new LocalEngine({ ...common, ...deps, log, recovered, makeProtocol, detectSuspends });
 }
@@ -120,16 +120,16 @@ export function createEngine(
 /** Connects the engine to its peers. The state machine must already have been restored. */
 export function startEngine(
   engine: LocalEngine,
-  { group, self }: PortContext,
+  { group, self }: OpenContext,
   { log, recovered, transport }: EngineResources,
-  epoch: number,
+  runId: number,
 ): void {
   const { info, restored } = recovered;
   const { executedThrough } = engine;
   // If the snapshot is ahead of the log, the slots between are missing or hold unconfirmed votes.
   // Truncate them, or a later decided-through record would turn those votes into decisions.
   if (executedThrough > restored.decidedThrough) log.truncate(executedThrough + 1);
-  const identity = { group, id: self, store: info.store, instance: epoch };
+  const identity = { group, id: self, store: info.store, instance: runId };
   const state = advanceToSnapshot(restored, executedThrough);
   engine.start((events) => transport.open(identity, events), state);
 }

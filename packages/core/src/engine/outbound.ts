@@ -19,8 +19,8 @@ export class Outbound {
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
   #lastMessage: Message | undefined;
   #lastFrame: readonly Uint8Array[] = [];
-  sent = 0;
-  dropped = 0;
+  framesSent = 0;
+  framesDropped = 0;
 
   constructor(endpoint: () => Endpoint | undefined) {
     this.#endpoint = endpoint;
@@ -71,8 +71,8 @@ export class Outbound {
 
   #send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): void {
     const isAccepted = this.#endpoint()?.send(to, lane, parts) ?? false;
-    if (isAccepted) this.sent += 1;
-    else this.dropped += 1;
+    if (isAccepted) this.framesSent += 1;
+    else this.framesDropped += 1;
   }
 }
 

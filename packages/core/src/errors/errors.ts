@@ -278,10 +278,14 @@ export class DivergedError extends RslError {
   /** The IDs of the replicas whose state differs from this replica's. */
   readonly others: readonly number[];
 
-  constructor(slot: number, verdict: 'here' | 'elsewhere' | 'unknown', others: readonly number[]) {
+  constructor(
+    slot: number,
+    verdict: 'this-replica' | 'other-replica' | 'unknown',
+    others: readonly number[],
+  ) {
     const problem = {
-      here: 'this replica has diverged from a quorum',
-      elsewhere: `replicas ${others.join(', ')} have diverged from a quorum`,
+      'this-replica': 'this replica has diverged from a quorum',
+      'other-replica': `replicas ${others.join(', ')} have diverged from a quorum`,
       unknown: `replicas ${others.join(', ')} have diverged from this replica`,
     }[verdict];
     super('RSL_DIVERGED', 'unknown', `after slot ${slot}, ${problem}`);

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { InvalidOptionError, ListenError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
-import type { Port, ProcessContext } from '../ports/port.ts';
+import type { Factory, ProcessContext } from '../ports/factory.ts';
 import { silentLogger } from '../ports/logger.ts';
 import type { Endpoint, Lane, Transport } from '../ports/transport.ts';
 import { MemoryNetwork, memoryTransport, SeededRandom } from '../testing/index.ts';
@@ -44,7 +44,7 @@ class Fixture {
       bulk: memoryTransport(bulk, address),
     };
     const [only = 'votes'] = laneNames;
-    const port: Port<Transport, ProcessContext> =
+    const port: Factory<Transport, ProcessContext> =
       laneNames.length === 2 ? lanes(ports) : ports[only];
     const transport = await port.open(this.context);
     const events: string[] = [];

@@ -1,15 +1,15 @@
 /** Combines two transports into one, so that votes never queue behind bulk data. */
 import type { Clock } from '../ports/clock.ts';
-import type { Port, ProcessContext } from '../ports/port.ts';
+import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
 
 /** The transport for each lane (class of traffic). The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {
   /** Carries votes, heartbeats and other small, latency-sensitive messages. */
-  readonly votes: Port<Votes, ProcessContext>;
+  readonly votes: Factory<Votes, ProcessContext>;
   /** Carries proposals, catch-up data and snapshots. */
-  readonly bulk: Port<Bulk, ProcessContext>;
+  readonly bulk: Factory<Bulk, ProcessContext>;
 }
 
 /** The combined transport that `lanes` opens. */
@@ -41,8 +41,8 @@ const workerModuleUrl = new URL(
 export function lanes<Votes extends Transport, Bulk extends Transport>({
   votes,
   bulk,
-}: LanesOptions<Votes, Bulk>): Port<LanesTransport<Votes, Bulk>, ProcessContext> {
-  const factory: Port<LanesTransport<Votes, Bulk>, ProcessContext> = {
+}: LanesOptions<Votes, Bulk>): Factory<LanesTransport<Votes, Bulk>, ProcessContext> {
+  const factory: Factory<LanesTransport<Votes, Bulk>, ProcessContext> = {
     open: async (context) => {
       const votesTransport = await votes.open(context);
       try {

@@ -1,14 +1,14 @@
 /** Lets a worker thread recreate the transport factory that `lanes` returned. */
-import type { Port, ProcessContext } from '../ports/port.ts';
-import { portFromSpec, type PortSpec } from '../ports/port-spec.ts';
+import type { Factory, ProcessContext } from '../ports/factory.ts';
+import { factoryFromSpec, type FactorySpec } from '../ports/factory-spec.ts';
 import type { Lane, Transport } from '../ports/transport.ts';
 import { lanes, type LanesTransport } from './lanes.ts';
 
 export function remoteLanes(
-  specs: Readonly<Record<Lane, PortSpec>>,
-): Port<LanesTransport, ProcessContext> {
+  specs: Readonly<Record<Lane, FactorySpec>>,
+): Factory<LanesTransport, ProcessContext> {
   return lanes({
-    votes: portFromSpec<Transport, ProcessContext>(specs.votes),
-    bulk: portFromSpec<Transport, ProcessContext>(specs.bulk),
+    votes: factoryFromSpec<Transport, ProcessContext>(specs.votes),
+    bulk: factoryFromSpec<Transport, ProcessContext>(specs.bulk),
   });
 }

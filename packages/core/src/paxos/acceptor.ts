@@ -125,7 +125,7 @@ export class Acceptor {
     requires(() => ballot.configuration === configuration, '2a-24 same configuration (R1)');
     requires(() => slot >= base, '2a-25 the slot is not below the base (P6)');
     const before = old(() => this.#capture());
-    const decided = old(() => this.#learner.valueOf(slot));
+    const decided = old(() => this.#learner.decidedValue(slot));
     const outboxStart = old(() => out.length);
     const slotMax = this.#slotMax(message);
     this.#handle2a(from, message, slotMax, out);
@@ -265,7 +265,7 @@ export class Acceptor {
 
   /** Handles a 2a for a decided slot. If the values differ, replies with the decided value. */
   #on2aWhenDecided(from: ReplicaId, { ballot, base, slot, value }: Phase2a, out: Outbox): void {
-    const decided = this.#learner.valueOf(slot);
+    const decided = this.#learner.decidedValue(slot);
     if (decided !== undefined && !sameValue(decided, value)) {
       const decidedThrough = this.#learner.dispatchedThrough;
       out.send(from, {

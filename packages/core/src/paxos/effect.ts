@@ -46,15 +46,15 @@ export type Effect =
       readonly decidedThrough: Slot;
     }
   /** This replica needs a snapshot: it has not learned `neededSlot`, which `peer` has truncated. */
-  | { readonly kind: 'behind'; readonly neededSlot: Slot; readonly peer: ReplicaId }
+  | { readonly kind: 'snapshot-needed'; readonly neededSlot: Slot; readonly peer: ReplicaId }
   /** This slot, just passed to the state machine, holds the value that ends the configuration. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
   /** The replica entered this configuration: put it in frame headers and connect to its members. */
   | { readonly kind: 'configured'; readonly membership: Membership }
   /** All members have caught up with this configuration, so removed members can be shut down. */
-  | { readonly kind: 'settled' }
+  | { readonly kind: 'reconfiguration-complete' }
   /** Stay connected to these peers as well as to the members. Replaces the previous list. */
-  | { readonly kind: 'add-peers'; readonly peers: readonly PeerAddress[] }
+  | { readonly kind: 'set-extra-peers'; readonly peers: readonly PeerAddress[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }

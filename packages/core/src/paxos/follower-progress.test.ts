@@ -13,9 +13,9 @@ test('does not resend to a follower that has never replied', () => {
   // The follower is probably down, and its first reply will show what it needs.
   const progress = new FollowerProgress(2, 1, 200, 0);
   progress.markSent(1, 0);
-  expect(progress.shouldResend(9_000)).toBe(false);
+  expect(progress.rewindIfTimedOut(9_000)).toBe(false);
   progress.on2b(0, 9_000);
-  expect(progress.shouldResend(9_001)).toBe(true);
+  expect(progress.rewindIfTimedOut(9_001)).toBe(true);
 });
 
 test('starts the watermark one slot below the base', () => {
@@ -37,13 +37,13 @@ test('only raises the watermark, and advances the next slot with it', () => {
 test('resends unacknowledged slots with exponential backoff', () => {
   // Each retry starts at the first missing slot, and the interval is bounded (L6).
   const progress = createResponsive();
-  expect(progress.shouldResend(10_000)).toBe(false);
+  expect(progress.rewindIfTimedOut(10_000)).toBe(false);
   let nowMs = 10_000;
   const intervals: number[] = [];
   for (let i = 0; i < 6; i += 1) {
     progress.markSent(progress.nextSlot, nowMs);
     const sinceMs = nowMs;
-    while (nowMs - sinceMs < 9_000 && !progress.shouldResend(nowMs)) nowMs += 10;
+    while (nowMs - sinceMs < 9_000 && !progress.rewindIfTimedOut(nowMs)) nowMs += 10;
     intervals.push(nowMs - sinceMs);
     expect(progress.nextSlot).toBe(1);
   }
@@ -53,12 +53,12 @@ test('resends unacknowledged slots with exponential backoff', () => {
 test('resets the backoff when the follower makes progress', () => {
   const progress = createResponsive();
   progress.markSent(1, 0);
-  expect(progress.shouldResend(200)).toBe(true);
+  expect(progress.rewindIfTimedOut(200)).toBe(true);
   progress.markSent(1, 200);
   progress.markSent(2, 200);
   progress.on2b(1, 300);
-  expect(progress.shouldResend(499)).toBe(false);
-  expect(progress.shouldResend(500)).toBe(true);
+  expect(progress.rewindIfTimedOut(499)).toBe(false);
+  expect(progress.rewindIfTimedOut(500)).toBe(true);
   expect(progress.nextSlot).toBe(2);
 });
 
@@ -66,8 +66,8 @@ test('measures the resend timeout from the first unacknowledged 2a', () => {
   const progress = createResponsive();
   progress.markSent(1, 5_000);
   progress.markSent(2, 5_100);
-  expect(progress.shouldResend(5_199)).toBe(false);
-  expect(progress.shouldResend(5_200)).toBe(true);
+  expect(progress.rewindIfTimedOut(5_199)).toBe(false);
+  expect(progress.rewindIfTimedOut(5_200)).toBe(true);
 });
 
 test.runIf(CONTRACTS)('slots are sent in order', () => {
@@ -81,7 +81,7 @@ test('measures outstanding time from the first send, despite retransmissions', (
   expect(progress.ackStalledMs(100)).toBe(0);
   progress.markSent(1, 100);
   expect(progress.ackStalledMs(400)).toBe(300);
-  progress.shouldResend(9_000);
+  progress.rewindIfTimedOut(9_000);
   progress.markSent(1, 9_000);
   expect(progress.ackStalledMs(9_100)).toBe(9_000);
   progress.on2b(1, 9_200);

@@ -64,7 +64,7 @@ export class FollowerProgress {
    * If the follower has made no progress within the timeout, rewinds `nextSlot` to its first
    * missing slot, doubles the timeout up to a limit, and returns true.
    */
-  shouldResend(nowMs: number): boolean {
+  rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
     if (nowMs - this.#resendTimerAtMs < this.#resendTimeoutMs) return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');

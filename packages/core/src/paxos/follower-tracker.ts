@@ -69,7 +69,7 @@ export class FollowerTracker {
   /** Retransmits to the followers that have stopped making progress. */
   onTick(nowMs: number, out: Outbox): void {
     for (const progress of this.#progress.values()) {
-      if (progress.shouldResend(nowMs)) this.replicateTo(progress, nowMs, out);
+      if (progress.rewindIfTimedOut(nowMs)) this.replicateTo(progress, nowMs, out);
     }
   }
 

@@ -37,7 +37,7 @@ test('dispatches decided values in order, each once', () => {
   expect(dispatch(learner)).toEqual(['a', 'b']);
   learner.decide(1, batch('a'));
   expect(dispatch(learner)).toEqual([]);
-  expect([learner.valueOf(1), learner.undispatched.size, learner.cacheFirstSlot]).toEqual([
+  expect([learner.decidedValue(1), learner.undispatched.size, learner.cacheFirstSlot]).toEqual([
     batch('a'),
     0,
     1,

@@ -56,13 +56,13 @@ export class Learner {
   }
 
   /** The decided value, or undefined if it is unknown or only in the log. */
-  valueOf(slot: Slot): Value | undefined {
+  decidedValue(slot: Slot): Value | undefined {
     return this.#decided.get(slot) ?? this.#cache.at(slot);
   }
 
   /** Records a decision. The caller has counted a quorum or received the value from a peer. */
   decide(slot: Slot, value: Value): void {
-    const knownValue = this.valueOf(slot);
+    const knownValue = this.decidedValue(slot);
     requires(
       () => knownValue === undefined || sameValue(knownValue, value),
       'decide-1 a slot has one decided value (P5)',

@@ -29,7 +29,7 @@ export interface Phase1a {
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
   /** The ballot of a leader that gave up its lease to transfer leadership, or `zeroBallot`. */
-  readonly releasedLease: Ballot;
+  readonly releasedLeaseBallot: Ballot;
   /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
   readonly cookie: Uint8Array;
 }

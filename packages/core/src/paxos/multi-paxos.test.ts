@@ -148,7 +148,7 @@ test('raises an alarm for a conflicting decided value and retains the first', ()
   ] as const) {
     expect(alarmsOf(receive(3, learnReply(slot, [text])))).toHaveLength(1);
   }
-  expect(paxos.learner.valueOf(3)).toEqual(batch('c'));
+  expect(paxos.learner.decidedValue(3)).toEqual(batch('c'));
 });
 
 test('sends no request for a cancelled read', () => {

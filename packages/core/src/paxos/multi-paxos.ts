@@ -230,13 +230,13 @@ export class MultiPaxos implements Protocol {
   }
 
   /** Starts phase 1, unless this replica has granted an unexpired lease to another leader. */
-  #campaign(nowMs: number, releasedLease = zeroBallot): void {
-    this.leaseGrantor.release(releasedLease);
+  #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
+    this.leaseGrantor.release(releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     this.#follow(undefined);
     this.election.onCampaignStarted(nowMs);
     this.#maxRound = Math.max(this.#maxRound, this.acceptor.promised.round) + 1;
-    this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, releasedLease);
+    this.proposer.startPhase1(this.#maxRound, nowMs, this.#out, releasedLeaseBallot);
   }
 
   /** Stops leading or campaigning, and follows the given leader, if any. */
@@ -333,7 +333,7 @@ export class MultiPaxos implements Protocol {
 
   #on1a(from: ReplicaId, message: Phase1a, nowMs: number): void {
     if (!this.#mayVote() || from === this.#settings.self) return;
-    this.leaseGrantor.release(message.releasedLease);
+    this.leaseGrantor.release(message.releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(from, nowMs)) return;
     if (!this.acceptor.on1a(from, message, this.#out)) return;
     const isRepeated =

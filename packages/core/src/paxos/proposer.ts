@@ -106,11 +106,11 @@ export class Proposer implements LeaderState {
 
   /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined {
-    return this.#proposed.get(slot) ?? this.#options.learner.valueOf(slot);
+    return this.#proposed.get(slot) ?? this.#options.learner.decidedValue(slot);
   }
 
   /** `round` must exceed every round seen. The last argument is copied into the 1a. */
-  startPhase1(round: number, nowMs: number, out: Outbox, releasedLease = zeroBallot): void {
+  startPhase1(round: number, nowMs: number, out: Outbox, releasedLeaseBallot = zeroBallot): void {
     const { acceptor, learner, membership, quorum, settings } = this.#options;
     const before = old(() => this.#ballot);
     this.stepDown();
@@ -119,7 +119,7 @@ export class Proposer implements LeaderState {
     this.#learningSinceMs = nowMs;
     const firstSlot = Math.max(membership.firstSlot, acceptor.firstSlot);
     const fromSlot = Math.max(learner.dispatchedThrough + 1, firstSlot);
-    const request = { ballot, fromSlot, cookie: this.cookie, releasedLease };
+    const request = { ballot, fromSlot, cookie: this.cookie, releasedLeaseBallot };
     this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#others }, out);
     ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5 the ballot is new (P1)');
     ensures(
@@ -163,7 +163,7 @@ export class Proposer implements LeaderState {
     const { acceptor, learner } = this.#options;
     requires(() => this.#nextSlot > learner.dispatchedThrough, 'propose-1 not yet dispatched (P8)');
     requires(
-      () => sameValue(learner.valueOf(this.#nextSlot) ?? value, value),
+      () => sameValue(learner.decidedValue(this.#nextSlot) ?? value, value),
       'propose-2 the value does not conflict with a known decision (P8)',
     );
     requires(() => this.isLeading, 'propose-3 only after phase 1 (P4)');

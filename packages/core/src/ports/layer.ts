@@ -5,7 +5,7 @@ import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
-import type { Port } from './port.ts';
+import type { Factory } from './factory.ts';
 import type { Lane } from './transport.ts';
 
 /**
@@ -22,9 +22,9 @@ export interface Layer {
   /** True if the layer must be last in `layers` (innermost), to see inputs that others add. */
   readonly isLast?: boolean;
   /** Opens the engine side, which runs on the protocol's thread. */
-  readonly engine: Port<EngineLayer>;
+  readonly engine: Factory<EngineLayer>;
   /** Opens the application side, which runs on the state machine's thread. */
-  readonly application: Port<ApplicationLayer>;
+  readonly application: Factory<ApplicationLayer>;
 }
 
 /** The engine side of a layer. */

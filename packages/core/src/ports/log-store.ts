@@ -27,7 +27,7 @@ export interface LogInfo {
    * Whether the store seems to have been copied. `no`: the files are the originals. `files`: they
    * were copied or restored from a backup. `device`: only the disk's device number has changed.
    */
-  readonly copied: 'no' | 'device' | 'files';
+  readonly copyStatus: 'no' | 'device' | 'files';
   /** An estimate of the number of bytes that can be written before the disk is full. */
   readonly bytesFree: number;
   /** Maps each slot whose vote is recorded but whose value is unreadable to the vote's ballot. */
@@ -81,7 +81,7 @@ export interface LogStore {
    * decided values survive: `recover` and `read` no longer return promises or undecided votes.
    * Called between `recover` and the first append, or as the last operation.
    */
-  renew(): Promise<StoreId>;
+  changeStoreId(): Promise<StoreId>;
   /**
    * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
    * promises (including the ballots of discarded votes), the longest lease, and the newest

@@ -11,7 +11,7 @@ const ballot = (round: number) => ({ configuration: 1, round, proposer: 1 });
 const noListener: ResultListener = { result: () => undefined, error: () => undefined };
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 const createQueue = (): ProposalQueue =>
-  new ProposalQueue({ self: 3, epoch: 5, limits: defaultLimits });
+  new ProposalQueue({ self: 3, runId: 5, limits: defaultLimits });
 const sessionRef = (slot: number, acknowledged = 0): SessionRef => ({
   slot,
   offset: 1,

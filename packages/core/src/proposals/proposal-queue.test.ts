@@ -26,7 +26,7 @@ class Caller implements ResultListener {
 function setUp(limits: Partial<Limits> = {}): { proposals: ProposalQueue; caller: Caller } {
   const proposals = new ProposalQueue({
     self: 3,
-    epoch: 7,
+    runId: 7,
     limits: { ...defaultLimits, ...limits },
   });
   return { proposals, caller: new Caller() };
@@ -42,7 +42,7 @@ test('takes commands in call order, up to the limit', () => {
   const first = proposals.add(commands(5), caller, 100);
   proposals.add(commands(5), caller, 100);
   const firstHeader = headerOf(proposals.takeSegment(ballot(1), 7, 10_000));
-  expect(firstHeader).toMatchObject({ origin: 3, epoch: 7, firstSequence: first, count: 7 });
+  expect(firstHeader).toMatchObject({ origin: 3, runId: 7, firstSequence: first, count: 7 });
   const secondHeader = headerOf(proposals.takeSegment(ballot(1), 7, 10_000));
   expect(secondHeader).toMatchObject({ firstSequence: first + 7, count: 3 });
   expect(proposals.takeSegment(ballot(1), 7, 10_000)).toBeUndefined();

@@ -11,9 +11,9 @@ import { copyBytes } from '../codec/bytes.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import {
   segmentHeaderBytesOf,
-  segmentBytesOf,
+  encodedCommandBytesOf,
   segmentHeaderBytesMax,
-  type SegmentOrigin,
+  type SegmentFields,
 } from '../codec/segment.ts';
 import {
   AbortedError,
@@ -49,7 +49,7 @@ interface SentRange {
 
 export interface ProposalQueueOptions {
   readonly self: ReplicaId;
-  readonly epoch: number;
+  readonly runId: number;
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
 }
 
@@ -72,8 +72,8 @@ export class ProposalQueue {
     this.#options = options;
   }
 
-  get epoch(): number {
-    return this.#options.epoch;
+  get runId(): number {
+    return this.#options.runId;
   }
 
   /** The number of commands waiting to be sent to a leader. */
@@ -121,7 +121,7 @@ export class ProposalQueue {
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax);
     }
     const first = this.#tail;
-    this.#ring.grow(this.#head, this.#tail, count);
+    this.#ring.ensureCapacity(this.#head, this.#tail, count);
     for (let i = 0; i < count; i += 1) {
       const index = this.#ring.indexOf(first + i);
       this.#ring.put(index, commands, i);
@@ -155,7 +155,7 @@ export class ProposalQueue {
     while (this.#cursor < this.#tail && this.#cursor - from < commandsMax) {
       const index = this.#ring.indexOf(this.#cursor);
       if (!isQueued(this.#ring.states[index]) || !this.#canShareSegment(this.#cursor, from)) break;
-      bytes += segmentBytesOf(this.#ring.bytesAt(index));
+      bytes += encodedCommandBytesOf(this.#ring.byteLengthAt(index));
       if (this.#cursor > from && bytes > bytesMax) break;
       this.#ring.states[index] = stateSent;
       this.#cursor += 1;
@@ -195,8 +195,8 @@ export class ProposalQueue {
   get #nextSegmentBytes(): number {
     if (this.#queuedCount === 0) return 0;
     this.#seekQueued();
-    const bytes = this.#ring.bytesAt(this.#ring.indexOf(this.#cursor));
-    return segmentHeaderBytesMax + segmentBytesOf(bytes);
+    const bytes = this.#ring.byteLengthAt(this.#ring.indexOf(this.#cursor));
+    return segmentHeaderBytesMax + encodedCommandBytesOf(bytes);
   }
 
   #addSentRange(ballot: Ballot, from: number, to: number): void {
@@ -208,11 +208,11 @@ export class ProposalQueue {
     }
   }
 
-  #headerAt(sequence: number): SegmentOrigin {
-    const { self: origin, epoch } = this.#options;
+  #headerAt(sequence: number): SegmentFields {
+    const { self: origin, runId } = this.#options;
     const index = this.#ring.indexOf(sequence);
     const session = this.#ring.sessions[index];
-    const plain = { origin, epoch, firstSequence: sequence };
+    const plain = { origin, runId, firstSequence: sequence };
     if (session === undefined) return plain;
     if (session === controlMarker) return { ...plain, isControl: true };
     const { slot, offset, acknowledged } = session;
@@ -382,7 +382,7 @@ export class ProposalQueue {
 
   #finish(sequence: number): void {
     const index = this.#ring.indexOf(sequence);
-    this.#pendingBytes -= this.#ring.bytesAt(index);
+    this.#pendingBytes -= this.#ring.byteLengthAt(index);
     this.#pendingCount -= 1;
     this.#ring.commands[index] = undefined;
     this.#ring.listeners[index] = undefined;

@@ -1,7 +1,7 @@
 /** A ring buffer of pending commands. Uses parallel arrays to avoid one object per command. */
 import type { CommandList, ResultListener } from '../api.ts';
 import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
-import { type SegmentOrigin, SegmentWriter } from '../codec/segment.ts';
+import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 import { isPacked } from './command-list.ts';
 
 /** A client session, identified by the slot and offset of the command that opened it. */
@@ -38,7 +38,7 @@ export class ProposalRing {
   }
 
   /** Doubles the capacity until the commands numbered [head, tail) and `more` new ones fit. */
-  grow(head: number, tail: number, more: number): void {
+  ensureCapacity(head: number, tail: number, more: number): void {
     const count = tail - head + more;
     const oldCapacity = this.#capacity;
     if (count <= oldCapacity) return;
@@ -76,20 +76,20 @@ export class ProposalRing {
     }
   }
 
-  bytesAt(index: number): number {
+  byteLengthAt(index: number): number {
     return (this.ends[index] as number) - (this.starts[index] as number);
   }
 
   /** Encodes the commands numbered [from, to) as a command segment, the unit sent to a leader. */
   encodeSegment(
-    header: SegmentOrigin,
+    header: SegmentFields,
     from: number,
     to: number,
     scratch?: ScratchBuffer,
   ): Uint8Array {
     let size = 0;
     for (let sequence = from; sequence < to; sequence += 1)
-      size += this.bytesAt(this.indexOf(sequence));
+      size += this.byteLengthAt(this.indexOf(sequence));
     const segment = new SegmentWriter(header, to - from, size, scratch);
     for (let sequence = from; sequence < to; sequence += 1) {
       const index = this.indexOf(sequence);

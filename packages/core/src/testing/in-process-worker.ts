@@ -4,7 +4,7 @@ import type { ReplicaEventEmitter } from '../events.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { PortContext } from '../ports/port.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { startReplicaWith } from '../start-replica.ts';
 import { startWorkerEngine } from '../worker/start-worker-engine.ts';
@@ -27,7 +27,7 @@ function startEngineAndApplication<C, R>(
   engineClock: Clock,
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
-  context: PortContext,
+  context: OpenContext,
   events: ReplicaEventEmitter,
 ): Promise<ReplicaSides> {
   const { clock, random, logger } = context;

@@ -9,7 +9,7 @@ import type {
   ClientTransportLimits,
 } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { Port } from '../ports/port.ts';
+import type { Factory } from '../ports/factory.ts';
 import {
   type ClientDirection,
   type ConnectionProcess,
@@ -42,7 +42,7 @@ export class MemoryClientNetwork {
   }
 
   /** Returns a listener factory whose `open` rejects with RSL_LISTEN_FAILED on a taken address. */
-  listener(address: string): Port<ClientListener> {
+  listener(address: string): Factory<ClientListener> {
     return {
       open: async ({ clock, limits }) => {
         if (this.#listeners.has(address)) {

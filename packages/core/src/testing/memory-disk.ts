@@ -46,7 +46,7 @@ export class MemoryDisk {
   /** Test hook: while true, non-empty appends fail with RSL_STORAGE_FULL. */
   isFull = false;
   /** Test hook: whether the store reports that its files were copied or restored from a backup. */
-  copied: LogInfo['copied'] = 'no';
+  copied: LogInfo['copyStatus'] = 'no';
   isOpen = false;
   pending: PendingAppend[] = [];
   /** Advances on close and crash. A store opened in an earlier generation cannot write. */
@@ -146,7 +146,7 @@ export class MemoryDisk {
   }
 
   /** Switches to a new store ID, and deletes all promises and all votes in undecided slots. */
-  renew(store: string): void {
+  changeStoreId(store: string): void {
     const decidedThrough = this.#decidedThrough();
     const isRetained = (record: LogRecord): boolean =>
       record.kind !== 'promise' && (record.kind !== 'vote' || record.slot <= decidedThrough);

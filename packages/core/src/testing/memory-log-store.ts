@@ -9,7 +9,7 @@ import {
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, LogStore, StoredValue } from '../ports/log-store.ts';
-import type { Port, PortContext } from '../ports/port.ts';
+import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
 import { type PendingAppend, MemoryDisk } from './memory-disk.ts';
 
@@ -27,7 +27,7 @@ export interface MemoryLogOptions {
  * Returns a factory for a log on a `MemoryDisk`, for tests and examples. Its `open` rejects with
  * RSL_STORAGE_LOCKED if the disk is already open.
  */
-export function memoryLog(options: MemoryLogOptions = {}): Port<LogStore> {
+export function memoryLog(options: MemoryLogOptions = {}): Factory<LogStore> {
   const disk = options.disk ?? new MemoryDisk();
   return {
     open: async (context) => {
@@ -51,7 +51,7 @@ class MemoryLogStore implements LogStore {
   #failure: RslError | undefined;
   #closing: Promise<void> | undefined;
 
-  constructor(disk: MemoryDisk, context: PortContext, options: MemoryLogOptions) {
+  constructor(disk: MemoryDisk, context: OpenContext, options: MemoryLogOptions) {
     this.#disk = disk;
     this.#scheduleWrite = options.scheduleWrite ?? ((run) => context.clock.defer(run));
     this.#onAppend = options.onAppend ?? (() => {});
@@ -99,10 +99,10 @@ class MemoryLogStore implements LogStore {
     return result;
   }
 
-  async renew(): Promise<string> {
+  async changeStoreId(): Promise<string> {
     if (this.#isWriting) await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     const store = this.#newStoreId();
-    if (this.#ownsDisk) this.#disk.renew(store);
+    if (this.#ownsDisk) this.#disk.changeStoreId(store);
     return store;
   }
 
@@ -116,7 +116,16 @@ class MemoryLogStore implements LogStore {
   }
 
   info(): LogInfo {
-    const { store, firstSlot, lastSlot, bytes, bytesFree, copied, damaged, position } = this.#disk;
+    const {
+      store,
+      firstSlot,
+      lastSlot,
+      bytes,
+      bytesFree,
+      copied: copyStatus,
+      damaged,
+      position,
+    } = this.#disk;
     return {
       store: store as string,
       created: this.#created,
@@ -125,7 +134,7 @@ class MemoryLogStore implements LogStore {
       bytesUsed: bytes,
       bytesFree,
       position,
-      copied,
+      copyStatus,
       damaged: damaged.size === 0 ? noDamage : new Map(damaged),
       mode: 'memory',
     };

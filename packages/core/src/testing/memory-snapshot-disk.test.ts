@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { silentLogger } from '../ports/logger.ts';
 import { defaultLimits } from '../limits.ts';
 import { StorageError } from '../errors/errors.ts';
-import type { PortContext } from '../ports/port.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { SnapshotStore, SnapshotWriter } from '../ports/snapshot-store.ts';
 import { MemorySnapshotDisk } from './memory-snapshot-disk.ts';
 import { memorySnapshots, type IoDelay } from './memory-snapshot-store.ts';
@@ -18,7 +18,7 @@ const membership = {
   previous: [],
 };
 const descriptorOf = (slot: number) => ({ slot, membership, layout: 1 });
-const context: PortContext = {
+const context: OpenContext = {
   group: 'group',
   self: 1,
   limits: defaultLimits,

@@ -53,7 +53,7 @@ export class MemorySnapshotDisk {
   /** Test hook: the number of snapshots that the replica is configured to retain. */
   snapshotsMax = Infinity;
   /** Counts opens and failed discards since the last discard. Each may leave an extra snapshot. */
-  missedDiscards = 0;
+  extraSnapshotsAllowed = 0;
   /** The snapshot slot of each open reader. */
   openSlots: readonly Slot[] = [];
   /** Commits in progress. After a crash, each may or may not be durable. */
@@ -71,7 +71,7 @@ export class MemorySnapshotDisk {
   /** Makes every durable snapshot visible. Returns the current generation. */
   open(): number {
     this.isUsed = true;
-    this.missedDiscards += 1;
+    this.extraSnapshotsAllowed += 1;
     for (const snapshot of this.#hidden.splice(0)) this.put(snapshot);
     return this.generation;
   }
@@ -118,7 +118,7 @@ export class MemorySnapshotDisk {
       this.snapshots.delete(slot);
       this.#originals.delete(slot);
     }
-    if (reason === 'discarded') this.missedDiscards = 0;
+    if (reason === 'discarded') this.extraSnapshotsAllowed = 0;
   }
 
   /** Flips one bit of a snapshot's content. Returns false if there is no content to corrupt. */
@@ -159,7 +159,7 @@ export class MemorySnapshotDisk {
     copy.partialCopy = this.partialCopy;
     copy.isUsed = this.isUsed;
     copy.snapshotsMax = this.snapshotsMax;
-    copy.missedDiscards = this.missedDiscards;
+    copy.extraSnapshotsAllowed = this.extraSnapshotsAllowed;
     copy.wasDamaged = this.wasDamaged;
     copy.isLossExpected = this.isLossExpected;
     return copy;

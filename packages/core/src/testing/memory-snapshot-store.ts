@@ -7,7 +7,7 @@ import {
   StorageError,
 } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Port } from '../ports/port.ts';
+import type { Factory } from '../ports/factory.ts';
 import type {
   SnapshotDescriptor,
   SnapshotMeta,
@@ -32,7 +32,7 @@ const noDelay: IoDelay = async () => {};
 export function memorySnapshots(
   disk = new MemorySnapshotDisk(),
   ioDelay = noDelay,
-): Port<SnapshotStore> {
+): Factory<SnapshotStore> {
   return { open: async () => new MemorySnapshotStore(disk, ioDelay) };
 }
 
@@ -85,7 +85,7 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#assertOpen();
     await this.#ioDelay();
     if (!this.#isCurrent) return;
-    this.#disk.missedDiscards += 1; // Assumes failure; a successful `remove` resets the count.
+    this.#disk.extraSnapshotsAllowed += 1; // Assumes failure; a successful `remove` resets the count.
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
     this.#disk.remove(slots, 'discarded');

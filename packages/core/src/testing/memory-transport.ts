@@ -6,7 +6,7 @@ import { InvalidOptionError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { Port, ProcessContext } from '../ports/port.ts';
+import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type {
   Endpoint,
   Lane,
@@ -132,7 +132,7 @@ export class MemoryNetwork {
 export function memoryTransport(
   network: MemoryNetwork,
   address: string,
-): Port<Transport, ProcessContext> {
+): Factory<Transport, ProcessContext> {
   return {
     open: async ({ clock, limits }) => {
       const transport = new MemoryTransport(network, address, clock, limits);

@@ -72,7 +72,7 @@ export class StandaloneMachine {
   constructor(machine: StateMachine, log = new StandaloneLog()) {
     this.log = log;
     this.#machine = machine;
-    const proposals = new ProposalQueue({ self: 1, epoch: 1, limits: defaultLimits });
+    const proposals = new ProposalQueue({ self: 1, runId: 1, limits: defaultLimits });
     this.#runner = new StateMachineRunner(machine, 1, proposals);
     this.state = new LocalReplicatedState(this.#runner, machine);
   }
@@ -99,7 +99,7 @@ export class StandaloneMachine {
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
     // `origin` and the run ID identify the proposer, which is an arbitrary other replica.
-    const header = { origin: 9, epoch: 1, firstSequence: 1, isControl: true };
+    const header = { origin: 9, runId: 1, firstSequence: 1, isControl: true };
     const slot = this.executeValue(this.#encodeBatch([encodeSegment(header, [control])]));
     return { slot, offset: 0 };
   }
@@ -127,7 +127,7 @@ export class StandaloneMachine {
     commands: readonly (Uint8Array | string)[],
     session: SegmentSession | undefined,
   ): Value {
-    const header = { origin: 9, epoch: 1, firstSequence: 1, session };
+    const header = { origin: 9, runId: 1, firstSequence: 1, session };
     const bytes = commands.map((c) => (typeof c === 'string' ? Buffer.from(c) : c));
     return this.#encodeBatch(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
   }

@@ -23,7 +23,7 @@ import {
 
 export interface ApplicationProxyOptions {
   /** A random number that identifies this run of the replica. */
-  readonly epoch: number;
+  readonly runId: number;
   /** Carries commands, reads and execution progress from the application thread. */
   readonly commands: RingReader;
   /** A shared counter for flow control: the command bytes that the engine has taken or dropped. */
@@ -59,7 +59,7 @@ export class ApplicationProxy implements Application {
 
   constructor(options: ApplicationProxyOptions) {
     this.#options = options;
-    this.commands = new StagedSegments(options.epoch, options.staged);
+    this.commands = new StagedSegments(options.runId, options.staged);
   }
 
   readonly leadership = {

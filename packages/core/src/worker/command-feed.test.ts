@@ -32,7 +32,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
   const timings = defaultTimings;
   const application = new LocalApplication({
     self: 1,
-    epoch: 7,
+    runId: 7,
     limits,
     skip: new Set(),
     clock,

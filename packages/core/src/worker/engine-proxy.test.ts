@@ -39,7 +39,7 @@ function createFixture() {
   const { counters, metrics } = createInstrumentation(options, clock, silentLogger);
   const application: LocalApplication = new LocalApplication({
     self: 1,
-    epoch: 7,
+    runId: 7,
     limits: defaultLimits,
     skip: new Set(),
     clock,
@@ -52,7 +52,7 @@ function createFixture() {
     slots: allocateRing(65_536),
     commands: allocateRing(65_536),
     status: allocateSharedStatus(3),
-    staged: new SharedArrayBuffer(4),
+    releasedBytes: new SharedArrayBuffer(4),
   };
   const slots = new RingWriter(shared.slots, () => engine.onMessage({ kind: 'wake' }));
   const engine: EngineProxy = new EngineProxy(

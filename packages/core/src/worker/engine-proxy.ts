@@ -69,7 +69,7 @@ export class EngineProxy implements Engine {
     this.#slotRing = new RingReader(shared.slots);
     this.#sharedStatus = new SharedStatusReader(shared.status);
     const ring = new RingWriter(shared.commands, () => send(wakeMessage));
-    const credit = new StagingCredit(shared.staged, limits.stagedBytesMax);
+    const credit = new StagingCredit(shared.releasedBytes, limits.stagedBytesMax);
     const feedOptions = { application, ring, sharedStatus: this.#sharedStatus, credit, limits };
     this.#commandFeed = new CommandFeed(feedOptions, executedThrough);
     this.#stopTicks = clock.everyMs(timings.tickMs, () => this.#tick());

@@ -4,7 +4,7 @@ import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
 import type { EngineLayer } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
-import { portFromSpec } from '../ports/port-spec.ts';
+import { factoryFromSpec } from '../ports/factory-spec.ts';
 import type { Transport } from '../ports/transport.ts';
 import { EngineWorker } from './engine-worker.ts';
 import { transferListOf } from './transfer-list.ts';
@@ -16,11 +16,11 @@ const { port: messagePort, log, transport, layers, ...data } = workerData as Eng
 const worker = new EngineWorker({
   data,
   factories: {
-    log: portFromSpec<LogStore>(log),
-    transport: portFromSpec<Transport>(transport),
+    log: factoryFromSpec<LogStore>(log),
+    transport: factoryFromSpec<Transport>(transport),
     layers: layers.map(({ channel, engine }) => ({
       channel,
-      engine: portFromSpec<EngineLayer>(engine),
+      engine: factoryFromSpec<EngineLayer>(engine),
     })),
   },
   clock: systemClock,

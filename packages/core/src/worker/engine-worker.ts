@@ -15,7 +15,7 @@ import {
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { PortContext } from '../ports/port.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
 import type { RslError } from '../errors/errors.ts';
 import { unreachable } from '../unreachable.ts';
@@ -42,7 +42,7 @@ const metricsIntervalMs = 200;
 
 export class EngineWorker {
   readonly #options: EngineWorkerOptions;
-  readonly #context: PortContext;
+  readonly #context: OpenContext;
   readonly #instrumentation: Instrumentation;
   readonly #events: EngineEventQueue;
   /** Stands in for the state machine and its callers, which are on the main thread. */
@@ -73,9 +73,9 @@ export class EngineWorker {
     this.#instrumentation = createInstrumentation(data, clock, logger);
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
-      epoch: data.epoch,
+      runId: data.runId,
       commands: new RingReader(shared.commands),
-      staged: shared.staged, // Flow control for the commands buffered on this thread.
+      staged: shared.releasedBytes, // Flow control for the commands buffered on this thread.
       feed: () => this.#slotFeed as SlotFeed,
       onEvent: (event) => {
         this.#events.add(event);
@@ -100,9 +100,9 @@ export class EngineWorker {
       this.#resources = resources;
       const { restored, info, membership } = resources.recovered;
       this.#slotFeed = this.#createSlotFeed(resources);
-      const { timings, peers, lease, epoch } = data;
+      const { timings, peers, lease, runId } = data;
       const deps = { ...this.#instrumentation, application: this.#application };
-      this.#engine = createEngine({ timings, peers, lease, epoch }, this.#context, resources, deps);
+      this.#engine = createEngine({ timings, peers, lease, runId }, this.#context, resources, deps);
       this.#events.flush();
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
@@ -183,7 +183,7 @@ export class EngineWorker {
 
   #startEngine(engine: LocalEngine, resources: EngineResources): void {
     this.#isRunning = true;
-    startEngine(engine, this.#context, resources, this.#options.data.epoch);
+    startEngine(engine, this.#context, resources, this.#options.data.runId);
     this.#options.send({ kind: 'running', update: this.#publishStatus() });
   }
 
@@ -242,7 +242,7 @@ export class EngineWorker {
     const counters = {
       ...status.counters,
       slotFeedLogReads: this.#slotFeed?.logReadCount ?? 0,
-      segmentsDropped: this.#application.commands.dropped, // Runs of commands for an old leader.
+      segmentsDropped: this.#application.commands.droppedCount, // Runs of commands for an old leader.
       logLinesDropped: this.#events.logLinesDropped,
     };
     const resetCount = this.#metricsResetCount;

@@ -9,7 +9,7 @@ import type { Ballot } from '../paxos/ballot.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
-import type { PortSpec } from '../ports/port-spec.ts';
+import type { FactorySpec } from '../ports/factory-spec.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
@@ -27,16 +27,16 @@ export interface SharedBuffers {
   readonly commands: SharedArrayBuffer;
   readonly status: SharedArrayBuffer;
   /** A flow control counter: the command bytes that the engine has consumed, modulo 2^32. */
-  readonly staged: SharedArrayBuffer;
+  readonly releasedBytes: SharedArrayBuffer;
 }
 
 /** The `workerData` of an engine thread. Must survive structured cloning. */
 export interface EngineThreadData {
   readonly port: MessagePort;
   readonly shared: SharedBuffers;
-  readonly log: PortSpec;
-  readonly transport: PortSpec;
-  readonly layers: readonly { readonly channel: number; readonly engine: PortSpec }[];
+  readonly log: FactorySpec;
+  readonly transport: FactorySpec;
+  readonly layers: readonly { readonly channel: number; readonly engine: FactorySpec }[];
   readonly group: string;
   readonly self: ReplicaId;
   readonly limits: Limits;
@@ -44,7 +44,7 @@ export interface EngineThreadData {
   readonly slow: SlowThresholds;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
-  readonly epoch: number;
+  readonly runId: number;
 }
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

@@ -9,7 +9,7 @@ const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 
 /** Encodes `count` one-byte commands. */
 const segment = (firstSequence: number, count = 1): Uint8Array =>
   encodeSegment(
-    { origin: 1, epoch: 7, firstSequence },
+    { origin: 1, runId: 7, firstSequence },
     Array.from({ length: count }, () => Uint8Array.of(1)),
   );
 
@@ -26,7 +26,7 @@ test('never hands commands staged for one leader to another', () => {
   expect(staged.takeSegments(ballot(2), 10, 1_000)).toEqual([segment(2)]);
   staged.add(ballot(2), segment(3));
   expect(staged.takeSegments(ballot(3), 10, 1_000)).toEqual([]);
-  expect(staged.dropped).toBe(2);
+  expect(staged.droppedCount).toBe(2);
 });
 
 test('requeueBelow drops the segments of lower ballots', () => {

@@ -15,7 +15,7 @@ interface StagedSegment {
 }
 
 export class StagedSegments implements CommandSource {
-  readonly epoch: number;
+  readonly runId: number;
   /** A shared counter of the bytes that have been taken or dropped, modulo 2^32. */
   readonly #releasedBytes: Int32Array;
   #segments: StagedSegment[] = [];
@@ -23,10 +23,10 @@ export class StagedSegments implements CommandSource {
   /** True if the segments may have different ballots. If false, checking the first is enough. */
   #hasMixedBallots = false;
   /** The number of segments dropped because their ballot was superseded. */
-  dropped = 0;
+  droppedCount = 0;
 
-  constructor(epoch: number, memory: SharedArrayBuffer) {
-    this.epoch = epoch;
+  constructor(runId: number, memory: SharedArrayBuffer) {
+    this.runId = runId;
     this.#releasedBytes = new Int32Array(memory);
   }
 
@@ -73,7 +73,7 @@ export class StagedSegments implements CommandSource {
     const dropped = this.#segments.filter((segment) => !shouldRetain(segment));
     this.#segments = this.#segments.filter(shouldRetain);
     this.#hasMixedBallots = hasMixedBallots(this.#segments);
-    this.dropped += dropped.length;
+    this.droppedCount += dropped.length;
     this.#release(dropped);
   }
 

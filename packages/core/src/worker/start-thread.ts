@@ -5,8 +5,8 @@ import { InvalidOptionError } from '../errors/errors.ts';
 import type { ReplicaEventEmitter } from '../events.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Logger } from '../ports/logger.ts';
-import type { Port, PortContext } from '../ports/port.ts';
-import type { PortSpec } from '../ports/port-spec.ts';
+import type { Factory, OpenContext } from '../ports/factory.ts';
+import type { FactorySpec } from '../ports/factory-spec.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
 import { WorkerHandle } from './worker-handle.ts';
@@ -21,7 +21,7 @@ const threadFile = new URL(
 export async function startThread<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
-  context: PortContext,
+  context: OpenContext,
   events: ReplicaEventEmitter,
 ): Promise<ReplicaSides> {
   const log = requireRemote('log', options.log);
@@ -36,7 +36,7 @@ export async function startThread<C, R>(
 }
 
 /** Returns the description from which a worker thread can rebuild the given factory. */
-function requireRemote(option: string, { remote }: Port<unknown>): PortSpec {
+function requireRemote(option: string, { remote }: Factory<unknown>): FactorySpec {
   if (remote !== undefined) return remote;
   const reason = 'cannot be opened on a worker thread because it has no `remote`';
   throw new InvalidOptionError(

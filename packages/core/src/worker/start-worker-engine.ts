@@ -8,7 +8,7 @@ import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
 import { openStateMachine } from '../application/restore.ts';
 import type { ResolvedOptions } from '../options.ts';
-import type { PortContext } from '../ports/port.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { allocateSharedStatus } from './shared-status.ts';
 import type { WorkerHandle } from './worker-handle.ts';
@@ -22,7 +22,7 @@ export type EngineStartupData = Omit<EngineThreadData, 'layers' | 'log' | 'port'
 export async function startWorkerEngine<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
-  context: PortContext,
+  context: OpenContext,
   events: ReplicaEventEmitter,
   launchThread: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
@@ -30,7 +30,7 @@ export async function startWorkerEngine<C, R>(
   const { timings, skip } = resolved;
   const { layers = [], stateMachine } = options;
   const data = createEngineData(options, resolved, context);
-  const { epoch, shared } = data;
+  const { runId, shared } = data;
   const handle = launchThread(data);
   let applicationLayers: ApplicationLayers | undefined;
   let startedEngine: EngineProxy | undefined;
@@ -43,7 +43,7 @@ export async function startWorkerEngine<C, R>(
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
-      epoch,
+      runId,
       limits,
       skip,
       clock,
@@ -83,15 +83,15 @@ export async function startWorkerEngine<C, R>(
 function createEngineData<C, R>(
   { peers = [], lease }: ReplicaOptions<C, R>,
   { limits, slow, timings }: ResolvedOptions,
-  { group, self, random }: PortContext,
+  { group, self, random }: OpenContext,
 ): EngineStartupData {
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
     // Twice the limit on buffered commands, which leaves space for progress and read records.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
-    staged: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
+    releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
   };
-  const epoch = random.nextInt(2 ** 47);
-  return { shared, group, self, limits, slow, timings, peers, lease, epoch };
+  const runId = random.nextInt(2 ** 47);
+  return { shared, group, self, limits, slow, timings, peers, lease, runId };
 }

@@ -23,16 +23,16 @@ function createListener() {
 }
 
 function createFixture(machine: StateMachine = new DigestMachine()) {
-  const proposals = new ProposalQueue({ self: 1, epoch: 7, limits });
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   return { proposals, runner: new StateMachineRunner(machine, 1, proposals), ...createListener() };
 }
 
 test('a command from another replica does not resolve a local proposal (P9)', () => {
-  // Both replicas happen to have the same epoch, so only the origin distinguishes their commands.
+  // Both replicas happen to have the same runId, so only the origin distinguishes their commands.
   const { runner, proposals, listener, outcomes } = createFixture();
   proposals.add([command], listener, Infinity);
   proposals.takeSegment(ballot(1, 2), 1, 100);
-  const remoteSegment = encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [command]);
+  const remoteSegment = encodeSegment({ origin: 2, runId: 7, firstSequence: 1 }, [command]);
   runner.execute(1, sealBatch(0, ballot(1, 2), [remoteSegment]), true);
   expect(outcomes).toEqual([]);
 });
@@ -40,7 +40,7 @@ test('a command from another replica does not resolve a local proposal (P9)', ()
 test('a state machine that returns too few results fails (P7)', () => {
   // Results are matched by position, so every result after a missing one would be misattributed.
   const { runner } = createFixture(Object.assign(new DigestMachine(), { execute: () => {} }));
-  const segment = encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [command]);
+  const segment = encodeSegment({ origin: 2, runId: 7, firstSequence: 1 }, [command]);
   const execute = (): void => runner.execute(1, sealBatch(0, ballot(1, 2), [segment]), true);
   expect(execute).toThrowError(
     expect.objectContaining({ code: 'RSL_STATE_MACHINE_FAILED' }) as Error,
@@ -71,7 +71,7 @@ test('the leader drops commands that were forwarded in another ballot (P9)', () 
   // The sender may have resent them in the current ballot.
   const queue = new ForwardQueue(limits);
   queue.setBallot(ballot(2, 1));
-  const segment = encodeSegment({ origin: 2, epoch: 7, firstSequence: 1 }, [command]);
+  const segment = encodeSegment({ origin: 2, runId: 7, firstSequence: 1 }, [command]);
   queue.onForward(2, { kind: 'forward', ballot: ballot(1, 1), number: 1, segments: segment });
   expect(queue.isEmpty).toBe(true);
   queue.onForward(2, { kind: 'forward', ballot: ballot(2, 1), number: 1, segments: segment });

@@ -17,7 +17,7 @@ function createFixture(skip: readonly number[]) {
   const machine = new DigestMachine(({ slot, commands }) =>
     executed.push([slot, ...commands].join(' ')),
   );
-  const proposals = new ProposalQueue({ self: 1, epoch: 7, limits });
+  const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(machine, 1, proposals, new Set(skip));
   const listener = {
     result: (i: number) => outcomes.push(`${i} result`),
@@ -28,7 +28,7 @@ function createFixture(skip: readonly number[]) {
 }
 
 const remoteSegment = (text: string): Uint8Array =>
-  encodeSegment({ origin: 2, epoch: 3, firstSequence: 1 }, [command(text)]);
+  encodeSegment({ origin: 2, runId: 3, firstSequence: 1 }, [command(text)]);
 
 test('executes every slot except the skipped one', () => {
   const { executed, runner } = createFixture([2]);
@@ -63,10 +63,10 @@ test('reports an unknown outcome for a resent session command from a skipped slo
   // The session counts the command as executed, so that a retry cannot bring it back.
   const { executed, runner, proposals, listener, outcomes } = createFixture([2]);
   const open = encodeControl({ kind: 'open', ttlMs: 60_000 });
-  const openHeader = { origin: 2, epoch: 3, firstSequence: 1, isControl: true };
+  const openHeader = { origin: 2, runId: 3, firstSequence: 1, isControl: true };
   runner.execute(1, sealBatch(0, ballot(1, 2), [encodeSegment(openHeader, [open])]), false);
   const session = { slot: 1, offset: 0, firstSequence: 1, acknowledged: 0 };
-  const header = { origin: 2, epoch: 3, firstSequence: 2, session };
+  const header = { origin: 2, runId: 3, firstSequence: 2, session };
   runner.execute(2, sealBatch(0, ballot(1, 2), [encodeSegment(header, [command('a')])]), false);
   proposals.add([command('a')], listener, Infinity, session, 1);
   const resent = proposals.takeSegment(ballot(1, 2), 1, 100) as Uint8Array;

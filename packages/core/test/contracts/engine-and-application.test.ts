@@ -53,7 +53,7 @@ testViolation('commit-2 no append succeeds after one has failed (P2, S4)', () =>
 });
 
 const createQueue = (): ProposalQueue =>
-  new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
+  new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
 const ignoreResults: ResultListener = { result: () => undefined, error: () => undefined };
 
 testViolation('proposals-1 a segment has at least one command', () => {

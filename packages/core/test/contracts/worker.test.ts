@@ -86,7 +86,7 @@ function reportProgress(...executedThrough: readonly number[]): void {
   const feed = createFeed();
   feed.start(5, 5);
   const application = new ApplicationProxy({
-    epoch: 7,
+    runId: 7,
     commands: new RingReader(memory),
     staged: new SharedArrayBuffer(4),
     feed: () => feed,

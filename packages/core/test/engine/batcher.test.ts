@@ -19,7 +19,7 @@ const listener = { result() {}, error() {} };
 
 function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   const limits = defaultLimits;
-  const proposals = new ProposalQueue({ self: 1, epoch: 1, limits });
+  const proposals = new ProposalQueue({ self: 1, runId: 1, limits });
   const execution = new StateMachineRunner(stateMachine, 1, proposals);
   const sent: { to: number; message: EngineMessage }[] = [];
   const clock = { nowMs: () => 0, wallMs: () => wallMs, everyMs: () => () => {}, defer: () => {} };
@@ -108,7 +108,7 @@ function createLeaderFixture() {
   fixture.tick(1_000, 0);
   fixture.lead(ballot(1, 1), 1);
   const controls = [encodeControl({ kind: 'open', ttlMs: 1_000 })];
-  const header = { origin: 9, epoch: 1, firstSequence: 1, isControl: true };
+  const header = { origin: 9, runId: 1, firstSequence: 1, isControl: true };
   const openBatch = sealBatch(0, ballot(1, 1), [encodeSegment(header, controls)]);
   fixture.execution.execute(1, openBatch, true);
   expect(fixture.execution.sessions.count).toBe(1);
@@ -196,6 +196,6 @@ test('is not idle while a forwarded command is unacknowledged', () => {
   proposals.add([Uint8Array.of(1)], listener, Infinity);
   follow(ballot(1, 2));
   expect(batcher.isIdle).toBe(false);
-  batcher.onMessage(2, { kind: 'forward-ack', ballot: ballot(1, 2), epoch: 1, received: 1 });
+  batcher.onMessage(2, { kind: 'forward-ack', ballot: ballot(1, 2), runId: 1, received: 1 });
   expect(batcher.isIdle).toBe(true);
 });

@@ -88,7 +88,7 @@ describe('recoverLog', () => {
 test('restoring fails if the state machine has not applied the truncated slots (P7)', async () => {
   const { restored } = await recoverLog(logOf([], { firstSlot: 9 }));
   const machine = Object.assign(new DigestMachine(), { open: async () => 7 });
-  const proposals = new ProposalQueue({ self: 1, epoch: 1, limits: defaultLimits });
+  const proposals = new ProposalQueue({ self: 1, runId: 1, limits: defaultLimits });
   const runner = new StateMachineRunner(machine, 1, proposals);
   const log = {} as LogStore;
   await expect(restoreStateMachine(log, restored, machine, runner)).rejects.toMatchObject({

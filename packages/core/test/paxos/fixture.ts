@@ -82,7 +82,7 @@ export const phase1a = (ballot: Ballot, fromSlot: Slot = 1): Phase1a => ({
   kind: '1a',
   ballot,
   fromSlot,
-  releasedLease: zeroBallot,
+  releasedLeaseBallot: zeroBallot,
   cookie: noCookie,
 });
 

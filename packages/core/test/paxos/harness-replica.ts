@@ -122,7 +122,7 @@ export class HarnessReplica {
         this.firstSlot = effect.before;
         break;
       case 'reject':
-      case 'behind':
+      case 'snapshot-needed':
       case 'stopped':
       case 'leading':
       case 'recovered':
@@ -131,8 +131,8 @@ export class HarnessReplica {
         this.events.push(effect);
         break;
       case 'configured':
-      case 'add-peers':
-      case 'settled':
+      case 'set-extra-peers':
+      case 'reconfiguration-complete':
       case 'installed':
         this.events.push(effect);
         break;

@@ -297,10 +297,10 @@ test('a leadership transfer relinquishes the lease and releases its grantors (L4
 test('a 1a releases only the lease of the ballot that it names', () => {
   const harness = setUpLeaseholder();
   harness.inject(1, 3, heartbeat(ballot(4, 1), { leaseMs: 250, round: 1 }));
-  harness.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLease: ballot(1, 1) });
+  harness.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLeaseBallot: ballot(1, 1) });
   harness.sync(3);
   expect(harness.findMessages('1b')).toEqual([]);
-  harness.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLease: ballot(4, 1) });
+  harness.inject(2, 3, { ...phase1a(ballot(9, 2)), releasedLeaseBallot: ballot(4, 1) });
   harness.sync(3);
   expect(harness.findMessages('1b', { from: 3, to: 2 })).toHaveLength(1);
 });

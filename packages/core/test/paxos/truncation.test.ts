@@ -158,7 +158,11 @@ test('a replica that requests truncated slots emits `behind` and resumes from a 
   for (const id of [1, 2]) harness.step(id, { kind: 'truncate', before: 3 });
   harness.rejoin(3);
   harness.wait(400);
-  expect(harness.replica(3).events).toContainEqual({ kind: 'behind', neededSlot: 1, peer: 1 });
+  expect(harness.replica(3).events).toContainEqual({
+    kind: 'snapshot-needed',
+    neededSlot: 1,
+    peer: 1,
+  });
   expect(harness.replica(3).executed).toEqual([]);
 
   harness.step(3, { kind: 'snapshot-installed', slot: 2, membership: group(3) });

@@ -49,7 +49,13 @@ const phase1b: Arbitrary<Message> = fc
   });
 
 export const message: Arbitrary<Message> = fc.oneof(
-  fc.record({ kind: kind('1a'), ballot, fromSlot: u64, releasedLease: ballot, cookie: bytes(200) }),
+  fc.record({
+    kind: kind('1a'),
+    ballot,
+    fromSlot: u64,
+    releasedLeaseBallot: ballot,
+    cookie: bytes(200),
+  }),
   phase1b,
   fc.record({
     kind: kind('2a'),

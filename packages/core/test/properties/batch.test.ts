@@ -10,7 +10,7 @@ import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
 interface Segment {
   readonly origin: number;
-  readonly epoch: number;
+  readonly runId: number;
   readonly firstSequence: number;
   readonly isControl: boolean;
   readonly session: SegmentSession | undefined;
@@ -28,7 +28,7 @@ const session = fc.record({
 const segment = fc
   .record({
     origin: fc.integer({ min: 1, max: 65_535 }),
-    epoch: u48,
+    runId: u48,
     firstSequence: u48,
     isControl: fc.boolean(),
     session: fc.option(session, { nil: undefined }),
@@ -66,11 +66,11 @@ function parseReference(bytes: Buffer): readonly Segment[] | undefined {
       from = end;
     }
     if (start + from !== position + length) return undefined;
-    const [origin, epoch] = [bytes.readUInt16LE(position), bytes.readBigUInt64LE(position + 8)];
+    const [origin, runId] = [bytes.readUInt16LE(position), bytes.readBigUInt64LE(position + 8)];
     const firstSequence = Number(bytes.readBigUInt64LE(position + 16));
     const segmentSession = kind === 1 ? parseSession(bytes, position) : undefined;
     if (segmentSession !== undefined && !isValidSession(segmentSession, count)) return undefined;
-    const head = { origin, epoch: Number(epoch), firstSequence, isControl: kind === 2 };
+    const head = { origin, runId: Number(runId), firstSequence, isControl: kind === 2 };
     segments.push({ ...head, session: segmentSession, commands: hexCommands });
     position += length;
   }
@@ -108,10 +108,10 @@ function parseWithReader(bytes: Buffer): readonly Segment[] | undefined {
       toHex(reader.bytes.subarray(reader.start(next + i), reader.end(next + i))),
     );
     next += count;
-    const { origin, epoch, firstSequence, isControl } = rest;
+    const { origin, runId, firstSequence, isControl } = rest;
     return {
       origin,
-      epoch,
+      runId,
       firstSequence,
       isControl,
       session: rest.session,

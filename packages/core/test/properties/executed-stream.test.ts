@@ -66,7 +66,7 @@ class StreamTester {
 
   constructor(streamBytesMax: number) {
     this.#streamBytesMax = streamBytesMax;
-    const proposals = new ProposalQueue({ self: 1, epoch: 7, limits: defaultLimits });
+    const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
     const limits = { streamBytesMax, streamsMax: 100 };
     this.#runner = new StateMachineRunner(
       new DigestMachine(),
@@ -105,7 +105,7 @@ class StreamTester {
     const round = Math.max(1, requestedRound);
     const slot = this.#model.length + 1;
     const commands = commandSizes.map((size, i) => `${slot}.${i}`.padEnd(size, '.'));
-    const header = { origin: 9, epoch: 1, firstSequence: 1 };
+    const header = { origin: 9, runId: 1, firstSequence: 1 };
     const segments =
       commandSizes.length === 0 ? [] : [encodeSegment(header, commands.map(bytesOf))];
     const isVoid = round < this.#round;

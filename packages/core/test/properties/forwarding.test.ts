@@ -18,7 +18,7 @@ const limits = {
 };
 const leader = 1;
 const self = 2;
-const epoch = 77;
+const runId = 77;
 
 type Action =
   | { readonly kind: 'propose'; readonly commands: number }
@@ -46,7 +46,7 @@ const actions = fc.array(
 
 /** A follower and a leader, connected by a network that drops, duplicates and reorders frames. */
 class ForwardingFixture {
-  readonly proposals = new ProposalQueue({ self, epoch, limits });
+  readonly proposals = new ProposalQueue({ self, runId, limits });
   readonly leaderQueue = new ForwardQueue(limits);
   /** For each ballot's round, the sequences in the order in which the leader dequeued them. */
   readonly taken = new Map<number, number[]>();
@@ -108,7 +108,7 @@ class ForwardingFixture {
     const total = segments.reduce((sum, s) => sum + s.count, 0);
     assert.equal(total <= commandsMax || segments.length === 1, true);
     for (const { origin, firstSequence, count: n, ...header } of segments) {
-      assert.deepEqual([origin, header.epoch], [self, epoch]);
+      assert.deepEqual([origin, header.runId], [self, runId]);
       for (let i = 0; i < n; i += 1) sequences.push(firstSequence + i);
     }
   }

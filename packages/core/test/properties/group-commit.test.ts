@@ -65,7 +65,7 @@ class GroupCommitTester {
       append: (records, done) => void this.#appends.push({ records, done }),
       recover: unused,
       read: unused,
-      renew: unused,
+      changeStoreId: unused,
       truncate: unused,
       info: unused,
       close: unused,

@@ -136,7 +136,7 @@ function expectSameState(learner: Learner, model: Model): void {
     if (isVoid(slot)) continue;
     const isDispatched = slot <= model.dispatched.length;
     assert.equal(learner.isDecided(slot), isDispatched || model.learned.has(slot), `slot ${slot}`);
-    if (learner.isDecided(slot)) assert.deepEqual(learner.valueOf(slot), decidedIn(slot));
+    if (learner.isDecided(slot)) assert.deepEqual(learner.decidedValue(slot), decidedIn(slot));
     assert.equal(learner.undispatched.has(slot), !isDispatched && model.learned.has(slot));
   }
 }

@@ -16,7 +16,7 @@ const limits = {
   pendingBytesMax: 20_000,
   commandBytesMax: 500,
 };
-const epoch = 5;
+const runId = 5;
 
 type Action =
   | { readonly kind: 'add'; readonly sizes: readonly number[]; readonly deadlineMs: number }
@@ -78,7 +78,7 @@ interface Command {
 
 /** Applies each action to the queue and to the model, and compares the results. */
 class QueueTester {
-  readonly #proposals = new ProposalQueue({ self: 3, epoch, limits });
+  readonly #proposals = new ProposalQueue({ self: 3, runId, limits });
   readonly #commands: Command[] = [];
   #nowMs = 0;
   #highestRound = 1;
@@ -174,7 +174,7 @@ class QueueTester {
       return;
     }
     const header = checkSegment(segment);
-    expect(header).toMatchObject({ origin: 3, epoch, firstSequence: queued[0]?.sequence });
+    expect(header).toMatchObject({ origin: 3, runId, firstSequence: queued[0]?.sequence });
     expect(header.count).toBeGreaterThan(0);
     expect(header.count).toBeLessThanOrEqual(commandsMax);
     if (header.count > 1) expect(header.bytes).toBeLessThanOrEqual(bytesMax + 64);

@@ -138,7 +138,7 @@ const commands = fc.array(fc.uint8Array({ maxLength: 20 }), { minLength: 1, maxL
 const segment = fc
   .record({
     origin: fc.integer({ min: 1, max: 65_535 }),
-    epoch: fc.nat({ max: 2 ** 47 }),
+    runId: fc.nat({ max: 2 ** 47 }),
     firstSequence: fc.nat({ max: 2 ** 50 }),
     isControl: fc.boolean(),
     session: fc.option(

@@ -148,7 +148,7 @@ interface TestReplica {
 
 function createReplica(self: number): TestReplica {
   const machine = new RecordingMachine();
-  const proposals = new ProposalQueue({ self, epoch: 7, limits: defaultLimits });
+  const proposals = new ProposalQueue({ self, runId: 7, limits: defaultLimits });
   return { machine, proposals, runner: new StateMachineRunner(machine, self, proposals) };
 }
 
@@ -257,7 +257,7 @@ class History {
       return encodeSegment(
         {
           origin: 9,
-          epoch: 7,
+          runId: 7,
           firstSequence: this.#remoteSequence,
           ...headerFieldsOf(modelSegment),
         },

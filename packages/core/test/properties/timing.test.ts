@@ -135,7 +135,7 @@ test(
           }
           if (step.kind === 'poll') {
             const hasUnacknowledged = progress.nextSlot > through + 1;
-            const shouldResend = progress.shouldResend(nowMs);
+            const shouldResend = progress.rewindIfTimedOut(nowMs);
             if (nowMs - changedAtMs < resendMsMin || !hasUnacknowledged)
               assert.equal(shouldResend, false);
             if (hasUnacknowledged && nowMs - changedAtMs >= resendMsMax)

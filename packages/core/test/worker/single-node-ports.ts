@@ -1,5 +1,5 @@
 /** Ports for a single-replica group that can be opened on another thread. */
-import type { Port } from '@rsl/core';
+import type { Factory } from '@rsl/core';
 import type { LogStore, Transport } from '@rsl/core/protocol';
 import { memoryLog } from '@rsl/core/testing';
 
@@ -8,7 +8,7 @@ const remoteExport = (name: string, options: unknown) => ({
 });
 
 /** An in-memory log, which is lost when its thread exits. */
-export function singleNodeLog(): Port<LogStore> {
+export function singleNodeLog(): Factory<LogStore> {
   return { ...memoryLog(), ...remoteExport('singleNodeLog', undefined) };
 }
 
@@ -16,7 +16,7 @@ export function singleNodeLog(): Port<LogStore> {
 export type TransportFault = 'none' | 'open' | 'exit' | 'throw';
 
 /** A transport without peers, with an optional injected fault. */
-export function singleNodeTransport(fault: TransportFault = 'none'): Port<Transport> {
+export function singleNodeTransport(fault: TransportFault = 'none'): Factory<Transport> {
   return {
     open: async () => {
       if (fault === 'open') throw new Error('injected open failure');

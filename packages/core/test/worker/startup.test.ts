@@ -1,5 +1,5 @@
 /** Tests that a worker engine connects to its peers only after the application is ready. */
-import type { Port, Replica } from '@rsl/core';
+import type { Factory, Replica } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import {
   DigestMachine,
@@ -19,7 +19,7 @@ afterEach(() => replica?.close());
 const members = [{ id: 1, addresses: { memory: 'nowhere' } }];
 
 /** A transport without peers that counts how often the engine opens an endpoint. */
-function countingTransport(endpoints: { count: number }): Port<Transport> {
+function countingTransport(endpoints: { count: number }): Factory<Transport> {
   return {
     open: async (context) => {
       const inner = await singleNodeTransport().open(context);

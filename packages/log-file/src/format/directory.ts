@@ -12,7 +12,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { crc32 } from 'node:zlib';
 import { CorruptionError, StorageError } from '@rsl/core';
-import type { PortContext, ReplicaId, StoreId } from '@rsl/core/protocol';
+import type { OpenContext, ReplicaId, StoreId } from '@rsl/core/protocol';
 import { type FileSystem, runTask } from './file-system.ts';
 import { formatVersion } from './segment-header.ts';
 import { abandonedStoreError, type Successor, parseSuccessor } from './successor.ts';
@@ -135,7 +135,7 @@ export interface StoreIdentity {
 }
 
 /** Reads the identity. Throws unless the directory belongs to this group and replica. */
-export function readIdentity(directory: string, { group, self }: PortContext): StoreIdentity {
+export function readIdentity(directory: string, { group, self }: OpenContext): StoreIdentity {
   const file = identityFile(directory);
   const identity = parseIdentity(fs.readFileSync(file, 'utf8'));
   if (identity === undefined) throw new CorruptionError(file, 0, 'invalid identity file');
@@ -152,7 +152,7 @@ export function readIdentity(directory: string, { group, self }: PortContext): S
 }
 
 export const createIdentity = (
-  { group, self }: PortContext,
+  { group, self }: OpenContext,
   store: StoreId,
   formerly: readonly StoreId[] = [],
 ): StoreIdentity => ({ format: formatVersion, group, replica: self, store, formerly });

@@ -9,7 +9,7 @@ import {
   forEachRecord,
   encodeWriteGroup,
   buildWriteGroup,
-  readGroupHeader,
+  readWriteGroupHeader,
   sealWriteGroup,
   type WriteGroupHeader,
 } from './record.ts';
@@ -35,7 +35,7 @@ function encode(records: readonly LogRecord[]) {
 
 test('round-trips a write group', () => {
   const { memory, group } = encode([vote(7), { kind: 'decided-through', slot: 6 }]);
-  const header = readGroupHeader(memory, 64, headerFields.offset, seed) as WriteGroupHeader;
+  const header = readWriteGroupHeader(memory, 64, headerFields.offset, seed) as WriteGroupHeader;
   expect(header).toMatchObject({ ...headerFields, count: 2, length: group.bytes });
   const decoded: unknown[] = [];
   expect(forEachRecord(memory, 64, header, (r) => decoded.push(decodeRecord(memory, r)) > 0)).toBe(
@@ -47,14 +47,14 @@ test('round-trips a write group', () => {
 test('rejects a group in another segment or at another offset', () => {
   // This catches misdirected writes and stale data in a recycled file.
   const { memory } = encode([vote(7)]);
-  expect(readGroupHeader(memory, 64, headerFields.offset, seed + 1)).toBeUndefined();
-  expect(readGroupHeader(memory, 64, headerFields.offset + blockBytes, seed)).toBeUndefined();
+  expect(readWriteGroupHeader(memory, 64, headerFields.offset, seed + 1)).toBeUndefined();
+  expect(readWriteGroupHeader(memory, 64, headerFields.offset + blockBytes, seed)).toBeUndefined();
 });
 
 test('allows padding a group to a whole block', () => {
   const { memory } = encode([vote(7)]);
   sealWriteGroup(memory, 64, blockBytes, seed);
-  expect(readGroupHeader(memory, 64, headerFields.offset, seed)).toMatchObject({
+  expect(readWriteGroupHeader(memory, 64, headerFields.offset, seed)).toMatchObject({
     length: blockBytes,
   });
 });
@@ -64,7 +64,7 @@ test('detects every single-bit flip in the group and record headers', () => {
   for (let bit = 0; bit < (64 + 2 * 32) * 8; bit++) {
     const index = 64 + (bit >> 3);
     memory.bytes[index] = (memory.bytes[index] as number) ^ (1 << (bit & 7));
-    const header = readGroupHeader(memory, 64, headerFields.offset, seed);
+    const header = readWriteGroupHeader(memory, 64, headerFields.offset, seed);
     const isValid = header !== undefined && forEachRecord(memory, 64, header, () => true);
     expect(isValid, `bit ${bit}`).toBe(false);
     memory.bytes[index] = (memory.bytes[index] as number) ^ (1 << (bit & 7));

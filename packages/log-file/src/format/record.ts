@@ -220,7 +220,7 @@ function setBallot(view: DataView, at: number, ballot: Ballot): void {
 }
 
 /** Parses the header at `at` in the buffer, if it is valid and belongs at file offset `offset`. */
-export function readGroupHeader(
+export function readWriteGroupHeader(
   { bytes, view }: ByteView,
   at: number,
   offset: number,

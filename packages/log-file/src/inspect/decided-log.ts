@@ -149,7 +149,7 @@ export class FileDecidedLog implements DecidedLog {
         forEachSlotValue(writeGroup, this.name, (value, offset) => {
           const { slot } = value;
           if (slot < from || slot > to) return;
-          if (this.#locations.isNewest(slot, writeGroup.file, offset))
+          if (this.#locations.isLocatedAt(slot, writeGroup.file, offset))
             buffer.add(value, writeGroup.file, offset);
         });
         await buffer.flush();

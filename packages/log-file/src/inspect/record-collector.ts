@@ -174,7 +174,7 @@ export class RecordCollector {
     const existing = this.#summaries.get(ownerId);
     if (existing === undefined) this.#summaries.set(ownerId, this.#createSummary(ownerId, entry));
     else if (existing.group !== entry.group || existing.replica !== entry.replica) return undefined;
-    else existing.applyEntry(entry);
+    else existing.applyOwnerEntry(entry);
     return { kind: 'owner', owner: entry };
   }
 

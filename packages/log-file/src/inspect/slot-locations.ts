@@ -21,7 +21,7 @@ export class SlotLocations {
     chunk[slot % slotsPerChunk] = isDecidedRecord ? -packed : packed;
   }
 
-  isNewest(slot: Slot, file: string, offset: number): boolean {
+  isLocatedAt(slot: Slot, file: string, offset: number): boolean {
     return Math.abs(this.#get(slot)) === this.#pack(file, offset);
   }
 

@@ -70,7 +70,7 @@ export class StoreSummary {
   }
 
   /** Applies an `owner` record, which describes this replica in a shared log. */
-  applyEntry({ store, copied, position, firstSlot }: OwnerEntry): void {
+  applyOwnerEntry({ store, copied, position, firstSlot }: OwnerEntry): void {
     this.applyStoreId(store);
     this.#wereFilesCopied = copied;
     this.position = Math.max(this.position, position);

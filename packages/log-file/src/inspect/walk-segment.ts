@@ -12,7 +12,7 @@ import {
   SegmentReader,
   type WriteGroupVisitor,
 } from '../read/segment-reader.ts';
-import { AppendReader, type LoadedWriteGroup } from '../read/append-reader.ts';
+import { WriteGroupReader, type LoadedWriteGroup } from '../read/write-group-reader.ts';
 
 export interface WalkResult {
   /** The end offset of the last valid write group (the records of one atomic append). */
@@ -112,7 +112,7 @@ class SegmentWalker {
   }
 
   #readAgain({ offset }: WriteGroupHeader): LoadedWriteGroup {
-    const reader = new AppendReader(this.#segment);
+    const reader = new WriteGroupReader(this.#segment);
     try {
       return reader.loadWriteGroup(offset);
     } finally {

@@ -17,7 +17,7 @@ import { type StoreIdentity, segmentFile } from '../format/directory.ts';
 import { type FileSystem, zeroFillSteps } from '../format/file-system.ts';
 import type { SegmentCatalog } from './segment-catalog.ts';
 import { forEachValue, type LogState } from './log-state.ts';
-import { blockBytes, readGroupHeader, sealWriteGroup } from '../format/record.ts';
+import { blockBytes, readWriteGroupHeader, sealWriteGroup } from '../format/record.ts';
 import { headerWithFileId } from '../format/header-file-id.ts';
 import { Segment } from './segment.ts';
 import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
@@ -255,9 +255,9 @@ function rewriteTail(
   readInto(segment.file, memory.bytes.subarray(0, end - from), from);
   const at = last.offset - from;
   if (last.offset > 0 && end < segment.end) {
-    sealWriteGroup(memory, at, segment.end - last.offset, segment.seed);
+    sealWriteGroup(memory, at, segment.end - last.offset, segment.checksumSeed);
   }
-  if (last.offset > 0 && !readGroupHeader(memory, at, last.offset, segment.seed)) {
+  if (last.offset > 0 && !readWriteGroupHeader(memory, at, last.offset, segment.checksumSeed)) {
     throw new CorruptionError(segment.file, last.offset, 'the data changed between two reads');
   }
   files.write(fd, memory.bytes, from);

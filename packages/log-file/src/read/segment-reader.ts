@@ -8,7 +8,7 @@ import {
   groupHeaderBytes,
   isSlotRecord,
   hasWriteGroupMagic,
-  readGroupHeader,
+  readWriteGroupHeader,
   type WriteGroupHeader,
   isValueIntact,
 } from '../format/record.ts';
@@ -76,14 +76,14 @@ export class SegmentReader {
     visit: WriteGroupVisitor,
     knownSyncedEnd?: number,
   ): Promise<WriteGroupScan> {
-    const { size, seed } = this.#segment;
+    const { size, checksumSeed } = this.#segment;
     let end = start;
     let nextGroupNumber = firstNumber;
     const stop = (problem: string, offset = end) => ({ end, nextGroupNumber, problem, offset });
     for (;;) {
       if (end + groupHeaderBytes > size) return stop('the segment is full');
       if (!this.#isLoaded(end, groupHeaderBytes)) await this.#load(end, groupHeaderBytes);
-      const header = readGroupHeader(this.#memory, end - this.#from, end, seed);
+      const header = readWriteGroupHeader(this.#memory, end - this.#from, end, checksumSeed);
       if (header === undefined) return stop('no valid write group');
       const { number } = header;
       if (number !== nextGroupNumber)
@@ -116,12 +116,12 @@ export class SegmentReader {
   }
 
   async #readSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
-    const { size, seed, sequence } = this.#segment;
+    const { size, checksumSeed, sequence } = this.#segment;
     let synced: SyncedExtent = { end: 0, proofOffset: undefined };
     for (let at = end; at + groupHeaderBytes <= size; at += groupAlignment) {
       if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
       if (!hasWriteGroupMagic(this.#memory.view, at - this.#from)) continue;
-      const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
+      const header = readWriteGroupHeader(this.#memory, at - this.#from, at, checksumSeed);
       if (header === undefined || header.number < numberMin) continue;
       if (header.syncedSegment === sequence && header.syncedOffset > synced.end) {
         synced = { end: header.syncedOffset, proofOffset: at };
@@ -132,11 +132,11 @@ export class SegmentReader {
 
   /** Searches from offset `from` for a valid header whose number is at least `numberMin`. */
   async findNextHeader(from: number, numberMin: number): Promise<WriteGroupHeader | undefined> {
-    const { size, seed } = this.#segment;
+    const { size, checksumSeed } = this.#segment;
     for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
       if (!this.#isLoaded(at, groupHeaderBytes)) await this.#load(at, groupHeaderBytes);
       if (!hasWriteGroupMagic(this.#memory.view, at - this.#from)) continue;
-      const header = readGroupHeader(this.#memory, at - this.#from, at, seed);
+      const header = readWriteGroupHeader(this.#memory, at - this.#from, at, checksumSeed);
       if (header !== undefined && header.number >= numberMin) return header;
     }
     return undefined;

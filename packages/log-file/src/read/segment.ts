@@ -8,7 +8,7 @@ export class Segment {
   readonly file: string;
   readonly header: SegmentHeader;
   /** The initial value for the checksum of each write group's header in this file. */
-  readonly seed: number;
+  readonly checksumSeed: number;
   /** The end offset of the durable data. */
   end: number = blockBytes;
   minSlot: Slot = Number.POSITIVE_INFINITY;
@@ -21,7 +21,7 @@ export class Segment {
   constructor(file: string, header: SegmentHeader) {
     this.file = file;
     this.header = header;
-    this.seed = checksumSeedOf(header);
+    this.checksumSeed = checksumSeedOf(header);
   }
 
   get sequence(): number {

@@ -5,7 +5,7 @@ import type {
   LogInfo,
   LogRecord,
   LogStore,
-  PortContext,
+  OpenContext,
   Slot,
   StoredValue,
   StoreId,
@@ -34,7 +34,7 @@ export interface GroupLogContext {
   /** This replica's state within the shared log. */
   readonly owner: RecordOwner;
   readonly created: boolean;
-  readonly context: PortContext;
+  readonly context: OpenContext;
   /** Drops this log's reference to the shared storage. */
   readonly release: () => Promise<void>;
 }
@@ -134,7 +134,7 @@ export class GroupLog implements LogStore {
   }
 
   /** Durably switches this replica to a new store ID, which applies to all later appends. */
-  async renew(): Promise<StoreId> {
+  async changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) throw closedError();
     const owner = this.#owner;
     const store = generateStoreId(this.#context.context.random);
@@ -161,7 +161,7 @@ export class GroupLog implements LogStore {
       bytesFree,
       damaged: lost.damagedSlots(requestedFirstSlot),
       position,
-      copied: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
+      copyStatus: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
       mode: modeDescriptions[options.sync],
     };
   }

@@ -6,7 +6,7 @@ import { ballotOf } from '../read/log-state.ts';
 import { type LocatedValue, coalesceReads, readChunk } from '../read/log-reader.ts';
 import { decodeRecord, forEachRecord, isSlotRecord, logRecordKindMax } from '../format/record.ts';
 import { withPinnedSegments, type Segment } from '../read/segment.ts';
-import { AppendReader, type LoadedWriteGroup } from '../read/append-reader.ts';
+import { WriteGroupReader, type LoadedWriteGroup } from '../read/write-group-reader.ts';
 import type { RecordOwner } from './record-owner.ts';
 import type { LogLocation } from './append-locations.ts';
 import type { SharedLogState } from './shared-log-state.ts';
@@ -62,12 +62,12 @@ async function replayAppends(
   visit: LogRecordVisitor,
 ): Promise<void> {
   const oldestSequence = (segments[0] as Segment).sequence;
-  let reader: AppendReader | undefined;
+  let reader: WriteGroupReader | undefined;
   try {
     for (const { segment: sequence, offset } of locations) {
       if (reader?.segment.sequence !== sequence) {
         reader?.close();
-        reader = new AppendReader(segments[sequence - oldestSequence] as Segment);
+        reader = new WriteGroupReader(segments[sequence - oldestSequence] as Segment);
       }
       replayAppend(reader.segment, owner, offset, reader.loadWriteGroup(offset), visit);
       if (reader.readCount >= readsPerYieldMax) {

@@ -1,5 +1,5 @@
 /** A log shared by many Paxos groups. Its files stay open while any group's log is open. */
-import type { LogStore, Port, PortContext } from '@rsl/core/protocol';
+import type { LogStore, Factory, OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkSegmentsFit, resolveOptions } from '../options.ts';
 import type { TestOverrides } from '../write/log-components.ts';
@@ -15,7 +15,7 @@ export interface SharedFileLog {
    * Returns a factory for one replica's `log` option. The directory stays open while any such
    * log is open. Opening rejects with `RSL_STORAGE_LOCKED` if the group's log is already open.
    */
-  group(): Port<LogStore>;
+  group(): Factory<LogStore>;
 }
 
 /** A reference-counted handle to the open directory. */
@@ -51,7 +51,7 @@ export function createSharedFileLog(
   /** Resolves once the directory has finished closing. Reopening waits for it. */
   let lastClose: Promise<void> = Promise.resolve();
 
-  function acquire(context: PortContext): StorageHandle {
+  function acquire(context: OpenContext): StorageHandle {
     if (current === undefined) {
       const open = () => SharedStorage.open(directory, options, context, overrides);
       const handle: StorageHandle = { opening: lastClose.then(open), opened: undefined, users: 0 };
@@ -81,7 +81,7 @@ export function createSharedFileLog(
     await closing;
   }
 
-  async function open(context: PortContext): Promise<LogStore> {
+  async function open(context: OpenContext): Promise<LogStore> {
     const handle = acquire(context);
     try {
       const storage = await handle.opening;

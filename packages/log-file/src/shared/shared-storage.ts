@@ -4,7 +4,7 @@
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type RslError, StorageError } from '@rsl/core';
-import type { PortContext, StoreId } from '@rsl/core/protocol';
+import type { OpenContext, StoreId } from '@rsl/core/protocol';
 import { diskFullAdvice, appendBytesMax } from '../write/errors.ts';
 import { generateStoreId } from '@rsl/storage';
 import type { LogComponents, TestOverrides } from '../write/log-components.ts';
@@ -49,7 +49,7 @@ export class SharedStorage {
   static open(
     directory: string,
     options: ResolvedOptions,
-    context: PortContext,
+    context: OpenContext,
     overrides: TestOverrides = {},
   ): Promise<SharedStorage> {
     return lockAndOpen(directory, options, overrides, async (locked) => {
@@ -79,7 +79,7 @@ export class SharedStorage {
   }
 
   /** Marks the group's log as open and returns its owner, which is created durably on first use. */
-  async acquireOwner(context: PortContext): Promise<{ owner: RecordOwner; created: boolean }> {
+  async acquireOwner(context: OpenContext): Promise<{ owner: RecordOwner; created: boolean }> {
     const { group, self } = context;
     if (this.#openGroups.has(group)) throw alreadyOpenError(this.directory, group);
     this.#openGroups.add(group);
@@ -164,7 +164,7 @@ export class SharedStorage {
     return appender.segmentFreeBytes + pool.bytesUsed + allocatable;
   }
 
-  async #createOwner({ group, self, random }: PortContext): Promise<RecordOwner> {
+  async #createOwner({ group, self, random }: OpenContext): Promise<RecordOwner> {
     if (this.state.owners.size + this.#pendingOwnerCount >= groupsMax)
       throw tooManyGroupsError(this.directory);
     const id = this.#nextOwnerId++;

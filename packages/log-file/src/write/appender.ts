@@ -17,7 +17,7 @@ import {
   writeFailedError,
 } from './errors.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
-import { SyncMarkers } from './sync-markers.ts';
+import { SyncMarkerScheduler } from './sync-markers.ts';
 import type { ActiveFile } from './disk-monitor.ts';
 import type { WriteGroup } from '../format/record.ts';
 import { blockBytes, buildWriteGroup, groupHeaderBytes } from '../format/record.ts';
@@ -67,7 +67,7 @@ export class Appender {
   #waitingBytes = 0;
   #failure: RslError | undefined;
   readonly #rotator: SegmentRotator;
-  readonly #markers: SyncMarkers;
+  readonly #markers: SyncMarkerScheduler;
   #idleWaiters: (() => void)[] = [];
   readonly #reclaimer: SegmentReclaimer;
   readonly #space: SegmentSpace;
@@ -77,7 +77,7 @@ export class Appender {
     this.#context = context;
     this.#catalog = context.state;
     const onDue = () => this.#writeMarker();
-    this.#markers = new SyncMarkers(
+    this.#markers = new SyncMarkerScheduler(
       context.clock,
       options.syncMarkerDelayMs,
       isMarkerNeeded,
@@ -326,7 +326,7 @@ export class Appender {
     if (!this.#context.pool.hasSpare) {
       // With no spare file, recycle an obsolete segment: allocating one may fail on a full disk.
       this.#reclaimer.reclaimNext();
-      if (this.#reclaimer.isDue) return;
+      if (this.#reclaimer.hasWork) return;
       const canFreeSegments = this.#space.wouldFreeSegments();
       if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
         this.#addToBuffer(buildWriteGroup([]), false);

@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
-import type { PortContext, StoreId } from '@rsl/core/protocol';
+import type { OpenContext, StoreId } from '@rsl/core/protocol';
 import { generateStoreId, unknownFileId } from '@rsl/storage';
 import {
   type DirectoryListing,
@@ -29,7 +29,7 @@ export interface SegmentSizes {
  */
 export async function createStore(
   directory: string,
-  context: PortContext,
+  context: OpenContext,
   sizes: SegmentSizes,
   files: FileSystem,
 ): Promise<StoreId> {

@@ -1,6 +1,6 @@
 /** Opens and closes the components that single-replica logs and shared logs have in common. */
 import fs from 'node:fs';
-import type { PortContext, StoreId } from '@rsl/core/protocol';
+import type { OpenContext, StoreId } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
 import {
   listDirectory,
@@ -37,8 +37,8 @@ interface LockedDirectory extends TestOverrides {
   readonly lock: DirectoryLock;
 }
 
-export interface OpenLogContext<S extends SegmentCatalog> extends LockedDirectory {
-  readonly context: PortContext;
+export interface LogSetup<S extends SegmentCatalog> extends LockedDirectory {
+  readonly context: OpenContext;
   /** Creates the log's empty in-memory state, which recovery fills from the segment files. */
   createState(this: void, store: StoreId): S;
   /** Called after all segments are read, before the first append. */
@@ -47,7 +47,7 @@ export interface OpenLogContext<S extends SegmentCatalog> extends LockedDirector
   onWritten?(this: void): void;
 }
 
-export interface LogComponents<S extends SegmentCatalog> extends OpenLogContext<S> {
+export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   readonly created: boolean;
   readonly copied: CopyStatus;
   readonly state: S;
@@ -76,7 +76,7 @@ export async function lockAndOpen<T>(
 }
 
 export async function openLogComponents<S extends SegmentCatalog>(
-  setup: OpenLogContext<S>,
+  setup: LogSetup<S>,
 ): Promise<LogComponents<S>> {
   const { directory, options, context, files } = setup;
   const listing = listDirectory(directory);
@@ -110,7 +110,7 @@ export async function closeLogComponents<S extends SegmentCatalog>(
 }
 
 async function recoverFiles<S extends SegmentCatalog>(
-  { directory, options, files }: OpenLogContext<S>,
+  { directory, options, files }: LogSetup<S>,
   identity: StoreIdentity,
   state: S,
 ): Promise<{ readonly recovered: SegmentRecoveryResult; readonly spares: readonly string[] }> {
@@ -137,7 +137,7 @@ function resolveCopyStatus(
 }
 
 function createComponents<S extends SegmentCatalog>(
-  setup: OpenLogContext<S>,
+  setup: LogSetup<S>,
   state: S,
   { isSyncMarkerNeeded }: SegmentRecoveryResult,
   spares: readonly string[],
@@ -167,7 +167,7 @@ function createComponents<S extends SegmentCatalog>(
     spares,
     segmentBytes: options.segmentBytes,
     storeBytesMax: options.storeBytesMax,
-    segmentsBytes: () => state.bytesUsed,
+    bytesInSegments: () => state.bytesUsed,
     onAllocated: (bytes: number) => diskMonitor.recordAllocation(bytes),
   };
   const pool: SegmentPool = new SegmentPool(poolOptions, writer);

@@ -26,7 +26,7 @@ export interface SegmentPoolOptions {
   /** The spares that already exist. */
   readonly spares: readonly string[];
   /** Returns the total size of the segments in use. */
-  segmentsBytes(this: void): number;
+  bytesInSegments(this: void): number;
   onAllocated(this: void, bytes: number): void;
 }
 
@@ -74,8 +74,8 @@ export class SegmentPool {
 
   /** The part of `storeBytesMax` that segments and spares do not use. */
   get remainingQuotaBytes(): number {
-    const { storeBytesMax, segmentsBytes } = this.#options;
-    return Math.max(0, storeBytesMax - segmentsBytes() - this.bytesUsed);
+    const { storeBytesMax, bytesInSegments } = this.#options;
+    return Math.max(0, storeBytesMax - bytesInSegments() - this.bytesUsed);
   }
 
   /** Starts preallocating a spare unless one exists or is in progress. */

@@ -27,7 +27,7 @@ export class SegmentReclaimer {
   }
 
   /** True if a segment is being reclaimed or is ready to be. */
-  get isDue(): boolean {
+  get hasWork(): boolean {
     return this.#isBusy || this.#findReclaimable() !== undefined;
   }
 

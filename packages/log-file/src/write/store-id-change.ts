@@ -3,7 +3,7 @@
  * Existing segments keep the old ID in their headers, and the next append starts a new segment.
  */
 import type { RslError } from '@rsl/core';
-import type { PortContext, StoreId } from '@rsl/core/protocol';
+import type { OpenContext, StoreId } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
 import {
   createIdentity,
@@ -27,7 +27,7 @@ export interface StoreIdChange {
 
 export function planStoreIdChange(
   directory: string,
-  context: PortContext,
+  context: OpenContext,
   catalog: SegmentCatalog,
 ): StoreIdChange {
   const store = generateStoreId(context.random);

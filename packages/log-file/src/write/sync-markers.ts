@@ -5,7 +5,7 @@
  */
 import type { Clock } from '@rsl/core';
 
-export class SyncMarkers {
+export class SyncMarkerScheduler {
   /** True until the log records both the latest truncation and that the last write was synced. */
   isNeeded: boolean;
   readonly #clock: Clock;

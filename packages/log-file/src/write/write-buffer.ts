@@ -4,7 +4,12 @@ import type { RslError, Slot } from '@rsl/core';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
 import type { WriteGroup, WriteGroupFields, WriteGroupHeader } from '../format/record.ts';
-import { blockBytes, encodeWriteGroup, readGroupHeader, sealWriteGroup } from '../format/record.ts';
+import {
+  blockBytes,
+  encodeWriteGroup,
+  readWriteGroupHeader,
+  sealWriteGroup,
+} from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 
 export type AppendCallback = (error?: RslError) => void;
@@ -97,14 +102,24 @@ export class WriteBuffer {
 
   #sealLastGroup(end: number): void {
     if (this.#lastGroupAt < 0) return;
-    sealWriteGroup(this.memory, this.#lastGroupAt, end - this.#lastGroupAt, this.segment.seed);
+    sealWriteGroup(
+      this.memory,
+      this.#lastGroupAt,
+      end - this.#lastGroupAt,
+      this.segment.checksumSeed,
+    );
   }
 
   /** Parses the write groups in a sealed buffer, as recovery would. */
   *writeGroups(): Generator<{ readonly at: number; readonly header: WriteGroupHeader }> {
     for (let at = 0; at < this.usedBytes; ) {
-      const { seed } = this.segment;
-      const header = readGroupHeader(this.memory, at, this.start + at, seed) as WriteGroupHeader;
+      const { checksumSeed } = this.segment;
+      const header = readWriteGroupHeader(
+        this.memory,
+        at,
+        this.start + at,
+        checksumSeed,
+      ) as WriteGroupHeader;
       yield { at, header };
       at += header.length;
     }

@@ -114,7 +114,7 @@ describe('an intact log', () => {
     const directory = createTempDirectory();
     const { log } = await openAndRecover(directory);
     await append(log, [vote(1, 3), vote(2, 3), { kind: 'decided-through', slot: 1 }]);
-    const store = await log.renew();
+    const store = await log.changeStoreId();
     await log.close();
     const { report } = await inspectReadOnly(directory);
     expect(report.identity?.formerly).toHaveLength(1);

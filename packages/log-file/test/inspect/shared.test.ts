@@ -35,7 +35,7 @@ async function perform(log: LogStore, { kind, slot, length }: Step, round: numbe
   if (kind === 'decided') await append(log, [decidedRecord(slot, length)]);
   if (kind === 'through') await append(log, [{ kind: 'decided-through', slot }]);
   if (kind === 'truncate') log.truncate(log.info().firstSlot + (slot % 3));
-  if (kind === 'renew') await log.renew();
+  if (kind === 'renew') await log.changeStoreId();
 }
 
 /** Appends and truncates, so that segments are reclaimed and live records are copied forward. */
@@ -149,7 +149,7 @@ test('identifies a shared log and the owner of each record', async () => {
   const b = await openGroup(shared, 'b', { self: 3 });
   await append(a, [vote(1)]);
   await append(b, [decidedRecord(7), { kind: 'decided-through', slot: 7 }]);
-  await b.renew();
+  await b.changeStoreId();
   const { store } = b.info();
   for (const log of [a, b]) await log.close();
   const { report, records } = await inspectReadOnly(directory);

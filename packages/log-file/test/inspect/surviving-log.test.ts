@@ -110,7 +110,7 @@ describe('openSurvivorLog', () => {
   test('includes votes from before a renewal, which a quorum may have counted', async () => {
     const directory = await createClosedLog([...votes(1, 5), decidedThroughRecord(3)]);
     const { log } = await openAndRecover(directory);
-    await log.renew();
+    await log.changeStoreId();
     await append(log, [{ kind: 'start', count: 2, nonce: 7 }]);
     await log.close();
     expect(await openSurvivorLog(directory)).toMatchObject({ knownThrough: 3, decidedThrough: 5 });

@@ -1,5 +1,5 @@
 /** Helpers that open shared logs and generate background traffic from other replica groups. */
-import type { LogRecord, LogStore, PortContext } from '@rsl/core/protocol';
+import type { LogRecord, LogStore, OpenContext } from '@rsl/core/protocol';
 import type { FileSystem } from '../../src/format/file-system.ts';
 import type { FileLogOptions } from '../../src/options.ts';
 import {
@@ -26,7 +26,7 @@ export const createSharedLog = (
 export const openGroup = (
   shared: SharedFileLog,
   group: string,
-  overrides: Partial<PortContext> = {},
+  overrides: Partial<OpenContext> = {},
 ): Promise<LogStore> => shared.group().open(createContext({ group, ...overrides }));
 
 export interface RecoveredGroup {
@@ -37,7 +37,7 @@ export interface RecoveredGroup {
 export async function recoverGroup(
   shared: SharedFileLog,
   group: string,
-  overrides: Partial<PortContext> = {},
+  overrides: Partial<OpenContext> = {},
 ): Promise<RecoveredGroup> {
   const log = await openGroup(shared, group, overrides);
   return { log, records: await recoverRecords(log) };
@@ -82,7 +82,7 @@ export function withBackgroundGroups(log: LogStore, others: readonly BackgroundG
     },
     read: (from, to, bytesMax) => log.read(from, to, bytesMax),
     truncate: (before) => log.truncate(before),
-    renew: () => log.renew(),
+    changeStoreId: () => log.changeStoreId(),
     info: () => log.info(),
     close: () => log.close(),
   };

@@ -270,7 +270,7 @@ describe('copied files (S2a)', () => {
       const statuses: string[] = [];
       for (const group of groupNames(3)) {
         const { log } = await recoverGroup(copy, group);
-        statuses.push(log.info().copied);
+        statuses.push(log.info().copyStatus);
         await log.close();
       }
       return statuses;
@@ -278,7 +278,7 @@ describe('copied files (S2a)', () => {
     expect(await readCopyStatuses()).toEqual(['files', 'files', 'files']);
     const { log } = await recoverGroup(copy, 'group 2');
     const { store } = log.info();
-    expect(await log.renew()).not.toBe(store);
+    expect(await log.changeStoreId()).not.toBe(store);
     await log.close();
     expect(await readCopyStatuses()).toEqual(['files', 'no', 'files']);
   });
@@ -290,10 +290,10 @@ describe('copied files (S2a)', () => {
     await log.close();
     const copy = copyDirectory(directory);
     const moved = await openGroup(createSharedLog(copy, { ...options, moved: true }), 'a');
-    expect(moved.info()).toMatchObject({ copied: 'no', store });
+    expect(moved.info()).toMatchObject({ copyStatus: 'no', store });
     await moved.close();
     const reopened = await openGroup(createSharedLog(copy, options), 'a');
-    expect(reopened.info()).toMatchObject({ copied: 'no', store });
+    expect(reopened.info()).toMatchObject({ copyStatus: 'no', store });
     await reopened.close();
   });
 });

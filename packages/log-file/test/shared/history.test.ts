@@ -155,7 +155,7 @@ class GroupRunner {
   }
 
   async renew(): Promise<void> {
-    const store = await this.log.renew();
+    const store = await this.log.changeStoreId();
     this.states.push(this.last.renewed(store));
     this.durable = this.states.length - 1;
   }

@@ -115,7 +115,7 @@ describe('compaction', () => {
     const [busy, idle] = [await openGroup(shared, 'busy'), await openGroup(shared, 'idle')];
     await append(idle, [vote(1, 7), vote(2, 7), { kind: 'decided-through', slot: 1 }]);
     await append(idle, [{ kind: 'promise', ballot: ballot(9) }]);
-    const store = await idle.renew();
+    const store = await idle.changeStoreId();
     await reclaimCurrentSegments(directory, busy);
     for (const log of [busy, idle]) await log.close();
     const { log, records } = await recoverGroup(createSharedLog(directory, options), 'idle');

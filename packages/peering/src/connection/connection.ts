@@ -208,7 +208,7 @@ export class Connection<Hello = Handshake> {
     // Keep reading and discard the data: closing with unread data would reset the connection.
     this.#socket.resume();
     this.#socket.end();
-    this.#context.sockets.linger(this.#socket, this.#context.time.nowMs + lingerMs);
+    this.#context.sockets.destroyAt(this.#socket, this.#context.time.nowMs + lingerMs);
   }
 
   /** Processes bytes read from the socket. They are valid only during the call. */
@@ -229,7 +229,7 @@ export class Connection<Hello = Handshake> {
     const defaultReason = this.#splitter === undefined ? 'handshake' : 'refused';
     const reason = error instanceof WireViolation ? error.reason : defaultReason;
     this.#context.counters.increment(`invalid.${reason}`);
-    this.#context.log.rateLimited(
+    this.#context.log.writeLimited(
       'warn',
       `${this.#socket.remoteAddress} ${reason}`,
       { code: error.code, peer: this.remote, reason, error: error.message },

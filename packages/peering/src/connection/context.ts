@@ -50,7 +50,7 @@ export function createClientConnectionContext<Settings extends LivenessSettings>
 }
 
 /** Adds the handshake timeout, for code that accepts or dials connections. */
-export interface ListenerContext extends ConnectionContext {
+export interface HandshakeContext extends ConnectionContext {
   readonly settings: LivenessSettings & { readonly handshakeTimeoutMs: number };
 }
 
@@ -85,7 +85,7 @@ export class OpenSockets {
   }
 
   /** Destroys the socket at `untilMs` if it has not closed by then. */
-  linger(socket: SocketLike, deadlineMs: number): void {
+  destroyAt(socket: SocketLike, deadlineMs: number): void {
     if (this.#open.has(socket)) this.#closeDeadlines.set(socket, deadlineMs);
   }
 

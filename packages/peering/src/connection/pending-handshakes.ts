@@ -1,18 +1,18 @@
 /** Holds each inbound connection until its first message (hello), then passes it to a handler. */
 import { FrameError } from '@rsl/core';
 import { Connection, type ConnectionOwner } from './connection.ts';
-import type { ListenerContext } from './context.ts';
+import type { HandshakeContext } from './context.ts';
 import type { HandshakeHandler } from './transport-backend.ts';
 import type { SocketLike } from './socket-like.ts';
 
 /** Closes a connection that sends no hello within `handshakeTimeoutMs`. */
 export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
-  readonly #context: ListenerContext;
+  readonly #context: HandshakeContext;
   readonly #handler: HandshakeHandler<Hello>;
   /** The handshake deadline of each pending connection. */
   readonly #deadlines = new Map<Connection<Hello>, number>();
 
-  constructor(context: ListenerContext, handler: HandshakeHandler<Hello>) {
+  constructor(context: HandshakeContext, handler: HandshakeHandler<Hello>) {
     this.#context = context;
     this.#handler = handler;
   }
@@ -25,7 +25,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
     if (reason !== undefined) {
       counters.increment(`refused.${reason}`);
       const { remoteAddress: host = 'unknown' } = socket;
-      log.rateLimited('warn', reason, { remote: host }, `refused a connection: ${reason}`);
+      log.writeLimited('warn', reason, { remote: host }, `refused a connection: ${reason}`);
       socket.destroy();
       return undefined;
     }

@@ -23,7 +23,7 @@ export class RateLimitedLog {
   }
 
   /** Logs `message` unless `key` (the peer and the kind of failure) was logged recently. */
-  rateLimited(level: 'info' | 'warn', key: string, fields: object, message: string): void {
+  writeLimited(level: 'info' | 'warn', key: string, fields: object, message: string): void {
     if (this.shouldSuppress(key)) return;
     const previous = this.#recent.get(key);
     // A peer can create any number of keys by varying its address or group name. Once the table

@@ -82,7 +82,7 @@ export function refuseConnection(
   const error = new PeerRefusedError(`refused ${remote}: ${reason} (${description})`);
   const fields = { code: error.code, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.rateLimited('warn', `${hostOf(remote)} ${reason}`, fields, error.message);
+  else context.log.writeLimited('warn', `${hostOf(remote)} ${reason}`, fields, error.message);
   const reply = createHandshake(context, limits, { kind: 'refusal', lane, link });
   connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
@@ -103,7 +103,7 @@ export function reportJoinRefused(
   const error = new PeerRefusedError(`refused ${peer}: ${reason} (${description})`);
   const fields = { code: error.code, group, peer: id, store, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.rateLimited('warn', key, fields, error.message);
+  else context.log.writeLimited('warn', key, fields, error.message);
 }
 
 /** Counts and logs a peer's refusal or invalid reply. Omit `join` if it answered our hello. */
@@ -118,7 +118,7 @@ export function reportRefusedByPeer(
   const error = new PeerRefusedError(`refused by ${source}: ${reason}`);
   const fields = { code: error.code, ...join, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.rateLimited('warn', `${source} ${reason}`, fields, error.message);
+  else context.log.writeLimited('warn', `${source} ${reason}`, fields, error.message);
 }
 
 /** Strips the port, which differs for every inbound connection. */

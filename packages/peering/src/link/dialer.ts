@@ -169,7 +169,7 @@ export class Dialer implements ConnectionOwner {
     this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
     const { log } = this.#owner.linkDeps.context;
     const { remote } = attempt.connection;
-    log.rateLimited(
+    log.writeLimited(
       'info',
       `${remote} dial`,
       { remote, reason },

@@ -323,7 +323,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     const { counters, log } = this.#owner.context;
     counters.increment('invalid.refused');
     const { group, peer } = channel;
-    log.rateLimited(
+    log.writeLimited(
       'warn',
       `${group} ${peer?.id} frame`,
       { code: error.code, group, peer: peer?.id, remote: this.votes.remote, error: error.message },

@@ -59,7 +59,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
       }
       // Do not throw: the address comes from the membership, and the peer can still dial us.
       this.#peers.get(id)?.clearAddress();
-      this.context.log.rateLimited(
+      this.context.log.writeLimited(
         'warn',
         `${this.local.group} ${id} address`,
         { group: this.local.group, peer: id, transport: name, address: addressText },

@@ -112,7 +112,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
   /** Requests a snapshot that covers every slot before the start of the log. */
   get #snapshotRequest(): Effect {
     const { restored, self } = this.#context;
-    return { kind: 'behind', neededSlot: restored.firstSlot - 1, peer: self };
+    return { kind: 'snapshot-needed', neededSlot: restored.firstSlot - 1, peer: self };
   }
 
   /** Truncates the log up to the snapshot, and starts replaying the rest. */

@@ -87,11 +87,11 @@ export class DivergenceDetector {
     differing: readonly [ReplicaId, string][],
   ): DivergenceVerdict {
     const quorum = new Quorum(this.#context.membership());
-    if (quorum.isMetBy(agreeing)) return 'elsewhere';
+    if (quorum.isMetBy(agreeing)) return 'other-replica';
     const digests = new Set(differing.map(([, digest]) => digest));
     for (const digest of digests) {
       const ids = differing.filter(([, other]) => other === digest).map(([id]) => id);
-      if (quorum.isMetBy(new Set(ids))) return 'here';
+      if (quorum.isMetBy(new Set(ids))) return 'this-replica';
     }
     return 'unknown';
   }

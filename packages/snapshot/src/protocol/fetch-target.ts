@@ -41,7 +41,7 @@ export class FetchTarget {
   }
 
   /** Records a partial copy found at startup. */
-  onPartialCopy(key: SnapshotKey): void {
+  onPartialCopyFound(key: SnapshotKey): void {
     this.#partial ??= { key, sinceMs: undefined };
   }
 

@@ -24,7 +24,7 @@ export class LogSizeIndex {
   }
 
   /** The slot of the latest sample. */
-  get lastSlot(): Slot {
+  get lastSampledSlot(): Slot {
     return this.#samples.at(-1)?.slot ?? 0;
   }
 

@@ -80,7 +80,7 @@ export class SnapshotFetcher {
   }
 
   /** Called when this replica still needs `neededSlot` but a peer has truncated that slot. */
-  onBehind(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
+  onSnapshotNeeded(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
     if (this.isInstalling || neededSlot <= this.#context.dispatchedThrough()) return;
     this.#setGoal({ neededSlot, purpose: 'state' }, nowMs, out);
   }
@@ -236,7 +236,7 @@ export class SnapshotFetcher {
 
   /** Records a partial copy that was found on disk at startup. */
   onPartialCopy(key: SnapshotKey | undefined): void {
-    if (key !== undefined && this.#state.kind !== 'copying') this.#target.onPartialCopy(key);
+    if (key !== undefined && this.#state.kind !== 'copying') this.#target.onPartialCopyFound(key);
   }
 
   onResponse(response: SnapshotResponse, nowMs: number, out: SnapshotOutbox): void {

@@ -142,7 +142,7 @@ export class SnapshotLayer implements Protocol {
     for (let i = 0; i < effects.length; i += 1) {
       const effect = effects[i] as Effect;
       if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
-      else if (effect.kind === 'behind') neededSlot = effect.neededSlot;
+      else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
@@ -150,13 +150,15 @@ export class SnapshotLayer implements Protocol {
       start = i;
     }
     this.#forward(start === 0 ? effects : effects.slice(start));
-    if (neededSlot !== undefined) this.#fetcher.onBehind(neededSlot, nowMs, this.#out);
+    if (neededSlot !== undefined) this.#fetcher.onSnapshotNeeded(neededSlot, nowMs, this.#out);
   }
 
   /** Outputs the protocol's effects, except `snapshot-needed`, which this class handles. */
   #forward(effects: readonly Effect[]): void {
-    const needsSnapshot = effects.some(({ kind }) => kind === 'behind');
-    this.#out.addAll(needsSnapshot ? effects.filter(({ kind }) => kind !== 'behind') : effects);
+    const needsSnapshot = effects.some(({ kind }) => kind === 'snapshot-needed');
+    this.#out.addAll(
+      needsSnapshot ? effects.filter(({ kind }) => kind !== 'snapshot-needed') : effects,
+    );
   }
 
   #onTick(nowMs: number): void {
@@ -216,7 +218,7 @@ export class SnapshotLayer implements Protocol {
 
   /** Counts log bytes replayed at startup, unless this slot or a later one is already counted. */
   #onReplayed({ bytes, slot }: Extract<SnapshotResponse, { readonly kind: 'replayed' }>): void {
-    if (slot > this.#logSizes.lastSlot) this.#logSizes.add(slot, bytes);
+    if (slot > this.#logSizes.lastSampledSlot) this.#logSizes.add(slot, bytes);
   }
 
   /** Reports the install to the protocol before delivering any buffered input. */

@@ -35,7 +35,7 @@ export type SnapshotProgress =
   | {
       readonly kind: 'diverged';
       readonly slot: Slot;
-      readonly verdict: 'here' | 'elsewhere' | 'unknown';
+      readonly verdict: 'this-replica' | 'other-replica' | 'unknown';
       readonly others: readonly ReplicaId[];
       readonly error: Error;
     }

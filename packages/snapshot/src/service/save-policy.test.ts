@@ -19,7 +19,7 @@ function collectSaves(policy: SavePolicy, slots: number, bytes = 10): number[] {
   for (let slot = 1; slot <= slots; slot += 1) {
     policy.onExecuted(slot, bytes, 1_000 + slot);
     if (!policy.isDue) continue;
-    policy.onSaved(slot, 1_000 + slot);
+    policy.restartIntervals(slot, 1_000 + slot);
     saves.push(slot);
   }
   return saves;
@@ -70,13 +70,13 @@ describe('save triggers', () => {
       policy.onExecuted(slot, 1, slot);
       expect(policy.isDue).toBe(true);
     }
-    policy.onSaved(12, 12);
+    policy.restartIntervals(12, 12);
     expect(policy.isDue).toBe(false);
   });
 
   test('counts intervals from a loaded snapshot, not from the first slot', () => {
     const policy = createPolicy({ everySlots: 100, everyMs: 100 });
-    policy.onSaved(1_050, 5_050);
+    policy.restartIntervals(1_050, 5_050);
     policy.onExecuted(1_051, 1, 5_051);
     expect(policy.isDue).toBe(false);
     policy.onExecuted(1_100, 1, 5_099);
@@ -90,7 +90,7 @@ describe('save triggers', () => {
     policy.setPaused(true);
     expect(policy.isDue).toBe(false);
     policy.setPaused(false);
-    policy.onSaved(1, 1);
+    policy.restartIntervals(1, 1);
     expect(policy.isDue).toBe(false);
   });
 

@@ -110,7 +110,7 @@ export class SavePolicy {
   }
 
   /** Restarts the intervals. Called when a save starts, and when a snapshot is loaded. */
-  onSaved(slot: Slot, timeMs: number): void {
+  restartIntervals(slot: Slot, timeMs: number): void {
     this.#slotTrigger.onSaved(slot);
     this.#timeTrigger.onSaved(timeMs);
     if (this.#bytesSinceSave > 0) {

@@ -124,7 +124,7 @@ export class SnapshotSaver {
     const { executedThrough: slot, timeMs } = state;
     const existing = catalog.findBySlot(slot);
     const shouldCompare = policy.isStateComparisonSlot(slot) && state.isComparable;
-    policy.onSaved(slot, timeMs);
+    policy.restartIntervals(slot, timeMs);
     this.#isAborted = false;
     this.#hasWaitingCaller = waiters.length > 0;
     try {

@@ -11,7 +11,7 @@ import {
   type Membership,
   noGroup,
   emptyMembership,
-  type PortContext,
+  type OpenContext,
   type Slot,
   type SnapshotMeta,
   type SnapshotReader,
@@ -62,7 +62,7 @@ interface Components {
 export class SnapshotService implements ApplicationLayer {
   readonly #store: SnapshotStore;
   readonly #options: SaveOptions;
-  readonly #context: PortContext;
+  readonly #context: OpenContext;
   readonly #policy: SavePolicy;
   readonly #appliedMembership = new AppliedMembership();
   #components: Components | undefined;
@@ -76,7 +76,7 @@ export class SnapshotService implements ApplicationLayer {
   /** Log bytes replayed at startup but not yet reported. Undefined once the engine is running. */
   #replayedBytes: number | undefined = 0;
 
-  constructor(store: SnapshotStore, options: SaveOptions, context: PortContext) {
+  constructor(store: SnapshotStore, options: SaveOptions, context: OpenContext) {
     this.#store = store;
     this.#options = options;
     this.#context = context;
@@ -234,7 +234,7 @@ export class SnapshotService implements ApplicationLayer {
   #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: ApplicationLayerContext): void {
     const isBackup = membership.number === emptyMembership.number;
     this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
-    this.#policy.onSaved(slot, replica.state.timeMs);
+    this.#policy.restartIntervals(slot, replica.state.timeMs);
     if (!isBackup) return this.#staggerSaves(membership);
     const { group: from } = membership; // The group that the backup was taken from.
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
@@ -278,7 +278,7 @@ export class SnapshotService implements ApplicationLayer {
     const { replica, catalog, saver, reporter } = this.#startedComponents;
     const { logger } = this.#context;
     const error = new DivergedError(slot, verdict, others);
-    const shouldStop = verdict === 'here' && this.#options.onDiverged === 'stop';
+    const shouldStop = verdict === 'this-replica' && this.#options.onDiverged === 'stop';
     const level = this.#options.onDiverged === 'stop' ? 'error' : 'warn';
     logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
     reporter.report({ kind: 'diverged', slot, verdict, others, error });

@@ -36,7 +36,7 @@ export const headerPrefixBytes = 16;
 export const footerBytes = 56;
 export const chunkPrefixBytes = 8;
 const alignment = 4_096;
-export const headerTextBytesMax = 1024 * 1024;
+export const headerJsonBytesMax = 1024 * 1024;
 export const chunkBytesMin = 512;
 export const chunkBytesMax = 16 * 1024 * 1024;
 
@@ -62,7 +62,7 @@ export function encodeHeader(header: SnapshotHeader): Uint8Array {
   const json =
     compression === 'none' ? { version: 1, ...base } : { version: 2, ...base, compression };
   const text = Buffer.from(JSON.stringify(json), 'utf8');
-  requires(() => text.length <= headerTextBytesMax, 'snapshot-file-1 a header fits the size limit');
+  requires(() => text.length <= headerJsonBytesMax, 'snapshot-file-1 a header fits the size limit');
   const bytes = Buffer.alloc(dataStart(text.length));
   headerMagic.copy(bytes, 0);
   bytes.writeUInt32LE(text.length, 8);
@@ -80,7 +80,7 @@ export function decodeHeaderLength(prefix: Uint8Array): number | undefined {
   if (bytes.length < headerPrefixBytes) return undefined;
   if (!bytes.subarray(0, 8).equals(headerMagic)) return undefined;
   const textBytes = bytes.readUInt32LE(8);
-  return textBytes <= headerTextBytesMax ? dataStart(textBytes) : undefined;
+  return textBytes <= headerJsonBytesMax ? dataStart(textBytes) : undefined;
 }
 
 /** Undefined if the header is corrupt, incomplete or of an unknown version. */
@@ -189,7 +189,7 @@ export class ChunkOffsets {
   }
 
   /** The number of the chunk that contains this content offset. */
-  chunkIndexOf(contentOffset: number): number {
+  chunkNumberAt(contentOffset: number): number {
     return Math.floor(contentOffset / this.chunkBytes);
   }
 
@@ -204,7 +204,7 @@ export class ChunkOffsets {
   }
 
   footerOffset(totalBytes: number): number {
-    const fullChunks = this.chunkIndexOf(totalBytes);
+    const fullChunks = this.chunkNumberAt(totalBytes);
     const tailBytes = totalBytes - fullChunks * this.chunkBytes;
     return this.chunkOffset(fullChunks) + (tailBytes === 0 ? 0 : chunkPrefixBytes + tailBytes);
   }

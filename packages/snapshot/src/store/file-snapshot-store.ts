@@ -7,8 +7,8 @@ import {
   StorageError,
 } from '@rsl/core';
 import type {
-  Port,
-  PortContext,
+  Factory,
+  OpenContext,
   Slot,
   SnapshotDescriptor,
   SnapshotMeta,
@@ -34,7 +34,7 @@ import type { SnapshotHeader } from './file-format.ts';
 import { FileSnapshotReader } from './snapshot-reader.ts';
 import { type SnapshotWriterOptions, FileSnapshotWriter } from './snapshot-writer.ts';
 
-export type StoreContext = Pick<PortContext, 'group' | 'logger'>;
+export type StoreContext = Pick<OpenContext, 'group' | 'logger'>;
 
 type StoreOptions = Required<FileSnapshotsOptions>;
 
@@ -45,7 +45,7 @@ type StoreOptions = Required<FileSnapshotsOptions>;
 export function fileSnapshots(
   directory: string,
   options: FileSnapshotsOptions = {},
-): Port<SnapshotStore> {
+): Factory<SnapshotStore> {
   const resolved = resolveStoreOptions(directory, options);
   return {
     open: (context) => FileSnapshotStore.open(directory, resolved, context, nodeFileSystem),

@@ -63,7 +63,7 @@ export class FileSnapshotReader implements SnapshotReader {
 
   async #read(offset: number, bytesMax: number): Promise<Uint8Array> {
     if (offset >= this.meta.bytes || bytesMax <= 0) return new Uint8Array(0);
-    const number = this.#offsets.chunkIndexOf(offset);
+    const number = this.#offsets.chunkNumberAt(offset);
     const content = await this.#getChunk(number);
     const from = offset - number * this.#offsets.chunkBytes;
     if (from > 0 || bytesMax < content.length) return content.slice(from, from + bytesMax);

@@ -189,7 +189,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     const header = await readBytesAt(file, 0, this.#headerBytes.length);
     if (Buffer.compare(header, this.#headerBytes) !== 0) return file.truncate(0);
     const durableBytes = (await file.length()) - 2 * (syncIntervalBytes.copy + this.#batch.length);
-    const fullChunks = this.#offsets.chunkIndexOf(expected?.bytes ?? 0);
+    const fullChunks = this.#offsets.chunkNumberAt(expected?.bytes ?? 0);
     while (this.#chunkCount < fullChunks) {
       const chunk = { number: this.#chunkCount, bytes: Infinity };
       const content = await readChunk(file, this.#offsets, chunk);

@@ -83,7 +83,7 @@ test('ignores peers, rejects proposals and requests a snapshot while it has no s
         kind: '1a',
         ballot: ballot(9),
         fromSlot: 1,
-        releasedLease: ballot(0),
+        releasedLeaseBallot: ballot(0),
         cookie: new Uint8Array(),
       },
     },
@@ -95,7 +95,9 @@ test('ignores peers, rejects proposals and requests a snapshot while it has no s
     { kind: 'truncate', before: 22 },
   ];
   for (const input of inputs) expect(fixture.step(input), input.kind).toEqual([]);
-  expect(fixture.step({ kind: 'tick' })).toEqual([{ kind: 'behind', neededSlot: 19, peer: 3 }]);
+  expect(fixture.step({ kind: 'tick' })).toEqual([
+    { kind: 'snapshot-needed', neededSlot: 19, peer: 3 },
+  ]);
   const value = valueOf(1);
   expect(fixture.step({ kind: 'propose', value })).toEqual([
     { kind: 'reject', value, leader: undefined },

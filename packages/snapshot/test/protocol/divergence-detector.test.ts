@@ -72,11 +72,11 @@ test('reports the verdict here if this replica differs from a quorum', () => {
     new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b').receive(3, 10, 'b').verdicts,
   ).toEqual([
     ['unknown', [2]],
-    ['here', [2, 3]],
+    ['this-replica', [2, 3]],
   ]);
   expect(
     new Fixture(3).receive(2, 10, 'b').receive(3, 10, 'b').saveLocal(10, 'a').verdicts,
-  ).toEqual([['here', [2, 3]]]);
+  ).toEqual([['this-replica', [2, 3]]]);
 });
 
 test('reports the verdict elsewhere, once, if this replica agrees with a quorum', () => {
@@ -85,7 +85,7 @@ test('reports the verdict elsewhere, once, if this replica agrees with a quorum'
     .receive(2, 10, 'a')
     .receive(3, 10, 'b')
     .receive(3, 10, 'b');
-  expect(fixture.verdicts).toEqual([['elsewhere', [3]]]);
+  expect(fixture.verdicts).toEqual([['other-replica', [3]]]);
 });
 
 test('reports the verdict unknown if no quorum agrees', () => {
@@ -105,8 +105,8 @@ test('reports the verdict unknown if no quorum agrees', () => {
 test('reports non-voters that differ, but does not count them toward a quorum', () => {
   const fixture = new Fixture(3).saveLocal(10, 'a');
   for (const observer of [7, 8, 9]) fixture.receive(observer, 10, 'b');
-  expect(fixture.receive(2, 10, 'a').verdicts.at(-1)).toEqual(['elsewhere', [7, 8, 9]]);
-  expect(fixture.verdicts.flat()).not.toContain('here');
+  expect(fixture.receive(2, 10, 'a').verdicts.at(-1)).toEqual(['other-replica', [7, 8, 9]]);
+  expect(fixture.verdicts.flat()).not.toContain('this-replica');
 });
 
 test('does not compare digests of different slots or layouts', () => {

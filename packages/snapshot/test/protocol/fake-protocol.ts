@@ -97,6 +97,6 @@ export class FakeProtocol implements Protocol {
       return this.decide(Math.min(slotsPerTick, through - this.dispatchedThrough));
     if (nowMs - this.#lastBehindMs < behindIntervalMs) return [];
     this.#lastBehindMs = nowMs;
-    return [{ kind: 'behind', neededSlot, peer: 1 }];
+    return [{ kind: 'snapshot-needed', neededSlot, peer: 1 }];
   }
 }

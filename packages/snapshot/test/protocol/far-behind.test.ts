@@ -95,7 +95,7 @@ test('does not report no-source for a slow copy that makes progress', () => {
 test('does not forward the behind effect to the engine', () => {
   const cluster = createLaggingCluster({ replicas: 3 });
   cluster.run(5_000);
-  expect(cluster.lagging.effects.filter(({ kind }) => kind === 'behind')).toEqual([]);
+  expect(cluster.lagging.effects.filter(({ kind }) => kind === 'snapshot-needed')).toEqual([]);
 });
 
 test('fetches from a follower rather than the leader', () => {

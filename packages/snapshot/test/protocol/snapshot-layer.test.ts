@@ -65,7 +65,7 @@ class Fixture {
 
   /** Makes the inner protocol report that no peer retains this slot. */
   reportBehind(neededSlot: number): readonly Effect[] {
-    this.inner.next = [{ kind: 'behind', neededSlot, peer: 1 }];
+    this.inner.next = [{ kind: 'snapshot-needed', neededSlot, peer: 1 }];
     return this.step({ kind: 'woken' });
   }
 
@@ -233,7 +233,7 @@ test('emits the slots that a step dispatched before requesting an install', () =
   const fixture = new Fixture();
   fixture.respond({ kind: 'snapshots', snapshots: [meta] });
   const execute: Effect = { kind: 'execute', slot: 11, value, membership };
-  fixture.inner.next = [execute, { kind: 'behind', neededSlot: 12, peer: 1 }];
+  fixture.inner.next = [execute, { kind: 'snapshot-needed', neededSlot: 12, peer: 1 }];
   const kinds = fixture.step({ kind: 'woken' }).map(({ kind }) => kind);
   expect(kinds).toEqual(['layer-request', 'execute', 'layer-request']);
   expect(fixture.requests.map(({ kind }) => kind)).toEqual(['membership-changed', 'install']);

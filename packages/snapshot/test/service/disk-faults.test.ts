@@ -1,6 +1,6 @@
 /** Tests how `SnapshotService` handles corrupt snapshots, read errors and a full disk. */
 import { StorageError } from '@rsl/core';
-import type { Port, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
+import type { Factory, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
@@ -153,7 +153,7 @@ describe('disk faults', () => {
     const { disk, log } = await saveTwoSnapshots();
     log.truncate(11);
     const inner = memorySnapshots(disk);
-    const store: Port<SnapshotStore> = {
+    const store: Factory<SnapshotStore> = {
       open: async (context) => {
         const opened = await inner.open(context);
         const open = async () => {
@@ -172,7 +172,7 @@ describe('disk faults', () => {
     log.truncate(22);
     let verifyCount = 0;
     const inner = memorySnapshots(disk);
-    const store: Port<SnapshotStore> = {
+    const store: Factory<SnapshotStore> = {
       open: async (context) => {
         const opened = await inner.open(context);
         const open = opened.open.bind(opened);

@@ -1,6 +1,6 @@
 /** Tests how `SnapshotService` handles the engine side's requests, and how it closes. */
 import { StorageError } from '@rsl/core';
-import type { Port, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
+import type { Factory, SnapshotMeta, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { KeyValueMachine } from '../key-value-machine.ts';
@@ -310,7 +310,7 @@ describe('close', () => {
 });
 
 /** A store whose `discard` and `quarantine` always fail. */
-function undeletableStore(disk: MemorySnapshotDisk): Port<SnapshotStore> {
+function undeletableStore(disk: MemorySnapshotDisk): Factory<SnapshotStore> {
   return {
     open: async (context) => {
       const store = await memorySnapshots(disk).open(context);

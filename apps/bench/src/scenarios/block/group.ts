@@ -1,7 +1,7 @@
 /** A group that has one replica in each of the child processes. */
 import { join } from 'node:path';
 import type { ChildRpc } from '../../child.ts';
-import { freeAddresses } from '../../free-ports.ts';
+import { findFreeAddresses } from '../../free-ports.ts';
 import { waitFor } from '../../wait-for.ts';
 import type { BlockingReplicaStatus, BlockingReplicas } from './blocking-replicas.ts';
 
@@ -26,7 +26,7 @@ export class MultiProcessGroup {
     bootstrapId: number,
   ): Promise<MultiProcessGroup> {
     const group = new MultiProcessGroup(name, processes);
-    const addresses = await freeAddresses(processes.size);
+    const addresses = await findFreeAddresses(processes.size);
     const members = group.ids.map((id, i) => ({ id, addresses: { tcp: addresses[i] as string } }));
     await Promise.all(group.ids.map((id) => group.rpc(id).open(name, join(folder, name), members)));
     await group.rpc(bootstrapId).bootstrap(name, members);

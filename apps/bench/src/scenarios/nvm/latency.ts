@@ -1,6 +1,6 @@
 /** Measures the latency of single appends to a log store. */
 import { crc32 } from 'node:zlib';
-import type { LogRecord, LogStore, Port } from '@rsl/core/protocol';
+import type { LogRecord, LogStore, Factory } from '@rsl/core/protocol';
 import { portContext } from '../shared/port-context.ts';
 
 /** In nanoseconds. */
@@ -13,7 +13,7 @@ const warmUpAppendsMax = 2_000;
 
 /** Appends one vote at a time, and truncates the log periodically so that it does not fill. */
 export async function measureAppendLatency(
-  logFactory: Port<LogStore>,
+  logFactory: Factory<LogStore>,
   valueBytes: number,
   appendCount: number,
 ): Promise<AppendLatency> {

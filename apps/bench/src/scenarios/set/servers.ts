@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { ReplicaStatus } from '@rsl/core';
-import { freeAddresses, freePorts } from '../../free-ports.ts';
+import { findFreeAddresses, findFreePorts } from '../../free-ports.ts';
 import { waitFor } from '../../wait-for.ts';
 
 const exec = promisify(execFile);
@@ -21,7 +21,7 @@ export class ServerProcesses {
 
   /** Starts a redis-server that fsyncs every write before it replies. Returns its port. */
   async startRedis(): Promise<number> {
-    const [port] = (await freePorts(1)) as [number];
+    const [port] = (await findFreePorts(1)) as [number];
     const locationArgs = ['--bind', '127.0.0.1', '--port', String(port), '--dir', this.#folder];
     const durabilityArgs = ['--appendonly', 'yes', '--appendfsync', 'always', '--save', ''];
     await this.#start('redis-server', [...locationArgs, ...durabilityArgs], 'Ready to accept');
@@ -30,8 +30,8 @@ export class ServerProcesses {
 
   /** Starts three durable replicas of rsl-server. Returns their Redis ports, in order of ID. */
   async startReplicas(): Promise<number[]> {
-    const ports = await freePorts(3);
-    const [peers, sessions] = [await freeAddresses(3), await freeAddresses(3)];
+    const ports = await findFreePorts(3);
+    const [peers, sessions] = [await findFreeAddresses(3), await findFreeAddresses(3)];
     const members = peers.map((peer, i) => `${i + 1}=${peer}/${sessions[i]}`).join(',');
     const startArgs = ['--initial-old-space-size=512', serverProgramPath(), 'start'];
     await Promise.all(

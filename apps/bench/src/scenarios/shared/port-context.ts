@@ -1,7 +1,7 @@
 /** The clock, limits and logger needed to open a log or a transport directly, without a replica. */
-import { defaultLimits, type PortContext, silentLogger } from '@rsl/core';
+import { defaultLimits, type OpenContext, silentLogger } from '@rsl/core';
 
-export const portContext: PortContext = {
+export const portContext: OpenContext = {
   group: 'measured',
   self: 1,
   limits: defaultLimits,

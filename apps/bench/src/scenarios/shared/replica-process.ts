@@ -26,16 +26,16 @@ export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
   }
 
   /** The resident set size. */
-  get memoryBytes(): number {
+  get residentBytes(): number {
     const status = readFileSync(`/proc/${this.pid}/status`, 'utf8');
     return 1024 * Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0);
   }
 
   /** Samples the resident set size. The returned function stops sampling and returns the peak. */
   trackPeakMemory(): () => number {
-    let peak = this.memoryBytes;
+    let peak = this.residentBytes;
     const timer = setInterval(() => {
-      if (this.#isAlive) peak = Math.max(peak, this.memoryBytes);
+      if (this.#isAlive) peak = Math.max(peak, this.residentBytes);
     }, sampleEveryMs);
     return () => {
       clearInterval(timer);

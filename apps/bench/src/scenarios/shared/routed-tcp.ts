@@ -1,6 +1,6 @@
 /** A TCP transport that dials some peers through proxies instead of at their own addresses. */
 import { extname } from 'node:path';
-import type { Port, ProcessContext } from '@rsl/core';
+import type { Factory, ProcessContext } from '@rsl/core';
 import { type TcpTransport, tcp } from '@rsl/transport-tcp';
 
 export interface RoutedTcpOptions {
@@ -12,8 +12,8 @@ export interface RoutedTcpOptions {
 /** The replica's worker thread imports this file by URL, so tsup.config.ts lists it as an entry. */
 const entryPoint = new URL(`routed-tcp${extname(import.meta.url)}`, import.meta.url).href;
 
-/** Returns a transport factory (`Port`). `remote` lets a worker thread recreate the factory. */
-export function routedTcp(options: RoutedTcpOptions): Port<TcpTransport, ProcessContext> {
+/** Returns a transport factory (`Factory`). `remote` lets a worker thread recreate the factory. */
+export function routedTcp(options: RoutedTcpOptions): Factory<TcpTransport, ProcessContext> {
   return {
     open: async (context) => addRoutes(await tcp(options.listen).open(context), options.routes),
     remote: { module: entryPoint, name: 'routedTcp', options },

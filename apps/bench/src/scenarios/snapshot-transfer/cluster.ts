@@ -1,6 +1,6 @@
 /** Three replica processes, with proxies between the lagging follower and the other two. */
 import { join } from 'node:path';
-import { freeAddresses } from '../../free-ports.ts';
+import { findFreeAddresses } from '../../free-ports.ts';
 import { ReplicaProcess } from '../shared/replica-process.ts';
 import type { LargeStateReplicaOptions } from '../shared/types.ts';
 import type { ValueStoreKind } from '../shared/value-stores.ts';
@@ -36,7 +36,7 @@ export class ProxiedCluster {
 
   /** Opens the proxies and starts all processes. */
   async open(): Promise<void> {
-    this.#addresses = await freeAddresses(ids.length);
+    this.#addresses = await findFreeAddresses(ids.length);
     for (const id of sourceIds) {
       const toSource = await CountingProxy.open(this.#addressOf(id));
       const toFollower = await CountingProxy.open(this.#addressOf(followerId));

@@ -147,7 +147,7 @@ async function catchUp(cluster: ProxiedCluster, workload: LoadOptions, snapshotB
   // Both sources generate load, because one of them will be killed.
   const load = { perSecond: perSecond / sourceIds.length, commandBytes, keys };
   await Promise.all(sourceIds.map((id) => cluster.replica(id).rpc.startLoad(load)));
-  const before = sourceIds.map((id) => cluster.replica(id).memoryBytes);
+  const before = sourceIds.map((id) => cluster.replica(id).residentBytes);
   const sourcePeaks = sourceIds.map((id) => cluster.replica(id).trackPeakMemory());
   const follower = cluster.start(followerId);
   const followerPeak = follower.trackPeakMemory();
@@ -183,7 +183,7 @@ async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdi
   const stateMiB = options.stateMib ?? (small ? 48 : 1_024);
   const workload = { perSecond, commandBytes, keys: (stateMiB * MiB) / valueBytes };
   const { disk, link } = await measureBandwidth(cluster, stateMiB, small ? 1_000 : 2_000);
-  const emptyProcessMiB = Math.round(cluster.replica(followerId).memoryBytes / MiB);
+  const emptyProcessMiB = Math.round(cluster.replica(followerId).residentBytes / MiB);
   const snapshotBytes = await prepare(cluster, workload);
   const result = await catchUp(cluster, workload, snapshotBytes);
   const secondsMax = roundTo((slowdownMax * snapshotBytes) / link + overheadSeconds, 1);

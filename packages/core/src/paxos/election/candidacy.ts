@@ -17,7 +17,7 @@ export interface CandidacyOptions {
   /** Opaque data to include in every 1a. */
   readonly cookie: Uint8Array;
   /** The ballot whose leader released its lease. Acceptors need not wait for that lease to end. */
-  readonly releasedLease: Ballot;
+  readonly releasedLeaseBallot: Ballot;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
 }
@@ -73,7 +73,7 @@ export class Candidacy {
   }
 
   #create1a(fromSlot: Slot): Phase1a {
-    const { ballot, cookie, releasedLease } = this.#options;
-    return { kind: '1a', ballot, fromSlot, releasedLease, cookie };
+    const { ballot, cookie, releasedLeaseBallot } = this.#options;
+    return { kind: '1a', ballot, fromSlot, releasedLeaseBallot, cookie };
   }
 }

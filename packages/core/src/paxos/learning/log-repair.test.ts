@@ -134,7 +134,7 @@ test('emits behind for an empty reply only if the needed slot was truncated', ()
   repair.onReply(1, learnReply(1, []), 3, 0, out);
   expect(out.drain()).toEqual([]);
   repair.onReply(1, learnReply(1, [], { firstSlot: 5, decidedThrough: 8 }), 3, 0, out);
-  expect(out.drain()).toEqual([{ kind: 'behind', neededSlot: 1, peer: 1 }]);
+  expect(out.drain()).toEqual([{ kind: 'snapshot-needed', neededSlot: 1, peer: 1 }]);
 });
 
 test('also requests from the most recent senders of hints', () => {

@@ -73,7 +73,7 @@ export class LogRepair {
     const values: Value[] = [];
     let bytes = 0;
     for (let slot = fromSlot; slot >= firstSlot && slot <= decidedThrough; slot += 1) {
-      const value = this.#context.learner.valueOf(slot);
+      const value = this.#context.learner.decidedValue(slot);
       if (value === undefined) break;
       bytes += value.bytes.length;
       if (values.length > 0 && bytes > byteLimit) break;
@@ -109,7 +109,7 @@ export class LogRepair {
     const madeProgress = this.#catchUp.onReply(from, reply);
     learner.noteDecidedThrough(reply.decidedThrough);
     if (reply.values.length === 0 && reply.firstSlot > neededSlot) {
-      out.add({ kind: 'behind', neededSlot, peer: from });
+      out.add({ kind: 'snapshot-needed', neededSlot, peer: from });
     }
     for (const [i, value] of reply.values.entries())
       this.#learn(reply.fromSlot + i, value, nowMs, out);
@@ -121,7 +121,7 @@ export class LogRepair {
 
   #learn(slot: Slot, value: Value, nowMs: number, out: Outbox): void {
     const { acceptor, learner, proposer } = this.#context;
-    const knownValue = learner.valueOf(slot);
+    const knownValue = learner.decidedValue(slot);
     if (knownValue !== undefined && !sameValue(knownValue, value)) {
       const reason = `received a conflicting decided value for slot ${slot}`;
       return out.add({ kind: 'alarm', reason });

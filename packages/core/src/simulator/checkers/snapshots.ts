@@ -92,7 +92,7 @@ export class SnapshotChecker {
     snapshotDisk.isLossExpected = false;
     for (const { meta } of snapshotDisk.snapshots.values()) this.#checkMeta(id, meta);
     const { size } = snapshotDisk.snapshots;
-    const max = snapshotDisk.snapshotsMax + snapshotDisk.missedDiscards + extraSnapshotsMax;
+    const max = snapshotDisk.snapshotsMax + snapshotDisk.extraSnapshotsAllowed + extraSnapshotsMax;
     check(size <= max, () => `replica ${id} has ${size} snapshots, more than ${max}`);
   }
 

@@ -6,7 +6,7 @@ export const imageChunkBytes = 256 * 1024;
 type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
 
 /** A caller that stops early must call `return`, so the state machine can release its snapshot. */
-export class SavedImage implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
+export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
   #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
   #remainingBytes: Uint8Array;

@@ -14,7 +14,7 @@ export interface ProcessContext {
 }
 
 /** The context for opening an instance that belongs to one replica. */
-export interface PortContext extends ProcessContext {
+export interface OpenContext extends ProcessContext {
   /** The group name that the user configured: 1 to 128 bytes of UTF-8. */
   readonly group: string;
   readonly self: ReplicaId;
@@ -24,7 +24,7 @@ export interface PortContext extends ProcessContext {
  * Opens a `T`. Users pass factories instead of instances, so that the replica can open each on the
  * right thread. A factory that needs only a `ProcessContext` also works for a single replica.
  */
-export interface Port<T, Context extends ProcessContext = PortContext> {
+export interface Factory<T, Context extends ProcessContext = OpenContext> {
   /** Opens an instance. On failure, releases everything and rejects with an RslError. */
   open(context: Context): Promise<T>;
   /**

@@ -1,14 +1,14 @@
 /** Recreates the factory for a store, transport or middleware on a worker thread. */
-import type { Port, PortContext, ProcessContext } from './port.ts';
+import type { Factory, OpenContext, ProcessContext } from './factory.ts';
 
-export type PortSpec = NonNullable<Port<unknown>['remote']>;
+export type FactorySpec = NonNullable<Factory<unknown>['remote']>;
 
 /** Imports the module only in `open`, so that an import error is reported as a failure to open. */
-export function portFromSpec<T, Context extends ProcessContext = PortContext>(
-  spec: PortSpec,
-): Port<T, Context> {
+export function factoryFromSpec<T, Context extends ProcessContext = OpenContext>(
+  spec: FactorySpec,
+): Factory<T, Context> {
   const { module, name, options } = spec;
-  type CreateFactory = (options: unknown) => Port<T, Context>;
+  type CreateFactory = (options: unknown) => Factory<T, Context>;
   return {
     open: async (context) => {
       const createFactory = ((await import(module)) as Record<string, CreateFactory>)[name];

@@ -1,4 +1,4 @@
-/** Tests `renew`, which gives a store a new ID and discards its promise and undecided votes. */
+/** Tests `changeStoreId`, which gives a store a new ID and discards its promise and undecided votes. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Ballot, LogRecord } from '@rsl/core/protocol';
@@ -53,7 +53,7 @@ describe('renewing a store (S2)', () => {
     const directory = createTempDirectory();
     const log = await createFormerLog(directory);
     const before = log.info().store;
-    const store = await log.renew();
+    const store = await log.changeStoreId();
     expect(store).toMatch(/^[0-9a-f]{16}$/);
     expect(store).not.toBe(before);
     expect(log.info()).toMatchObject({ store, lastSlot: 9 });
@@ -74,7 +74,7 @@ describe('renewing a store (S2)', () => {
     // The discarded vote must not hide the new one, even though it has a higher ballot.
     const directory = createTempDirectory();
     const log = await createFormerLog(directory);
-    const store = await log.renew();
+    const store = await log.changeStoreId();
     await append(log, [vote(3, 1, 50)]);
     expect((await log.read(3, 3, 1))[0]?.ballot).toEqual(ballot(1));
     await log.close();
@@ -90,7 +90,7 @@ describe('renewing a store (S2)', () => {
   test("does not carry the former incarnation's promise over to new segments", async () => {
     const directory = createTempDirectory();
     const log = await createFormerLog(directory);
-    await log.renew();
+    await log.changeStoreId();
     for (const slot of range(10, 40)) await append(log, [vote(slot, 1, 9_000)]);
     log.truncate(40);
     await append(log, []);
@@ -108,7 +108,7 @@ describe('renewing a store (S2)', () => {
     const order: string[] = [];
     await Promise.all([
       append(log, [vote(1, 5), decidedThroughRecord(1), vote(2, 5)]).then(() => order.push('old')),
-      log.renew().then(() => order.push('renewed')),
+      log.changeStoreId().then(() => order.push('renewed')),
       append(log, [vote(3, 1)]).then(() => order.push('new')),
       append(log, []).then(() => order.push('barrier')),
     ]);
@@ -125,8 +125,10 @@ describe('renewing a store (S2)', () => {
     const directory = createTempDirectory();
     const log = await createFormerLog(directory);
     const [, last] = await Promise.all([
-      log.renew(),
-      append(log, [vote(3, 8), decidedThroughRecord(3), vote(4, 8)]).then(() => log.renew()),
+      log.changeStoreId(),
+      append(log, [vote(3, 8), decidedThroughRecord(3), vote(4, 8)]).then(() =>
+        log.changeStoreId(),
+      ),
     ]);
     await log.close();
     let reopened = await openAndRecover(directory);
@@ -134,7 +136,7 @@ describe('renewing a store (S2)', () => {
     expect(await readSlots(reopened.log, 1, 9)).toEqual([1, 2, 3]);
     const stores = new Set([last]);
     for (const _ of range(1, 3)) {
-      stores.add(await reopened.log.renew());
+      stores.add(await reopened.log.changeStoreId());
       await reopened.log.close();
       reopened = await openAndRecover(directory);
     }
@@ -148,7 +150,7 @@ describe('renewing a store (S2)', () => {
     await reopened.log.close();
     reopened = await openAndRecover(directory);
     await append(reopened.log, [vote(30, 1, 9_000)]);
-    await reopened.log.renew();
+    await reopened.log.changeStoreId();
     const identity = fs.readFileSync(path.join(directory, 'identity'), 'utf8');
     expect((JSON.parse(identity) as { formerly: unknown[] }).formerly).toHaveLength(1);
     await reopened.log.close();
@@ -158,9 +160,9 @@ describe('renewing a store (S2)', () => {
     const directory = createTempDirectory();
     const log = await createFormerLog(directory);
     const [first, , second] = await Promise.all([
-      log.renew(),
+      log.changeStoreId(),
       append(log, [decided(4)]),
-      log.renew(),
+      log.changeStoreId(),
     ]);
     expect(first).not.toBe(second);
     await log.close();
@@ -174,7 +176,7 @@ describe('renewing a store (S2)', () => {
     const [directory, other] = [createTempDirectory(), createTempDirectory()];
     for (const logDirectory of [directory, other]) {
       const log = await createFormerLog(logDirectory);
-      await log.renew();
+      await log.changeStoreId();
       await log.close();
     }
     const name = '0000000001.log';
@@ -196,7 +198,7 @@ describe('renewing a store (S2)', () => {
     fs.writeFileSync(file, stored);
     const reopened = await openAndRecover(directory);
     expect([...reopened.log.info().damaged.keys()]).toEqual([2, 3]);
-    await reopened.log.renew();
+    await reopened.log.changeStoreId();
     expect([...reopened.log.info().damaged.keys()]).toEqual([2]);
     await reopened.log.close();
     const last = await openAndRecover(directory);
@@ -212,7 +214,7 @@ describe('renewing a store (S2)', () => {
     await append(log, []);
     const firstStep = files.steps.length;
     files.note(0);
-    const newStore = await log.renew();
+    const newStore = await log.changeStoreId();
     files.note(1);
     await append(log, [vote(3, 1, 50)]);
     files.note(2);
@@ -266,7 +268,10 @@ describe('renewing a store (S2)', () => {
     });
     const { store } = log.info();
     full = true;
-    const [renewal, laterAppend] = await Promise.allSettled([log.renew(), append(log, [vote(4)])]);
+    const [renewal, laterAppend] = await Promise.allSettled([
+      log.changeStoreId(),
+      append(log, [vote(4)]),
+    ]);
     expect(renewal).toMatchObject({ reason: { code: 'RSL_STORAGE_FULL' } });
     // This append was meant for the new store, so it must fail too.
     expect(laterAppend).toMatchObject({ reason: { code: 'RSL_STORAGE_FULL' } });
@@ -299,7 +304,7 @@ describe('renewing a store (S2)', () => {
       });
       const { store } = log.info();
       failing = true;
-      await expect(log.renew(), call).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
+      await expect(log.changeStoreId(), call).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
       failing = false;
       await expect(append(log, [])).rejects.toMatchObject({ code: 'RSL_STORAGE_FAILED' });
       await log.close();
@@ -316,6 +321,6 @@ describe('renewing a store (S2)', () => {
   test('is rejected after close', async () => {
     const log = await createFormerLog(createTempDirectory());
     await log.close();
-    await expect(log.renew()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+    await expect(log.changeStoreId()).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   });
 });

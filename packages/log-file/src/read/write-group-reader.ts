@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
-import { groupHeaderBytes, readGroupHeader, type WriteGroupHeader } from '../format/record.ts';
+import { groupHeaderBytes, readWriteGroupHeader, type WriteGroupHeader } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 import { findDamage, noLostValues, shiftOffsets } from './segment-reader.ts';
 
@@ -21,7 +21,7 @@ export interface LoadedWriteGroup {
   readonly lost: ReadonlySet<number>;
 }
 
-export class AppendReader {
+export class WriteGroupReader {
   readonly segment: Segment;
   /** Counts file reads. The caller may reset the count. */
   readCount = 0;
@@ -39,8 +39,8 @@ export class AppendReader {
   /** `offset` must come from an earlier scan. Throws on any damage except corrupt slot values. */
   loadWriteGroup(offset: number): LoadedWriteGroup {
     this.#load(offset, groupHeaderBytes);
-    const { seed, file } = this.segment;
-    const header = readGroupHeader(this.#memory, offset - this.#from, offset, seed);
+    const { checksumSeed, file } = this.segment;
+    const header = readWriteGroupHeader(this.#memory, offset - this.#from, offset, checksumSeed);
     if (header === undefined) throw new CorruptionError(file, offset, 'no valid write group');
     this.#load(offset, header.length);
     const at = offset - this.#from;
