@@ -111,9 +111,9 @@ class SqliteLogStore implements LogStore {
 
   info(): LogInfo {
     const { file, firstSlot, position, store } = this.#header;
-    const copied = file === this.#table.fileId() ? 'no' : 'files';
+    const copyStatus = file === this.#table.fileId() ? 'no' : 'files';
     const state = { store, created: this.#created, firstSlot, lastSlot: this.#lastSlot, position };
-    return { ...state, ...this.#table.diskUsage(), copied, damaged: new Map(), mode: 'SQLite' };
+    return { ...state, ...this.#table.diskUsage(), copyStatus, damaged: new Map(), mode: 'SQLite' };
   }
 
   async close(): Promise<void> {

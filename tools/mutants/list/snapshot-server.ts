@@ -67,7 +67,8 @@ export const snapshotServerMutants: readonly Mutant[] = [
         name: 'does not limit the number of pinned snapshots',
         rule: 'S5',
         find: 'if (closedEntry === undefined) return undefined;',
-        replace: 'if (closedEntry === undefined) return { meta, readers: new Map(), isOpen: true };',
+        replace:
+          'if (closedEntry === undefined) return { meta, readers: new Map(), isOpen: true };',
       },
       {
         name: 'unpins the log as soon as a peer has copied its snapshot',
