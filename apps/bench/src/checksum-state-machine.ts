@@ -26,7 +26,7 @@ export class ChecksumStateMachine implements StateMachine {
     this.commandCount += count;
   }
 
-  /** Returns the same result as a command with the same ID. */
+  /** A query also starts with an ID, and returns the same result as a command with that ID. */
   query(query: Uint8Array): Uint8Array {
     // Creating a DataView would cost more than the rest of the query.
     let commandId = 0;

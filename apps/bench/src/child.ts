@@ -25,7 +25,7 @@ export interface ChildOptions {
   readonly program?: string;
 }
 
-/** A child process that serves the functions `F` over RPC. child-roles.ts lists the roles. */
+/** A child process that serves the functions `F` over RPC. child-roles.ts defines each `role`. */
 export class ChildRpc<F extends object> {
   /** Calls have no timeout. They reject if the child exits, or has already exited. */
   readonly rpc: BirpcReturn<F, object>;
@@ -54,7 +54,7 @@ export class ChildRpc<F extends object> {
           ...reply,
           e: reply.e && toError(reply.e, role),
         }),
-        // Populating or saving a large state takes longer than birpc's default of one minute.
+        // Filling or saving a large state can outlast birpc's default timeout of one minute.
         timeout: -1,
       },
     );

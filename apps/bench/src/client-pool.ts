@@ -16,7 +16,6 @@ export class ClientPool {
     this.#children = Array.from({ length: workload.clients }, () => new ChildRpc('client'));
   }
 
-  /** Resolves once the load is running. */
   async start(addresses: readonly string[]): Promise<void> {
     const workload = this.#workload;
     await this.#callAll((child, i) => child.rpc.start({ addresses, workload, index: i }));
@@ -26,7 +25,6 @@ export class ClientPool {
     await this.#callAll((child) => child.rpc.resetStats());
   }
 
-  /** Returns the merged results of all clients since the last `resetStats`. */
   async measurement(): Promise<Measurement> {
     return mergeMeasurements(await this.#callAll((child) => child.rpc.measurement()));
   }
@@ -73,7 +71,7 @@ export class ClientPool {
   }
 }
 
-/** The clients' durations differ slightly. Using the longest avoids overstating the throughput. */
+/** The clients' durations differ slightly. Uses the longest, so as not to overstate throughput. */
 export function mergeMeasurements(parts: readonly Measurement[]): Measurement {
   const length = Math.min(...parts.map(({ completedPer100Ms }) => completedPer100Ms.length));
   const totalCores = sum(parts.map(({ cores }) => cores));

@@ -10,7 +10,6 @@ type ComparisonStats = Pick<PerformanceStats, 'commandsPerSecond' | 'p50Us' | 'p
 export interface CompareOptions {
   readonly workload: Workload;
   readonly directory: string | undefined;
-  /** The external program and its arguments. */
   readonly program: readonly string[];
   readonly rounds: number;
 }
@@ -18,6 +17,7 @@ export interface CompareOptions {
 export interface Comparison {
   readonly workload: Workload;
   readonly program: readonly string[];
+  /** `ours` is the replica group's result, and `theirs` is the external program's. */
   readonly rounds: readonly { readonly ours: ComparisonStats; readonly theirs: ComparisonStats }[];
   /** The median, over all rounds, of the group's throughput divided by the program's. */
   readonly throughputRatio: number;

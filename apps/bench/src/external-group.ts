@@ -20,12 +20,13 @@ export class ExternalGroup {
   async start(): Promise<void> {
     await this.#clients.start(this.#group.addresses).catch((error: Error) => {
       error.message +=
-        '; --group and --group-name must match --session-listen and --group of rsl-server';
+        "; --group must list the servers' --session-listen addresses, " +
+        "and --group-name must equal the servers' --group";
       throw error;
     });
   }
 
-  /** Omits the replicas' metrics, CPU time and memory, which clients cannot observe. */
+  /** The result omits the replicas' metrics, CPU time and memory, which clients cannot observe. */
   async measure(): Promise<GroupMeasurement> {
     await this.#clients.resetStats();
     await sleep(this.#workload.measureMs);
@@ -41,7 +42,7 @@ export class ExternalGroup {
     await this.#clients.endProfile(directory);
   }
 
-  /** Stops the load, then verifies and deletes the keys that it wrote. */
+  /** Stops the load, then verifies and deletes the keys that the clients wrote. */
   async finish(): Promise<void> {
     const mismatches = await this.#clients.finish();
     await this.kill();

@@ -17,7 +17,7 @@ import type { Measurement, Workload } from './workload.ts';
 const convergenceTimeoutMs = 30_000;
 
 export interface GroupMeasurement extends Measurement {
-  /** The average number of busy cores of each replica process, leader first. */
+  /** The CPU usage of each replica process, as an average number of busy cores, leader first. */
   readonly replicaCores: readonly number[];
   /** The resident memory of each replica process at the end of the run, leader first. */
   readonly memoryMiB: readonly number[];

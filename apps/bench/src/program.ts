@@ -38,12 +38,11 @@ interface Flags {
   readonly preset?: keyof typeof presets;
 }
 
-/** Options for reporting the results. */
 export interface OutputOptions {
   readonly json: boolean;
   /** The path of the HTML report. */
   readonly html: string | undefined;
-  /** Additional `--in-flight` values to measure for the report. */
+  /** Additional `--in-flight` values to measure and plot in the HTML report. */
   readonly curve: readonly number[];
   /** The minimum throughput, as a fraction of the baseline (the same I/O without consensus). */
   readonly ratioMin: number;
@@ -52,7 +51,7 @@ export interface OutputOptions {
 export interface ExplainOutputOptions {
   readonly json: boolean;
   readonly traceFile: string | undefined;
-  /** The number of sample pairs (tracing on, tracing off) used to measure tracing overhead. */
+  /** How many pairs of samples (one traced, one not) to take to measure the cost of tracing. */
   readonly overheadPairs: number | undefined;
 }
 
@@ -70,14 +69,10 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
   addWorkloadOptions(bench)
     .option('--runs <n>', 'number of runs; the median is reported', integerParser(1, 101), 5)
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
-    .addOption(new Option('--preset <name>', 'named set of defaults').choices(Object.keys(presets)))
-    .option('--ratio-min <n>', 'exit with code 3 below this fraction of the baseline', parseRatio)
+    .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
+    .option('--ratio-min <n>', 'exit with code 3 if throughput / baseline < n', parseRatio)
     .option('--html <file>', 'write a report with charts')
-    .option(
-      '--curve <numbers>',
-      'more --in-flight values for --html, such as 1,64,1024',
-      parseCurve,
-    )
+    .option('--curve <numbers>', 'extra --in-flight values to plot, such as 1,64,1024', parseCurve)
     .action((parsed: Flags, command: Command) => {
       const hasInFlight = command.getOptionValueSource('inFlight') !== 'default';
       const preset = hasInFlight || parsed.preset === undefined ? {} : presets[parsed.preset];
@@ -89,7 +84,11 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
   addWorkloadOptions(bench.command('explain'))
     .description('Breaks down the latency of a command by stage.')
     .option('--trace <file>', 'write trace events for chrome://tracing')
-    .option('--overhead <pairs>', 'sample pairs for measuring overhead', integerParser(2, 10_000))
+    .option(
+      '--overhead <pairs>',
+      'measure the cost of tracing with this many pairs of traced and untraced samples',
+      integerParser(2, 10_000),
+    )
     .action((flags: Flags & { trace?: string; overhead?: number }, command: Command) => {
       const reject = (flag: string) => command.error(`error: explain does not support ${flag}`);
       if (flags.group !== undefined) reject('--group');
@@ -103,9 +102,9 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
       return explain(toRunOptions(flags, command), { overheadPairs, json, traceFile });
     });
   addWorkloadOptions(bench.command('compare'))
-    .description('Measures a group and another program in alternation.')
-    .argument('<program...>', 'must print a JSON line with ops_per_s, p50_us and p99_us')
-    .option('--rounds <n>', 'number of measurements of each side', integerParser(1, 101), 3)
+    .description('Measures a group and another benchmark program in turn, and compares them.')
+    .argument('<program...>', 'command that prints a JSON line with ops_per_s, p50_us and p99_us')
+    .option('--rounds <n>', 'how many times to measure the two', integerParser(1, 101), 3)
     .passThroughOptions()
     .action((program: string[], flags: Flags & { rounds: number }, command: Command) => {
       const { directory, workload } = toRunOptions(flags, command);
@@ -115,7 +114,7 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
   return bench;
 }
 
-/** Explicit options override a preset. */
+/** An explicit `--in-flight` overrides the preset. */
 const presets = {
   /** The load at which three replicas reach their maximum durable throughput. */
   headline: { inFlight: 8_192 },
@@ -128,22 +127,22 @@ function addWorkloadOptions(command: Command): Command {
     .option('--payload <bytes>', 'size of each command', integerParser(8, 1_048_576), 64)
     .option('--in-flight <n>', 'commands in flight (closed loop)', integerParser(1, 65_536), 1_024)
     .option('--rate <n>', 'commands per second (open loop)', integerParser(1, 10_000_000))
-    .addOption(new Option('--reads <level>', 'send queries, not commands').choices(readLevels))
+    .addOption(new Option('--reads <level>', 'send reads instead of writes').choices(readLevels))
     .addOption(choiceOption('--store <kind>', 'log storage', ['file', 'unsynced', 'memory']))
     .option('--log <nvm:path>', 'store the logs in a directory on persistent memory', parseNvmPath)
     .option('--assume-pmem', 'treat the --log directory as persistent memory without checking')
-    .addOption(choiceOption('--isolation <kind>', 'where the protocol runs', ['inline', 'thread']))
+    .addOption(choiceOption('--isolation <kind>', 'where consensus runs', ['inline', 'thread']))
     .addOption(
-      choiceOption('--processes <kind>', 'one per replica, or one for all', ['each', 'one']),
+      choiceOption('--processes <kind>', 'a process per replica, or one for all', ['each', 'one']),
     )
     .addOption(choiceOption('--transport <kind>', 'transport between replicas', transports))
     .option('--rdma-address <ip>', 'IP address of the local RDMA device', parseIpAddress)
     .addOption(
-      new Option('--group <addresses>', '--session-listen addresses of a running rsl-server group')
+      new Option('--group <addresses>', 'measure rsl-servers at these --session-listen addresses')
         .argParser(parseAddresses)
         .conflicts(localOnlyOptions),
     )
-    .option('--group-name <name>', 'name of the group at those addresses', 'default')
+    .option('--group-name <name>', 'name of the group that --group connects to', 'default')
     .option('--clients <n>', 'number of client processes', integerParser(1, 64), 1)
     .option('--sessions <n>', 'sessions (connections) per client process', integerParser(1, 256))
     .option('--warm-up <seconds>', 'duration of the warm-up', integerParser(0, 3_600), 10)
@@ -198,7 +197,7 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
 
 function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {
   if (flags.group === undefined) return undefined;
-  // The workload's keys must outlast all runs: the TTL is twice the expected time plus a minute.
+  // The keys written must outlive all runs, so their TTL is twice the expected time plus a minute.
   const ttlMs = 60_000 + Math.ceil(2_000 * (flags.warmUp + (runs + 1) * flags.seconds));
   return { name: flags.groupName, addresses: flags.group, ttlMs };
 }
@@ -230,7 +229,7 @@ function checkWorkload(workload: Workload): string | undefined {
   return `--in-flight must be at most ${inFlightMax} with --payload ${payloadBytes}`;
 }
 
-/** Leaves space for the key and the rest of a SET within the group's limit on command size. */
+/** With `--group`, each payload is sent in a SET, which must fit within the command size limit. */
 const serverValueBytesMax = 1_000_000;
 
 const parseIpAddress = (text: string): string => {

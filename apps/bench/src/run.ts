@@ -48,7 +48,7 @@ async function checkGroupStarts(workload: Workload, tempDir: string): Promise<vo
   }
 }
 
-/** Traces one run, then measures tracing overhead with `overheadPairs` pairs of samples, if set. */
+/** Traces one run. With `overheadPairs`, also compares that many traced and untraced samples. */
 export function traceWorkload(
   { directory, workload }: RunOptions,
   overheadPairs: number | undefined,
@@ -103,7 +103,7 @@ async function withTempDir<T>(
   const tempDir = mkdtempSync(join(parentDir ?? tmpdir(), 'rsl-bench-'));
   const remove = (): void => rmSync(tempDir, { recursive: true, force: true, maxRetries: 5 });
   const signalHandlers = (['SIGINT', 'SIGTERM'] as const).map((signal) => {
-    // Child processes exit when this process does.
+    // There is no need to kill the child processes, because they exit when this process does.
     const onSignal = (): void => {
       remove();
       process.exit(128 + constants.signals[signal]);

@@ -17,7 +17,7 @@ export interface PerformanceStats {
 export interface RunStats extends PerformanceStats {
   /** The rate at which all clients together scheduled commands. Zero without `--rate`. */
   readonly offeredPerSecond: number;
-  /** The average number of busy cores of all client processes together. */
+  /** The average number of CPU cores that all client processes together kept busy. */
   readonly clientCores: number;
   /** `cores` (average busy cores) and `memoryMiB` have one entry per replica, leader first. */
   readonly cores: readonly number[];
@@ -50,7 +50,7 @@ export interface WorkloadSummary extends PerformanceStats {
   readonly percentiles: readonly Percentile[];
   /** The leader's own metrics for the median run. */
   readonly leader: ReplicaMetrics | undefined;
-  /** Runs of the same I/O without consensus, before and after `runs`. Empty with `--group`. */
+  /** Runs of the same I/O without consensus, made before and after `runs`. Empty with `--group`. */
   readonly baseline: readonly PerformanceStats[];
   /** The median throughput divided by the mean throughput of the baseline. */
   readonly baselineRatio?: number;

@@ -13,7 +13,7 @@ export function exitCodeOf({ isCorrect, isFast }: Verdict): 0 | 1 | 3 {
   return isFast ? 0 : 3;
 }
 
-/** `baselineRatio` is throughput relative to plain I/O. Its target is `ratioMin`. */
+/** `baselineRatio` is the throughput divided by that of the same I/O without a protocol. */
 export function workloadVerdict(
   { errors, baselineRatio = 1 }: { readonly errors: number; readonly baselineRatio?: number },
   ratioMin: number,

@@ -20,7 +20,7 @@ export interface Workload {
   readonly host: string;
   /** `each`: one process per replica. `one`: a single process for all. Clients run separately. */
   readonly processes: 'each' | 'one';
-  /** `unsynced` writes files without fsync, so a machine crash may lose acknowledged commands. */
+  /** The kind of log. `unsynced` skips fsync, so a machine crash may lose acknowledged commands. */
   readonly store: 'file' | 'unsynced' | 'memory' | 'nvm';
   /** Whether to treat the log directory as persistent memory without verifying that it is. */
   readonly assumesPmem: boolean;
@@ -28,7 +28,7 @@ export interface Workload {
   readonly isolation: 'inline' | 'thread';
   /** If set, clients send queries at this consistency level instead of commands. */
   readonly reads: (typeof readLevels)[number] | undefined;
-  /** The size of each command, at least 8. */
+  /** The size of each command, at least 8 bytes. */
   readonly payloadBytes: number;
   /** The number of commands that all clients together keep in flight (closed-loop load). */
   readonly inFlight: number;
@@ -38,7 +38,7 @@ export interface Workload {
   readonly clients: number;
   /** Sessions per client process. Each session has a separate connection. */
   readonly sessions: number;
-  /** Records trace events in each replica's log, transport and state machine. Requires `inline`. */
+  /** Records trace events in each replica's log, transport and state machine. Not with `thread`. */
   readonly isTraced?: boolean;
   /** A running group to test. If set, the fields that configure local replicas are ignored. */
   readonly server?: ExternalGroupOptions;
@@ -68,6 +68,6 @@ export interface Measurement {
   readonly completedPer100Ms: readonly number[];
   /** A serialized `LatencyHistogram`. */
   readonly latencies: string;
-  /** The average number of cores that the clients used. */
+  /** The clients' CPU usage, as an average number of busy cores. */
   readonly cores: number;
 }

@@ -6,19 +6,19 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /** Further connections receive an error and are closed. */
   connectionsMax: 4_096,
-  /** The maximum size of a command or transaction. Watched keys are limited to a quarter of it. */
+  /** The maximum size of a command or transaction. Watched keys may total a quarter of this. */
   commandBytesMax: 512 * KiB,
   argumentsMax: 65_536,
   /** The maximum length of a command in the inline (telnet) syntax. */
   inlineBytesMax: 64 * KiB,
-  /** A client's consecutive writes, or consecutive reads, are batched up to this size. */
+  /** A *bundle* is a batch of one client's consecutive writes, or of its consecutive reads. */
   bundleBytesMax: 64 * KiB,
   /** The server stops reading from a connection whose unanswered commands reach either limit. */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 1 * MiB,
-  /** The total size of partly received and unanswered commands, over all connections. */
+  /** The total size of all clients' commands that are partly received or not yet answered. */
   bufferedBytesMax: 256 * MiB,
-  /** Execution pauses for a connection whose unsent replies exceed this size. */
+  /** The server stops executing a connection's commands while its unsent replies exceed this. */
   outputPauseBytes: 1 * MiB,
   /** The maximum size of one reply. A larger reply closes the connection. */
   outputBytesMax: 64 * MiB,

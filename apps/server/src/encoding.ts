@@ -41,7 +41,7 @@ export class Cursor {
   }
 
   readByte(): number {
-    if (this.offset >= this.end) throw new MalformedError('a byte is missing');
+    if (this.offset >= this.end) throw new MalformedError('unexpected end of data');
     return this.bytes[this.offset++] as number;
   }
 
@@ -56,12 +56,12 @@ export class Cursor {
       if (byte < 0x80) return value;
       weight *= 0x80;
     }
-    throw new MalformedError('a number is too long');
+    throw new MalformedError(`a varint is longer than ${varintLengthMax} bytes`);
   }
 
   /** Skips `length` bytes and returns the offset at which they start. */
   skip(length: number): number {
-    if (length > this.end - this.offset) throw new MalformedError('bytes are missing');
+    if (length > this.end - this.offset) throw new MalformedError('unexpected end of data');
     const start = this.offset;
     this.offset += length;
     return start;

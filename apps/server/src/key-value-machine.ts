@@ -1,6 +1,6 @@
 /**
  * The key-value store as a replicated state machine. Each replicated command is a bundle: a
- * sequence of Redis commands from one client. Its result is their RESP-encoded replies.
+ * sequence of Redis commands from one client. The bundle's result is the RESP-encoded replies.
  */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { executeNext } from './bundle/execute.ts';
@@ -14,8 +14,8 @@ import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
 
 /**
- * The size limit for the replies of one bundle. Results are cached in the replicated state to
- * answer retries, so this limit and every reply text must be the same on all replicas and versions.
+ * The size limit for one bundle's replies. Results are cached in the replicated state to answer
+ * retries, so this limit and the text of every reply must be the same on all replicas and versions.
  */
 const resultBytesMax = 64 * 1024 * 1024;
 
@@ -69,7 +69,7 @@ export class KeyValueMachine implements StateMachine {
     }
   }
 
-  /** Returns when the next key expires, or 1 ms from now if expired keys still await removal. */
+  /** Returns the next expiry time, or `timeMs + 1` if expired keys are still awaiting removal. */
   wakeAtMs(): number | undefined {
     const { expiries, timeMs } = this.#keyspace;
     const first = expiries.first;
@@ -96,7 +96,7 @@ export class KeyValueMachine implements StateMachine {
     return noResult;
   }
 
-  /** @rsl/core/client can propose a malformed bundle. All replicas then return the same error. */
+  /** A remote client can propose a malformed bundle. All replicas then return the same error. */
   #executeBundle(reply: ReplySink): void {
     const cursor = this.#cursor;
     try {

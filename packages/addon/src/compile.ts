@@ -14,7 +14,7 @@ export interface CompileOptions {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** Omits `-march`: the binary must run on any CPU, and detects CPU features at run time. */
+/** No `-march`: the binary must run on any CPU, so it detects CPU features at run time instead. */
 const baseFlags = ['-std=c++17', '-O2', '-g0', '-Wall', '-Wextra'];
 
 /**

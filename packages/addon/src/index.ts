@@ -1,8 +1,8 @@
 /**
  * Loads a package's native addon on first use, so that importing the package works on any platform.
- * The addon is one file, such as `prebuilds/linux-x64.node`. It ships prebuilt for the most common
- * platform; elsewhere the user runs the package's build command. There is no install script,
- * because package managers often block them.
+ * The addon is one file, such as `prebuilds/linux-x64.node`, and is shipped prebuilt for the most
+ * common platform. On other platforms, the user runs the package's build command. No install script
+ * builds the addon, because package managers often block install scripts.
  */
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -22,7 +22,7 @@ export interface MembersEdit {
   readonly demote?: readonly ReplicaId[];
   /** Members that get new addresses. */
   readonly move?: readonly Pick<NewMember, 'addresses' | 'id'>[];
-  /** Members whose on-disk data was lost or rolled back. Each rejoins under a new store ID. */
+  /** Members that lost their data or had it rolled back. Each rejoins as a new acceptor. */
   readonly renew?: readonly ReplicaId[];
   /** Replaces the opaque application string stored with the configuration. At most 8 KiB. */
   readonly cookie?: string;
@@ -31,11 +31,11 @@ export interface MembersEdit {
 /** Options for one call of `change`. */
 export interface ChangeCallOptions {
   /**
-   * Neither waits for new members to catch up nor checks that a quorum is up. This is dangerous:
+   * Skips the wait for new members to catch up, and the check that a quorum is up. This is risky:
    * the group decides nothing until enough new members have caught up, which may never happen.
    */
   readonly force?: boolean;
-  /** Limits the whole call, including catch-up after the change takes effect. Default: 60,000. */
+  /** The timeout of the whole call, including catch-up after the change. Default: 60,000. */
   readonly timeoutMs?: number;
   /** Called a few times per second with the members that the change is waiting for. */
   readonly onProgress?: (lagging: readonly LaggingMember[]) => void;
@@ -53,8 +53,8 @@ export interface ChangeResult {
   /** The new configuration. */
   readonly membership: Membership;
   /**
-   * Members that still lacked slots of earlier configurations when the timeout expired; usually
-   * none. Until these members catch up, keep the removed members running and keep their data.
+   * Members that still lacked slots of earlier configurations at the timeout; usually none. Until
+   * they catch up, keep the removed members running, because those may hold the missing slots.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
@@ -66,7 +66,7 @@ export interface GroupMember {
   /** The ID of the replica's on-disk data. A replica that loses its data gets a new ID. */
   readonly store: string;
   readonly addresses: Readonly<Record<string, string>>;
-  /** The last slot up to which the replica has reported having every slot, or 0 if unreported. */
+  /** The replica has reported having every slot up to this one. 0 if it has not reported. */
   readonly through: Slot;
   /** Time since the last contact: 0 for the local replica, undefined if there was none. */
   readonly silentMs: number | undefined;
@@ -82,7 +82,7 @@ export interface GroupStatus {
   readonly cookie: string | undefined;
   /** See `ChangeResult.waitingFor`. */
   readonly waitingFor: readonly ReplicaId[];
-  /** The change in progress. A follower's view can lag by 2 s at its start and 4 s at its end. */
+  /** The change in progress. A follower may see it begin up to 2 s late, and end 4 s late. */
   readonly change:
     | { readonly members: readonly ReplicaId[]; readonly lagging: readonly LaggingMember[] }
     | undefined;

@@ -35,31 +35,31 @@ export interface RetireOptions {
   readonly onRetired: () => void;
 }
 
-interface Call {
+interface PendingCall {
   readonly resolve: (result: ChangeResult) => void;
   readonly reject: (error: Error) => void;
   readonly onProgress: (lagging: readonly LaggingMember[]) => void;
 }
 
-/** A call that is waiting for the engine to start. */
+/** A `change` call that cannot be submitted yet, because the engine has not started. */
 interface DeferredCall {
   readonly submit: () => void;
   readonly stopTimer: () => void;
 }
 
 const defaultTimeoutMs = 60_000;
-/** How long a call waits for a replica that started without a group to bootstrap or join one. */
+/** If the replica started without a group, a call waits this long for it to get one. */
 const bootstrapWaitMs = 2_000;
 const pollIntervalMs = 50;
 
 export class ChangeService implements ApplicationLayer {
   readonly #context: OpenContext;
   readonly #retireOptions: RetireOptions;
-  readonly #calls = new Map<ChangeRequestId, Call>();
+  readonly #calls = new Map<ChangeRequestId, PendingCall>();
   readonly #deferred = new Map<ChangeRequestId, DeferredCall>();
   #replica: ApplicationLayerContext | undefined;
   #latestView: { readonly view: GroupView; readonly atMs: number } | undefined;
-  /** Starts at a random value, so that no ID matches a refusal cached before a restart. */
+  /** Starts at random, so that no new ID matches a refusal the leader cached before our restart. */
   #lastRequestId: ChangeRequestId;
   #stopLingerTimer: (() => void) | undefined;
 
@@ -107,7 +107,7 @@ export class ChangeService implements ApplicationLayer {
     });
   }
 
-  /** Holds a call, and enforces its timeout, until the engine starts and sends a group view. */
+  /** Holds a call until the engine sends its first `GroupView`, or until the call times out. */
   #defer(requestId: ChangeRequestId, timeoutMs: number, submit: (timeoutMs: number) => void): void {
     const { clock } = this.#context;
     const hasGroup = this.#replica?.group !== undefined;
@@ -196,7 +196,7 @@ export class ChangeService implements ApplicationLayer {
 }
 
 function noGroupError(): IllegalChangeError {
-  const reason = 'this replica is not in a group yet; bootstrap it, or add it from a member';
+  const reason = 'this replica is not in a group yet; bootstrap it, or have a member add it';
   return new IllegalChangeError('follows-the-newest', reason);
 }
 

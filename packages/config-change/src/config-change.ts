@@ -16,8 +16,8 @@ import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/en
 export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
   /**
    * How long a removed replica keeps running, so that its pending commands can complete, before it
-   * stops with RSL_RETIRED. The time starts once no member needs the removed replica's log. From 0
-   * to 3,600,000 ms; defaults to 5,000.
+   * stops with RSL_RETIRED. This period starts once no member needs the removed replica's log. From
+   * 0 to 3,600,000 ms; defaults to 5,000.
    */
   readonly lingerMs?: number;
   /** Called `lingerMs` before a removed replica stops. Use it to send clients to other replicas. */
@@ -27,9 +27,9 @@ export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
 /** The reconfiguration layer of one replica, with the API to inspect and change its group. */
 export interface ConfigChange extends Layer {
   /**
-   * Applies `edit` to the latest configuration. Can be called on any replica. An added replica must
-   * be running and reachable, and have its own log, which may be empty. It catches up before it
-   * votes. Commands pause only for about one round trip, when the new configuration takes over.
+   * Applies `edit` to the latest configuration. Can be called on any replica. A replica to be added
+   * must be running and reachable. It may start with an empty log, and catches up before it votes.
+   * Commands pause only for about one round trip, when the new configuration takes over.
    *
    * Resolves once every member has all slots that precede the new configuration, so that removed
    * members can be shut down. Rejects with RSL_ILLEGAL_CHANGE, without changing anything, if the

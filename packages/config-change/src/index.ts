@@ -1,5 +1,5 @@
 /**
- * Changes a running group's members to any other set of replicas, without losing commands.
+ * Changes the membership of a running group to any other set of replicas, without losing commands.
  *
  * @module @rsl/config-change
  */

@@ -5,7 +5,7 @@
 import type { Ballot, Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import type { LaggingMember, MembersEdit } from './api.ts';
 
-/** Marks a network frame as a reconfiguration message. See `codec/frame.ts` in @rsl/core. */
+/** The channel number that marks a network frame as a reconfiguration message. */
 export const changeChannel = 17;
 
 /** Identifies a `change` call within one replica. */
@@ -14,23 +14,24 @@ export type ChangeRequestId = number;
 /** The sender is in configuration `number` and has every slot up to `through`. */
 export interface ReplicaPosition {
   readonly number: number;
-  readonly store: StoreId;
+  readonly store: StoreId; // The random ID of this incarnation of the sender's log.
   readonly through: Slot;
 }
 
-/** The leader's reply to a `change`. The requester forwards either kind to its `ChangeService`. */
+/** The leader's reply to a `change`. The requesting replica passes it to its `ChangeService`. */
 type ChangeReply = { readonly requestId: ChangeRequestId } & (
   | { readonly kind: 'progress'; readonly lagging: readonly LaggingMember[] }
+  /** `rule` names the rule that the change violates. */
   | { readonly kind: 'refused'; readonly rule: string; readonly reason: string }
 );
 
-/** Sent to the leader repeatedly until the configuration changes. */
+/** A request for a change. It is resent to the leader until the configuration changes. */
 export interface ChangeMessage {
   readonly kind: 'change';
   readonly requestId: ChangeRequestId;
   /** The requested configuration. Its number is that of the configuration it replaces, plus 1. */
   readonly target: Membership;
-  readonly isForced: boolean;
+  readonly isForced: boolean; // If true, the leader does not wait for new members to catch up.
 }
 
 /** A message between replicas. */
@@ -40,14 +41,14 @@ export type ConfigMessage =
    * with `announce`; a receiver in an earlier one replies with its own `status`.
    */
   | ({ readonly kind: 'status' } & ReplicaPosition)
-  /** Announces that `membership` was decided in slot `firstSlot - 1`. The reply is `status`. */
+  /** `membership` was decided in the slot before its `firstSlot`. The reply is `status`. */
   | { readonly kind: 'announce'; readonly membership: Membership }
   /**
    * A non-member gets no heartbeats, so it polls for decided slots. Members reply with
    * `leader-info`, and the leader sends `leader-info` again whenever more slots are decided.
    */
   | ({ readonly kind: 'follow' } & ReplicaPosition)
-  /** The sender can serve slots up to `through`. `ballot` is the leader's, if known. */
+  /** The sender can serve slots up to `through`. `ballot` is the leader's ballot, if known. */
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
   | ChangeMessage
   | ChangeReply
@@ -63,9 +64,8 @@ export interface ActiveChange {
 /** One replica's point-in-time view of the group. */
 export interface GroupView {
   readonly membership: Membership;
-  /** Includes non-members that follow the group. */
-  readonly peers: readonly PeerStatus[];
-  /** Members that have not yet confirmed having all slots before this configuration. */
+  readonly peers: readonly PeerStatus[]; // Includes non-members that poll with `follow`.
+  /** The members that have yet to confirm that they have all slots of earlier configurations. */
   readonly waitingFor: readonly ReplicaId[];
   readonly change: ActiveChange | undefined;
 }
@@ -74,10 +74,8 @@ export interface GroupView {
 export interface PeerStatus {
   readonly id: ReplicaId;
   readonly store: StoreId | undefined;
-  /** The peer has every slot up to this one. */
-  readonly through: Slot;
-  /** Measured when the view was built. */
-  readonly lastContactAgeMs: number;
+  readonly through: Slot; // The peer has every slot up to this one.
+  readonly lastContactAgeMs: number; // As of the time when the `GroupView` was built.
 }
 
 /** From the protocol to `ChangeService`. */
@@ -97,7 +95,7 @@ export type ChangeNotification =
       readonly requestId: ChangeRequestId;
       readonly lagging: readonly LaggingMember[];
     }
-  /** This replica became a member, so any shutdown scheduled after `retired` is canceled. */
+  /** This replica is a member again, which cancels any shutdown that `retired` had scheduled. */
   | { readonly kind: 'rejoined' }
   /** This replica was removed, and no member depends on its log any more. */
   | { readonly kind: 'retired'; readonly membership: Membership };

@@ -57,7 +57,7 @@ export function invariant(holds: () => boolean, contract: string, when?: () => b
   if (CONTRACTS) check('invariant', holds, contract, when);
 }
 
-/** Checks a table of postconditions on the result of `subject`, which production never calls. */
+/** Checks a table of postconditions on the value of `subject()`. Production skips that call. */
 export function ensuresAll<T>(clauses: Clauses<T>, subject: () => T): void {
   if (CONTRACTS) checkAll('ensures', clauses, subject());
 }
@@ -67,7 +67,7 @@ export function invariantAll<T>(clauses: Clauses<T>, subject: () => T): void {
   if (CONTRACTS) checkAll('invariant', clauses, subject());
 }
 
-/** Captures a value on entry for use in `ensures`. Returns undefined in production. */
+/** Evaluates `expression` now, for use in a later `ensures`. Returns undefined in production. */
 export function old<T>(expression: () => T): T {
   if (CONTRACTS) return expression();
   return undefined as T;

@@ -22,12 +22,12 @@ export interface ReplicaOptions<C, R> {
   readonly self: ReplicaId;
   /** `typed({…})` or a raw `StateMachine`. Commands (C) and results (R) default to Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
-  /** The log and the transport are given as factories, which the replica opens. */
+  /** Factories for the log and the transport, such as `fileLog(directory)` and `tcp(address)`. */
   readonly log: Factory<LogStore>;
   readonly transport: Factory<Transport>;
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
-  /** Members to contact to discover the group, while this replica has no configuration. */
+  /** The members that a new replica contacts to learn the group's configuration (membership). */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
@@ -41,8 +41,8 @@ export interface ReplicaOptions<C, R> {
    */
   readonly skip?: readonly Slot[];
   /**
-   * Protocol extensions, outermost first, such as `snapshots({…})` from @rsl/snapshot. Their
-   * `channel` numbers must be distinct. The list must be the same on every member.
+   * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Each wraps those after it, and
+   * needs a distinct `channel` number. The list must be the same on every member.
    */
   readonly layers?: readonly Layer[];
   /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
@@ -50,8 +50,8 @@ export interface ReplicaOptions<C, R> {
   /**
    * Where the protocol, log and transport run. Defaults to `inline`, the calling thread. With
    * `thread` they run on a worker thread, so a blocked state machine or caller delays neither votes
-   * nor heartbeats. The log and transport factories must then define `remote`, as `fileLog`
-   * and `tcp` do. See docs/decisions/0018-engine-thread.md.
+   * nor heartbeats. The worker must then be able to recreate the log and transport factories from
+   * their `remote` field, which `fileLog` and `tcp` set. See docs/decisions/0018-engine-thread.md.
    */
   readonly isolation?: 'inline' | 'thread';
   readonly logger?: Logger;
@@ -61,8 +61,8 @@ export interface ReplicaOptions<C, R> {
 }
 
 /**
- * Leader leases. They are safe only if no clock drifts by more than `drift`, and no machine is ever
- * paused with its wall clock stopped. Read docs/decisions/0013-leases.md before enabling them.
+ * Leader leases. They are safe only if no clock drifts by more than `drift`, and every pause of a
+ * machine shows on its wall clock. Read docs/decisions/0013-leases.md before enabling them.
  */
 export interface LeaseOptions {
   /**
@@ -78,11 +78,11 @@ export interface LeaseOptions {
 export interface CallOptions {
   /** How long to keep trying, across leader changes: 1 to 2^31 − 1 ms. Defaults to 10,000. */
   readonly timeoutMs?: number;
-  /** Cancels the wait: RSL_ABORTED if the command was not yet sent, else RSL_OUTCOME_UNKNOWN. */
+  /** Aborts the call with RSL_ABORTED, or RSL_OUTCOME_UNKNOWN if the command was already sent. */
   readonly signal?: AbortSignal;
 }
 
-/** Receives each `proposeMany` command's result or error. A leader change may alter the order. */
+/** Receives the outcome of each command of `proposeMany`, in order unless the leader changes. */
 export interface ResultListener {
   /** Command `i` of the call was executed and returned `result`. */
   result(i: number, result: Uint8Array): void;
@@ -107,7 +107,7 @@ export type ReadLevel = 'linearizable' | 'local' | { readonly atLeast: Slot };
 /** A member of the configuration, as seen by one replica. */
 export interface MemberStatus {
   readonly id: ReplicaId;
-  readonly store: StoreId;
+  readonly store: StoreId; // The store ID: the random ID of the member's log.
   readonly role: 'voter' | 'observer';
   readonly addresses: Readonly<Record<string, string>>;
   /** Whether this replica is connected to the member. Always true for the replica itself. */
@@ -122,7 +122,7 @@ export interface ReplicaStatus {
   readonly store: StoreId;
   /**
    * - `waiting`: has no configuration yet (call `bootstrap`), or is checking with a majority of the
-   *   members that its store has not been replaced by an older copy.
+   *   members that its log has not been replaced by an older copy.
    * - `non-voter`: replicates without voting, because the configuration does not list its store ID
    *   or because the replica has lost its state and is fetching a copy from its peers.
    * - `stopped`: see `reason`.
@@ -147,7 +147,7 @@ export interface ReplicaStatus {
   readonly pendingCommands: number;
   readonly pendingBytes: number;
   readonly log: {
-    readonly mode: string;
+    readonly mode: string; // How the log writes, such as `file, O_DSYNC, writer thread`.
     readonly bytesUsed: number;
     readonly bytesFree: number;
   };
@@ -186,7 +186,7 @@ export interface ReplicaMetrics {
   readonly executeUs: Distribution;
   /** The duration of each turn (one pass of the protocol's loop) that includes a timer tick. */
   readonly turnUs: Distribution;
-  /** How late those turns began: event loop delay, plus about 1 ms of timer inaccuracy. */
+  /** How late each of those turns began: event loop delay, plus about 1 ms of timer inaccuracy. */
   readonly turnDelayUs: Distribution;
   /** Commands and bytes per executed batch. Excludes batches without commands. */
   readonly batchCommands: Distribution;
@@ -263,8 +263,8 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
 /** Options for `openSession`. `timeoutMs` and `signal` apply only to opening the session. */
 export interface SessionOptions extends CallOptions {
   /**
-   * Expires the session after this long without a command or keep-alive, which the replica sends
-   * automatically. Time without a working leader is excluded. 1 s to 24 h; defaults to 30 s.
+   * The session expires after this long without a command or keep-alive: 1 s to 24 h, default 30 s.
+   * The replica sends keep-alives automatically. Time without a working leader does not count.
    */
   readonly ttlMs?: number;
 }
@@ -289,14 +289,15 @@ export interface SessionCommandRange {
 /**
  * For gateways that serve remote clients, each with its own session. Such a client may resend a
  * command through any replica, and the command still executes only once. A command fails with
- * RSL_SESSION_EXPIRED if its session has ended, or RSL_RESULT_GONE if its result was acknowledged.
+ * RSL_SESSION_EXPIRED if its session has ended, or with RSL_RESULT_GONE if the client resends it
+ * after acknowledging its result.
  */
 export interface SessionRelay {
   /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
   open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
   /**
-   * Like `Replica.proposeMany`, and takes ownership of the bytes. Throws RSL_COMMAND_UNREADABLE,
-   * accepting no command, if the state machine's `decodeCommand` throws for any of them.
+   * Like `Replica.proposeMany`, but takes ownership of the bytes. If the codec's `decodeCommand`
+   * throws for any command, this method throws RSL_COMMAND_UNREADABLE and proposes none of them.
    */
   propose(
     range: SessionCommandRange,
@@ -304,7 +305,7 @@ export interface SessionRelay {
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
-  /** Resets the session's expiry timer without executing a command. */
+  /** Resets the session's expiry timer. For `acknowledged`, see `SessionCommandRange`. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
   /** Ends the session on every replica. Rejects with RSL_SESSION_EXPIRED if it already ended. */
   close(session: SessionId, options?: CallOptions): Promise<void>;
@@ -313,12 +314,12 @@ export interface SessionRelay {
 /** The commands that were executed in one slot. They are identical on every replica. */
 export interface ExecutedSlot<C = Uint8Array> {
   readonly slot: Slot;
-  /** Replicated time, in milliseconds since the Unix epoch. Never decreases. */
+  /** Replicated time: the leader's clock in Unix ms, as recorded in the log. Never decreases. */
   readonly timeMs: number;
   /**
    * The commands in execution order; a resent command appears only where it was executed. Empty if
    * the slot only advanced time or updated sessions, is listed in `skip`, or holds a deposed
-   * leader's discarded batch. Undecoded commands stay valid forever and must not be modified.
+   * leader's discarded batch. Commands given as raw bytes may be retained but not modified.
    */
   readonly commands: readonly C[];
 }
@@ -367,11 +368,11 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
   /**
    * Streams every executed slot once and in order, even slots without commands. A consumer can
    * resume on any replica by passing `from`. A slow consumer does not slow the replica, which
-   * buffers only the newest `streamBytesMax` bytes of slots, including slots from before a restart.
+   * buffers only the newest `streamBytesMax` bytes of slots. Slots replayed at startup count too.
    *
-   * Fails with RSL_STREAM_BEHIND if the next slot is not retained, RSL_CLOSED if the replica stops,
-   * RSL_OVERLOADED beyond `streamsMax` waiting streams, or any error from `decodeCommand`. Throws
-   * RSL_INVALID_OPTION if the state machine's codec has no `decodeCommand`.
+   * The stream fails with RSL_STREAM_BEHIND if its next slot is not buffered, RSL_CLOSED if the
+   * replica stops, RSL_OVERLOADED if more than `streamsMax` streams are waiting, or any error from
+   * `decodeCommand`. The call throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**

@@ -1,8 +1,8 @@
 /**
  * The interfaces between the two sides of a replica. The *engine* runs the protocol, log and
  * transport. The *application* runs the state machine and serves callers. On one thread they call
- * each other directly; if the engine has a worker thread, each calls a proxy in `worker/`. A
- * *layer* is a protocol plug-in (e.g. snapshots) with a part on each side. A *channel* is its ID.
+ * each other directly. If the engine has a worker thread, each side calls a proxy in `worker/`. A
+ * *layer* is a plug-in (e.g. snapshots) with a part on each side; its *channel* identifies it.
  */
 import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
@@ -18,9 +18,9 @@ import type { PeerAddress } from './ports/transport.ts';
 /** The progress of the state machine, as last reported to the engine. */
 export interface ExecutionProgress {
   readonly executedThrough: Slot;
-  /** Replicated time: the highest timestamp of any executed batch. */
+  /** Replicated time: the highest timestamp that a leader put on any executed batch. */
   readonly timeMs: number;
-  /** The highest ballot in which any executed batch was created. */
+  /** Each batch records the ballot it was created in. This is the highest one executed so far. */
   readonly highestBatchBallot: Ballot;
   /** The replicated time at which the state machine's next timer is due. */
   readonly wakeAtMs: number | undefined;
@@ -33,9 +33,9 @@ export interface CommandSource {
   /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly runId: number;
   /**
-   * Removes queued commands to send to the leader of `ballot`, and returns them as segments
-   * (encoded runs of commands). Stays within both limits, except that it takes at least one command
-   * if any is queued. If `scratch` is passed, the segments may be views into it.
+   * Dequeues commands to send to the leader of `ballot`, and returns them as segments (encoded
+   * lists of consecutive commands). Takes at least one command if any is queued, and otherwise
+   * stays within both limits. If `scratch` is passed, the segments may be views into that buffer.
    */
   takeSegments(
     ballot: Ballot,
@@ -43,11 +43,11 @@ export interface CommandSource {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array[];
-  /** Requeues commands sent in lower ballots. Call only after a batch of `ballot` has executed. */
+  /** Requeues commands sent in lower ballots. Safe once a batch created in `ballot` executes. */
   requeueBelow(ballot: Ballot): void;
 }
 
-/** Receives the changes in this replica's leadership. */
+/** Is notified when this replica becomes the leader and when it stops leading. */
 export interface LeadershipListener {
   begin(ballot: Ballot): void;
   /** Called once the state machine has executed every slot inherited from earlier leaders. */
@@ -62,20 +62,19 @@ export interface Application {
   readonly commands: CommandSource;
   readonly leadership: LeadershipListener;
   readonly emit: EmitEvent;
-  /** True if no command or read is pending. */
-  readonly isIdle: boolean;
+  readonly isIdle: boolean; // True if no command or read is pending.
   /** Executes a decided slot. Called once per slot, in order. */
   execute(slot: Slot, value: Value): void;
   /** Passes a request from a layer's part in the engine to its part in the application. */
   handleLayerRequest(channel: number, request: LayerRequest): void;
-  /** A layer has installed a snapshot of `slot`. Execution continues with the next slot. */
+  /** Called when a snapshot of `slot` has been installed. Execution continues at the next slot. */
   onSnapshotInstalled(slot: Slot): void;
   /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
   takeRead(): ReadId | undefined;
   onReadReady(read: ReadId): void;
   /** Fails overdue calls. Returns the IDs of the reads that no caller is waiting for any more. */
   expire(nowMs: number): readonly ReadId[];
-  /** Called after each pass of the engine's event loop, so a proxy can publish queued events. */
+  /** Called after each turn (pass of the engine's event loop), so that a proxy can flush events. */
   onTurnEnd(): void;
   /** Called once the engine has stopped. `failure` is the error that stopped it, if any. */
   close(failure: RslError | undefined): void;
@@ -94,9 +93,8 @@ export interface Engine {
   /** Passes a response from a layer's part in the application to its part in the engine. */
   handleLayerResponse(channel: number, response: LayerResponse): void;
   status(): EngineStatus;
-  /** Event counts since the replica started. */
-  counters(): Record<string, number>;
-  /** Returns undefined if both sides run on one thread, because they then share one `Metrics`. */
+  counters(): Record<string, number>; // Event counts since the replica started.
+  /** Returns undefined if both sides share a thread, as the application then has these metrics. */
   metrics(reset: boolean): EngineMetrics | undefined;
   /** Rejects all pending calls. Nothing is sent or written afterwards. */
   stop(): void;

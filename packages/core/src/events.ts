@@ -1,4 +1,4 @@
-/** Delivers replica events to listeners, with the guarantees documented on `ReplicaEvents`. */
+/** Delivers replica events asynchronously and in order, and logs the exceptions of listeners. */
 import type { ReplicaEvents } from './api.ts';
 import type { Logger } from './ports/logger.ts';
 

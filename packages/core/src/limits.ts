@@ -15,10 +15,10 @@ export const defaultLimits = {
   batchCommandsMax: 8_192,
   /** Pipeline depth: slots that the leader has proposed and that are not yet decided. */
   slotsInFlightMax: 64,
-  /** Commands pending on this replica. A finished command counts until all older ones finish. */
+  /** Commands pending on this replica. A command counts until it and all older ones finish. */
   pendingCommandsMax: 262_144,
   pendingBytesMax: 64 * MiB,
-  /** Commands forwarded by other replicas that the leader has queued but not yet proposed. */
+  /** The bytes of commands that other replicas forwarded and the leader has not yet proposed. */
   forwardedBytesMax: 64 * MiB,
   /** Reads pending on this replica. */
   pendingReadsMax: 65_536,
@@ -40,9 +40,9 @@ export const defaultLimits = {
   logReserveBytes: 16 * MiB,
   /** Recent values cached in memory to serve followers without reading the log. */
   cacheBytesMax: 32 * MiB,
-  /** How many slots past a gap a follower may vote in. At least twice `slotsInFlightMax`. */
+  /** How far past its first missing slot a follower may vote. At least twice `slotsInFlightMax`. */
   voteAheadSlotsMax: 256,
-  /** Recent slots buffered for `Replica.executed` streams. A slot costs its size plus 256 bytes. */
+  /** Recent slots retained for `Replica.executed` streams. Each counts as its size + 256 bytes. */
   streamBytesMax: 16 * MiB,
   /** The number of `Replica.executed` streams that may wait for the next slot at once. */
   streamsMax: 1_024,
@@ -51,9 +51,9 @@ export const defaultLimits = {
    * It is allocated at startup. Its size is rounded down to a power of two, and is at least 4 KiB.
    */
   slotRingBytesMax: 16 * MiB,
-  /** With `isolation: 'thread'`: commands queued on the worker. Twice as much is preallocated. */
+  /** With `isolation: 'thread'`: commands queued on the worker, whose buffer is twice this size. */
   stagedBytesMax: 4 * MiB,
-  /** The size of the values in one 1b or catch-up reply. The rest needs further requests. */
+  /** The size of the values in one 1b or catch-up reply. Further values need another request. */
   replyValueBytesMax: 1 * MiB,
   /** Members of one configuration. */
   membersMax: 31,
@@ -71,16 +71,16 @@ export const defaultTimings = {
   electionTimeoutMsMin: 300,
   /** A pre-vote that reaches no quorum is retried after a random 100% to 200% of this time. */
   candidateTimeoutMsMin: 200,
-  /** A new leader campaigns again if it cannot fetch missing decided slots for this long. */
+  /** A new leader campaigns again after this long without progress in fetching decided slots. */
   learnStallMs: 2_000,
   /**
-   * A leader transfers leadership if its log writes stall for this long. It does the same if it
-   * cannot fetch missing decided slots for this long, provided that `learnStallMs` is larger.
+   * A leader transfers leadership after this long without progress in writing its log or in
+   * fetching decided slots. Keep it below `learnStallMs`, or the leader campaigns again first.
    */
   leaderStallMs: 1_000,
   /** How long to wait for the reply to a request for missing decided slots. */
   learnRetryMs: 200,
-  /** How often a replica reports its log position, so peers can detect a rollback of its data. */
+  /** How often a replica reports its log position, so that peers can detect a log rollback. */
   storeVersionIntervalMs: 500,
   /** How often a replica without a configuration asks its peers for one. */
   discoveryIntervalMs: 500,

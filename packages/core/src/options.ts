@@ -67,7 +67,7 @@ function checkIsolation<C, R>({ isolation, clock, random }: ReplicaOptions<C, R>
   }
   if (clock === undefined && random === undefined) return;
   const reason =
-    "cannot be used with isolation: 'thread', because the worker thread cannot call it";
+    "cannot be used with isolation: 'thread', because it cannot be passed to the worker thread";
   throw new InvalidOptionError(clock === undefined ? 'random' : 'clock', reason);
 }
 
@@ -93,7 +93,6 @@ function resolveSkip(slots: readonly Slot[]): ReadonlySet<Slot> {
   return new Set(slots);
 }
 
-/** Requires distinct, valid IDs, each with at least one address. */
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {
   if (peers.length > max) {
     throw new InvalidOptionError(option, `expected at most ${max} members, got ${peers.length}`);
@@ -135,15 +134,16 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
 function checkConsistency(limits: Limits, timings: Timings): void {
   const { batchBytesMax, commandBytesMax, replyValueBytesMax } = limits;
   const payloadBytesMax = Math.max(commandBytesMax, batchBytesMax, replyValueBytesMax);
-  const tooSmallReason =
+  const tooSmallMessage =
     'must be at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax';
   if (limits.frameBytesMax < 2 * payloadBytesMax + frameOverheadBytes) {
-    throw new InvalidOptionError('limits.frameBytesMax', `${tooSmallReason}, plus 64 KiB`);
+    throw new InvalidOptionError('limits.frameBytesMax', `${tooSmallMessage}, plus 64 KiB`);
   }
   if (limits.forwardedBytesMax < 2 * payloadBytesMax) {
-    throw new InvalidOptionError('limits.forwardedBytesMax', tooSmallReason);
+    throw new InvalidOptionError('limits.forwardedBytesMax', tooSmallMessage);
   }
-  // A batch stores its segment count in 16 bits, and each command may need a separate segment.
+  // A batch stores its number of segments (runs of commands) in 16 bits, and each command may be
+  // in a separate segment.
   checkInteger('limits.batchCommandsMax', limits.batchCommandsMax, 1, 65_535);
   // The ring buffers shared with the worker use 32-bit offsets, and these limits set their sizes.
   checkInteger('limits.slotRingBytesMax', limits.slotRingBytesMax, 1, 2 ** 30);
@@ -151,7 +151,7 @@ function checkConsistency(limits: Limits, timings: Timings): void {
   if (limits.sendQueueBytesMax < limits.frameBytesMax) {
     throw new InvalidOptionError('limits.sendQueueBytesMax', 'must be at least frameBytesMax');
   }
-  // Otherwise a follower that misses one slot drops the newest proposals and falls behind again.
+  // Otherwise a follower that is missing one slot ignores the newest proposals, and so misses more.
   if (limits.voteAheadSlotsMax < 2 * limits.slotsInFlightMax) {
     const reason = 'must be at least twice slotsInFlightMax';
     throw new InvalidOptionError('limits.voteAheadSlotsMax', reason);
@@ -182,7 +182,7 @@ function checkLease({ durationMs, drift }: LeaseOptions, timings: Timings): void
   const durationMsMin = leaseMsMin(drift, timings);
   const durationMsMax = Math.min(timings.electionTimeoutMsMin - 1, leaseMsMax);
   if (durationMsMin > durationMsMax) {
-    const reason = `at ${drift}, no lease of at most ${durationMsMax} ms outlives a heartbeat`;
+    const reason = `at ${drift}, a ${durationMsMax} ms lease would expire between heartbeats`;
     throw new InvalidOptionError('lease.drift', reason);
   }
   checkInteger('lease.durationMs', durationMs, durationMsMin, durationMsMax);

@@ -37,8 +37,8 @@ const defaultTtlMs = 30_000;
 export interface ReplicaSides {
   readonly application: LocalApplication;
   readonly engine: Engine;
-  readonly store: StoreId;
-  /** Closes the protocol extensions, log and transport. Call it after stopping the engine. */
+  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
+  /** Closes the layers (plug-ins), the log and the transport. Call it after stopping the engine. */
   readonly close: () => Promise<void>;
 }
 
@@ -153,7 +153,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
       self: this.id,
       store,
       ...status,
-      // The status of an engine on a worker thread may be slightly stale.
+      // An engine on a worker thread may report a stale value that is below `executedThrough`.
       dispatchedThrough: Math.max(status.dispatchedThrough, executedThrough),
       executedThrough,
       timeMs,

@@ -16,7 +16,7 @@ import type { Endpoint, LocalIdentity, Transport, TransportEvents } from './port
 export interface RuntimeOptions<T extends Transport = Transport> {
   /** A factory for the transport, which is opened once and shared by all groups. */
   readonly transport: Factory<T, ProcessContext>;
-  /** The default log factory, called once per replica. Some factories let groups share files. */
+  /** The default log factory, opened once per replica. With `sharedFileLog`, groups share files. */
   readonly log?: Factory<LogStore>;
   /**
    * The default limits of each replica. `frameBytesMax` and `sendQueueBytesMax` apply to the shared
@@ -147,7 +147,7 @@ export class Runtime<T extends Transport = Transport> {
     const log = options.log ?? this.#options.log;
     const mergedLimits = { ...this.#options.limits, ...options.limits };
     const merged = { clock, random, logger, ...options, limits: mergedLimits };
-    // `log` may still be undefined; `resolveOptions` reports that.
+    // If `log` is still undefined, `resolveOptions` rejects the options later.
     return { ...merged, runtime: undefined, transport, log } as ReplicaOptions<C, R>;
   }
 

@@ -23,17 +23,17 @@ import type { RuntimeReplicaOptions } from './runtime.ts';
 /**
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
  * its group. A replica that is not yet in a group waits until `bootstrap` is called on any member.
- * If `runtime` is set, the replica shares that runtime's transport with replicas of other groups.
+ * With `runtime` (see `Runtime`), the replica shares a transport with replicas of other groups.
  * Rejects with RSL_INVALID_OPTION or the error from opening a component, leaving nothing open.
  */
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
-  if (options.runtime !== undefined) return options.runtime.addReplica(options, startByIsolation);
-  return startByIsolation(options);
+  if (options.runtime !== undefined) return options.runtime.addReplica(options, startWithIsolation);
+  return startWithIsolation(options);
 }
 
-const startByIsolation = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
+const startWithIsolation = <C, R>(options: ReplicaOptions<C, R>): Promise<Replica<C, R>> =>
   startReplicaWith(options.isolation === 'thread' ? startThread : startInline, options);
 
 /** Creates and connects the application and the engine. */

@@ -12,7 +12,7 @@ import type {
 } from './ports/state-machine.ts';
 import type { SessionId } from './sessions/session-key.ts';
 
-/** The slot and time at which a command executes. Only `live` can differ between replicas. */
+/** The slot and time at which a command executes. Only the `live` flag differs among replicas. */
 export interface CommandContext extends SlotContext {
   /** The command's index within its slot. `(slot, offset)` totally orders all commands. */
   readonly offset: number;
@@ -29,12 +29,12 @@ export interface TypedStateMachine<C, R, S> {
   execute(command: C, context: CommandContext): R;
   /** Returns the entire current state as plain data, including any state kept on disk. */
   snapshot(): S;
-  /** Replaces the entire state with a `snapshot` result, after a round trip through the codec. */
+  /** Replaces the entire state with a result of `snapshot` that was encoded and decoded again. */
   restore(state: S): void;
   /**
    * Called before the commands of each slot, for example to begin a transaction. It is also called
-   * for a slot that only advances the replicated time, but not for a slot that has no effect, such
-   * as a no-op. An exception stops the replica.
+   * for an empty batch, which only advances the replicated time (`context.timeMs`), but not for a
+   * slot that has no effect, such as a no-op. An exception stops the replica.
    */
   beginSlot?(context: SlotContext): void;
   /** Called after the commands of a slot, unless `beginSlot` or `execute` stopped the replica. */
@@ -44,9 +44,9 @@ export interface TypedStateMachine<C, R, S> {
    * durable, or 0 if there is none. That slot and earlier ones are not executed again.
    */
   open?(): Slot | Promise<Slot>;
-  /** See `StateMachine.wakeAtMs`. */
+  /** Returns the time at which the next timer is due, if any. See `StateMachine.wakeAtMs`. */
   wakeAtMs?(): number | undefined;
-  /** See `StateMachine.sessionEnded`. */
+  /** Called when a session is closed or expires. See `StateMachine.sessionEnded`. */
   sessionEnded?(session: SessionId, context: SlotContext): void;
 }
 

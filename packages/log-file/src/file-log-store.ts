@@ -31,6 +31,7 @@ const modeDescriptions = {
 const stateHooks = {
   createState: (store: StoreId) => new LogState(store),
   afterRecovery: async (state: LogState) => {
+    // If any values are corrupt ("lost"), search the log for intact copies of them.
     if (state.lost.size > 0) await findReplacements(state);
   },
 };
@@ -64,7 +65,7 @@ export class FileLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     await replayRecords(this.#state, visit);
-    // Rollback detection needs the position at open, before this process wrote anything.
+    // The position grows with each append. To detect a rollback, report it from before any append.
     return { ...this.info(), position: this.#positionAtOpen };
   }
 
@@ -89,9 +90,9 @@ export class FileLogStore implements LogStore {
   }
 
   /**
-   * Durably switches to a new store ID. Earlier appends complete first; later ones use the new ID.
-   * The promised ballot and the votes that are not known to be decided are discarded. All other
-   * records are kept.
+   * Durably assigns a new random store ID, which makes this replica a new acceptor. Earlier appends
+   * complete first; later ones use the new ID. Discards the promised ballot and the votes that are
+   * not known to be decided, and keeps all other records.
    */
   changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
@@ -124,7 +125,7 @@ export class FileLogStore implements LogStore {
     };
   }
 
-  /** Unused preallocated space, plus the size of the new segments that fit the disk and quota. */
+  /** Unused preallocated space, plus as many whole new segments as the disk and quota allow. */
   #bytesFree(): number {
     const { options, pool, diskMonitor, appender } = this.#components;
     const { segmentBytes } = options;

@@ -3,16 +3,16 @@ import type { LogStore, Factory } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
-/** The argument of `remoteFileLog`. It can be structured-cloned. */
+/** The argument of `remoteFileLog`. It is plain data, so it can be sent to a worker thread. */
 export interface FileLogArguments {
   readonly directory: string;
   readonly options: FileLogOptions;
 }
 
 /**
- * Returns a factory for a log of segment files in `directory`. Throws `RSL_INVALID_OPTION` for bad
- * options. Opening the log creates the directory if needed, and can fail with `RSL_STORAGE_LOCKED`
- * (the directory is in use), `RSL_WRONG_STORE` (it is another replica's) or `RSL_LOG_CORRUPT`.
+ * Returns a factory for a log stored in `directory`. Throws `RSL_INVALID_OPTION` for bad options.
+ * Opening the log creates the directory if needed, and can fail with `RSL_STORAGE_LOCKED` (the
+ * directory is in use), `RSL_WRONG_STORE` (it belongs to another replica) or `RSL_LOG_CORRUPT`.
  */
 export function fileLog(directory: string, options: FileLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(directory, options);

@@ -1,6 +1,6 @@
 /**
- * Stores a replica's promises and votes in segment files, and syncs them before they are
- * acknowledged.
+ * Stores a replica's promises and votes in a sequence of files (segments). Each record is synced to
+ * disk before it is acknowledged.
  *
  * ```ts
  * import { startReplica } from '@rsl/core';

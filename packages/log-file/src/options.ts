@@ -16,30 +16,32 @@ export interface FileLogOptions {
    */
   readonly sync?: 'thread' | 'inline' | 'none';
   /**
-   * Bypasses the page cache with `O_DIRECT`; appends are still synced. Helps on machines that stall
-   * under page cache pressure, but large writes may be slower and reads go to the disk. If direct
-   * I/O is unsupported, warns and uses the cache. Defaults to false. Invalid with `sync: 'none'`.
+   * Bypasses the page cache with `O_DIRECT`; appends are still synced. This avoids stalls under
+   * page cache pressure, but large writes may be slower, and reads go to disk. If direct I/O is
+   * unsupported, the log warns and uses the cache. Defaults to false. Invalid with `sync: 'none'`.
    */
   readonly direct?: boolean;
-  /** The size of a segment file: 64 KiB to 1 GiB, a multiple of 4,096. Defaults to 64 MiB. */
+  /** The size of each log file (segment): 64 KiB to 1 GiB, a multiple of 4,096. Default: 64 MiB. */
   readonly segmentBytes?: number;
   /** The size limit of a batched write: 64 KiB to 64 MiB, a multiple of 4,096. Default: 4 MiB. */
   readonly writeBytesMax?: number;
   /**
-   * A limit on appended bytes that are not yet durable; `fileLog` stops if it is exceeded. 1 MiB to
-   * 4 GiB, and for `fileLog` at least twice the replica's `logQueueBytesMax`. Defaults to 256 MiB.
+   * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
+   * `fileLog`, it must be at least twice `limits.logQueueBytesMax`, and exceeding it stops the log.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
   readonly storeBytesMax?: number;
   /**
-   * After this much idle time, the log writes a marker that proves the last write was synced, so a
-   * corrupt last write is not mistaken for a torn one. 1 to 60,000 ms. Defaults to 100.
+   * After this much idle time, the log writes a marker to prove that its last write was synced. If
+   * that write is later corrupted, recovery then cannot mistake it for a write that a crash
+   * interrupted. 1 to 60,000 ms. Defaults to 100.
    */
   readonly syncMarkerDelayMs?: number;
   /**
-   * Declares that the files were moved rather than copied, so the replica keeps its store ID.
-   * Unsafe if a replica has since voted using the original files or another copy. Default: false.
+   * Declares that the files were moved rather than copied, so the replica keeps its store ID (its
+   * identity as an acceptor) and its vote. Unsafe if a replica has voted with the original files or
+   * another copy since the move. Defaults to false.
    */
   readonly moved?: boolean;
 }
@@ -57,7 +59,7 @@ export const defaultOptions: ResolvedOptions = {
   moved: false,
 };
 
-/** The log needs the active segment, the next segment, and a segment that is being reclaimed. */
+/** One segment is being written, the next is being prepared, and an old one is being reclaimed. */
 const segmentsMin = 3;
 
 const ranges = {
@@ -68,7 +70,7 @@ const ranges = {
   syncMarkerDelayMs: [1, 60_000, 1],
 } as const;
 
-function checkChoices(options: ResolvedOptions): void {
+function checkNonNumericOptions(options: ResolvedOptions): void {
   if (!['thread', 'inline', 'none'].includes(options.sync)) {
     const expected = 'thread, inline or none';
     throw new InvalidOptionError('sync', `expected ${expected}, got ${String(options.sync)}`);
@@ -92,7 +94,7 @@ export function resolveOptions(directory: string, overrides: FileLogOptions): Re
     throw new InvalidOptionError(name, `unknown option; valid options are ${known}`);
   }
   const options = { ...defaultOptions, ...omitUndefined(overrides) };
-  checkChoices(options);
+  checkNonNumericOptions(options);
   for (const [name, [min, max, step]] of Object.entries(ranges)) {
     const value = options[name as keyof typeof ranges];
     if (Number.isSafeInteger(value) && value >= min && value <= max && value % step === 0) continue;
@@ -103,7 +105,6 @@ export function resolveOptions(directory: string, overrides: FileLogOptions): Re
   return options;
 }
 
-/** Throws unless `storeBytesMax` allows `count` segments. */
 export function checkSegmentsFit(options: ResolvedOptions, count: number): void {
   const bytesMin = count * options.segmentBytes;
   if (options.storeBytesMax >= bytesMin) return;
@@ -114,12 +115,12 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
   );
 }
 
-/** Requires headroom, because a replica may briefly exceed its `logQueueBytesMax`. */
+/** Requires twice `logQueueBytesMax`, because a replica may briefly exceed that limit. */
 export function checkAgainstLimits(limits: Limits, { waitingBytesMax }: ResolvedOptions): void {
   const bytesMin = 2 * limits.logQueueBytesMax;
   if (waitingBytesMax >= bytesMin) return;
   const problem = `expected at least ${bytesMin} (twice logQueueBytesMax), got ${waitingBytesMax}`;
-  throw new InvalidOptionError('waitingBytesMax', `${problem}; a slow disk would stop the replica`);
+  throw new InvalidOptionError('waitingBytesMax', `${problem}, so a slow disk could stop the log`);
 }
 
 const omitUndefined = (options: FileLogOptions): FileLogOptions =>

@@ -1,6 +1,6 @@
 /**
- * Commits appends to the NVM log's ring buffer, one batch per event loop iteration. On persistent
- * memory, commits are synchronous. On a disk, they run on the thread pool while appends queue up.
+ * Makes appends to the NVM log's ring buffer durable, in one commit per event loop iteration. On
+ * persistent memory, a commit is synchronous. On a disk, it runs on the thread pool.
  */
 import type { Clock, RslError } from '@rsl/core';
 import { type ByteView, byteViewOf, roundUp } from '@rsl/storage';
@@ -23,7 +23,7 @@ export type AppendCallback = (error?: RslError) => void;
 interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
-  /** Set only for a change of store ID. It is called once all earlier appends are durable. */
+  /** Set only to become a new acceptor (change the store ID). Called after earlier commits. */
   readonly newIdentity?: () => NvmIdentity;
 }
 
@@ -39,7 +39,7 @@ export class Committer {
   readonly #native: NativeLog;
   readonly #state: RingState;
   readonly #clock: Clock;
-  readonly #isPersistent: boolean;
+  readonly #isPersistentMemory: boolean;
   #buffer: ByteView = byteViewOf(noBytes);
   #pending: PendingAppend[] = [];
   #waitingBytes = 0;
@@ -55,7 +55,7 @@ export class Committer {
     this.#native = native;
     this.#state = state;
     this.#clock = clock;
-    this.#isPersistent = native.flushInstruction !== '';
+    this.#isPersistentMemory = native.flushInstruction !== '';
     this.#durableFirstSlot = state.firstSlot;
   }
 
@@ -112,7 +112,7 @@ export class Committer {
     const count = this.#countAppendsThatFit();
     const newHead = this.#state.findFurthestHead();
     if (count === 0 && first !== undefined) {
-      // The ring is full. A commit cannot reuse the space that it frees, so free space first.
+      // The ring is full. A commit cannot use space that it frees, so free it in an empty commit.
       if (newHead.from > this.#state.head && this.#commit(0, newHead)) return;
       return this.#complete(this.#pending.length, logFullError(this.#path, first.packed.bytes));
     }
@@ -121,7 +121,7 @@ export class Committer {
     const shouldFreeSpace = isHalfFull && newHead.from > this.#state.head;
     if (bytes === 0 && !shouldFreeSpace && this.#durableFirstSlot === this.#state.firstSlot)
       this.#complete(count);
-    // Freed records' metadata moves to the metadata area. If it does not fit, do not free them.
+    // Freed metadata, such as a promise, moves to the metadata area. If that is full, free nothing.
     else if (!shouldFreeSpace || !this.#commit(count, newHead, bytes))
       this.#commit(count, undefined, bytes);
   }
@@ -142,7 +142,7 @@ export class Committer {
 
   /** On a disk, pads a commit to whole blocks, so that a torn write cannot damage older records. */
   #padToBlock(bytes: number): number {
-    if (this.#isPersistent || bytes === 0) return bytes;
+    if (this.#isPersistentMemory || bytes === 0) return bytes;
     const { tail } = this.#state;
     return roundUp(tail + bytes, layout.blockBytes) - tail;
   }
@@ -170,7 +170,7 @@ export class Committer {
     if (!isStarted) this.#complete(1, metadataAreaFullError(this.#path, metadataBytesMax));
   }
 
-  /** Commits `count` appends. Returns false instead if the metadata area would overflow. */
+  /** Commits `count` appends and `newHead`. Returns false instead if the metadata is too large. */
   #commit(count: number, newHead?: RingHead, bytes = 0, identity = this.#state.identity): boolean {
     const area = newHead && encodeMetadataArea(identity, newHead.metadata);
     if (area !== undefined && area.length > metadataBytesMax) return false;
@@ -188,7 +188,7 @@ export class Committer {
       }
     };
     const args = [this.#buffer.bytes, bytes, head, firstSlot, area, area?.length ?? 0] as const;
-    if (this.#isPersistent) onCommitted(this.#native.commit(...args) as NativeStatus);
+    if (this.#isPersistentMemory) onCommitted(this.#native.commit(...args) as NativeStatus);
     else {
       this.#isCommitting = true;
       this.#native.commit(...args, (status) => {

@@ -1,4 +1,4 @@
-/** Creates a new NVM log file. If two processes race to create it, exactly one succeeds. */
+/** Creates a persistent-memory (NVM) log file. If two processes race, exactly one succeeds. */
 import fs from 'node:fs';
 import type { OpenContext } from '@rsl/core/protocol';
 import { generateStoreId } from '@rsl/storage';
@@ -30,7 +30,7 @@ export async function createLog(
   }
 }
 
-/** Formats a zeroed file as an empty log whose ring buffer starts at `position`, and opens it. */
+/** Formats a zeroed file as an empty log whose first record will be at `position`, and opens it. */
 export function initializeLog(
   log: NativeLog,
   file: string,

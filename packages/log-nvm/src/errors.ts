@@ -1,4 +1,4 @@
-/** The errors of an NVM log. */
+/** The errors of a log on persistent memory. A *commit* makes pending appends durable. */
 import { CorruptionError, DeviceUnavailableError, type RslError, StorageError } from '@rsl/core';
 import type { NativeStatus } from './native-log.ts';
 
@@ -20,13 +20,13 @@ export function logFullError(path: string, bytes: number): RslError {
 }
 
 export function metadataAreaFullError(path: string, bytesMax: number): RslError {
-  const problem = `the membership and store versions exceed ${bytesMax} bytes`;
+  const problem = `the membership and other per-member metadata exceed ${bytesMax} bytes`;
   return new StorageError('RSL_STORAGE_FULL', `${path}: ${problem}; use fewer members`);
 }
 
 export function appendLimitError(path: string, bytesMax: number): RslError {
   const problem = `more than ${bytesMax} bytes are waiting to be written`;
-  const advice = 'append less at a time, and restart';
+  const advice = 'restart, and keep fewer appends in flight';
   return new StorageError('RSL_STORAGE_FAILED', `${path}: ${problem}; ${advice}`);
 }
 

@@ -1,4 +1,4 @@
-/** The record that ties an NVM log to a group, a replica, a store ID and a physical file. */
+/** The record that ties a log on persistent memory to its group, replica and physical file. */
 import type { OpenContext, Slot, StoreId } from '@rsl/core/protocol';
 import type { FileId } from '@rsl/storage';
 
@@ -6,10 +6,10 @@ import type { FileId } from '@rsl/storage';
 export interface NvmIdentity {
   readonly group: string;
   readonly replica: number;
-  readonly store: StoreId;
-  /** The log position at which the store ID last changed. Records before it have an older ID. */
+  readonly store: StoreId; // The random ID of this incarnation of the log.
+  /** The log position at which the store ID last changed. Earlier records belong to a former ID. */
   readonly lifeFrom: number;
-  /** The slots up to this one were decided when the ID changed, so their old votes remain valid. */
+  /** Votes cast under a former store ID remain valid through this slot, as they were decided. */
   readonly formerThrough: Slot;
   /** The file that the log was created in. If the actual file differs, the log was copied. */
   readonly origin: FileId;
@@ -29,7 +29,7 @@ export function encodeIdentity({ origin, ...rest }: NvmIdentity): Uint8Array {
 
 type IdentityJson = Omit<NvmIdentity, 'origin'> & { origin: [string, string, string] };
 
-/** Does not validate, because the addon has verified the checksum and the format version. */
+/** Does not validate, because the native addon has checked the checksum and format version. */
 export function decodeIdentity(bytes: Uint8Array): NvmIdentity {
   const { origin, ...rest } = JSON.parse(Buffer.from(bytes).toString('utf8')) as IdentityJson;
   const [device, inode, birthNs] = [BigInt(origin[0]), BigInt(origin[1]), BigInt(origin[2])];

@@ -7,7 +7,7 @@ export const layout = {
   /** "RSLNVLOG", little-endian. */
   magic: 0x474f_4c56_4e4c_5352n,
 
-  // Each structure has its own page, so one bad sector or memory stripe cannot damage two.
+  // A commit word selects the current header. Each item has its own page, to isolate media errors.
   superblockAAt: 0x0000,
   commitWordAAt: 0x1000,
   header0At: 0x2000,
@@ -36,7 +36,7 @@ export const layout = {
 
   /** The `kind` value of a padding record, which fills the rest of a block and is ignored. */
   padKind: 0,
-  /** Marks a record whose value is corrupt. Set only in the addon's `scan` output, never stored. */
+  /** Marks a record whose value is corrupt ("lost"). Only the addon's `scan` output has it set. */
   lostFlag: 1,
 } as const;
 

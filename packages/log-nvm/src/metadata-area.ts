@@ -1,6 +1,6 @@
 /**
- * The metadata area holds an NVM log's identity and the records that must survive truncation, such
- * as the promise and the configuration. The native addon calls it the "retained area".
+ * The metadata area of a persistent-memory log holds the log's identity and the records that must
+ * survive truncation, such as the promise and the configuration. C++ calls it the "retained area".
  */
 import { CorruptionError } from '@rsl/core';
 import type { LogRecord } from '@rsl/core/protocol';
@@ -38,7 +38,7 @@ export interface MetadataArea {
   readonly records: readonly LogRecord[];
 }
 
-/** Durably replaces the metadata area, without appending any records. */
+/** Durably replaces the metadata area, without appending records to the log itself. */
 export function writeMetadataArea(
   log: NativeLog,
   path: string,

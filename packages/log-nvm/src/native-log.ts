@@ -1,7 +1,7 @@
 /**
  * The TypeScript interface of the native addon. A log is a ring buffer of records from `head` to
- * `tail`, plus a metadata area (the "retained area") for the state that survives truncation.
- * Positions are byte counts that keep growing when the ring wraps around.
+ * `tail`, plus a metadata area (the "retained area") for the state that survives truncation. A
+ * position is a byte offset that keeps growing, instead of restarting, when the ring wraps around.
  */
 import { loadAddon } from '@rsl/addon';
 
@@ -17,7 +17,10 @@ export interface NativeLog {
   readState(): CommittedState;
   /** Returns the metadata area, or undefined if it is corrupt. */
   readRetainedArea(): Uint8Array | undefined;
-  /** Appends atomically, on the thread pool if `done` is passed. Do not modify arrays in use. */
+  /**
+   * Atomically appends `records` and sets `head`, `firstSlot` and, if given, `metadata`. If `done`
+   * is passed, runs on the thread pool, and the arrays must not be modified until `done` is called.
+   */
   commit(
     records: Uint8Array,
     recordsBytes: number,
@@ -28,11 +31,11 @@ export interface NativeLog {
     done?: (status: NativeStatus) => void,
   ): NativeStatus | undefined;
   /**
-   * Copies whole records from [from, to) and flags corrupt values. Returns the byte count, or minus
-   * the first record's size if that record does not fit, or 0 if that record's header is corrupt.
+   * Copies whole records in [from, to), marks any corrupt values, and returns the byte count.
+   * Returns −size if the first record does not fit, or 0 if the first record's header is corrupt.
    */
   scan(from: number, to: number, into: Uint8Array): number;
-  /** Copies the value of the record at `position`. Returns false if it is corrupt. */
+  /** Copies the value of the record at `position`. Returns false if the record is corrupt. */
   read(position: number, tail: number, into: Uint8Array): boolean;
   close(): void;
   /** The CPU's cache-line flush instruction, or empty if the file is not on persistent memory. */

@@ -63,7 +63,7 @@ export class NvmLogStore implements LogStore {
 
   async recover(visit: (record: LogRecord) => void): Promise<LogInfo> {
     const tracker = trackBallots(visit);
-    // Start with the metadata, such as the promise, of the records that precede the ring's head.
+    // First replay the metadata, such as the promise, that was saved from records since freed.
     for (const record of this.#state.currentHead().metadata) tracker.visit(record);
     this.#replayRing(tracker.visit);
     tracker.finish(this.#state.promise);
@@ -78,12 +78,12 @@ export class NvmLogStore implements LogStore {
       if (hasSlot && header.slot < state.firstSlot) return;
       if (hasSlot && !state.isValueValid(position, header.slot, ballot)) return;
       if (header.isLost) {
-        // A "lost" value is one that fails its checksum. It may have been intact at open.
+        // The value fails its checksum. It may have become corrupt since the log was opened.
         state.markLost(header.slot, ballot, position);
         return;
       }
       const record = readRecord(memory, header);
-      // `lifeFrom` is the position where the store ID last changed. Earlier promises are void.
+      // A new store ID makes the replica a new acceptor, so promises before the change are void.
       const isObsoletePromise = record?.kind === 'promise' && position < state.identity.lifeFrom;
       if (record !== undefined && !isObsoletePromise) visit(record);
     });
@@ -101,16 +101,16 @@ export class NvmLogStore implements LogStore {
     const values: StoredValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot += 1) {
-      // A slot is "damaged" if its value is lost (corrupt) and has no intact replacement. Fail
-      // rather than fall back to an older vote.
-      if (lostValues.isDamaged(slot)) throw this.#lostValueError(slot, 0);
+      // A damaged slot's latest value is corrupt and has no intact replacement. Fail the read,
+      // rather than return an older vote.
+      if (lostValues.isDamaged(slot)) throw this.#corruptValueError(slot, 0);
       const entry = this.#state.find(slot);
       if (entry === undefined) break;
       bytes += entry.length;
       if (values.length > 0 && bytes > bytesMax) break;
       const value = new Uint8Array(entry.length);
       if (!this.#native.read(entry.position, this.#state.tail, value)) {
-        throw this.#lostValueError(slot, entry.position);
+        throw this.#corruptValueError(slot, entry.position);
       }
       const { ballot, checksum } = entry;
       values.push({ slot, ballot, value: { bytes: value, checksum } });
@@ -118,8 +118,8 @@ export class NvmLogStore implements LogStore {
     return values;
   }
 
-  #lostValueError(slot: Slot, position: number): CorruptionError {
-    return new CorruptionError(this.#path, position, `the value of slot ${slot} is lost`);
+  #corruptValueError(slot: Slot, position: number): CorruptionError {
+    return new CorruptionError(this.#path, position, `the value of slot ${slot} is corrupt`);
   }
 
   truncate(before: Slot): void {
@@ -128,7 +128,7 @@ export class NvmLogStore implements LogStore {
     if (this.#closing === undefined) this.#committer.onTruncate();
   }
 
-  /** Switches to a new store ID, and discards the promise and the undecided votes. */
+  /** Makes this a new acceptor: picks a new store ID, and drops the promise and undecided votes. */
   changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) return Promise.reject(closedError());
     const store = generateStoreId(this.#context.random);

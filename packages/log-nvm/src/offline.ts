@@ -1,4 +1,4 @@
-/** Verifies or enlarges an NVM log that no replica has open. */
+/** Verifies or enlarges a persistent-memory (NVM) log while no replica has it open. */
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
@@ -32,8 +32,8 @@ export interface VerifyNvmLogOptions {
 }
 
 /**
- * Reads the whole log and reports any damage. No records are changed. However, the log stores its
- * control structures twice, and opening the file repairs a copy that is out of date.
+ * Reads the whole log and reports any damage. No records are changed. However, the file has two
+ * copies of each control structure, and opening the file repairs a copy that is out of date.
  *
  * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
  * headers or metadata area are corrupt.
@@ -70,7 +70,8 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
     const grownLog = await createViaTempFile(path, bytes, openFile, (newLog, temp) => {
       initializeLog(newLog, temp, bytes, randomBytes(8).readBigUInt64LE(), state.head);
       copyRecords(path, log, newLog, state);
-      // A copied log must still look like a copy afterwards, because its original may be voting.
+      // `origin` is the file in which the log was created, and reveals a copied log. A copy must
+      // remain recognizable as one, because another replica may be voting with the original.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
       const origin = isCopy ? area.identity.origin : fileIdOfPath(temp);
       writeMetadataArea(newLog, temp, { ...area, identity: { ...area.identity, origin } }, state);
@@ -92,7 +93,7 @@ function copyRecords(
     if (memory === undefined) {
       throw new CorruptionError(path, position, 'cannot grow a log with a corrupt record');
     }
-    // Clear the flag that the scan sets on corrupt values. Their checksums still reveal the damage.
+    // Clear the flag that reading sets on a corrupt value. Its checksum still reveals the damage.
     forEachRecord(memory, bytes, position, (_, { at }) => {
       memory.bytes[at + layout.flagsAt] = 0;
     });
@@ -103,7 +104,6 @@ function copyRecords(
 
 type LogCallback<T> = (log: NativeLog, state: CommittedState, area: MetadataArea) => T;
 
-/** Keeps the log open until `use` returns, or until the promise that it returns settles. */
 function withLog<T>(path: string, use: LogCallback<T>): T {
   let log: NativeLog;
   try {

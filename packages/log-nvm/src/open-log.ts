@@ -1,4 +1,4 @@
-/** Opens or creates an NVM log and recovers its state. Never replaces an unreadable log. */
+/** Opens or creates a log in non-volatile memory (NVM). An unreadable log is never replaced. */
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
@@ -77,17 +77,15 @@ function recoverState(
   const origin = fileIdOfPath(path);
   const copied = compareFileIds(metadata.identity.origin, origin);
   if (copied === 'no' || !moved) return { state, copied };
-  // `moved` declares that the file was moved rather than copied, so record it as the original.
+  // The `moved` option declares that the file is not a copy, so record this file as the original.
   state.identity = { ...metadata.identity, origin };
   writeMetadataArea(native, path, { ...metadata, identity: state.identity }, state);
   return { state, copied: 'no' };
 }
 
-/**
- * A leader rejects commands while less than `logReserveBytes` of its log is free. With a ring
- * buffer barely larger than that reserve, the leader would reject almost every command.
- */
 function checkRingSize(ringBytes: number, { limits }: OpenContext): void {
+  // A leader rejects commands while less than `logReserveBytes` of its log is free. If the log's
+  // ring buffer were barely larger than that reserve, the leader would reject almost every command.
   const bytesMin = 2 * limits.logReserveBytes;
   if (ringBytes >= bytesMin) return;
   const expected = `at least ${bytesMin} (twice logReserveBytes) for a leader to accept commands`;

@@ -1,4 +1,4 @@
-/** The options of an NVM log, with their defaults and validation. */
+/** The options of a log on persistent memory (NVM), with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
 
 const MiB = 1024 * 1024;
@@ -10,7 +10,10 @@ export interface NvmLogOptions {
    * least twice the replica's `logReserveBytes`. Defaults to 256 MiB. See also `growNvmLog`.
    */
   readonly bytes?: number;
-  /** Fails with `RSL_DEVICE_UNAVAILABLE` instead of falling back to msync. Defaults to false. */
+  /**
+   * Fails with `RSL_DEVICE_UNAVAILABLE` if the file is not on persistent memory. Defaults to false,
+   * in which case such a file is made durable with msync.
+   */
   readonly requirePmem?: boolean;
   /**
    * Treats the file as persistent memory without checking. On any other device, a power failure
@@ -18,8 +21,8 @@ export interface NvmLogOptions {
    */
   readonly assumePmem?: boolean;
   /**
-   * Declares that the file was moved rather than copied, so the replica keeps its store ID.
-   * Unsafe if the original or another copy has cast votes since the move. Defaults to false.
+   * Declares that the file was moved here, so the replica remains a voter, which a copy would not.
+   * Unsafe if a replica has since voted with the original or another copy. Defaults to false.
    */
   readonly moved?: boolean;
 }

@@ -1,6 +1,6 @@
 /**
- * The encoding of a record in the NVM log's ring buffer: a header of one cache line, then the
- * value, zero-padded to whole cache lines. The addon fills in each header's position and checksum.
+ * Encodes records for the ring buffer of the persistent-memory log: a header of one cache line,
+ * then the value, padded to whole lines. The addon fills in each header's position and checksum.
  */
 import { crc32 } from 'node:zlib';
 import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
@@ -25,7 +25,7 @@ const kinds: readonly LogRecord['kind'][] = [
 ];
 const voteKind = 2;
 const decidedKind = 3;
-/** The kind of the record that stores the log's identity. That record is in the metadata area. */
+/** The kind of the record that holds the log's identity. It is stored outside the ring buffer. */
 export const identityKind = 10;
 
 /** The records of one append, with their serialized values and total size. */
@@ -60,7 +60,7 @@ export function writePacked(
   return next;
 }
 
-/** Writes a record without its kind-specific header fields. Returns the offset after it. */
+/** Writes a record's kind, length and value, and zeroes the rest. Returns the offset after it. */
 export function writeValue(target: ByteView, at: number, kind: number, value: Uint8Array): number {
   const { bytes, view } = target;
   const next = at + recordBytesOf(value.length);
@@ -72,7 +72,7 @@ export function writeValue(target: ByteView, at: number, kind: number, value: Ui
   return next;
 }
 
-/** Kinds without a slot or ballot, such as 'start' and 'lease', reuse those header fields. */
+/** 'start' and 'lease' records have no slot or ballot, so they use those fields for their data. */
 function writeFields(view: DataView, at: number, record: LogRecord, value: Uint8Array): void {
   switch (record.kind) {
     case 'promise':
@@ -110,7 +110,7 @@ function writeBallot(view: DataView, at: number, ballot: Ballot): void {
   view.setUint32(at + layout.roundAt, ballot.round, true);
 }
 
-/** A parsed record header that the addon has verified. If `isLost`, the value is corrupt. */
+/** A parsed record header. The addon has already verified the header's checksum. */
 export interface RecordHeader {
   readonly kind: number;
   readonly slot: Slot;
@@ -145,7 +145,7 @@ const readBallot = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + layout.proposerAt, true),
 });
 
-/** Returns undefined for an unknown kind or an unparsable value. Slot values are not copied. */
+/** Returns undefined for an unknown kind or an unparsable value. The result may alias `memory`. */
 export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | undefined {
   const { view } = memory;
   const { at, slot, checksum } = header;

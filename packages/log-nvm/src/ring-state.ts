@@ -1,4 +1,7 @@
-/** The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit. */
+/**
+ * The in-memory state of the NVM log's ring buffer, built by recovery and updated on commit. The
+ * store ID identifies one incarnation of the log. With a new ID, the replica is a new acceptor.
+ */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
 import { LostValues, MetadataRecords, SlotIndex } from '@rsl/storage';
@@ -7,19 +10,19 @@ import type { CommittedState } from './native-log.ts';
 import { ballotOf, isSlotRecord, readRecord, type RecordHeader } from './record.ts';
 
 const twoPow32 = 2 ** 32;
-/** Space is reclaimed in units of 1/64 of the ring. */
-const spansMax = 64;
+/** Space is reclaimed in spans, each of which covers about 1/64 of the ring. */
+const spansPerRing = 64;
 
 /** Consecutive records that are reclaimed together. */
 interface Span {
   readonly from: number; // The byte position of the first record.
   /** The highest slot with a value in this span, or 0. */
   maxSlot: Slot;
-  /** The promise and other metadata to keep if everything before this span is reclaimed. */
+  /** The metadata (such as the promise) to save if the records before this span are reclaimed. */
   metadata: readonly LogRecord[];
 }
 
-/** A possible position for the ring's head, with the metadata of the records before it. */
+/** A position to which the head can move, with the metadata to save from the records before it. */
 export type RingHead = Pick<Span, 'from' | 'metadata'>;
 
 export class RingState {
@@ -27,9 +30,9 @@ export class RingState {
   /** The durable records lie between the byte positions `head` and `tail`. */
   head: number;
   tail: number;
-  firstSlot: Slot;
+  firstSlot: Slot; // Lower slots have been truncated.
   readonly ringBytes: number;
-  readonly lostValues = new LostValues();
+  readonly lostValues = new LostValues(); // Tracks the values that are corrupt ("lost").
 
   readonly #index = new SlotIndex();
   readonly #metadata = new MetadataRecords();
@@ -48,8 +51,8 @@ export class RingState {
   }
 
   get lastSlot(): Slot {
-    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
-    return max >= this.firstSlot ? max : 0;
+    const highestSlot = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
+    return highestSlot >= this.firstSlot ? highestSlot : 0;
   }
 
   /** The highest ballot promised or voted in under the current store ID. */
@@ -58,12 +61,12 @@ export class RingState {
   }
 
   /**
-   * The store ID last changed at position `lifeFrom`. Votes from before that are valid only up to
-   * slot `formerThrough`, the last slot that was known to be decided then.
+   * A decided record (no ballot) is always valid. A vote cast under an earlier store ID is valid
+   * only if its slot was already known to be decided when the ID changed.
    */
   isValueValid(position: number, slot: Slot, ballot: Ballot | undefined): boolean {
-    const { lifeFrom, formerThrough } = this.identity;
-    return ballot === undefined || position >= lifeFrom || slot <= formerThrough;
+    const { lifeFrom: idChangePosition, formerThrough: decidedAtIdChange } = this.identity;
+    return ballot === undefined || position >= idChangePosition || slot <= decidedAtIdChange;
   }
 
   /** Returns false if the record is malformed. */
@@ -105,7 +108,7 @@ export class RingState {
     this.#index.put({ slot, ballot, ...location, length, checksum, relocated: false });
   }
 
-  /** Records a corrupt ("lost") value. An intact replacement in the index keeps the slot usable. */
+  /** Records that a value is corrupt. Another intact record for the slot may still replace it. */
   markLost(slot: Slot, ballot: Ballot | undefined, position: number): void {
     const indexed = this.find(slot);
     this.lostValues.markLost(slot, ballot);
@@ -115,7 +118,7 @@ export class RingState {
 
   #getOrStartSpan(position: number): Span {
     const last = this.#spans.at(-1);
-    if (last !== undefined && position - last.from < this.ringBytes / spansMax) return last;
+    if (last !== undefined && position - last.from < this.ringBytes / spansPerRing) return last;
     const span = { from: position, maxSlot: 0, metadata: this.#metadata.records() };
     this.#spans.push(span);
     return span;
@@ -127,12 +130,12 @@ export class RingState {
     return entry && { ...entry, position: entry.segment * twoPow32 + entry.offset };
   }
 
-  truncate(before: Slot): void {
-    this.firstSlot = before;
-    this.#index.dropBefore(before, () => {});
+  truncate(firstSlot: Slot): void {
+    this.firstSlot = firstSlot;
+    this.#index.dropBefore(firstSlot, () => {});
   }
 
-  /** Returns the furthest position for the head that retains `firstSlot` and all later slots. */
+  /** Returns how far the head can advance without discarding `firstSlot` or any later slot. */
   findFurthestHead(): RingHead {
     const firstNeededSpan = this.#spans.find(({ maxSlot }) => maxSlot >= this.firstSlot);
     return firstNeededSpan ?? { from: this.tail, metadata: this.#metadata.records() };

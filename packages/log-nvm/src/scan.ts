@@ -7,14 +7,14 @@ import { recordBytesOf, type RecordHeader, readRecordHeader } from './record.ts'
 
 const chunkBytes = 1024 * 1024;
 
-/** A run of whole records or, if `memory` is undefined, one cache line of corrupt data. */
+/** Consecutive whole records. If `memory` is undefined, one cache line of corrupt data instead. */
 export interface RingChunk {
   readonly memory: ByteView | undefined;
   readonly bytes: number;
   readonly position: number;
 }
 
-/** Chunks share one buffer. A negative result from `log.scan` is the buffer size that it needs. */
+/** All chunks share one buffer, which grows if `log.scan` returns minus the size that it needs. */
 export function* readChunks(log: NativeLog, from: number, to: number): Generator<RingChunk> {
   let memory = byteViewOf(new Uint8Array(chunkBytes));
   for (let position = from; position < to; ) {
@@ -48,7 +48,7 @@ export function scanRing(
   }
 }
 
-/** Visits the records in the first `bytes` bytes of `memory`, copied from ring `position`. */
+/** Visits the records in the first `bytes` of `memory`, which holds the ring from `position`. */
 export function forEachRecord(
   memory: ByteView,
   bytes: number,

@@ -1,7 +1,7 @@
 /** Defaults and validation for the numeric options that all transports share. */
 import { InvalidOptionError } from '@rsl/core';
 
-/** The options are documented in `TcpOptions` of @rsl/transport-tcp. */
+/** The default and range of each option. `TcpOptions` in @rsl/transport-tcp documents them. */
 export const peeringRanges = {
   connectionsMax: { default: 256, min: 2, max: 65_536 },
   handshakesMax: { default: 64, min: 1, max: 65_536 },

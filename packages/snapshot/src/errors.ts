@@ -23,6 +23,6 @@ export async function withStorageErrors<T>(file: string, run: () => Promise<T>):
 export const toError = (cause: unknown): Error =>
   cause instanceof Error ? cause : new Error(String(cause));
 
-/** Responses that cross threads cannot carry an error object, so they carry this code instead. */
+/** Returns the code to send in place of an error, in a response that goes to another thread. */
 export const errorCodeOf = (cause: unknown): string =>
   cause instanceof RslError ? cause.code : 'RSL_INTERNAL';

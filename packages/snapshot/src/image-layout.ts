@@ -1,2 +1,2 @@
-/** The format version of an image: the serialized state that `ReplicatedState.save` produces. */
+/** The format version of a snapshot's *image*, the bytes that `ReplicatedState.save` produces. */
 export const imageLayout = 1;

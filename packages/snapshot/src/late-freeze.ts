@@ -1,7 +1,7 @@
 /**
- * Detects a `save()` that freezes a `SnapshotMap` too late. Commands keep executing whenever the
- * save yields. So a generator that yields anything before it has frozen every map would write the
- * effects of later slots into the snapshot, and a restart would apply those slots twice.
+ * Detects a `save()` that freezes (takes a point-in-time view of) a `SnapshotMap` too late.
+ * Commands execute whenever the save yields, so a map frozen after the first yield may hold the
+ * effects of later slots. A replica that loaded that snapshot would apply those slots twice.
  *
  * Saves are numbered per thread. Whenever a map changes, it records the latest save's number (its
  * change stamp), which shows whether it changed after a given save began. Only synchronous code can
@@ -12,7 +12,7 @@ let latestSaveNumber = 0;
 /** The save whose iterator is running right now, or 0. */
 let runningSaveNumber = 0;
 
-/** The stamp for a map that is changing. 0 inside `save()`, which may build temporary maps. */
+/** Returns 0 for changes made by `save()` itself, so that it can fill and freeze its own maps. */
 export const currentChangeStamp = (): number => (runningSaveNumber === 0 ? latestSaveNumber : 0);
 
 /** Throws if a save is freezing a map that has changed since that save began. */

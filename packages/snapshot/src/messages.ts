@@ -1,6 +1,6 @@
 /**
- * Snapshot messages, as plain objects. Some pass between replicas. The others pass between one
- * replica's protocol, which may run on a worker thread, and its `SnapshotService`, which does I/O.
+ * Snapshot messages, as plain objects. Some pass between replicas. The rest pass within a replica,
+ * between the protocol (which may run on a worker thread) and the `SnapshotService` that does I/O.
  */
 import type { Membership, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
 
@@ -25,11 +25,11 @@ export type DivergenceVerdict = 'this-replica' | 'other-replica' | 'unknown';
 /** A message between replicas. */
 export type SnapshotMessage =
   /**
-   * Broadcast periodically to find a snapshot at or after `neededSlot`. The sender will load it
-   * ('state') or only keep it on disk ('store'). For 'state', a receiver saves one if it has none.
+   * Asks for a snapshot at or after `neededSlot`. The sender will load it ('state') or only keep it
+   * on disk ('store'). For 'state', a receiver that has no such snapshot saves one.
    */
   | { readonly kind: 'query'; readonly neededSlot: Slot; readonly purpose: 'state' | 'store' }
-  /** The snapshots that the sender can serve, newest first. The receiver prefers non-leaders. */
+  /** The sender's snapshots, newest first. The receiver prefers to download from a follower. */
   | {
       readonly kind: 'offer';
       readonly snapshots: readonly SnapshotMeta[];
@@ -67,9 +67,9 @@ export type SnapshotRequest =
       readonly fromSlot: Slot;
       readonly membership: Membership;
     }
-  /** Sent whenever this replica gains or loses leadership; it starts as a follower. No response. */
+  /** Sent when this replica, initially a follower, gains or loses leadership. No response. */
   | { readonly kind: 'leadership-changed'; readonly isLeader: boolean }
-  /** Reads a chunk for a peer, opening the snapshot if needed. Response: `read`, `read-failed`. */
+  /** Reads a chunk for a peer, and leaves the snapshot open. Response: `read` or `read-failed`. */
   | {
       readonly kind: 'read';
       readonly digest: string;
@@ -77,7 +77,7 @@ export type SnapshotRequest =
       readonly bytesMax: number;
       readonly requestId: number;
     }
-  /** No peer is reading this snapshot any more. */
+  /** Closes the snapshot, because no peer is reading it any more. */
   | { readonly kind: 'release'; readonly digest: string }
   /**
    * Starts or resumes a copy, and suspends any other copy. Response: `copying`. Every response for
@@ -90,9 +90,9 @@ export type SnapshotRequest =
   | { readonly kind: 'commit' }
   /** Closes the copy so that it can be resumed later. No response. */
   | { readonly kind: 'suspend-copy' }
-  /** A peer needs a snapshot that covers `neededSlot`, which is executed but in no snapshot yet. */
+  /** A peer needs a snapshot that covers `neededSlot`. The slot has executed but is not saved. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
-  /** Having executed `slot`, the replicas in `others` have a different state from this replica. */
+  /** The state after `slot` differs between this replica and the replicas in `others`. */
   | {
       readonly kind: 'diverged';
       readonly slot: Slot;
@@ -114,8 +114,8 @@ export type SnapshotResponse =
       readonly partialCopy?: SnapshotKey | undefined;
     }
   /**
-   * Sent during log replay at startup, so that the protocol can track the log's size. `bytes` were
-   * replayed since the last report, up to `slot`. A final remainder below 1 MiB is not reported.
+   * Sent during log replay at startup, so that the protocol can track the log's size. `bytes` is
+   * the amount replayed since the previous report. The last 1 MiB or less may go unreported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
   /** The digest of a snapshot saved by this replica at a slot divisible by `compareEverySlots`. */
@@ -132,5 +132,5 @@ export type SnapshotResponse =
   | { readonly kind: 'copy-failed'; readonly code: string; readonly requestId: number }
   /** The state reflects every slot up to `slot`. */
   | { readonly kind: 'installed'; readonly slot: Slot; readonly membership: Membership }
-  /** The state is unchanged. The snapshot was quarantined if it was corrupt. */
+  /** The state is unchanged. If the snapshot was corrupt, it has been set aside. */
   | { readonly kind: 'install-failed'; readonly code: string };

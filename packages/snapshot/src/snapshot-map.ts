@@ -2,12 +2,12 @@
 import { ensures, invariant } from '@rsl/contracts';
 import { currentChangeStamp, checkFreeze } from './late-freeze.ts';
 
-/** Shards stay small: a V8 map holds at most 2^24 entries, and rehashing a large one stalls. */
+/** Shards stay small, because a V8 map holds at most 2^24 entries and blocks while it rehashes. */
 const entriesPerShard = 8_192;
 
 type Key = string | number;
 
-/** Stored as the old value of a key that was added after the freeze. */
+/** A view stores this as the old value of a key that was added after the view was created. */
 const wasAbsent = Symbol('was absent');
 type OldValue<V> = V | typeof wasAbsent;
 
@@ -91,7 +91,7 @@ export class SnapshotMap<K extends Key, V> {
    * Returns a view of the current entries, which can be iterated once, in hash order. Close the
    * view if you do not iterate it to the end.
    *
-   * @throws If called from `save()` on a map that has changed since that save began.
+   * @throws If a state machine's `save()` calls this on a map that changed after the save began.
    */
   freeze(): FrozenMap<K, V> {
     checkFreeze(this.#lastChangeStamp);
@@ -230,13 +230,13 @@ function* shardIndexes(level: number, nextSplit: number): Generator<number, void
 
 /** The most entries that a view can have in one shard: a full V8 map plus a map of old values. */
 const entriesMax = 2 ** 25;
-/** The bucket (a 31-bit rank / 8: 28 bits) and the array position (25 bits) fit in one double. */
+/** A bucket is a 31-bit rank without its low 3 bits. It fits in a double with a 25-bit index. */
 const ranksPerBucket = 2 ** 3;
 
-/** Sorts by rank (bit-reversed hash), then by key. Commands cannot execute during the sort. */
+/** Sorts by rank (bit-reversed hash), then by key. Must be fast, as it blocks the event loop. */
 function sortEntries<K extends Key, V>(entries: [K, V][]): [K, V][] {
   if (entries.length < 2) return entries;
-  // Packed numbers sort 10x faster than entries. V8 does not optimize `Float64Array.from`.
+  // Sorting packed numbers is 10x faster than sorting entries. `Float64Array.from` would be slow.
   const packed = new Float64Array(entries.length);
   for (let position = 0; position < entries.length; position += 1) {
     const rank = rankOf((entries[position] as [K, V])[0]);

@@ -37,7 +37,8 @@ export interface Snapshots extends Layer {
   /**
    * Saves the state as of the last executed slot, even while saving is paused, and resolves once
    * the snapshot is durable. Rejects with RSL_CLOSED if the replica is not running, RSL_OVERLOADED
-   * if 1,024 calls are pending, or RSL_STORAGE_FULL or RSL_STORAGE_FAILED, which are not fatal.
+   * if 1,024 calls are pending, or RSL_STORAGE_FULL or RSL_STORAGE_FAILED if the save fails. A
+   * failed save does not stop the replica.
    */
   saveNow(): Promise<SavedSnapshot>;
   /** Pauses automatic saves, and aborts any automatic save in progress. */
@@ -56,7 +57,7 @@ export interface Snapshots extends Layer {
 /**
  * Enables snapshots: `startReplica({ layers: [snapshots({ store })] })`. The replica periodically
  * saves its state, truncates its log, serves snapshots to peers, and fetches one if it falls too
- * far behind. The returned layer serves one replica at a time, and can be reused afterwards.
+ * far behind. The layer serves one replica at a time; it can be reused after that replica closes.
  *
  * Throws RSL_INVALID_OPTION for an invalid option.
  */
@@ -69,7 +70,7 @@ export function snapshots({ store, ...options }: SnapshotsOptions): Snapshots {
   return new SnapshotsImpl(store, saveOptions, protocolOptions);
 }
 
-/** With `followersOnly`, the leader downloads a snapshot as often as it would otherwise save. */
+/** With `followersOnly`, the leader downloads snapshots as often as it would have saved them. */
 const leaderDownloadOptions = ({
   everyBytes,
   everySlots,
@@ -130,7 +131,7 @@ class SnapshotsImpl implements Snapshots {
 
   get #runningService(): SnapshotService {
     if (this.#service?.isRunning === true) return this.#service;
-    throw new ClosedError('the replica that uses this snapshots() is not running');
+    throw new ClosedError('no running replica uses this snapshots() layer');
   }
 
   async #open(context: OpenContext): Promise<ApplicationLayer> {

@@ -16,7 +16,7 @@ export class DamageList {
     if (this.list.length < listedMax) this.list.push({ file, offset, problem });
   }
 
-  /** Discards every problem after the first `count`. */
+  /** Retains only the first `count` problems. */
   rollBackTo(count: number): void {
     this.count = count;
     this.list.length = Math.min(this.list.length, count);

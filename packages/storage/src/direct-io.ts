@@ -16,8 +16,8 @@ type GrowableBufferConstructor = new (
 ) => SharedArrayBuffer;
 
 /**
- * Allocates a zeroed, page-aligned buffer. JavaScript cannot request an alignment, but V8 maps
- * whole pages for a growable buffer. Views of it are slower unless created with an explicit length.
+ * Allocates a zeroed, page-aligned buffer. It is growable only because V8 page-aligns such buffers.
+ * Create typed arrays on it with an explicit length, because length-tracking arrays are slower.
  */
 export const allocateAlignedBuffer = (bytes: number): SharedArrayBuffer =>
   new (SharedArrayBuffer as GrowableBufferConstructor)(bytes, { maxByteLength: bytes });

@@ -8,8 +8,8 @@
  *      connection is refused, the holder is gone forever, because socket files are never reused.
  *   3. Hard-link our socket to `lock.<n + 1>`. Linking fails if the name exists, so only one of
  *      several contenders wins; the others return to step 2.
- *   4. List the directory again, and return to step 2 if there is a higher number. Each new holder
- *      deletes all lower numbers, so `lock.<n + 1>` may have been free only for that reason.
+ *   4. List the directory again, and return to step 2 if there is a higher number. A new holder
+ *      deletes all lower numbers, so step 3 may have succeeded only because of such a deletion.
  *
  * If step 2 is inconclusive, the directory counts as locked. The lock does not rely on process IDs,
  * which can be reused. It works across containers, but not across machines that share a directory.
@@ -89,7 +89,6 @@ function tryLink(from: string, to: string): boolean {
   }
 }
 
-/** Rejects unless the lock's holder is dead or its socket has been deleted. */
 async function rejectIfHeld(directory: string, address: string): Promise<void> {
   const { description, cause } = await probeHolder(address);
   if (description === undefined) return;

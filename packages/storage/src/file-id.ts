@@ -9,8 +9,8 @@ export interface FileId {
 }
 
 /**
- * Whether a store's files were copied. `files`: the inode or birth time differs. `device`: only
- * the device number differs, which can also happen to the same disk after a reboot.
+ * Whether a file was copied. `no`: it was not. `files`: it was, as the inode or birth time differs.
+ * `device`: unknown, as only the device number differs, which a reboot can also cause.
  */
 export type CopyStatus = 'no' | 'device' | 'files';
 
@@ -22,7 +22,7 @@ export function statFileId(fd: number): FileId {
   return { device: dev, inode: ino, birthNs: birthtimeNs === ctimeNs ? 0n : birthtimeNs };
 }
 
-/** Fields that are unknown on either side are ignored. */
+/** Ignores any field that is unknown in either ID. */
 export function compareFileIds(recorded: FileId, actual: FileId): CopyStatus {
   if (differ(recorded.inode, actual.inode) || differ(recorded.birthNs, actual.birthNs))
     return 'files';

@@ -1,8 +1,8 @@
 /**
  * Building blocks for durable storage: in-memory log state, binary encoding and damage reports. The
  * directory lock and direct I/O have separate entry points. This private package is bundled into
- * @rsl/log-file, @rsl/log-nvm and @rsl/snapshot. The entry points `byte-view`, `direct-io` and
- * `file-id` do not load @rsl/core, as this index does, so a worker thread can import them cheaply.
+ * @rsl/log-file, @rsl/log-nvm and @rsl/snapshot. This index loads @rsl/core. The entry points
+ * `byte-view`, `direct-io` and `file-id` do not, so a worker thread can import them cheaply.
  */
 export { DamageList } from './damage-list.ts';
 export { type LogRecordVisitor, trackBallots, valueBytesOf } from './log-records.ts';

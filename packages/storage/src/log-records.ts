@@ -25,9 +25,9 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
 }
 
 /**
- * Wraps a visitor to track the highest ballot replayed. A vote implies a promise, which would be
- * lost if the vote is truncated or corrupt. To prevent that, pass the log's promised ballot to
- * `finish`, which emits it as a promise record if it is higher than every ballot replayed.
+ * Wraps a visitor to track the highest ballot replayed. A vote implies a promise, which must
+ * survive even if the vote is truncated or corrupt. So after the replay, pass the log's promised
+ * ballot to `finish`, which emits a promise record if that ballot is above all those replayed.
  */
 export function trackBallots(target: LogRecordVisitor) {
   let highest: Ballot | undefined;

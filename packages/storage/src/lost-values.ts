@@ -1,6 +1,6 @@
 /**
- * Tracks lost values: log records whose header is intact but whose value is corrupt. A slot is
- * damaged if it has a lost value and no intact value that can replace it.
+ * Tracks lost values. A value is *lost* if it is corrupt but the header of its log record is
+ * intact. A slot is *damaged* if it has a lost value and no intact value that can replace it.
  */
 import type { Ballot, Slot } from '@rsl/core/protocol';
 import { compareBallots, higherBallot, zeroBallot } from '@rsl/core/protocol';
@@ -43,12 +43,12 @@ export class LostValues {
     return state !== undefined && isDamaged(state);
   }
 
-  /** Maps each damaged slot from `firstSlot` on to the highest ballot voted, or to `zeroBallot`. */
+  /** Maps each damaged slot (≥ `firstSlot`) to its highest vote's ballot, or to `zeroBallot`. */
   damagedSlots(firstSlot: Slot): ReadonlyMap<Slot, Ballot> {
     const damaged = new Map<Slot, Ballot>();
     for (const [slot, state] of this.#bySlot) {
       if (slot < firstSlot || !isDamaged(state)) continue;
-      // Losing the decided value does not undo the replica's intact votes.
+      // Even if the decided value is lost, the ballot of an intact vote must still be reported.
       const { lostVote, intactVote, isDecidedLost } = state;
       const vote = isDecidedLost && intactVote ? maxBallot(lostVote, intactVote) : lostVote;
       damaged.set(slot, vote ?? zeroBallot);
@@ -56,7 +56,7 @@ export class LostValues {
     return damaged;
   }
 
-  /** Forgets the votes in slots above `through`, when the store ID changes. */
+  /** Forgets the votes above slot `through`. Called when the replica becomes a new acceptor. */
   dropVotesAbove(through: Slot): void {
     for (const [slot, state] of this.#bySlot) {
       if (slot <= through) continue;

@@ -22,14 +22,14 @@ export class MetadataRecords {
     return this.#decidedThrough?.slot ?? 0;
   }
 
-  /** Call this for votes too, so that a vote's ballot stays promised after it is truncated. */
+  /** Call this for votes too: a vote implies a promise, which must outlive the vote's record. */
   raisePromise(ballot: Ballot): void {
     if (this.#promise === undefined || compareBallots(ballot, this.#promise) > 0) {
       this.#promise = ballot;
     }
   }
 
-  /** Called on a change of store ID: promises made under the old ID are not binding. */
+  /** Called when the log gets a new store ID, which makes the replica a new acceptor. */
   clearPromise(): void {
     this.#promise = undefined;
   }

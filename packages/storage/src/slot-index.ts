@@ -1,13 +1,13 @@
 /**
- * Maps each slot of one replica to the location of its current value: the decided value if there
- * is one, otherwise the newest vote. Uses 28 bytes per slot, in typed arrays sorted by slot, and is
- * optimized for appending at the end and truncating at the front.
+ * Maps each slot in one replica's log to the location of its decided value, or else its newest
+ * vote. The index uses 28 bytes per slot, in typed arrays sorted by slot. It is optimized for
+ * appending at the end and truncating at the front.
  */
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 
 export interface ValueLocation {
   readonly slot: Slot;
-  /** Undefined for a decided value. */
+  /** The ballot of a vote. Undefined for a decided value. */
   readonly ballot: Ballot | undefined;
   /** Byte offset of the value in its file. */
   readonly offset: number;
@@ -27,27 +27,27 @@ const relocatedBit = 0x8000_0000;
 const capacityMin = 16;
 
 export class SlotIndex {
-  /** The live entries are at indexes [#from, #to). */
-  #from = 0;
-  #to = 0;
+  /** The entries in use are at indexes [#start, #end). */
+  #start = 0;
+  #end = 0;
   #slots = new Float64Array(capacityMin);
-  /** Five words per slot: segment, offset, length, checksum, and ballot index | `relocatedBit`. */
+  /** Five per slot: segment, offset, length, checksum, and `#ballots` index plus `relocatedBit`. */
   #words = new Uint32Array(5 * capacityMin);
   #ballots: Ballot[] = [];
 
   get size(): number {
-    return this.#to - this.#from;
+    return this.#end - this.#start;
   }
 
   find(slot: Slot): SlotIndexEntry | undefined {
     const i = this.#search(slot);
-    return i < this.#to && this.#slots[i] === slot ? this.#entryAt(i) : undefined;
+    return i < this.#end && this.#slots[i] === slot ? this.#entryAt(i) : undefined;
   }
 
   /** Returns the entry that was replaced, if any. */
   put(value: SlotIndexEntry): SlotIndexEntry | undefined {
     const i = this.#search(value.slot);
-    if (i < this.#to && this.#slots[i] === value.slot) {
+    if (i < this.#end && this.#slots[i] === value.slot) {
       const before = this.#entryAt(i);
       this.#set(i, value);
       return before;
@@ -58,30 +58,30 @@ export class SlotIndex {
 
   dropBefore(before: Slot, onDrop: (value: SlotIndexEntry) => void): void {
     const to = this.#search(before);
-    for (let i = this.#from; i < to; i++) onDrop(this.#entryAt(i));
-    this.#from = to;
-    if (this.#from > capacityMin && this.#from > this.#to / 2) this.#resize();
+    for (let i = this.#start; i < to; i++) onDrop(this.#entryAt(i));
+    this.#start = to;
+    if (this.#start > capacityMin && this.#start > this.#end / 2) this.#resize();
   }
 
   dropVotesAbove(through: Slot, onDrop: (value: SlotIndexEntry) => void): void {
     let to = this.#search(through + 1);
-    for (let i = to; i < this.#to; i++) {
+    for (let i = to; i < this.#end; i++) {
       const entry = this.#entryAt(i);
       if (entry.ballot === undefined) this.#move(i, to++);
       else onDrop(entry);
     }
-    this.#to = to;
+    this.#end = to;
   }
 
   /** Iterates in slot order. The index must not be modified during iteration. */
   *values(): Generator<SlotIndexEntry> {
-    for (let i = this.#from; i < this.#to; i++) yield this.#entryAt(i);
+    for (let i = this.#start; i < this.#end; i++) yield this.#entryAt(i);
   }
 
   /** Returns the index of the first entry at or above `slot`. */
   #search(slot: Slot): number {
-    let low = this.#from;
-    let high = this.#to;
+    let low = this.#start;
+    let high = this.#end;
     if (low < high && (this.#slots[high - 1] as number) < slot) return high;
     // Slots are usually consecutive, in which case the first probe hits.
     let i = Math.min(low + Math.max(0, slot - (this.#slots[low] as number)), high - 1);
@@ -128,12 +128,12 @@ export class SlotIndex {
 
   /** Opens a gap at index `i`. Returns the gap's index, which a resize may have changed. */
   #openGap(i: number): number {
-    const entriesBefore = i - this.#from;
-    if (this.#to === this.#slots.length) this.#resize();
-    const gap = this.#from + entriesBefore;
-    this.#slots.copyWithin(gap + 1, gap, this.#to);
-    this.#words.copyWithin(5 * (gap + 1), 5 * gap, 5 * this.#to);
-    this.#to += 1;
+    const entriesBefore = i - this.#start;
+    if (this.#end === this.#slots.length) this.#resize();
+    const gap = this.#start + entriesBefore;
+    this.#slots.copyWithin(gap + 1, gap, this.#end);
+    this.#words.copyWithin(5 * (gap + 1), 5 * gap, 5 * this.#end);
+    this.#end += 1;
     return gap;
   }
 
@@ -141,13 +141,13 @@ export class SlotIndex {
     const { size } = this;
     const capacity = Math.max(capacityMin, size * 2);
     const slots = new Float64Array(capacity);
-    slots.set(this.#slots.subarray(this.#from, this.#to));
+    slots.set(this.#slots.subarray(this.#start, this.#end));
     const words = new Uint32Array(5 * capacity);
-    words.set(this.#words.subarray(5 * this.#from, 5 * this.#to));
+    words.set(this.#words.subarray(5 * this.#start, 5 * this.#end));
     this.#slots = slots;
     this.#words = words;
-    this.#from = 0;
-    this.#to = size;
+    this.#start = 0;
+    this.#end = size;
   }
 
   /** Returns an index into `#ballots`. Consecutive entries usually share a ballot. */
@@ -155,17 +155,16 @@ export class SlotIndex {
     if (ballot === undefined) return noBallot;
     const last = this.#ballots.at(-1);
     if (last !== undefined && sameBallot(last, ballot)) return this.#ballots.length - 1;
-    if (this.#ballots.length > 2 * this.size + capacityMin) this.#compactBallots();
+    if (this.#ballots.length > 2 * this.size + capacityMin) this.#dropUnusedBallots();
     this.#ballots.push(ballot);
     return this.#ballots.length - 1;
   }
 
-  /** Drops the ballots that no entry refers to. */
-  #compactBallots(): void {
+  #dropUnusedBallots(): void {
     const oldBallots = this.#ballots;
     const newIndexes = new Map<number, number>();
     this.#ballots = [];
-    for (let i = 5 * this.#from + 4; i < 5 * this.#to; i += 5) {
+    for (let i = 5 * this.#start + 4; i < 5 * this.#end; i += 5) {
       const oldIndex = (this.#words[i] as number) % relocatedBit;
       if (oldIndex === noBallot) continue;
       const newIndex = newIndexes.get(oldIndex) ?? this.#ballots.length;

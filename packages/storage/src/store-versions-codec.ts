@@ -1,6 +1,6 @@
 /**
- * Encodes store versions as UTF-8 JSON. A peer's store version is its log position, plus the count
- * and random nonce of its latest start. Replicas persist it to detect a rollback of the peer's log.
+ * Encodes store versions as UTF-8 JSON. Replicas persist one per peer, to detect a rollback of the
+ * peer's log. It holds that log's ID and position, the peer's start count, and a per-start nonce.
  */
 import type { StoreVersion } from '@rsl/core/protocol';
 

@@ -1,4 +1,7 @@
-/** Runs the RDMA handshake: exchanges buffer sizes, verifies the shared key, starts encryption. */
+/**
+ * Runs the RDMA handshake on a lane (queue pair): exchanges the number (`credits`) and size
+ * (`slotBytes`) of the receive buffers, verifies the shared key, and starts encryption (sealing).
+ */
 import { FrameError } from '@rsl/core';
 import {
   verifyProof,
@@ -15,7 +18,7 @@ import type { RdmaSettings } from './options.ts';
 import type { RdmaSocket } from './rdma-socket.ts';
 import { Unsealer, authTagBytes, Sealer } from './seal.ts';
 
-/** The size of the header that the addon prepends to each message. */
+/** The size of the header that the native addon prepends to each message. */
 const headerBytes = 4;
 
 export class Authenticator {
@@ -30,7 +33,7 @@ export class Authenticator {
     return createHello(lanes.credits, lanes.slotBytes, security);
   }
 
-  /** Accepts a queue pair (`lane`). No data is delivered until the peer proves it has the key. */
+  /** Accepts a connect request. No data is delivered until the peer proves that it has the key. */
   acceptInbound(socket: RdmaSocket, network: NativeNetwork, lane: number): void {
     const remote = this.#checkSecurityMode(decodeHello(network.privateData(lane)));
     const local = this.createLocalHello();

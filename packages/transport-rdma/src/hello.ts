@@ -1,5 +1,5 @@
 /**
- * The hello that each side sends in the RDMA connect or accept (as private data). It is 28 bytes,
+ * The hello that each side sends as the private data of its RDMA connect or accept. It is 28 bytes,
  * little-endian: 'RSLR', version u8, security mode u8, credits u16, slotBytes u32, 16-byte nonce.
  *
  * With a shared key, each side proves that it has the key with an HMAC over both hellos. The
@@ -34,7 +34,7 @@ export function createHello(credits: number, slotBytes: number, security: Securi
   return { credits, slotBytes, security, bytes };
 }
 
-/** Throws FrameError. Ignores trailing bytes, because private data arrives padded. */
+/** Throws FrameError. Ignores trailing bytes, because RDMA pads the private data. */
 export function decodeHello(data: Buffer): RdmaHello {
   if (data.length < helloBytes || data.compare(magic, 0, 4, 0, 4) !== 0) {
     throw new FrameError('handshake: the peer is not an RSL transport');
@@ -54,7 +54,7 @@ export function decodeHello(data: Buffer): RdmaHello {
 /** The minimum size of a receive buffer. A proof must fit in one buffer. */
 export const slotBytesMin = 256;
 
-/** `side` is 'dialed' for the dialer and 'answered' for the listener. The HMAC covers `side`. */
+/** Computes the proof that one side sends: 'dialed' is the dialer, 'answered' the listener. */
 export function computeProof(
   key: string,
   side: 'dialed' | 'answered',

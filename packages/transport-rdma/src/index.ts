@@ -19,16 +19,16 @@ export {
   type RdmaProbeResult,
 } from './probe.ts';
 
-/** The transport that the factory returned by {@link rdma} opens. */
+/** An open RDMA transport. {@link rdma} returns a factory for one. */
 export interface RdmaTransport extends Transport {
   /** Returns cumulative event counters. The package README lists their names. */
   counters(): Readonly<Record<string, number>>;
 }
 
 /**
- * Returns a factory for a transport between replicas over one RDMA device. Throws
- * RSL_INVALID_OPTION. The factory's `open` starts listening. It rejects with RSL_LISTEN_FAILED, or
- * with RSL_DEVICE_UNAVAILABLE and a message that names the missing prerequisite.
+ * Returns a factory for an RDMA transport on one device, or throws RSL_INVALID_OPTION. The
+ * factory's `open` method starts listening. `open` rejects with RSL_LISTEN_FAILED, or with
+ * RSL_DEVICE_UNAVAILABLE and a message that names the missing prerequisite.
  */
 export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContext> {
   const settings = parseRdmaOptions(options);

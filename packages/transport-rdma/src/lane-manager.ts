@@ -1,4 +1,4 @@
-/** Opens one RDMA device, and routes the events of each lane (queue pair) to the lane's socket. */
+/** Opens one RDMA device, and routes the events of each lane (RDMA connection) to its socket. */
 import { DeviceUnavailableError, ListenError } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/peering';
 import {
@@ -16,7 +16,7 @@ import type { RdmaSocket } from './rdma-socket.ts';
 /** Receives the events that do not belong to an existing socket. */
 export interface LaneManagerOwner {
   onConnectRequest(lane: number): void;
-  /** Called when the device is removed, after its sockets are closed and its resources released. */
+  /** Called once a removed device's sockets have been closed and its resources released. */
   onDeviceRemoved(): void;
 }
 
@@ -97,6 +97,7 @@ export class LaneManager {
     if (errors.length > 0) throw errors[0];
   }
 
+  /** An event is four numbers. Overwriting its kind with `retained` keeps a message's buffer. */
   #dispatchEvent(events: Uint32Array, offset: number): void {
     const [kind = 0, lane = 0, arg1 = 0, arg2 = 0] = events.subarray(offset, offset + 4);
     if (kind === eventKinds.connectRequest) {
@@ -125,7 +126,7 @@ function createCloseError(reason: number, status: number): Error {
   return new Error(`${closeReasons[reason] ?? 'unknown'} (status ${status})`);
 }
 
-/** Checks the RDMA prerequisites to explain the failure, unless the address is simply in use. */
+/** Returns the error to throw. Unless the address is in use, looks for a missing prerequisite. */
 function diagnoseOpenError(addon: RdmaAddon, options: NativeNetworkOptions, error: unknown): Error {
   const address = formatAddress(options);
   const isInUse = error instanceof Error && 'code' in error && error.code === 'address-in-use';

@@ -4,7 +4,7 @@
 export interface NativeNetwork {
   /** The current batch of events, four numbers each: kind, lane and two arguments. */
   readonly events: Uint32Array;
-  /** Holds all slots. A message outlives its event only if the event is changed to `retained`. */
+  /** Holds all slots. A slot is reused after its event, unless the kind is set to `retained`. */
   readonly slab: ArrayBuffer;
   readonly port: number;
   /** Starts connecting and returns the lane number. On failure, throws an Error with a `code`. */
@@ -12,7 +12,7 @@ export interface NativeNetwork {
   accept(lane: number, privateData: Uint8Array): void;
   /** Enables sending. The peer has `credits` receive buffers of `slotBytes` bytes each. */
   start(lane: number, credits: number, slotBytes: number): void;
-  /** Returns how many bytes were accepted. After a partial send, a `writable` event follows. */
+  /** Returns how many bytes were accepted. If not all were, a `writable` event follows later. */
   send(lane: number, bytes: Uint8Array, offset: number): number;
   end(lane: number): void;
   /** Frees the slot of a retained message, given its offset in `slab`. */
@@ -54,7 +54,7 @@ export interface RdmaAddon {
     options: NativeNetworkOptions,
     onEvents: (count: number) => void,
   ) => NativeNetwork;
-  /** Lists all ports. Throws an Error whose `code` names the missing prerequisite. */
+  /** Lists all ports. If a prerequisite is missing, throws an Error whose `code` names it. */
   readonly probe: (options: NativeNetworkOptions) => readonly DevicePort[];
 }
 

@@ -22,11 +22,11 @@ export interface RdmaOptions {
   readonly allowUnauthenticated?: boolean;
   /** Encrypts and authenticates every message, which costs a few µs. Must match on all members. */
   readonly seal?: boolean;
-  /** Maximum messages in flight per lane (RDMA queue pair). Defaults to 32. */
+  /** Maximum messages in flight per lane (an RDMA queue pair; two per peer). Defaults to 32. */
   readonly credits?: number;
-  /** The size of one message buffer. Larger frames span several messages. Defaults to 4096. */
+  /** Bytes per RDMA message buffer. Larger protocol messages are split. Defaults to 4096. */
   readonly slotBytes?: number;
-  /** Maximum open lanes, two per peer. Memory for all is pinned at startup. Defaults to 24. */
+  /** Maximum open lanes. The buffers of all lanes are pinned at startup. Defaults to 24. */
   readonly lanesMax?: number;
   /** The device retransmits after 4.096 µs · 2^`ackTimeout` without an ack. Defaults to 14. */
   readonly ackTimeout?: number;
@@ -45,11 +45,11 @@ export interface RdmaOptions {
   readonly handshakesMax?: number;
   /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
-  /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
+  /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;
-  /** A connection is closed after this much silence. Defaults to 3000. */
+  /** Close a connection that is silent for this long. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** Time for a peer to answer a ping when another process claims its ID. Defaults to 1500. */
+  /** If a new process claims a peer's ID, how long the old one has to respond. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
@@ -88,13 +88,13 @@ export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "expected { listen: '10.9.0.1:7001', sharedKey: '…' }");
   }
-  const lanes = parseNumericOptions(ranges, options, nonNumericNames);
-  validatePeeringSettings(lanes);
+  const numericOptions = parseNumericOptions(ranges, options, nonNumericNames);
+  validatePeeringSettings(numericOptions);
   const { sharedKey = '', libraryFolder = '' } = options;
   return {
     listen: parseListenAddress(options.listen),
-    settings: lanes,
-    lanes,
+    settings: numericOptions,
+    lanes: numericOptions,
     security: parseSecurityMode(options),
     sharedKey,
     libraryFolder,

@@ -45,8 +45,8 @@ const remedies = {
     'also needs a running subnet manager',
   'wrong-address': "listen on an RDMA device's IP address (see 'rdma link' and 'ip address')",
   'locked-memory':
-    'raise the limit (ulimit -l, or LimitMEMLOCK= in systemd), or lower lanesMax, credits or ' +
-    'slotBytes',
+    'raise the locked memory limit (ulimit -l, or LimitMEMLOCK= in systemd), or lower the ' +
+    'options lanesMax, credits or slotBytes',
 } as const;
 
 /** Indexed by `ibv_port_state`. */
@@ -60,10 +60,10 @@ const portStates: readonly RdmaDevice['state'][] = [
 ];
 
 /**
- * Checks the prerequisites of {@link rdma} by trying them: libraries, kernel modules, a device with
- * an active port, permissions, and enough locked memory for these options. If `listen` is set, also
- * checks that this address belongs to a device. On every platform, a missing prerequisite is
- * reported in the result rather than thrown. Throws RSL_INVALID_OPTION for an invalid option.
+ * Checks the prerequisites of {@link rdma}: libraries, kernel modules, a device with an active
+ * port, permissions, and enough locked memory for these options. If `listen` is set, also checks
+ * that the address belongs to a device. A missing prerequisite is reported in the result and never
+ * thrown, even on an unsupported platform. Throws RSL_INVALID_OPTION for an invalid option.
  */
 export function probeRdma(options: Partial<RdmaOptions> = {}): RdmaProbeResult {
   const networkOptions = parseNetworkOptions(options);

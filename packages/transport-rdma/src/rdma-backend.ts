@@ -1,4 +1,4 @@
-/** Connects processes through one RDMA device. Each connection is a queue pair, called a lane. */
+/** Connects processes through one RDMA device. Each connection uses one queue pair (a "lane"). */
 import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
 import {

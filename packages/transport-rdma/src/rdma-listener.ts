@@ -1,6 +1,6 @@
 /**
  * Listens on the RDMA device that owns an address. If the device is removed, the listener releases
- * the device and retries with backoff until the address is back. A lane is an RDMA queue pair.
+ * it and retries with backoff until the address exists again. A lane is an RDMA queue pair.
  */
 import { FrameError } from '@rsl/core';
 import {
@@ -30,9 +30,9 @@ export class RdmaListener implements PeerListener {
   readonly #context: TransportContext;
   readonly #handshakes: PendingHandshakes<Handshake>;
   readonly #backoff: Backoff;
-  /** After a device removal, this manager fails every dial until `#listenAgain` replaces it. */
+  /** After a device removal, all dials fail until `#listenAgain` replaces this manager. */
   #laneManager: LaneManager | undefined;
-  /** The address as first bound. Listening again must use the same port, because peers know it. */
+  /** The address that was first bound. Peers know its port, so `#listenAgain` must reuse it. */
   #address: HostPort | undefined;
   #retryAtMs = Infinity;
   #removedDeviceCounters: Readonly<Record<string, number>> = {};

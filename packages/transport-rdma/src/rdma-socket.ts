@@ -21,7 +21,7 @@ export interface SocketReader {
   reportViolation(error: FrameError): void;
 }
 
-/** The ciphers of an encrypted connection: `sealer` encrypts and `opener` decrypts. */
+/** The ciphers of an encrypted connection. To seal is to encrypt, and to open is to decrypt. */
 export interface SealState {
   readonly sealer: Sealer;
   readonly opener: Unsealer;
@@ -31,12 +31,12 @@ export interface SealState {
 
 export class RdmaSocket extends EventEmitter implements SocketLike {
   readonly remoteAddress: string;
-  /** The addon's ID for the lane, assigned when dialing starts or a connect request arrives. */
+  /** The native addon's ID for the lane, set when dialing starts or a connect request arrives. */
   lane: number | undefined;
   reader: SocketReader | undefined;
   /** Called when our connect request is accepted. Throws FrameError if the reply is invalid. */
   acceptHandler: () => void = () => {};
-  /** Receives the peer's proof that it has the shared key. Throws FrameError if that is invalid. */
+  /** If set, receives the next message. Throws FrameError unless it proves the peer has the key. */
   proofHandler: ((bytes: Uint8Array) => void) | undefined;
   seal: SealState | undefined;
   readonly #network: NativeNetwork;
@@ -45,8 +45,8 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
   #writes: PendingWrite[] = [];
   /** How many bytes of the first pending write have been sent. */
   #writeOffset = 0;
-  /** An encrypted message that the addon has not accepted yet, and its plaintext length. */
-  #pendingSealed: { readonly message: Uint8Array; readonly bytes: number } | undefined;
+  /** An encrypted message that is waiting to be sent, and the length of its plaintext. */
+  #unsentSealed: { readonly message: Uint8Array; readonly bytes: number } | undefined;
   #corkDepth = 0;
   #ending = false;
   readonly #endedSides = new Set<'local' | 'remote'>();
@@ -191,7 +191,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       const bytes = this.#retained[0];
       if (bytes === undefined) this.#markEnded('remote');
       else this.#deliver(bytes);
-      // Shift only after reading, so that messages arriving meanwhile queue up after this one.
+      // Shift only after delivery, so that messages arriving meanwhile queue up after this one.
       this.#retained.shift();
       if (bytes !== undefined && !this.#closed && this.lane !== undefined) {
         this.#network.release(this.lane, bytes.byteOffset);
@@ -226,9 +226,9 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
     if (seal === undefined) return this.#network.send(lane, bytes, this.#writeOffset);
     // Encrypt each message only once, even if the send is retried: encrypting advances the nonce.
     const part = bytes.subarray(this.#writeOffset, this.#writeOffset + seal.plaintextBytesMax);
-    const sealed = this.#pendingSealed ?? { message: seal.sealer.seal(part), bytes: part.length };
+    const sealed = this.#unsentSealed ?? { message: seal.sealer.seal(part), bytes: part.length };
     const isSent = this.#network.send(lane, sealed.message, 0) > 0;
-    this.#pendingSealed = isSent ? undefined : sealed;
+    this.#unsentSealed = isSent ? undefined : sealed;
     return isSent ? sealed.bytes : 0;
   }
 }

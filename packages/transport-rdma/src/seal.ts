@@ -1,4 +1,4 @@
-/** Sealing: AES-256-GCM encryption and authentication of each message on a connection. */
+/** Seals (encrypts and authenticates) each message on a connection with AES-256-GCM. */
 import { createCipheriv, createDecipheriv } from 'node:crypto';
 import { FrameError } from '@rsl/core';
 

@@ -49,7 +49,7 @@ export class ClientHelloReader implements HelloReader<ClientHello> {
     this.#length += consumed;
     const count = Math.min(this.#length, magic.length);
     if (this.#bytes.compare(magic, 0, count, 0, count) !== 0) {
-      throw new FrameError('handshake: the peer is not an RSL client or client port');
+      throw new FrameError('handshake: the peer does not speak the RSL client protocol');
     }
     if (this.#length < clientHelloBytes) return undefined;
     return { handshake: decodeClientHello(this.#bytes), rest: chunk.subarray(consumed) };

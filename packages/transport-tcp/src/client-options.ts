@@ -18,11 +18,14 @@ import { parseListenAddress } from './options.ts';
 export interface TcpClientOptions {
   /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
-  /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
+  /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;
-  /** A connection is closed after this much silence. Defaults to 5000. */
+  /** Close a connection that is silent for this long. Defaults to 5000. */
   readonly deadAfterMs?: number;
-  /** If the two ends differ, the lower applies. Default: the replica's limit; 8 MiB on a client. */
+  /**
+   * Maximum bytes per message. If the two ends differ, the lower limit applies. Defaults to the
+   * replica's limit on a listener, and to 8 MiB on a client.
+   */
   readonly frameBytesMax?: number;
   /** Maximum bytes queued per connection. Default: the replica's limit; 16 MiB on a client. */
   readonly sendQueueBytesMax?: number;

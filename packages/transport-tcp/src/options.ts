@@ -17,7 +17,7 @@ export interface TcpOptions {
   readonly listen: string;
   /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Maximum inbound connections for all groups. Each peer process uses two. Defaults to 256. */
+  /** Maximum inbound connections across all groups. A peer process uses two. Defaults to 256. */
   readonly connectionsMax?: number;
   /** Maximum inbound connections that have not completed their handshake. Defaults to 64. */
   readonly handshakesMax?: number;
@@ -27,7 +27,7 @@ export interface TcpOptions {
   readonly pingIntervalMs?: number;
   /** A connection is closed after this much silence. Defaults to 3000. */
   readonly deadAfterMs?: number;
-  /** A peer must answer a ping this fast if another process claims its ID. Defaults to 1500. */
+  /** How fast a peer must answer a ping when a second process claims its ID. Defaults to 1500. */
   readonly probeTimeoutMs?: number;
   /** The initial reconnect delay, which doubles after each failure. Defaults to 50. */
   readonly reconnectDelayMsMin?: number;
@@ -35,7 +35,7 @@ export interface TcpOptions {
   readonly reconnectDelayMsMax?: number;
 }
 
-/** Validated options, with defaults applied. */
+/** Validated options, with defaults applied. `rawOptions` recreates the transport on a worker. */
 export interface TcpSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
@@ -54,7 +54,7 @@ export function parseTcpOptions(input: string | TcpOptions): TcpSettings {
   return { settings, listen, rawOptions: { ...options } };
 }
 
-/** Requires loopback unless `allowPlaintext` is set. The error suggests a `factoryName` call. */
+/** Requires loopback unless `allowPlaintext` is set. `factoryName` is for the error's advice. */
 export function parseListenAddress(
   { listen, allowPlaintext }: TcpOptions,
   factoryName: string,

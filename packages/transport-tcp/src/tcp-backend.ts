@@ -15,7 +15,7 @@ import {
   type TransportBackend,
 } from '@rsl/peering';
 
-/** An outbound connection reuses one receive buffer, at half the cost of a new buffer per read. */
+/** An outbound connection reuses one receive buffer, which halves the cost of a read. */
 const receiveBufferBytes = 64 * 1024;
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 

@@ -41,7 +41,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#connection = connection;
   }
 
-  /** Called once both sides have sent their handshake message, the hello. */
+  /** Called once each side has sent its hello (handshake message). */
   markOpen(connection: Connection<ClientHello>, { frameBytesMax }: ClientHello): void {
     this.#connection = connection;
     this.#phase = 'open';

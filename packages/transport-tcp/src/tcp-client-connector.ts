@@ -83,8 +83,6 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     client.markDialing(connection);
   }
 
-  // The ClientConnectionOwner callbacks.
-
   onClientConnected(client: TcpClientConnection): void {
     const dialing = this.#dialing.get(client);
     this.#dialing.delete(client);

@@ -79,7 +79,7 @@ export class TcpClientListener
     this.#stopTicking();
   }
 
-  // HandshakeHandler.
+  // The methods below implement `HandshakeHandler`.
 
   createReader(): ClientHelloReader {
     return new ClientHelloReader();
@@ -100,7 +100,7 @@ export class TcpClientListener
     if (events !== undefined) client.setEventHandlers(events);
   }
 
-  // ClientConnectionOwner.
+  // The methods below implement `ClientConnectionOwner`.
 
   onClientConnected(): void {}
 

@@ -1,4 +1,4 @@
-/** The baseline benchmark's acknowledgement message, which holds the total of durable bytes. */
+/** The baseline benchmark's acknowledgement, which holds the total bytes made durable so far. */
 import type { Socket } from 'node:net';
 
 const ackBytes = 8;

@@ -1,6 +1,6 @@
 /**
- * Measures the baseline: this machine's best performance without consensus. The baseline replicates
- * raw bytes with the same process count, bytes in flight and durability as the real workload.
+ * Measures the baseline: this machine's best performance without consensus. It replicates raw bytes
+ * with the same number of processes, bytes in flight and durability as the real workload.
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -7,7 +7,7 @@ import { parentPort, Worker, workerData } from 'node:worker_threads';
 import { childCommand, programPath } from '../child.ts';
 
 const MiB = 1024 * 1024;
-/** The size of each of two buffers. One is filled while the other is written. */
+/** There are two buffers of this size. One is filled while the other is written. */
 const bufferBytes = 16 * MiB;
 /** The file is preallocated and reused as a ring, so that no write extends it. */
 const fileBytes = 64 * MiB;
@@ -16,7 +16,6 @@ const [writeCountIndex, lengthIndex] = [0, 1];
 
 export interface LogThreadOptions {
   readonly file: string;
-  /** Whether each write is synced before it is reported as complete. */
   readonly isSynced: boolean;
 }
 
@@ -25,7 +24,6 @@ interface ThreadData extends LogThreadOptions {
   readonly control: SharedArrayBuffer;
 }
 
-/** The main loop of the worker thread. It runs until the process exits. */
 export function runWriteLoop(): void {
   const { control: controlBuffer, file, isSynced, memory } = workerData as ThreadData;
   const { O_CREAT, O_DSYNC, O_RDWR } = constants;

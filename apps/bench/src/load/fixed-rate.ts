@@ -1,4 +1,4 @@
-/** An open-loop schedule: commands become due at a fixed rate, regardless of their results. */
+/** An open-loop schedule: commands are sent at a fixed rate, without waiting for their results. */
 
 const tickMs = 1;
 

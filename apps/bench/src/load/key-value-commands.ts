@@ -1,6 +1,6 @@
 /**
  * Generates SET or GET commands for an external `rsl-server` group. The keys have a random prefix,
- * to avoid collisions with other data, and a TTL, so that they expire if the benchmark is killed.
+ * to avoid collisions with other data. They also have a TTL, in case the benchmark is killed.
  */
 import { randomBytes } from 'node:crypto';
 import type { Client } from '@rsl/core/client';
@@ -27,7 +27,7 @@ export class KeyValueCommands implements CommandSource {
     this.#keys = Array.from({ length: count }, (_, i) => `${prefix}:${i}`);
     this.#values = this.#keys.map(() => randomBytes(payloadBytes));
     const isReading = reads !== undefined;
-    // With XX, a delayed command (after a leader change, say) cannot recreate a deleted key.
+    // XX writes only existing keys, so a delayed SET cannot recreate a key after the final DEL.
     const flags = ['XX', 'KEEPTTL'];
     this.#commands = this.#keys.map((key, i) =>
       isReading
@@ -44,7 +44,7 @@ export class KeyValueCommands implements CommandSource {
     return { from, commands };
   }
 
-  /** No command is sampled for tracing, because external replicas cannot be traced. */
+  /** Returns no trace ID for any command, because external replicas cannot be traced. */
   sampledIdAt(): undefined {
     return undefined;
   }
@@ -95,6 +95,6 @@ const lineEnd = Buffer.from('\r\n');
 const bulkString = (value: Buffer): Buffer =>
   Buffer.concat([Buffer.from(`$${value.length}\r\n`), value, lineEnd]);
 
-/** These copy each command into an exact-size array, because the commands are retained. */
+/** Commands are retained, so copy each one rather than pin the encoder's larger buffer. */
 const encodeWrite = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeCommand(args));
 const encodeRead = (...args: CommandArgs) => new Uint8Array(bytesCodec.encodeQuery?.(args) ?? []);

@@ -34,7 +34,6 @@ export class LatencyHistogram {
     return this.#flushedHistogram.totalCount;
   }
 
-  /** Returns the latency at this percentile. Like `max`, it is in microseconds. */
   percentileUs(percent: number): number {
     // The histogram rounds up, so its result could exceed the true maximum.
     return Math.min(this.#flushedHistogram.getValueAtPercentile(percent), this.maxUs);

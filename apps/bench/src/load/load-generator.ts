@@ -1,4 +1,7 @@
-/** Sends one client's commands in a closed or open loop, and checks and times each result. */
+/**
+ * Sends one client's commands, and checks and times each result. A closed loop sends a command
+ * whenever one completes. An open loop sends commands on a schedule, regardless of the results.
+ */
 import { performance } from 'node:perf_hooks';
 import type { ResultListener } from '@rsl/core';
 import { coresUsedSince, sampleCpu } from '../cpu-usage.ts';
@@ -22,7 +25,7 @@ export class LoadStats {
   #errors = 0;
   #firstError: string | undefined;
   #lastSample = { completed: 0, atMs: this.#resetAtMs };
-  /** Defined only while tracing. */
+  /** The timings of the commands that were sampled for tracing. Undefined if tracing is off. */
   sampledCommands: SampledCommand[] | undefined;
 
   reset(): void {
@@ -52,7 +55,7 @@ export class LoadStats {
     this.#completedPer100Ms[bucket] = (this.#completedPer100Ms[bucket] ?? 0) + 1;
   }
 
-  /** Records a command for tracing. `commandId` is undefined if the command is not sampled. */
+  /** Does nothing if `commandId` is undefined, which means that the command was not sampled. */
   recordSampledCommand(commandId: number | undefined, startMs: number): void {
     if (commandId === undefined || this.sampledCommands === undefined) return;
     const completedMs = nowMs();
@@ -88,7 +91,6 @@ export class LoadGenerator {
   #refillCount = 0;
   #isRefillScheduled = false;
   #inFlight = 0;
-  /** Set by `drain`, and called once no command is in flight. */
   #onDrained: (() => void) | undefined;
 
   constructor(sendCommands: SendCommands, commands: CommandSource, stats: LoadStats) {
@@ -97,7 +99,7 @@ export class LoadGenerator {
     this.#stats = stats;
   }
 
-  /** Keeps `inFlight` commands outstanding. Completed commands are replaced in a microtask. */
+  /** Keeps `inFlight` commands outstanding, by sending a new command for each completed one. */
   startClosedLoop(inFlight: number): void {
     this.#refillCount = inFlight;
     this.#refill();
@@ -152,7 +154,7 @@ export class LoadGenerator {
     try {
       this.#sendCommands(commands, { result, resultRange, error });
     } catch (reason) {
-      // In an open loop, a throw means that the rate is too high. Count the commands as errors.
+      // In an open loop, the client throws if the rate is too high. Count the commands as errors.
       if (isClosedLoop) throw reason;
       this.#inFlight -= commands.length;
       this.#stats.recordError(String(reason), commands.length);

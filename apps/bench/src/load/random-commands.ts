@@ -1,8 +1,8 @@
-/** A ring of incompressible commands, generated from a seed, with their expected results. */
+/** One session's cyclic list of seeded, incompressible commands, with their expected results. */
 import { expectedResultOf } from '../checksum-state-machine.ts';
 import { isSampled } from '../tracing/tracer.ts';
 
-/** This and `bytesPerSessionMax` cap the ring size. Both exceed a session's in-flight limits. */
+/** This and `bytesPerSessionMax` cap the list. Both exceed what a session can have in flight. */
 const commandsPerSessionMax = 16_384;
 /** The total for all sessions. With more commands, the client's GC would distort the results. */
 const commandsPerProcessMax = 65_536;
@@ -37,7 +37,7 @@ export class RandomCommands {
     this.#sampled = new Map([...ids.entries()].filter(([, id]) => isSampled(id, samplingInterval)));
   }
 
-  /** Returns the next commands and the index of the first. Stops at the end of the ring. */
+  /** Returns the next commands and the index of the first. Stops at the end of the list. */
   take(countMax: number): { readonly from: number; readonly commands: readonly Uint8Array[] } {
     const from = this.#next;
     const commands = this.#commands.slice(from, from + countMax);

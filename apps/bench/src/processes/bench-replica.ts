@@ -1,4 +1,4 @@
-/** A replica under test: runs the checksum state machine and serves clients over TCP. */
+/** A benchmarked replica. It serves clients over TCP, and its state is a checksum of commands. */
 import { join } from 'node:path';
 import {
   type PeerAddress,
@@ -48,10 +48,10 @@ export interface BenchReplica {
 }
 
 const MiB = 1024 * 1024;
-/** An NVM log has a fixed size, so snapshots must be frequent enough that it never fills. */
+/** An NVM (persistent memory) log has a fixed size, so frequent snapshots keep it from filling. */
 const nvmLogBytes = 512 * MiB;
 const nvmSnapshotOptions = { everySlots: 250_000, everyBytes: 64 * MiB };
-const snapshotOptions = { everySlots: 0, everyBytes: 256 * MiB };
+const defaultSnapshotOptions = { everySlots: 0, everyBytes: 256 * MiB };
 /** The network for the `memory` transport, shared by all replicas in this process. */
 const network = new MemoryNetwork();
 
@@ -74,7 +74,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
     layers: [
       snapshots({
         store: fileSnapshots(join(folder, 'snapshots')),
-        ...(workload.store === 'nvm' ? nvmSnapshotOptions : snapshotOptions),
+        ...(workload.store === 'nvm' ? nvmSnapshotOptions : defaultSnapshotOptions),
         compareEverySlots: 0,
       }),
     ],

@@ -26,7 +26,7 @@ const stats = new LoadStats();
 const gcRecorder = new GcPauseRecorder();
 let clients: readonly Client[] = [];
 let generators: readonly LoadGenerator[] = [];
-/** One key set per client when testing a running `rsl-server` group (`--group`), otherwise none. */
+/** With `--group`, the keys that each client uses on the running `rsl-server`. Otherwise empty. */
 let keySets: readonly KeyValueCommands[] = [];
 let schedule: FixedRateSchedule | undefined;
 
@@ -37,10 +37,10 @@ export const clientFunctions = {
   /** Starts the load, which runs until `finish` is called or the process exits. */
   start: async ({ addresses, index, workload }: ClientProcessOptions): Promise<void> => {
     const { inFlight, payloadBytes, perSecond, reads, sessions } = workload;
-    const ownShare = (total: number): number => shareOf(total, index, workload.clients);
+    const processShareOf = (total: number): number => shareOf(total, index, workload.clients);
     clients = connectSessions(addresses, workload);
     if (workload.server === undefined) {
-      // The first command opens a session. Send it now, so that opening is not measured.
+      // A client's first command opens its session. Send it now, so that opening is not measured.
       const firstCommand = new Uint8Array(payloadBytes);
       await Promise.all(clients.map((client) => client.propose(firstCommand, { timeoutMs })));
     } else keySets = await createKeySets(workload, workload.server.ttlMs);
@@ -53,14 +53,14 @@ export const clientFunctions = {
     });
     let sendCount = 0;
     if (perSecond !== undefined) {
-      schedule = startFixedRate(ownShare(perSecond), (count, dueMs) => {
+      schedule = startFixedRate(processShareOf(perSecond), (count, dueMs) => {
         sendCount += 1;
         generators[sendCount % generators.length]?.send(count, dueMs);
       });
       return;
     }
     for (const [i, generator] of generators.entries()) {
-      generator.startClosedLoop(shareOf(ownShare(inFlight), i, generators.length));
+      generator.startClosedLoop(shareOf(processShareOf(inFlight), i, generators.length));
     }
   },
 

@@ -8,7 +8,7 @@ const MiB = 1024 * 1024;
 const replicas: BenchReplica[] = [];
 let cpuAtStart = sampleCpu();
 
-/** The RPC functions of a `replica` child process. Array results are in order of replica ID. */
+/** The functions that the parent process calls by RPC. Array results are sorted by replica ID. */
 export const replicaFunctions = {
   ...profilerFunctions,
 

@@ -4,7 +4,7 @@ import type uPlot from 'uplot';
 
 export interface ReportData {
   readonly title: string;
-  /** One point for each measured `--in-flight` value. */
+  /** Latency against throughput, with one point for each measured `--in-flight` value. */
   readonly curve: readonly {
     readonly inFlight: number;
     readonly commandsPerSecond: number;
@@ -21,7 +21,7 @@ export interface ReportData {
   readonly timeline: readonly (readonly number[])[];
 }
 
-/** This function's source is embedded in the page, so it must not use any name from this module. */
+/** This function's source is embedded in the page, so it cannot refer to anything outside it. */
 export function drawCharts(data: ReportData, Plot: typeof uPlot): void {
   const colors = ['#2563eb', '#dc2626', '#16a34a', '#9333ea', '#ea580c', '#0891b2'];
   const drawChart = (

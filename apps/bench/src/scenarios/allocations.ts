@@ -19,7 +19,7 @@ interface Options {
 }
 
 const warmUpMs = 3_000;
-/** The allocation limit per command, for the client and three replicas together. */
+/** The most that the client and the three replicas together may allocate per command. */
 const bytesMax = 60;
 
 /** Sums the first bytes of all commands. Returns a command's first four bytes as its result. */
@@ -72,20 +72,20 @@ async function startGroup(): Promise<Client> {
 function startLoad(client: Client, inFlight: number): () => number {
   const commands = Array.from({ length: inFlight }, (_, i) => new Uint8Array(64).fill(i));
   let completed = 0;
-  let freeCount = inFlight;
+  let refillCount = inFlight;
   let isScheduled = false;
 
   function refill(): void {
     isScheduled = false;
-    const batch = commands.slice(0, freeCount);
+    const batch = commands.slice(0, refillCount);
     const listener = { result: onResult, resultRange: onResult, error: onError };
-    freeCount = 0;
+    refillCount = 0;
     client.proposeMany(batch, listener, { timeoutMs: 30_000 });
   }
 
   function onResult(): void {
     completed += 1;
-    freeCount += 1;
+    refillCount += 1;
     if (isScheduled) return;
     isScheduled = true;
     queueMicrotask(refill);
@@ -103,13 +103,13 @@ export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
   const measureMs = 1_000 * seconds;
   const client = await startGroup();
   await client.propose(new Uint8Array(64));
-  const completed = startLoad(client, inFlight);
+  const countCompleted = startLoad(client, inFlight);
   await sleep(warmUpMs);
   const cpuAtStart = process.cpuUsage();
-  const completedBeforeTiming = completed();
+  const completedBeforeTiming = countCompleted();
   await sleep(measureMs);
   const { system, user } = process.cpuUsage(cpuAtStart);
-  const cpuUsPerCommand = roundTo((system + user) / (completed() - completedBeforeTiming), 2);
+  const cpuUsPerCommand = roundTo((system + user) / (countCompleted() - completedBeforeTiming), 2);
 
   const session = new Session();
   session.connect();
@@ -118,10 +118,10 @@ export async function run({ inFlight, seconds }: Options): Promise<Verdict> {
     includeObjectsCollectedByMinorGC: true,
   };
   await session.post('HeapProfiler.startSampling', { samplingInterval: 16_384, ...includeGarbage });
-  const completedBeforeSampling = completed();
+  const completedBeforeSampling = countCompleted();
   await sleep(measureMs);
   const { profile } = await session.post('HeapProfiler.stopSampling');
-  const count = completed() - completedBeforeSampling;
+  const count = countCompleted() - completedBeforeSampling;
 
   const bytesByCallSite = new Map<string, number>();
   addAllocations(profile.head, bytesByCallSite);

@@ -9,7 +9,7 @@ import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
 
 const frameDelayMs = 10;
-/** Throughput is measured once with each of these limits on the number of slots in flight. */
+/** Throughput is measured once with each of these values of `slotsInFlightMax`. */
 const windows = [1, 4, 16, 64];
 /** The minimum throughput with 64 slots in flight, relative to that with one slot. */
 const ratioMin = 40;

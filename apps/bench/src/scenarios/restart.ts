@@ -15,7 +15,7 @@ import { waitFor } from '../wait-for.ts';
 import { encodePatch, LargeStateMachine } from './shared/large-state-machine.ts';
 
 const MiB = 1024 * 1024;
-/** The factor by which restart time and disk usage may grow from the first row to the last. */
+/** Restart time and disk usage may grow by this factor from the first measurement to the last. */
 const growthMax = 2;
 const keys = 10_000;
 const valueBytes = 100;
@@ -23,9 +23,9 @@ const commandsPerCall = 1_000;
 const callsInFlight = 20;
 const commandsPerSlotMax = 256;
 const timeoutMs = 60_000;
-/** Restarts per row. They span one snapshot interval, so each replays a different amount of log. */
+/** Restarts per measurement. They span a snapshot interval, so the amount to replay varies. */
 const restartCount = 7;
-/** The log bytes between snapshots. Even the first row's commands produce at least this many. */
+/** The log bytes between snapshots. Small enough for a snapshot before the first measurement. */
 const everyBytes = 1 * MiB;
 const commandBytes = 25;
 

@@ -4,7 +4,7 @@ import type { WorkloadSummary } from '../summary.ts';
 import type { Verdict } from '../verdict.ts';
 import { runBenchProcess, selectByName, smallRunFlags } from './shared/run-workload.ts';
 
-/** Each varies one of the defaults: 3 replicas, 64-byte commands, 1 session, 1,024 in flight. */
+/** The defaults that these flags vary: 3 replicas, 64-byte commands, 1 session, 1,024 in flight. */
 const dimensions = {
   replicas: [1, 3, 5, 7].map((count) => `--replicas ${count}`),
   payload: [

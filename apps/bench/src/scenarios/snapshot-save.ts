@@ -1,6 +1,7 @@
 /**
  * `rsl-bench snapshot-save`: measures how saving a large state affects throughput and latency.
- * Three replicas run at half their peak rate. A *quiet* phase has no save; then each saves in turn.
+ * Three replicas run at half their peak rate. Each round starts with a *quiet* phase, in which no
+ * replica saves. Then the replicas save a snapshot one after another.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -37,8 +38,8 @@ function settingsOf({ small = false, ...options }: Options) {
     saveMiBPerSecond: options.saveMibPerSecond,
     keys: (stateMiB * MiB) / valueBytes,
     quietMs: 1_000 * (options.quietSeconds ?? (small ? 2 : 20)),
-    // The largest allowed drop in throughput during a save, as a fraction. The limits are loose
-    // with --small, which only checks that the scenario works, possibly on a busy machine.
+    // `dipMax` is the largest allowed drop in throughput during a save, as a fraction. The limits
+    // are loose with --small, which only checks that the scenario works, even on a busy machine.
     dipMax: small ? 0.5 : 0.1,
     p99RatioMax: small ? 50 : 2,
     saturationMs: small ? 2_000 : 6_000,
@@ -141,7 +142,7 @@ interface Results {
   readonly saves: readonly Save[];
   /** One p99 per save, covering both the save and the later deletion of the previous snapshot. */
   readonly p99WithDeletionMs: readonly number[];
-  /** The p99 over all phases of each kind, where one GC pause matters less. Not in the verdict. */
+  /** The p99 of all phases of a kind together, so one GC pause matters less. Informational only. */
   readonly p99OverallMs: { readonly quiet: number; readonly saving: number };
 }
 

@@ -32,7 +32,7 @@ const small = ['--small', 'run a short version that only checks that the scenari
 const seconds = decimalParser(0.1, 3_600);
 const mebibytes = integerParser(1, 1_048_576);
 const valuesOption = () =>
-  choiceOption('--values <kind>', 'how the state machine stores its values', ['pages', 'strings']);
+  choiceOption('--values <kind>', 'store values in buffer pages or strings', ['pages', 'strings']);
 
 export function addScenarios(bench: Command, runScenario: RunScenario): void {
   const add: AddScenario = (name, description) => {
@@ -55,27 +55,27 @@ function addThroughputScenarios(add: AddScenario): void {
     .addArgument(new Argument('[names...]', 'default: all').choices(dimensions))
     .option(...small);
   add('set', 'Compares SET on rsl-server and redis-server.').option(...small);
-  add('allocations', 'Measures CPU time and garbage per command.')
+  add('allocations', 'Measures CPU time and memory allocation per command.')
     .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 4_096)
-    .option('--seconds <n>', 'duration of each of the two measurements', seconds, 4);
-  const pipelining = add('pipelining', 'Measures the gain from more slots in flight.');
-  pipelining.option('--seconds <n>', 'duration for each window size', seconds, 3);
+    .option('--seconds <n>', 'duration of each phase (CPU time, then allocations)', seconds, 4);
+  const pipelining = add('pipelining', 'Measures throughput with 1 to 64 slots in flight.');
+  pipelining.option('--seconds <n>', 'duration of each measurement', seconds, 3);
   const nvm = add('nvm', 'Measures the commit latency of the NVM log.');
   nvm.option('--without-groups', 'measure only the logs, without replicas');
 }
 
 function addSnapshotScenarios(add: AddScenario): void {
-  add('restart', 'Measures restart time as the history grows.').option(...small);
+  add('restart', 'Measures restart time as more commands are executed.').option(...small);
   add('snapshot-save', 'Measures how saving a snapshot affects commands.')
     .option(...small)
     .option('--cached', 'write logs and snapshots through the page cache')
     .addOption(valuesOption())
     .option('--state-mib <n>', 'size of the state (default: 1024, or 32 with --small)', mebibytes)
     // Half the library's default, because three replicas share one disk here.
-    .option('--save-mib-per-second <n>', 'rate limit of a save', mebibytes, 16)
+    .option('--save-mib-per-second <n>', 'maximum rate of writing a snapshot', mebibytes, 16)
     .option(
       '--quiet-seconds <n>',
-      'duration of each phase without a save (default: 20, or 2 with --small)',
+      'duration of each phase in which no snapshot is saved (default: 20, or 2 with --small)',
       decimalParser(1, 86_400),
     );
   add('snapshot-transfer', 'Measures how fast a replica catches up from a snapshot.')
@@ -92,8 +92,8 @@ function addRuntimeScenarios(add: AddScenario): void {
   add('groups', 'Measures many groups in one process.')
     .option('--groups <n>', 'number of idle groups', integerParser(1, 100_000), 1_000)
     .option('--seconds <n>', 'how long the idle groups are observed', seconds, 10)
-    .option('--loaded <n>', 'number of loaded groups', integerParser(1, 10_000), 100)
-    .option('--rounds <n>', 'measurements of the loaded groups', integerParser(1, 101), 5)
+    .option('--loaded <n>', 'number of groups under full load', integerParser(1, 10_000), 100)
+    .option('--rounds <n>', 'how many times to measure under load', integerParser(1, 101), 5)
     .addOption(
       choiceOption('--backend <kind>', backendHelp, ['memory', 'shared']).default('shared'),
     );

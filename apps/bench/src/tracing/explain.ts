@@ -20,6 +20,7 @@ export interface GroupTrace {
   readonly clients: ClientTrace;
 }
 
+/** The durations of one stage (also called a span) of processing a command or a slot. */
 export interface StageStats {
   readonly name: string;
   /** What was timed: `command`, `leader`, `follower <id>` or `clients`. */
@@ -58,7 +59,7 @@ export function summarizeSpan({ name, subject, intervals }: Span): StageStats {
   return { name, subject, count: latencies.count, p50Us, p99Us, maxUs: latencies.maxUs };
 }
 
-/** Compares total times, because those add up to the overall latency and percentiles do not. */
+/** Compares the stages' total times, which add up to the overall latency, unlike percentiles. */
 export function findLongestStage(spans: readonly Span[]): LatencyBreakdown['longestStage'] {
   const stages = spans
     .filter(({ name, subject }) => subject === commandSubject && name !== totalSpanName)

@@ -1,18 +1,18 @@
 /** Measures the overhead of tracing by alternating short traced and untraced samples. */
 import { mean, roundTo } from '../math.ts';
 
-/** Shorter than most fluctuations in machine speed, but longer than the latency of a command. */
+/** A sample should outlast a command's latency, but not a typical fluctuation in machine speed. */
 export const throughputSampleMs = 250;
 
 export interface TracingOverhead {
-  readonly pairs: number;
+  readonly pairs: number; // Each pair is one traced and one untraced sample.
   /** The throughput lost while tracing. Negative if the traced samples were faster. */
   readonly percent: number;
   /** The margin of error of `percent`: twice its standard error. */
   readonly marginPercent: number;
 }
 
-/** `sample` returns commands per second. The order within a pair alternates, to cancel drift. */
+/** `sample` measures commands per second. Every other pair starts traced, to cancel out drift. */
 export async function measureOverhead(
   pairs: number,
   sample: (isTraced: boolean) => Promise<number>,

@@ -1,10 +1,9 @@
 /** Uses trace events to compute the time at which each slot reached a given stage. */
 import type { SlotStage, TraceEvent } from './tracer.ts';
 
-/** Maps a slot to a time in milliseconds. */
-export type SlotTimes = ReadonlyMap<number, number>;
+export type SlotTimes = ReadonlyMap<number, number>; // Maps a slot to a time in milliseconds.
 
-/** Returns when each slot first reached `stage`. If `peer` is set, only its events count. */
+/** Returns when each slot first reached `stage`. `peer` selects only the events for that peer. */
 export function slotTimesOf(
   events: readonly TraceEvent[],
   stage: SlotStage,
@@ -34,7 +33,7 @@ export function nthEarliest(n: number, sources: readonly SlotTimes[]): SlotTimes
   return times;
 }
 
-/** For each decided slot, returns the number of slots in flight right after its proposal. */
+/** For each decided slot, returns how many slots were in flight just after it was proposed. */
 export function slotsInFlight(proposed: SlotTimes, decided: SlotTimes): number[] {
   const slots = [...proposed.keys()].filter((slot) => decided.has(slot)).sort((a, b) => a - b);
   let oldest = 0;

@@ -20,7 +20,7 @@ export interface ClientTrace {
   readonly gcPauses: readonly Interval[];
 }
 
-/** One stage, with an interval for each slot or command that was seen to enter and leave it. */
+/** One stage of processing, with the time that each traced slot or command spent in it. */
 export interface Span {
   readonly name: string;
   /** What was timed: `command`, `leader`, `follower <id>` or `clients`. */
@@ -39,7 +39,7 @@ export interface LeaderTimeline {
   readonly leader: ReplicaTrace;
   /** When the slot's batch was first passed to the log or the transport. */
   readonly proposed: SlotTimes;
-  /** When the leader had the votes of a majority. Its own vote counts once it is durable. */
+  /** When the leader had the votes of a majority. Its own vote counts only when durable. */
   readonly decided: SlotTimes;
 }
 
@@ -76,7 +76,7 @@ function commandSpans(commands: readonly SampledCommand[], timeline: LeaderTimel
   const executing = slotTimesOf(events, 'executing');
   const stages = [timeline.proposed, timeline.decided, executing, slotTimesOf(events, 'executed')];
   const timesPerCommand = commands.flatMap(({ completedMs, sentMs, commandId }) => {
-    // A command ID can occur in several slots. Keep the slot that ran while this command was open.
+    // A command ID can occur in several slots. Use the one that ran while this command was pending.
     const candidates = (slotsById.get(commandId) ?? []).map((slot) => [
       sentMs,
       ...stages.map((stage) => stage.get(slot) ?? NaN),

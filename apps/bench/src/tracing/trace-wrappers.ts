@@ -4,12 +4,12 @@ import type { Endpoint, LogStore, Transport, TransportEvents } from '@rsl/core/p
 import { isSampled, type Tracer } from './tracer.ts';
 
 // The layout of 2a and 2b frames is specified in docs/reference/wire-format.md.
-/** The value of header byte 2 in all Paxos messages. Byte 3 is the message kind. */
+/** Byte 2 of a frame is its channel, which is 0 for Paxos messages. Byte 3 is the message kind. */
 const paxosChannel = 0;
-const [phase2a, phase2b] = [3, 4];
+const [phase2aKind, phase2bKind] = [3, 4];
 /** In a 2b, the last accepted slot follows the 32-byte frame header and the 10-byte ballot. */
 const votedThroughOffset = 32 + 10;
-/** In a 2a, the proposed slot comes 8 bytes later, because another field precedes it. */
+/** In a 2a, the ballot is followed by the 8-byte `base` field and then by the proposed slot. */
 const proposedSlotOffset = votedThroughOffset + 8;
 
 /** Records when each vote is appended and when it becomes durable. */
@@ -110,8 +110,8 @@ function recordSampledCommands(batch: Batch, tracer: Tracer, samplingInterval: n
   }
 }
 
-const proposedSlotOf = (frame: Uint8Array) => readSlot(frame, phase2a, proposedSlotOffset);
-const votedThroughOf = (frame: Uint8Array) => readSlot(frame, phase2b, votedThroughOffset);
+const proposedSlotOf = (frame: Uint8Array) => readSlot(frame, phase2aKind, proposedSlotOffset);
+const votedThroughOf = (frame: Uint8Array) => readSlot(frame, phase2bKind, votedThroughOffset);
 
 /** Returns undefined unless the frame is a Paxos message of this kind. */
 function readSlot(frame: Uint8Array, kind: number, offset: number): number | undefined {

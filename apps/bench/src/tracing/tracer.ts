@@ -28,7 +28,7 @@ export const samplingIntervalFor = (inFlight: number): number => (inFlight < 64 
 
 /**
  * Depends only on the command's random ID, so that clients and replicas sample the same commands.
- * Compares the high bits: the low bits cycle, and would select the same positions in every batch.
+ * Tests the ID's high bits, because its low bits repeat and would pick the same batch positions.
  */
 export const isSampled = (id: number, interval: number): boolean => id * interval < 2 ** 32;
 

@@ -1,4 +1,4 @@
-/** Registers the `backup`, `restore`, `replay` and `recover` subcommands. */
+/** Registers `backup`, `restore`, `replay` and `recover`. The help texts describe their options. */
 import type { HostPort } from '@rsl/transport-tcp';
 import type { Command } from 'commander';
 import {
@@ -11,16 +11,13 @@ import {
 import { addRecoverCommand, type RecoverActions } from '../recover/recover-command.ts';
 
 export interface BackupOptions {
-  /** The client address of the server to back up. */
+  /** The address on which the server to back up accepts Redis clients. */
   readonly client: HostPort;
-  /** A snapshot directory, created if missing. */
   readonly to: string;
 }
 
 export interface RestoreOptions {
-  /** A snapshot directory, or a single snapshot file. */
   readonly backup: string;
-  /** The data directory of the new replica. */
   readonly data: string;
   readonly id: number;
   readonly group: string;
@@ -48,13 +45,13 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .command('backup')
     .description('Saves a snapshot on a running server and copies it to a directory.')
     .addOption(clientOption())
-    .requiredOption('--to <directory>', 'snapshot directory, created if missing')
+    .requiredOption('--to <directory>', 'directory to copy the snapshot to, created if missing')
     .action((options: BackupOptions) => actions.backup(options));
   root
     .command('restore')
     .description('Initializes a replica of a new group from a backup.')
     .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
-    .requiredOption('--data <directory>', 'data directory of the new replica (empty or missing)')
+    .requiredOption('--data <directory>', 'new or empty data directory for the new replica')
     .requiredOption('--id <n>', 'ID of the new replica (1 to 65535)', parseReplicaId)
     .option('--group <name>', 'name of the new group', parseGroupName, 'default')
     .action((backup: string, options: Omit<RestoreOptions, 'backup'>) =>
@@ -65,8 +62,8 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .description('Executes the log of a stopped replica without modifying its data.')
     .requiredOption('--data <directory>', 'data directory of the replica')
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
-    .option('--skip-slot <n>', 'a slot that the servers were started to skip', collectSkipSlot, [])
-    .option('--to <directory>', 'save the result as a snapshot here (empty or missing)')
+    .option('--skip-slot <n>', 'skip this slot, as the servers did', collectSkipSlot, [])
+    .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
     .action((options: ReplayOptions) => actions.replay(options));
   addRecoverCommand(root, actions);
 }

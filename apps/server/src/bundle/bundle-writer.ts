@@ -11,15 +11,15 @@ const capacityMin = 256;
  * counts and key versions are varints.
  *
  *     bundle   RESP version of the replies (2 or 3), commands
- *     command  remaining length, ID, (length, bytes) per argument
- *     EXEC     remaining length, ID 1, watched key count, (length, key, version) per watched key,
- *              command count, commands
+ *     command  length of the rest, command ID, (length, bytes) per argument
+ *     EXEC     length of the rest, command ID 1, watched key count,
+ *              (length, key, version) per watched key, command count, commands
  */
 export class BundleWriter {
   readonly version: RespVersion;
-  count = 0;
+  count = 0; // The number of commands. A transaction counts as one.
   #bytes: Buffer;
-  #offset = 1;
+  #offset = 1; // Byte 0 holds the RESP version.
 
   constructor(version: RespVersion, capacity: number) {
     this.version = version;

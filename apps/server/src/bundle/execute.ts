@@ -7,7 +7,7 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { CommandError, matchesArity } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 
-export const execCommandId = 1;
+export const execCommandId = 1; // The ID of Redis' EXEC command, which runs a transaction.
 
 /** Reused for every command, which is safe because execution is synchronous and not reentrant. */
 const args = new Args();
@@ -52,7 +52,7 @@ function executeCommand(id: number, cursor: Cursor, keyspace: Keyspace, reply: R
   }
 }
 
-/** Executes all queued commands, or none if a watched key has changed. */
+/** Executes the commands of a MULTI/EXEC transaction, or none if a watched key has changed. */
 function executeTransaction(cursor: Cursor, keyspace: Keyspace, reply: ReplySink): void {
   const watchedCount = cursor.readVarint();
   for (let i = 0; i < watchedCount; i++) {

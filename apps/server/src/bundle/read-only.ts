@@ -1,4 +1,4 @@
-/** Decides whether a command or a bundle of commands is read-only, and so may bypass the log. */
+/** Decides whether a command or bundle (list of commands) is read-only and may bypass the log. */
 import type { Cursor } from '../encoding.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
@@ -14,7 +14,7 @@ export function isReadOnlyBundle(cursor: Cursor): boolean {
   return true;
 }
 
-/** Advances past one command. Transactions do not nest, so EXEC is valid only at the top level. */
+/** Checks the next command and advances past it. `isNested` is true inside a transaction. */
 function isNextReadOnly(cursor: Cursor, isNested: boolean): boolean {
   const outerEnd = cursor.end;
   const id = enterCommand(cursor);

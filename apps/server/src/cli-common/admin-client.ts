@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import { formatAddress, type HostPort } from '@rsl/transport-tcp';
 
 const replyTimeoutMs = 5_000;
-/** Larger than the reply to any admin command. */
+/** A limit that exceeds the size of any valid reply to an admin command. */
 const replyBytesMax = 16 * 1024 * 1024;
 
 type RequestArgs = readonly (string | number)[];
@@ -93,7 +93,7 @@ export class AdminClient {
   }
 }
 
-/** Returns the reply, the minimum total length if it is incomplete, or undefined if invalid. */
+/** Returns the reply. If it is incomplete, returns its minimum length; if invalid, undefined. */
 function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   const lineEnd = bytes.indexOf('\r\n');
   if (lineEnd < 0) return bytes.length < 4_096 ? bytes.length + 1 : undefined;
@@ -115,15 +115,14 @@ function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
   }
 }
 
-/** Connects, calls `use`, and always closes the connection afterwards. */
 export async function withAdminClient<T>(
   address: HostPort,
   use: (client: AdminClient) => Promise<T>,
 ): Promise<T> {
-  const server = new AdminClient(address);
+  const adminClient = new AdminClient(address);
   try {
-    return await use(server);
+    return await use(adminClient);
   } finally {
-    server.close();
+    adminClient.close();
   }
 }

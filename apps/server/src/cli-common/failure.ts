@@ -3,7 +3,7 @@ import { errorCodes, type RslErrorCode } from '@rsl/core';
 import { CommanderError } from 'commander';
 import { isRslError } from '../is-rsl-error.ts';
 
-/** 0: `--help`. 1: failure. 2: invalid options. 3: a membership change timed out but may finish. */
+/** 0: `--help`. 1: failure. 2: bad options. 3: a membership change timed out but may yet finish. */
 export function exitCodeOf(error: unknown): 0 | 1 | 2 | 3 {
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
   const code = isRslError(error) ? error.code : parseErrorReply(error)?.code;
@@ -11,7 +11,6 @@ export function exitCodeOf(error: unknown): 0 | 1 | 2 | 3 {
   return code === 'RSL_INVALID_OPTION' ? 2 : 1;
 }
 
-/** One line that describes the error and what to do about it. */
 export function formatFailure(error: unknown): string {
   return `rsl-server: ${describeError(error).replace(/\s+/g, ' ').trim()}`;
 }

@@ -1,4 +1,4 @@
-/** Parsers for the options that several subcommands share. Each throws InvalidArgumentError. */
+/** Parsers for options that several subcommands share. Bad input throws InvalidArgumentError. */
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { InvalidArgumentError, Option } from 'commander';
 
@@ -19,7 +19,7 @@ export const parseReplicaId = (text: string): number => parseBoundedInteger(text
 export const parseSlot = (text: string): number =>
   parseBoundedInteger(text, 0, Number.MAX_SAFE_INTEGER, ' (a slot)');
 
-/** Parses one occurrence of the repeatable `--skip-slot`. */
+/** Parses one occurrence of the repeatable `--skip-slot` option and appends it to `previous`. */
 export function collectSkipSlot(text: string, previous: readonly number[]): readonly number[] {
   const slot = parseBoundedInteger(text, 1, Number.MAX_SAFE_INTEGER, ' (the slot that failed)');
   if (previous.length < skippedSlotsMax) return [...previous, slot];

@@ -1,4 +1,4 @@
-/** Output of the one-shot subcommands: results go to stdout, diagnostics to stderr. */
+/** Output of the subcommands that run and exit: results go to stdout, diagnostics to stderr. */
 import { type Logger, silentLogger } from '@rsl/core';
 
 export const printLine = (line: string): void => void process.stdout.write(`${line}\n`);

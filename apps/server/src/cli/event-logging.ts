@@ -31,7 +31,7 @@ function warnIfNonVoter(replica: Replica, logger: Logger): void {
   const memberStore = members.find(({ id }) => id === self)?.store;
   logger.warn(
     { event: 'non-voter', store, memberStore },
-    'the store in --data is not a group member, so this replica serves clients but does not ' +
-      'vote; restart it with its original data directory, or add it as a new member',
+    'the configuration does not list the store in --data as a voter, so this replica does not ' +
+      'vote; if its data was lost or copied, run `rsl-server members renew`',
   );
 }

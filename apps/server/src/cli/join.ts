@@ -1,4 +1,4 @@
-/** `rsl-server join`: starts a replica that follows a group until it is added as a member. */
+/** `rsl-server join`: starts a replica that copies a group's log and waits to be made a member. */
 import { InvalidOptionError, type PeerAddress, type ReplicaStatus } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/transport-tcp';
 import { withAdminClient } from '../cli-common/admin-client.ts';
@@ -11,7 +11,7 @@ export async function joinGroup({ member, ...settings }: JoinSettings): Promise<
   await startServer({ ...settings, bootstrap: false, members });
 }
 
-/** Asks `member` for the members. A restarted replica has them stored, so a failure returns []. */
+/** Fetches the member list. If that fails on a restart, returns []: the log has the list too. */
 async function fetchMembers(
   member: HostPort,
   { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,

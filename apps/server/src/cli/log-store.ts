@@ -14,14 +14,12 @@ type SnapshotSettings = Pick<
   'retainBytes' | 'retainSlots' | 'snapshotEveryBytes' | 'snapshotEverySlots'
 >;
 
-/** Parses `--log`. */
 export function parseNvmLogPath(text: string): string {
   const [, path] = /^nvm:(.+)$/.exec(text) ?? [];
   if (path !== undefined) return path;
   throw new InvalidArgumentError('Expected nvm:PATH; omit the option to store the log in --data.');
 }
 
-/** Returns a factory for the log. The replica opens the log when it starts. */
 export function createLogFactory(
   settings: LogSettings & Pick<StartSettings, 'direct' | 'moved'>,
 ): Factory<LogStore> {
@@ -37,11 +35,11 @@ export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): bool
 const slotOverheadBytes = 128;
 
 /**
- * Returns the snapshot intervals and log retention. A persistent-memory log has a fixed size. The
- * bytes between snapshots (`everyBytes`) and the bytes retained for lagging followers
- * (`retainBytes`) are each capped at 1/8 of that size. The total retained before the newest
- * snapshot (`keepBytesMax`) is capped at 3/8. The remaining space holds the commands proposed after
- * that snapshot, including those proposed while the next snapshot is being saved.
+ * Returns the snapshot intervals and log retention, reduced to fit a persistent-memory log, which
+ * has a fixed size. The bytes between snapshots (`everyBytes`) and the bytes retained for lagging
+ * followers (`retainBytes`) are each capped at 1/8 of that size. All data retained from before the
+ * newest snapshot (`keepBytesMax`) is capped at 3/8. The remaining space holds the commands
+ * proposed after that snapshot, including those proposed while the next snapshot is being saved.
  */
 export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) {
   const { log, logBytes, retainBytes, retainSlots } = settings;

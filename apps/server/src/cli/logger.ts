@@ -15,7 +15,7 @@ export function createLogger({ id, level, format }: LoggingOptions): Logger {
   return pino({ level, base: { replica: id }, timestamp: stdTimeFunctions.isoTime }, destination);
 }
 
-/** Reformats each JSON line as `22:58:03.120 WARN 2 message · field=value`. */
+/** Reformats each JSON line as `22:58:03.120 WARN <replica ID> <message> · field=value`. */
 function prettyDestination(stdout: DestinationStream): DestinationStream {
   return {
     write(line) {

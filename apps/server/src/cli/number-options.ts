@@ -54,7 +54,7 @@ export const numberOptions = {
     min: 100,
     max: 3_600_000,
     defaultValue: 60_000,
-    description: 'close a client that stalls this long while sending a command or reading replies',
+    description: 'disconnect a client that pauses this long mid-command or leaves replies unread',
   },
   logBytes: {
     flags: '--log-bytes <n>',
@@ -68,14 +68,14 @@ export const numberOptions = {
     min: 1,
     max: 128,
     defaultValue: 64,
-    description: 'maximum slots that the leader proposes ahead of the oldest undecided slot',
+    description: 'how many slots the leader may propose ahead of the oldest undecided slot',
   },
   batchCommands: {
     flags: '--batch-commands <n>',
     min: 1,
     max: 65_535,
     defaultValue: 8_192,
-    description: 'maximum proposals per slot',
+    description: 'maximum proposals per log slot; one proposal can hold several pipelined writes',
   },
   batchBytes: {
     flags: '--batch-bytes <n>',
@@ -83,7 +83,7 @@ export const numberOptions = {
     // Two batches plus framing overhead must fit in one network frame, which is at most 8 MiB.
     max: 4 * MiB - 32 * KiB,
     defaultValue: 256 * KiB,
-    description: 'maximum bytes per slot',
+    description: 'maximum bytes of commands per log slot',
   },
   snapshotEverySlots: {
     flags: '--snapshot-every-slots <n>',
@@ -104,7 +104,7 @@ export const numberOptions = {
     min: 0,
     max: 2 ** 40,
     defaultValue: defaultSaveOptions.everyMs,
-    description: 'save a snapshot at this interval, unless idle (0 disables this trigger)',
+    description: 'save a snapshot at this interval unless the group is idle (0 disables this)',
   },
   snapshotKeep: {
     flags: '--snapshot-keep <n>',
@@ -132,6 +132,6 @@ export const numberOptions = {
     min: 0,
     max: Number.MAX_SAFE_INTEGER,
     defaultValue: defaultProtocolOptions.retainBytes,
-    description: 'like --retain-slots, in bytes of commands; the limit reached first applies',
+    description: 'like --retain-slots, in bytes of commands; the limit that retains less applies',
   },
 } as const satisfies Record<string, NumberOption>;

@@ -36,7 +36,7 @@ interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | 'skipSlo
 
 type JoinFlags = Omit<JoinSettings, 'skipSlots'> & Pick<StartFlags, 'skipSlot'>;
 
-/** The program throws a CommanderError or an InvalidOptionError if an argument is invalid. */
+/** The returned program throws CommanderError or InvalidOptionError on an invalid argument. */
 export function createProgram(actions: CliActions): Command {
   const root = new Command('rsl-server')
     .description('A replicated, Redis-compatible key-value server.')
@@ -47,12 +47,12 @@ export function createProgram(actions: CliActions): Command {
     .command('start')
     .description('Runs one replica of a group and serves clients.')
     .option('--members <list>', 'initial members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
-    .option('--listen <host:port>', 'listen address for peers (default: --members)', parseHostPort)
+    .option('--listen <host:port>', 'peer listen address (default: from --members)', parseHostPort)
     .option('--bootstrap', 'create the group once all members are up (pass to one member)', false);
   addReplicaOptions(start).action((flags: StartFlags) => actions.start(resolveSettings(flags)));
   const join = root
     .command('join')
-    .description('Runs a replica that follows a group until `members add` makes it a member.')
+    .description('Runs a replica that keeps up with a group until `members add` makes it a member.')
     .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
     .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
   addReplicaOptions(join).action(({ member, ...flags }: JoinFlags) =>
@@ -81,7 +81,7 @@ function addReplicaOptions(command: Command): Command {
     .option('--moved', 'pass once after moving the data; never use the old files again', false)
     .option('--direct', 'bypass the page cache when writing the log and snapshots', false)
     .addOption(
-      new Option('--transport <kind>', 'peer transport; with rdma, members are ID=rdma:IP:PORT')
+      new Option('--transport <kind>', 'peer transport; for rdma, write members as ID=rdma:IP:PORT')
         .choices(['tcp', 'rdma', 'both'])
         .default('tcp'),
     )
@@ -93,11 +93,11 @@ function addReplicaOptions(command: Command): Command {
     .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
     .option('--lease <ms:drift>', 'serve leader reads under a lease; see README.md', parseLease)
     .addOption(
-      new Option('--isolation <kind>', 'with thread, slow commands do not delay consensus')
+      new Option('--isolation <kind>', '"thread" keeps slow commands from delaying consensus')
         .choices(['inline', 'thread'])
         .default('inline'),
     )
-    .option('--snapshot-followers-only', 'as leader, copy snapshots instead of saving them', false)
+    .option('--snapshot-followers-only', 'only followers save snapshots; leaders copy them', false)
     .option('--allow-plaintext', 'allow unencrypted listening on non-loopback addresses', false)
     .addOption(
       new Option('--log-level <level>', 'minimum log level').choices(levels).default('info'),
@@ -113,7 +113,6 @@ function addReplicaOptions(command: Command): Command {
   return command;
 }
 
-/** Derives the listen address, and checks the options that depend on each other. */
 function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
   const { members = [] } = flags;
   const transport = flags.transport === 'rdma' ? 'rdma' : 'tcp';
@@ -140,7 +139,7 @@ function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
   return { ...flags, members, listen, skipSlots: skipSlot };
 }
 
-/** Checks only the syntax. `startReplica` checks that the duration fits the replica's timings. */
+/** Checks only the syntax. `startReplica` checks the duration against the replica's timeouts. */
 function parseLease(text: string): LeaseOptions {
   const [, ms = '', drift = ''] = /^(\d{1,4}):(0\.\d{1,9})$/.exec(text) ?? [];
   if (ms !== '') return { durationMs: Number(ms), drift: Number(drift) };

@@ -19,13 +19,13 @@ export function createTransportFactory(
   const overTcp = tcp({ listen: formatAddress(listen), allowPlaintext });
   if (transport === 'tcp') return overTcp;
   const overRdma = rdma({ listen: formatAddress(listenRdma), sharedKey: readKey(sharedKeyFile) });
-  // With `both`, consensus messages use RDMA, and bulk data such as snapshots uses TCP.
+  // With `both`, small messages such as votes use RDMA, and commands and snapshots use TCP.
   return transport === 'rdma' ? overRdma : lanes({ votes: overRdma, bulk: overTcp });
 }
 
 function readKey(file: string | undefined): string {
   if (file === undefined) {
-    throw new InvalidOptionError('--shared-key-file', 'required for RDMA; all members share a key');
+    throw new InvalidOptionError('--shared-key-file', 'required for RDMA');
   }
   try {
     return readFileSync(file, 'utf8').trim();

@@ -11,7 +11,7 @@ export interface StartSettings {
   readonly members: readonly PeerAddress[];
   /** The listen address for Redis clients. */
   readonly client: HostPort;
-  /** The listen address for @rsl/core/client. If unset, such clients cannot connect. */
+  /** The listen address for the library's own client, @rsl/core/client. Disabled if unset. */
   readonly sessionListen?: HostPort;
   /** The listen address for other replicas. */
   readonly listen: HostPort;
@@ -19,18 +19,21 @@ export interface StartSettings {
   readonly listenRdma?: HostPort;
   /** With `both`, the replica can also reach peers that use only TCP or only RDMA. */
   readonly transport: 'tcp' | 'rdma' | 'both';
-  /** Required for transports `rdma` and `both`. */
+  /** A file with a secret that all replicas share. Required for transports `rdma` and `both`. */
   readonly sharedKeyFile?: string;
+  /** The data directory. */
   readonly data: string;
   /** A log file on persistent memory. By default the log is stored under `data`. */
   readonly log?: string;
-  /** The operator confirms that the log was moved here and its old copy will never be used. */
+  /** The operator confirms that the log was moved here, and that no other copy will be used. */
   readonly moved: boolean;
   /** Bypass the page cache when writing files under `data`. */
   readonly direct: boolean;
+  /** Create the group from `members`, unless it already exists. */
   readonly bootstrap: boolean;
   /** If true, a member that restarts with an empty disk becomes a voter again automatically. */
   readonly renewLostStores: boolean;
+  /** Allow listening on an address other than loopback, although traffic is not encrypted. */
   readonly allowPlaintext: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
@@ -39,7 +42,7 @@ export interface StartSettings {
   readonly isolation: 'inline' | 'thread';
   readonly logLevel: string;
   readonly logFormat: LogFormat;
-  // number-options.ts describes the numeric settings below.
+  // Each numeric setting below is described, with its flag and range, in number-options.ts.
   readonly timeoutMs: number;
   readonly electionTimeoutMs: number;
   readonly maxConnections: number;

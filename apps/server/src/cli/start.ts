@@ -20,12 +20,12 @@ import type { StartSettings } from './start-settings.ts';
 import { scaleSlowThresholds, scaleTimings } from './timings.ts';
 
 /** How long shutdown waits for pending commands before it destroys client connections. */
-const closeTimeoutMs = 5_000;
+const clientCloseTimeoutMs = 5_000;
 /** The process exits with code 1 if the whole shutdown takes longer than this. */
-const stopTimeoutMs = 15_000;
+const shutdownTimeoutMs = 15_000;
 /** A server that was removed from the group disconnects its clients gradually over this period. */
 const drainMs = 2_500;
-/** A removed replica stops by itself within this time, unless it is added back to the group. */
+/** A removed replica stops by itself. If it still runs after this long, it has been added back. */
 const retireTimeoutMs = 15_000;
 
 /** Resolves once clients are being served. The process then runs until it is stopped. */
@@ -143,7 +143,7 @@ function serveRedis({ settings, ...rest }: StartContext): Promise<RespServer> {
   return RespServer.listen({ listen, allowPlaintext, limits, ...rest });
 }
 
-/** Serves clients of @rsl/core/client if `--session-listen` is set. */
+/** Serves *session clients*, those that use @rsl/core/client, if `--session-listen` is set. */
 async function serveSessions(context: StartContext): Promise<ClientServer | undefined> {
   const { settings, replica, machine, logger } = context;
   const { sessionListen, allowPlaintext, maxConnections: connectionsMax } = settings;
@@ -166,10 +166,10 @@ function installShutdown(
     isStopping = true;
     logger.info({ event: 'stopping', reason }, 'stopping');
     setTimeout(() => {
-      process.stderr.write(`rsl-server: did not stop within ${stopTimeoutMs} ms\n`);
+      process.stderr.write(`rsl-server: did not stop within ${shutdownTimeoutMs} ms\n`);
       process.exit(1);
-    }, stopTimeoutMs).unref();
-    await server.close(closeTimeoutMs);
+    }, shutdownTimeoutMs).unref();
+    await server.close(clientCloseTimeoutMs);
     await replica.close();
     logger.info({ event: 'stopped', exitCode }, 'stopped');
     process.exit(exitCode);

@@ -15,7 +15,7 @@ export function scaleTimings(electionTimeoutMs: number): Partial<Timings> {
     heartbeatMs: scale(heartbeatMs),
     candidateTimeoutMsMin: scale(candidateTimeoutMsMin),
     learnRetryMs: scale(learnRetryMs),
-    // Never reduced below the default: catching up depends on the disk as well as the network.
+    // This timeout is never reduced, because catching up depends on the disk, not just the network.
     learnStallMs: Math.max(learnStallMs, scale(learnStallMs)),
   };
 }

@@ -18,8 +18,8 @@ const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCas
 
 /**
  * The `connectClient` codec for `rsl-server --session-listen`. It supports PING, ECHO and commands
- * on keys, and decodes bulk strings as UTF-8. `query` accepts only read-only commands. TTL and PTTL
- * must be proposed instead, because only a proposal provides the current time.
+ * on keys, and decodes bulk strings as UTF-8. `query` accepts only read-only commands. Send TTL and
+ * PTTL with `propose`, because they need the current time, which only a replicated command gets.
  *
  * Calls fail with:
  * - RSL_INVALID_OPTION for an unsupported command or a wrong number of arguments. Nothing was sent.
@@ -40,7 +40,7 @@ function createCodec(bulkFormat: BulkFormat): CommandCodec<Command, Reply> {
   };
 }
 
-/** Encodes the command in the server's log format (a bundle), requesting RESP2 replies. */
+/** Encodes the command as a bundle (the server's replicated format) that asks for RESP2 replies. */
 function encode(command: Command, isQuery: boolean): Uint8Array {
   const bundle = new BundleWriter(2, 0);
   if (!('multi' in command)) {

@@ -4,7 +4,7 @@ import { CommandFailedError, FrameError, RslError } from '@rsl/core';
 /** Whether bulk strings are decoded as UTF-8 or returned as bytes. */
 export type BulkFormat = 'text' | 'bytes';
 
-/** A decoded reply. Integers beyond 2^53 − 1 are bigints. Only a `multi` reply contains errors. */
+/** A decoded reply. Integers beyond 2^53 − 1 are bigints. A transaction's reply may hold errors. */
 export type Reply =
   | string
   | Uint8Array
@@ -14,7 +14,7 @@ export type Reply =
   | CommandFailedError
   | readonly Reply[];
 
-/** Decodes one reply, and throws error replies. An empty `result` means the reply was too large. */
+/** Decodes a reply, and throws an error reply. An empty `result` means the reply was too large. */
 export function decodeReply(result: Uint8Array, bulkFormat: BulkFormat): Reply {
   if (result.length === 0) {
     const message = 'the command was executed, but its reply exceeded 64 MiB';

@@ -4,7 +4,7 @@ import type { BundleWriter } from '../bundle/bundle-writer.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
 
-/** The keys that one connection watches, each with its version at the first WATCH. */
+/** The keys that a connection watches, each with the version that it had when first watched. */
 export class WatchedKeys {
   readonly versions = new Map<string, number>();
   /** The size of all watched keys, including those whose WATCH has not executed yet. */
@@ -18,10 +18,10 @@ export class WatchedKeys {
 }
 
 /**
- * Consecutive writes form one run and are proposed together. Consecutive reads form one run and
- * share one consistency check. `bundle` holds their encoded commands. Runs execute strictly in
- * order, so a read sees all earlier writes of its connection and no later ones, even across a
- * leader change.
+ * Consecutive writes form one run and are proposed together. Consecutive reads form one run, and
+ * wait only once for the replica to be recent enough for `level`. `bundle` holds the encoded
+ * commands. Runs execute strictly in order, so a read sees all earlier writes of its connection and
+ * no later ones, even across a leader change. `version` is the RESP version of the reply.
  */
 export type CommandRun =
   | { readonly kind: 'write'; readonly receivedAtMs: number; readonly bundle: BundleWriter }
@@ -33,6 +33,7 @@ export type CommandRun =
       /** The offset in `bundle` of the next command to execute. */
       offset: number;
     }
+  /** A reply that is already encoded, and only waits for the earlier replies to be sent. */
   | { readonly kind: 'reply'; readonly bytes: Uint8Array }
   | {
       readonly kind: 'async';
@@ -49,6 +50,7 @@ export type CommandRun =
       readonly version: RespVersion;
       readonly bytes: number;
     }
+  /** An EXEC with watched keys. `queued` holds its commands, and `bytes` is its memory use. */
   | {
       readonly kind: 'exec';
       readonly receivedAtMs: number;
@@ -62,7 +64,6 @@ export function replyCountOf(run: CommandRun): number {
   return run.kind === 'write' || run.kind === 'read' ? run.bundle.count : 1;
 }
 
-/** Estimates the memory that a run holds. */
 export function memoryBytesOf(run: CommandRun): number {
   switch (run.kind) {
     case 'write':

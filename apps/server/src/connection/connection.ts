@@ -21,7 +21,7 @@ import { formatUnknownCommand } from './error-reply.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
 
-/** A client has stalled after this many consecutive checks without progress. */
+/** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
 export const checksPerStall = 3;
 
 export class Connection implements ClientContext {
@@ -51,7 +51,7 @@ export class Connection implements ClientContext {
   #isEnding = false;
   #isClosed = false;
   #bufferedBytes = 0;
-  /** A number that changes whenever the client sends or reads data. Saved by each stall check. */
+  /** As of the last stall check: a number that changes whenever the client sends or reads data. */
   #lastProgress = 0;
   #stalledChecks = 0;
 
@@ -97,7 +97,7 @@ export class Connection implements ClientContext {
     this.#bufferedBytes = 0;
   }
 
-  /** Called periodically. A client can stall only while the server waits for it to send or read. */
+  /** Called periodically. Counts a stall only if the server is waiting for the client. */
   closeIfStalled(): void {
     const unsentBytes = this.#output.pendingBytes;
     const expectsInput = this.#parser.hasPartialCommand || this.#isEnding;
@@ -132,7 +132,7 @@ export class Connection implements ClientContext {
     else this.#socket.pause();
   }
 
-  /** Updates the server-wide total. If that is over its limit, closes a connection that grew. */
+  /** Closes this connection if its buffers grew and the server-wide total is over the limit. */
   #updateBufferedBytes(): void {
     const { counters, limits } = this.server;
     const bytes = this.#isClosed ? 0 : this.#parser.bufferedBytes + this.#pipeline.pendingBytes;
@@ -185,12 +185,12 @@ export class Connection implements ClientContext {
     switch (command.kind) {
       case 'write':
         return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
-      // TTL and PTTL need the current time, which a command gets only by going through the log.
+      // TTL and PTTL need the current time, so they are replicated like writes to get a timestamp.
       case 'timed-read':
-        if (this.readLevel !== 'linearizable') return this.#read(command);
+        if (this.readLevel !== 'linearizable') return this.#enqueueRead(command);
         return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
       case 'read':
-        return this.#read(command);
+        return this.#enqueueRead(command);
       case 'pure':
         if (command.name === 'unwatch') this.#watches = new WatchedKeys();
         return this.#reply((reply) => command.execute(this.server.machine.keyspace, args, reply));
@@ -198,7 +198,7 @@ export class Connection implements ClientContext {
         return this.#reply((reply) => command.run(this, args, reply));
       case 'async':
         return this.#enqueueAsync(command);
-      case 'slot':
+      case 'slot': // RSL.SLOT
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
         this.#transaction = new BundleWriter(this.respVersion, 0);
@@ -287,7 +287,7 @@ export class Connection implements ClientContext {
     this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion);
   }
 
-  #read(command: StateCommand): void {
+  #enqueueRead(command: StateCommand): void {
     this.#pipeline.enqueueRead(command.id, this.#parser.args, this.readLevel, this.respVersion);
   }
 
@@ -304,7 +304,6 @@ export class Connection implements ClientContext {
     this.#reply((reply) => reply.error(text));
   }
 
-  /** Replies immediately if nothing is pending, and otherwise queues the reply in order. */
   #reply(write: (reply: ReplyWriter) => void): void {
     const isIdle = this.#pipeline.isIdle;
     const writer = isIdle ? this.#output.reply : this.#deferredWriter;

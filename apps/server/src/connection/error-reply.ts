@@ -5,7 +5,7 @@ import { CommandError } from '../state-commands/command.ts';
 
 const quotedLengthMax = 128;
 
-/** An RslError's reply starts with its code. Errors other than these two types indicate a bug. */
+/** Any error other than a `CommandError` or an `RslError` indicates a bug. */
 export function formatErrorReply(error: unknown): string {
   if (error instanceof CommandError) return error.message;
   if (isRslError(error)) return `${error.code} ${error.message}`;

@@ -4,7 +4,7 @@ import { ReplyWriter } from '../resp/reply-writer.ts';
 import type { Slab } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
-/** Encoded replies up to this size are copied into the current chunk, not queued separately. */
+/** Encoded replies up to this size are copied into `reply` if it is not empty, to save a chunk. */
 const copiedBytesMax = 2 * 1024;
 const chunkBytes = 64 * 1024;
 
@@ -59,7 +59,7 @@ export class OutputBuffer {
     const wasFull = this.isFull;
     this.#finishChunk();
     this.#writeChunks();
-    // A synchronous write emits no `drain`. The callback is deferred to let other connections run.
+    // A synchronous write emits no `drain`, so report it here, after other connections have run.
     if (wasFull && !this.isFull) setImmediate(this.#onDrained);
   }
 

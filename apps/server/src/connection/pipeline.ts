@@ -1,7 +1,7 @@
 /**
- * Executes the parsed commands of one connection in order, and writes their replies. Commands
- * execute in runs. Consecutive writes, or consecutive reads, form one run and are encoded together
- * in one buffer (a bundle). Any other command is a run by itself.
+ * Executes the parsed commands of one connection in order, and writes their replies. Commands are
+ * grouped into *runs*: consecutive writes form one run, as do consecutive reads, and any other
+ * command is a run by itself. A *bundle* is the buffer that holds a run's encoded writes or reads.
  */
 import type { ReadLevel, Replica, ResultListener, RslError } from '@rsl/core';
 import type { Args } from '../args.ts';
@@ -16,14 +16,14 @@ import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 
 export interface PipelineCallbacks {
-  /** The pipeline may have capacity for more commands. */
+  /** Called after each run, when the pipeline may have capacity for more commands. */
   onRunFinished(): void;
   /** A reply exceeded the size limit, so the connection must be closed. */
   onReplyOverflow(): void;
 }
 
 const initialBundleBytes = 1_024;
-/** Shared by all connections, because execution is synchronous. */
+/** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
 export class Pipeline implements ResultListener {
@@ -87,7 +87,7 @@ export class Pipeline implements ResultListener {
     this.#addRun({ kind: 'async', version, handler });
   }
 
-  /** Queues RSL.SLOT, which returns the last executed slot once earlier commands are answered. */
+  /** Queues RSL.SLOT, which returns the last slot executed after all earlier commands finish. */
   enqueueSlotQuery(version: RespVersion): void {
     this.#addRun({ kind: 'slot', receivedAtMs: performance.now(), version });
   }
@@ -146,7 +146,7 @@ export class Pipeline implements ResultListener {
     this.#pendingCommands = 0;
   }
 
-  /** Receives the replies of the proposed run. `bytes` is empty if the replies were too large. */
+  /** Called with the replies to the current run's writes. Empty `bytes` means they overflowed. */
   result(_: number, bytes: Uint8Array): void {
     if (this.#isClosed) return;
     const isTooLong = bytes.length > this.#limits.outputBytesMax;
@@ -159,7 +159,7 @@ export class Pipeline implements ResultListener {
     if (!this.#isClosed) this.#failRun(error);
   }
 
-  /** Returns the last run's bundle if the write fits in it, and otherwise starts a new run. */
+  /** Returns the last queued run's bundle if the write fits in it, or else queues a new run. */
   #writeBundleFor(version: RespVersion, length: number): BundleWriter {
     const last = this.#runs.at(-1);
     if (last?.kind === 'write' && this.#fits(last.bundle, version, length)) return last.bundle;

@@ -29,6 +29,7 @@ export class RespServer {
   readonly #connections = new Map<Socket, Connection>();
   readonly #context: ServerContext;
   readonly #logger: Logger;
+  /** Allocates reply buffers for all connections. */
   readonly #slab = new Slab();
   readonly #stallTimer: NodeJS.Timeout;
   #nextClientId = 1;
@@ -101,7 +102,7 @@ export class RespServer {
     }
   }
 
-  /** Stops accepting clients, answers pending commands, and closes within `withinMs`. */
+  /** Stops accepting clients, answers pending commands, and disconnects all within `withinMs`. */
   async close(withinMs: number): Promise<void> {
     clearInterval(this.#stallTimer);
     const closed = new Promise<void>((resolve) => {

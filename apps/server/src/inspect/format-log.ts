@@ -1,6 +1,7 @@
 /**
  * Formats the summary that `inspect log` prints after the records. A store is one replica's durable
- * state. Peers record its version (start count and log position) to detect a restored older copy.
+ * state, named by a random ID. Peers record how many times it has started and its last write number
+ * (its "position"), so that they can detect if the store is replaced by an older copy.
  */
 import path from 'node:path';
 import { formatBallot } from '@rsl/core/protocol';
@@ -30,13 +31,13 @@ function* formatIdentity(report: LogReport): Generator<string> {
     const { format, formerly, group, replica, store, successor } = identity;
     const owner = isShared ? group : `group ${JSON.stringify(group)}, replica ${replica}`;
     yield `${directory}: ${owner}, store ${store}, format ${format}`;
-    if (formerly.length > 0) yield `formerly store ${formerly.join(', ')}`;
+    if (formerly.length > 0) yield `previous store IDs: ${formerly.join(', ')}`;
     if (successor !== undefined) {
       yield `abandoned: recovered as a new group at slot ${successor.slot}, in ${successor.where}`;
     }
   }
   if (mayHaveLostWrites) {
-    yield 'not synced when the machine stopped: votes may be missing, so it cannot be reopened';
+    yield 'some writes were never synced: votes may be missing, so the log cannot be opened';
   }
   if (usedBy !== undefined) yield formatInUseWarning(usedBy);
 }
@@ -49,7 +50,7 @@ function formatSegment(segment: InspectedSegment): string {
     `${usedBytes} of ${bytes} bytes used`,
     `write groups: ${groups}`,
     ...(copied === 'files' ? ['the file was copied or restored'] : []),
-    ...(copied === 'device' ? ['on another device'] : []),
+    ...(copied === 'device' ? ["the file's device ID has changed"] : []),
     ...(wasRemoved ? ['removed while being read'] : []),
   ];
   return `${name}  ${notes.join(', ')}`;
@@ -66,11 +67,11 @@ function* formatStore(store: InspectedStore): Generator<string> {
   if (bootstrap !== undefined) yield `  bootstrap ${formatMembership(bootstrap)}`;
   if (start !== undefined) yield `  start ${start.count}, nonce ${start.nonce}`;
   for (const { count, position, store: peerStore } of store.storeVersions) {
-    yield `  known version of store ${peerStore}: start ${count}, position ${position}`;
+    yield `  last reported by peer store ${peerStore}: start ${count}, position ${position}`;
   }
-  if (store.leaseMs > 0) yield `  leases of up to ${store.leaseMs} ms`;
+  if (store.leaseMs > 0) yield `  may have granted leases of up to ${store.leaseMs} ms`;
   yield `  position ${store.position}${store.copied ? ', in copied files' : ''}`;
   for (const { ballot, slot } of store.lost) {
-    yield `  lost value: slot ${slot}, ballot ${formatBallot(ballot)}`;
+    yield `  corrupt value: slot ${slot}, ballot ${formatBallot(ballot)}`;
   }
 }

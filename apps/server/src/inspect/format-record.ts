@@ -15,15 +15,15 @@ export function formatRecord(record: LogRecord): string {
     case 'configuration':
     case 'bootstrap':
       return `${record.kind} ${formatMembership(record.membership)}`;
-    // Each start of the replica writes this record, with the number of starts so far.
+    // A replica writes this record each time it starts. `count` is the number of starts so far.
     case 'start':
       return `start ${record.count}, nonce ${record.nonce}`;
-    // The last known start count and log position of each peer's store, to detect a rollback.
+    // A store is one incarnation of a replica's log. Its version is its start count and position.
     case 'store-versions':
       return `store versions of ${record.storeVersions.length} stores`;
     case 'lease':
       return `lease of ${record.leaseMs} ms`;
-    // In a log that several groups share, this record names the replica that owns other records.
+    // In a log that several groups share, this record identifies one of the replicas that use it.
     case 'owner':
       return `store ${record.owner.store} of replica ${record.owner.replica}`;
     case 'lost-vote':

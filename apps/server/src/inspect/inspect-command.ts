@@ -32,15 +32,15 @@ const jsonHelp = 'print one JSON object per line; the last line is the summary';
 export function addInspectCommands(root: Command, actions: InspectActions): void {
   const inspect = root
     .command('inspect')
-    .description('Examines the files of a replica without modifying them; see README.md.');
+    .description('Examines the files of a replica without modifying them.');
   inspect
     .command('log')
     .description('Prints and verifies a log. Exits with 1 if it is damaged.')
-    .argument('<directory>', 'log directory (DATA/log)')
+    .argument('<directory>', "the log directory: 'log' in the server's --data directory")
     .option('--json', jsonHelp, false)
-    .option('--group <name>', 'print only this group of a shared log')
-    .addOption(slotOption('--from <slot>', 'omit records of earlier slots', 0))
-    .addOption(slotOption('--to <slot>', 'omit records of later slots', slotMax))
+    .option('--group <name>', 'if several groups share the log, print only this one')
+    .addOption(slotOption('--from <slot>', 'first slot whose records are printed', 0))
+    .addOption(slotOption('--to <slot>', 'last slot whose records are printed', slotMax))
     .option('--values', 'also print the bytes of each value', false)
     .action((directory: string, options: Omit<InspectLogOptions, 'directory'>) => {
       if (options.from > options.to) throw new InvalidArgumentError('--from must not exceed --to.');
@@ -49,7 +49,7 @@ export function addInspectCommands(root: Command, actions: InspectActions): void
   inspect
     .command('snapshots')
     .description('Lists the snapshots in a directory. Exits with 1 if any is damaged.')
-    .argument('<directory>', 'snapshot directory (DATA/snapshots)')
+    .argument('<directory>', "the snapshot directory: 'snapshots' in the server's --data directory")
     .option('--json', jsonHelp, false)
     .option('--verify', 'read and verify the content of each snapshot', false)
     .action((directory: string, options: Omit<InspectSnapshotsOptions, 'directory'>) =>

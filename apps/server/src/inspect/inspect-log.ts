@@ -12,7 +12,7 @@ import { formatRecord, recordToJson } from './format-record.ts';
 import type { InspectLogOptions } from './inspect-command.ts';
 import type { TextWriter } from './text-writer.ts';
 
-const listedGroupsMax = 10;
+const groupNamesInErrorMax = 10;
 
 export async function printLog(options: InspectLogOptions, output: TextWriter): Promise<LogReport> {
   const { directory, group, json } = options;
@@ -28,13 +28,15 @@ export async function printLog(options: InspectLogOptions, output: TextWriter): 
 function filterByGroup(report: LogReport, group: string): LogReport {
   const stores = report.stores.filter((store) => store.group === group);
   if (stores.length > 0) return { ...report, stores };
-  const names = report.stores.slice(0, listedGroupsMax).map((store) => JSON.stringify(store.group));
-  const more = report.stores.length > listedGroupsMax ? ', …' : '';
+  const names = report.stores
+    .slice(0, groupNamesInErrorMax)
+    .map((store) => JSON.stringify(store.group));
+  const more = report.stores.length > groupNamesInErrorMax ? ', …' : '';
   const problem = `${JSON.stringify(group)} not found in ${report.directory}`;
   throw new InvalidOptionError('group', `${problem}; its groups are ${names.join(', ')}${more}`);
 }
 
-/** Prints a write group: records written with one fsync. It is unrelated to a Paxos `group`. */
+/** Prints the records of one atomic append, a "write group" (unrelated to a replica group). */
 async function printRecords(
   { file, records }: InspectedWriteGroup,
   options: InspectLogOptions,

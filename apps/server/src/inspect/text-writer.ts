@@ -41,7 +41,7 @@ export class TextWriter {
   }
 }
 
-/** Writes backslashes and bytes other than printable ASCII in the form `\x0a`. */
+/** Replaces each backslash, and each byte that is not printable ASCII, with an escape: `\x0a`. */
 function escapeBytes(bytes: Buffer): string {
   const toHex = (char: string): string => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`;
   return bytes.toString('latin1').replace(/[^\x20-\x5b\x5d-\x7e]/g, toHex);

@@ -5,7 +5,7 @@ import { InvalidArgumentError } from 'commander';
 
 const membersMax = 31;
 
-/** Parses `ID=HOST:PORT,…`. A member may add `/HOST:PORT`, where it serves library clients. */
+/** Parses `ID=HOST:PORT,…`. An entry may end in `/HOST:PORT`, its address for session clients. */
 export function parseMemberList(text: string): readonly PeerAddress[] {
   const members = text.split(',').map(parseMember);
   const hasDuplicates = (values: readonly unknown[]): boolean =>

@@ -1,4 +1,4 @@
-/** Implements `rsl-server init` and `members` by calling the server at the `client` address. */
+/** Implements the `init` and `members` subcommands, which call a server at its `client` address. */
 import { setTimeout } from 'node:timers/promises';
 import type { LaggingMember } from '@rsl/config-change';
 import { ChangeUnfinishedError } from '@rsl/core';
@@ -13,8 +13,8 @@ import { formatMembersTable } from './members-table.ts';
 const progressPollMs = 250;
 
 const forceWarning =
-  '--force: the change is applied even if too few of the new members are up and caught up. ' +
-  'The group is unavailable until they are, and permanently if they never are.';
+  '--force: the change is applied even if too few of the new members are running and up to date. ' +
+  'The group is unavailable until enough of them catch up, which may never happen.';
 
 export const membersActions: MembersActions = {
   async init({ client, members, timeoutMs }) {
@@ -62,7 +62,7 @@ export const membersActions: MembersActions = {
 /** The outcome is unknown: the server may have forwarded the change before the connection broke. */
 function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   const reason = error instanceof Error ? error.message : String(error);
-  return new ChangeUnfinishedError(`the change may still apply, see \`members list\`: ${reason}`);
+  return new ChangeUnfinishedError(`the change may still apply; check \`members list\`: ${reason}`);
 }
 
 /** Polls on a second connection, because the change request occupies the first. Ignores errors. */
@@ -89,7 +89,7 @@ function warnIfCatchingUp(reply: string): void {
   if (waitingFor.length === 0) return;
   printToStderr(
     `the change is applied, but some members are still catching up (${waitingFor.join(', ')}); ` +
-      'keep the removed servers running, with their data, until `members list` shows none',
+      'keep the removed servers and their data until `members list` shows no member catching up',
   );
   process.exitCode = 3;
 }

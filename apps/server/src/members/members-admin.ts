@@ -21,7 +21,7 @@ export interface MembersState extends GroupStatus {
 export class MembersAdmin {
   /** The plugin that implements membership changes. Pass it to `startReplica` in `layers`. */
   readonly layer: ConfigChange;
-  /** Resolves when this replica has been removed and the group does not need its data. */
+  /** Resolves once this replica has been removed from the group and its data is not needed. */
   readonly retired: Promise<void>;
   readonly #logger: Logger;
   #lagging: readonly LaggingMember[] = [];

@@ -30,14 +30,14 @@ export interface MembersActions {
 type Flags = { readonly client: HostPort; readonly timeout: number };
 
 const clientHelp = 'client address of any server in the group';
-const forceHelp = 'do not wait for a caught-up quorum of the new members; may stall the group';
+const forceHelp = 'do not wait until a quorum of the new members catches up; may stall the group';
 const parseSeconds = (text: string): number => parseBoundedInteger(text, 1, 1_000_000);
 const timeoutOption = ['--timeout <seconds>', 'how long to keep trying', parseSeconds, 60] as const;
 
 export function addMembersCommands(root: Command, actions: MembersActions): void {
   root
     .command('init')
-    .description('Bootstraps a group from running servers that are not in one. Safe to repeat.')
+    .description('Creates a group from running servers that have no group yet. Safe to repeat.')
     .addOption(clientOption('client address of one of the servers'))
     .requiredOption('--members <list>', 'all members: 1=HOST:PORT,2=HOST:PORT,…', parseMemberList)
     .option(...timeoutOption)
@@ -63,7 +63,7 @@ export function addMembersCommands(root: Command, actions: MembersActions): void
       .action((...params: unknown[]) => {
         const args = params.slice(0, argNames.length) as string[];
         const { client, force, timeout } = params[argNames.length] as Flags & { force: boolean };
-        // Called only to throw on invalid arguments before the server is contacted.
+        // Parse the arguments now, so that invalid ones fail before the server is contacted.
         parse(args, undefined);
         return actions.changeMembers({ client, name, args, force, timeoutMs: 1_000 * timeout });
       });

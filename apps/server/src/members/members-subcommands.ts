@@ -11,11 +11,11 @@ interface MembersSubcommand {
   parse(this: void, args: readonly string[], group: GroupStatus | undefined): MembersEdit;
 }
 
-/** `<members>` is `ID=HOST:PORT,…` and `<ids>` is `ID,…`. Each call makes one atomic change. */
+/** `<members>` is `ID=HOST:PORT,…` and `<ids>` is `ID,…`. Each subcommand is one atomic change. */
 export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
   add: {
     argNames: ['<members>'],
-    description: 'Adds running servers as members, such as 4=HOST:PORT; see `rsl-server join`.',
+    description: 'Adds servers that were started with `rsl-server join`. Example: add 4=HOST:PORT',
     parse: ([members = '']) => ({ add: parseMemberList(members) }),
   },
   remove: {
@@ -25,7 +25,7 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
   },
   replace: {
     argNames: ['<ids>', '<members>'],
-    description: 'Removes and adds members in one change, such as 3 4=HOST:PORT.',
+    description: 'Removes and adds members in one change. Example: replace 3 4=HOST:PORT',
     parse: ([ids = '', members = '']) => ({ remove: parseIds(ids), add: parseMemberList(members) }),
   },
   promote: {
@@ -60,7 +60,7 @@ export const membersSubcommands: Readonly<Record<string, MembersSubcommand>> = {
 export const findMembersSubcommand = (name: string): MembersSubcommand | undefined =>
   Object.hasOwn(membersSubcommands, name) ? membersSubcommands[name] : undefined;
 
-/** A member has one address per transport. Keeps the current ones that the change omits. */
+/** A member has one address per transport. Keeps its addresses for the other transports. */
 function mergeAddresses(
   { addresses, id }: PeerAddress,
   group: GroupStatus | undefined,

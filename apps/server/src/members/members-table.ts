@@ -4,7 +4,7 @@ import type { MembersState } from './members-admin.ts';
 
 const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'store'] as const;
 
-/** In the output, `store` identifies a member's durable state, and `cookie` is free-form text. */
+/** The `store` column is the random ID of a member's log. `cookie` is free-form text. */
 export function formatMembersTable(state: MembersState): string {
   const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
   const rows = members.map(({ addresses, lagSlots, id, role, silentMs, store }) => [

@@ -40,10 +40,10 @@ function formatUncertainSlots({ log, replayResult }: Survivor): readonly string[
 export function formatNextSteps(group: string, id: number, directory: string): string {
   return [
     '',
-    `The new group's state is in ${directory}. The old data can never be started again. Next, run`,
+    `The new group's state is in ${directory}. The old data directory is now unusable. Next, run`,
     `  rsl-server start --id ${id} --group ${JSON.stringify(group)} --data ${directory} \\`,
     `    --members ${id}=HOST:PORT --bootstrap …`,
-    'Then add members with empty data directories, using rsl-server join and members add.',
+    'Then add members with empty data directories, using `rsl-server join` and `members add`.',
   ].join('\n');
 }
 

@@ -30,7 +30,7 @@ export async function recover(
   }
   if (!yes && operator.prompt === undefined) {
     operator.print(formatSurvivorSummary(await loadSurvivor(options), Date.now()));
-    throw notConfirmedError('there is no terminal to confirm on; rerun with --yes to proceed');
+    throw notConfirmedError('confirmation needs a terminal; rerun with --yes to proceed');
   }
   const lockedLog = await lockLog(join(data, 'log'));
   try {
@@ -62,7 +62,7 @@ async function createNewGroup(
   try {
     lockedLog.abandon({ slot: initialState.slot, digest: initialState.digest, where: resolve(to) });
   } catch (error) {
-    print(`${to} was written, but ${data} could not be marked as abandoned. Never start both.`);
+    print(`${to} was written, but ${data} could not be marked as abandoned. Never run both.`);
     throw error;
   }
   print(formatNextSteps(target.group, target.self, to));

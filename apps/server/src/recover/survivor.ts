@@ -20,11 +20,11 @@ export interface Survivor {
 
 export async function loadSurvivor({ data, skipSlot: skip }: RecoverOptions): Promise<Survivor> {
   const directory = join(data, 'snapshots');
-  const snapshots = existsSync(directory) ? directory : undefined; // The path, if it exists.
+  const snapshots = existsSync(directory) ? directory : undefined;
   const inspected = snapshots === undefined ? [] : (await inspectSnapshots(snapshots)).snapshots;
   const newestSnapshot = inspected.find(({ meta }) => meta !== undefined)?.meta;
   const log = await openSurvivorLog(join(data, 'log'), { snapshot: newestSnapshot });
-  const stateMachine = new KeyValueMachine(0);
+  const stateMachine = new KeyValueMachine(0); // No queries run, so their reply limit is 0.
   const options = { log, stateMachine, skip, logger: stderrLogger };
   const memberships = [log.membership, newestSnapshot?.membership].filter(
     (candidate) => candidate !== undefined,

@@ -7,13 +7,13 @@ export type RespVersion = 2 | 3;
 /** The minimum number of bytes that a writer reserves from the slab at a time. */
 const reserveBytesMin = 128;
 /** Strings up to this length are copied in a loop, which is faster than a call into C++. */
-const loopCharactersMax = 24;
+const loopCopyLengthMax = 24;
 const [cr, lf, zero, minus] = [0x0d, 0x0a, 0x30, 0x2d];
 const noBytes = Buffer.alloc(0);
 
 /**
- * Replies accumulate until `take` returns them as one buffer, which is never written to again. Once
- * the replies would exceed `bytesMax`, `overflowed` is set and further output is dropped.
+ * Replies accumulate until `take` returns them as one buffer, which is never written to again. If
+ * the replies would exceed `bytesMax`, `overflowed` is set and output is dropped until `clear`.
  */
 export class ReplyWriter implements ReplySink {
   version: RespVersion = 2;
@@ -21,10 +21,9 @@ export class ReplyWriter implements ReplySink {
   readonly #slab: Slab;
   readonly #bytesMax: number;
   #bytes: Buffer = noBytes;
-  #start = 0;
+  #start = 0; // The output so far occupies `#bytes` from `#start` to `#offset`.
   #offset = 0;
-  /** The end of the range in `#bytes` that this writer has reserved. */
-  #end = 0;
+  #end = 0; // The end of the range in `#bytes` that this writer has reserved.
 
   constructor(slab: Slab, bytesMax: number) {
     this.#slab = slab;
@@ -141,7 +140,7 @@ export class ReplyWriter implements ReplySink {
   }
 
   #writeText(text: string): void {
-    if (text.length > loopCharactersMax) {
+    if (text.length > loopCopyLengthMax) {
       this.#offset += this.#bytes.write(text, this.#offset, 'latin1');
       return;
     }

@@ -1,4 +1,4 @@
-/** An incremental parser for RESP requests. */
+/** An incremental parser for requests in RESP, the Redis protocol. */
 import { Args } from '../args.ts';
 import { splitInline } from './inline.ts';
 import { ProtocolError } from './protocol-error.ts';
@@ -18,7 +18,7 @@ const noBytes = Buffer.alloc(0);
 /**
  * Call `push` with each chunk, then `next` until it returns false. Complete commands are parsed in
  * place, and a partial command is copied into a buffer that grows by doubling. Parsing takes linear
- * time, and a partial command never exceeds the size limit.
+ * time. A partial command is rejected as soon as it is known to exceed the size limit.
  */
 export class RequestParser {
   readonly args = new Args();
@@ -29,6 +29,7 @@ export class RequestParser {
   #bytes: Buffer = noBytes;
   /** True if `#bytes` is the parser's own buffer, not a socket chunk, and so can be appended to. */
   #ownsBuffer = false;
+  /** The offset in `#bytes` at which the received data ends. */
   #end = 0;
   /** The offset in `#bytes` at which the current command starts. */
   #commandStart = 0;
@@ -36,7 +37,7 @@ export class RequestParser {
   #offset = 0;
   /** The number of array elements still to read, including the command name. 0 between commands. */
   #remainingArgs = 0;
-  #hasName = false;
+  #hasCommandName = false;
   /** The length of the current argument, or −1 until its header has been read. */
   #bulkBytes = -1;
   /** Where to resume searching for the end of an inline command. */
@@ -82,8 +83,8 @@ export class RequestParser {
       }
       while (this.#remainingArgs > 0) if (!this.#readArgument()) return false;
       this.#commandStart = this.#offset;
-      if (this.#hasName) {
-        this.#hasName = false;
+      if (this.#hasCommandName) {
+        this.#hasCommandName = false;
         return true;
       }
     }
@@ -102,7 +103,6 @@ export class RequestParser {
     return true;
   }
 
-  /** Reads one bulk string. Returns false if it is incomplete. */
   #readArgument(): boolean {
     if (this.#bulkBytes < 0 && !this.#readBulkLength()) return false;
     const end = this.#offset + this.#bulkBytes;
@@ -110,9 +110,9 @@ export class RequestParser {
     if (this.#bytes[end] !== cr || this.#bytes[end + 1] !== lf) {
       throw new ProtocolError('expected the end of a line after a bulk string');
     }
-    if (this.#hasName) this.args.add(this.#offset, end);
+    if (this.#hasCommandName) this.args.add(this.#offset, end);
     else {
-      this.#hasName = true;
+      this.#hasCommandName = true;
       this.args.clear(this.#bytes);
       this.nameStart = this.#offset;
       this.nameEnd = end;
@@ -188,7 +188,7 @@ export class RequestParser {
       const end = start + word.length;
       if (i > 0) this.args.add(start, end);
       else {
-        this.#hasName = true;
+        this.#hasCommandName = true;
         this.nameStart = start;
         this.nameEnd = end;
       }
@@ -196,7 +196,7 @@ export class RequestParser {
     }
   }
 
-  /** Drops the input buffer, so that an idle connection does not retain it. */
+  /** Prevents an idle connection from retaining the input buffer. */
   #releaseBuffer(): void {
     this.#commandStart = this.#offset = this.#end = this.#searchOffset = 0;
     this.#bytes = noBytes;

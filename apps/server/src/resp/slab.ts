@@ -2,13 +2,12 @@
 
 const slabBytes = 64 * 1024;
 
-/** Memory is never reused. A range keeps its whole slab alive, so ranges must be short-lived. */
+/** A slab is never reused. Any range in it keeps the whole slab alive, so do not retain ranges. */
 export class Slab {
   bytes: Buffer = Buffer.alloc(0);
-  /** The start of the unreserved space. */
-  offset = 0;
+  offset = 0; // The start of the unreserved space.
 
-  /** Returns the new range's offset in `this.bytes`, which this call may replace. */
+  /** Returns the range's offset in `this.bytes`, which is a new slab if the old one was full. */
   reserve(length: number): number {
     if (this.offset + length > this.bytes.length) {
       this.bytes = Buffer.allocUnsafeSlow(Math.max(slabBytes, length));
@@ -19,7 +18,7 @@ export class Slab {
     return start;
   }
 
-  /** Moves a range's end. Returns false if it is not the most recent range or would not fit. */
+  /** Moves the end of a range. Returns false unless it is the latest range and still fits. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;

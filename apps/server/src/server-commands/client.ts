@@ -96,7 +96,7 @@ function formatClientInfo(client: ClientContext): string {
   return `${pairs.join(' ')}\n`;
 }
 
-/** Parses LINEARIZABLE, LOCAL, or AT-LEAST followed by a slot that RSL.SLOT returned. */
+/** Handles CLIENT RSL-READ LINEARIZABLE | LOCAL | AT-LEAST [slot]. RSL.SLOT returns such a slot. */
 function setReadLevel(context: ClientContext, args: Args, reply: ReplySink): void {
   if (args.is(1, 'AT-LEAST')) {
     const slot = args.count > 2 ? parseInteger(args.text(2)) : 0;
@@ -111,7 +111,7 @@ function setReadLevel(context: ClientContext, args: Args, reply: ReplySink): voi
   reply.simple('OK');
 }
 
-/** Accepts ON or OFF for compatibility with Redis, without any effect. */
+/** Accepts ON or OFF for compatibility with Redis. Neither value has any effect. */
 function acceptOnOrOff(_: ClientContext, args: Args, reply: ReplySink): void {
   if (!args.is(1, 'ON') && !args.is(1, 'OFF')) throw new CommandError(syntaxError);
   reply.simple('OK');

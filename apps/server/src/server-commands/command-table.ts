@@ -44,9 +44,9 @@ class CommandTable {
 
 /** Hashes a name case-insensitively, by masking out the bit that marks lower case in ASCII. */
 function bucketOf(bytes: Uint8Array, start: number, end: number): number {
-  const last = Math.min(end, start + 32);
+  const hashedEnd = Math.min(end, start + 32);
   let hash = end - start;
-  for (let i = start; i < last; i++) hash = (hash * 31 + ((bytes[i] as number) & 0xdf)) | 0;
+  for (let i = start; i < hashedEnd; i++) hash = (hash * 31 + ((bytes[i] as number) & 0xdf)) | 0;
   return hash & (bucketCount - 1);
 }
 

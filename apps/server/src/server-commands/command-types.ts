@@ -21,12 +21,12 @@ export interface TransactionCommand extends CommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
-/** RSL.SLOT, which waits for the connection's earlier commands and returns the executed slot. */
+/** RSL.SLOT: waits for the connection's earlier commands, then returns the last executed slot. */
 export interface SlotCommand extends CommandSpec {
   readonly kind: 'slot';
 }
 
-/** Writes exactly one reply. */
+/** The result of an `AsyncCommand`: a function that writes exactly one reply. */
 export type DeferredReply = (reply: ReplySink) => void;
 
 /** A slow command. Later commands on the same connection wait for it. */
@@ -43,7 +43,6 @@ export type RedisCommand =
   | TransactionCommand
   | SlotCommand;
 
-/** The per-connection state that commands may access. */
 export interface ClientContext {
   readonly id: number;
   readonly address: string;
@@ -59,7 +58,6 @@ export interface ClientContext {
   closeAfterReplies(): void;
 }
 
-/** The server-wide state that commands may access. */
 export interface ServerContext {
   readonly replica: Replica;
   readonly machine: KeyValueMachine;
@@ -70,14 +68,14 @@ export interface ServerContext {
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];
   readonly startedAtMs: number;
-  /** The listen address, as `host:port`. */
+  /** The address on which the server listens for Redis clients, as `host:port`. */
   readonly address: string;
   readonly counters: ServerCounters;
   readonly clients: Iterable<ClientContext>;
 }
 
 export interface ServerCounters {
-  /** The connections that are open now. The next four fields are totals since startup. */
+  /** The number of open connections. The next four fields are totals since startup. */
   connections: number;
   accepted: number;
   rejected: number;

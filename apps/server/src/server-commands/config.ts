@@ -46,7 +46,7 @@ function settingsOf({ address, limits }: ServerContext): Readonly<Record<string,
   };
 }
 
-/** Supports `*` and `?`. Collapses repeated stars to avoid catastrophic backtracking. */
+/** Supports `*` and `?`. Treats repeated `*` as one, to avoid catastrophic backtracking. */
 function globToRegExp(glob: string): RegExp {
   const pattern = glob
     .slice(0, 64)

@@ -64,7 +64,7 @@ export const slotCommand: SlotCommand = {
   keys: [0, 0, 0],
   flags: ['loading', 'stale', 'fast'],
   group: 'connection',
-  summary: 'Returns a slot that covers all earlier replies, for use with CLIENT RSL-READ AT-LEAST.',
+  summary: 'Returns a slot that reflects all earlier replies. Pass it to CLIENT RSL-READ AT-LEAST.',
 };
 
 function hello(context: ClientContext, args: Args, reply: ReplyWriter): void {

@@ -12,7 +12,7 @@ type InfoFields = Readonly<Record<string, string | number>>;
 
 const commonSpec = {
   kind: 'connection',
-  keys: [0, 0, 0],
+  keys: [0, 0, 0], // These commands have no key arguments.
   flags: ['loading', 'stale'],
   group: 'server',
 } as const;
@@ -93,7 +93,7 @@ const sections: Readonly<
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({
-    // Redis clients wait for 0 here. They need not wait, as a starting replica queues commands.
+    // Redis clients wait until this is 0. It is always 0, since a starting replica queues commands.
     loading: 0,
     ...(snapshots === undefined ? {} : persistenceInfoFields(snapshots.status, startedAtMs)),
     aof_enabled: 1,
@@ -195,7 +195,7 @@ function formatSection(name: string, fields: InfoFields): string {
   return `# ${name}\r\n${lines.join('')}`;
 }
 
-/** Writes ROLE in Redis' format, but lists the replicas' peer ports, not their client ports. */
+/** Replies to ROLE in Redis' format, but with replica-to-replica ports instead of client ports. */
 function writeRole(status: ReplicaStatus, reply: ReplySink): void {
   const addressOf = (id: number | undefined): [string, string] => {
     const member = status.members.find((candidate) => candidate.id === id);

@@ -1,4 +1,4 @@
-/** The COMMAND command, which clients use to discover the supported commands. */
+/** Implements Redis' `COMMAND`, with which clients discover the commands that a server supports. */
 import type { Args } from '../args.ts';
 import { CommandError, type CommandSpec, matchesArity } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';

@@ -1,4 +1,4 @@
-/** Replies with a value as UTF-8 JSON. `bulk` takes a latin1 string, one character per byte. */
+/** Replies with a value as UTF-8 JSON. `reply.bulk` expects latin1, one character per byte. */
 import type { DeferredReply } from './command-types.ts';
 
 export const jsonReply =

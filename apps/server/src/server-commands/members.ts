@@ -17,7 +17,7 @@ export const membersCommand: AsyncCommand = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
-  summary: `Lists or changes the members of the group: ${validNames}; [FORCE] [TIMEOUT ms].`,
+  summary: `Lists or changes the members (${validNames}). Options: FORCE, TIMEOUT <ms>.`,
   async run(server, args) {
     const request = parseRequest(args);
     if (request.name === 'list') return jsonReply(requireAdmin(server).state ?? null);

@@ -59,7 +59,7 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
     summary: 'Saves a snapshot and replies once it is durable.',
     async run(server) {
       await requireAdmin(server).save();
-      return ok;
+      return okReply;
     },
   },
   {
@@ -67,7 +67,7 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
     kind: 'async',
     name: 'rsl.snapshot',
     arity: -2,
-    summary: 'Manages snapshots: SAVE, LIST, PAUSE, RESUME, READ digest offset bytes.',
+    summary: 'Runs SAVE, LIST, PAUSE, RESUME or READ <digest> <offset> <bytes> on snapshots.',
     async run(server, args) {
       const name = args.text(0).toUpperCase();
       const [argCount, run] = subcommands[name] ?? [];
@@ -98,14 +98,14 @@ const subcommands: Readonly<Record<string, readonly [args: number, run: Subcomma
     0,
     (admin) => {
       admin.pause();
-      return ok;
+      return okReply;
     },
   ],
   RESUME: [
     0,
     (admin) => {
       admin.resume();
-      return ok;
+      return okReply;
     },
   ],
   READ: [3, readChunk],
@@ -124,7 +124,7 @@ async function readChunk(
   return (reply) => reply.bulk(Buffer.from(chunk).toString('latin1'));
 }
 
-const ok: DeferredReply = (reply) => reply.simple('OK');
+const okReply: DeferredReply = (reply) => reply.simple('OK');
 
 function requireAdmin({ snapshots }: ServerContext): SnapshotAdmin {
   if (snapshots !== undefined) return snapshots;

@@ -1,4 +1,4 @@
-/** Serves the snapshot admin commands: save, pause, and the reads made by `snapshot copy`. */
+/** Implements the server's snapshot commands: saving, pausing, and reading for `snapshot copy`. */
 import { type Logger, OverloadedError, SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import type { SnapshotProgress, SavedSnapshot, Snapshots } from '@rsl/snapshot';
@@ -6,15 +6,14 @@ import { SnapshotTracker, type SnapshotStatus } from './snapshot-tracker.ts';
 
 /** The number of distinct snapshots that clients may read concurrently. */
 const readersMax = 4;
-/** A reader is closed after being idle for this long. */
-const idleTimeoutMs = 60_000;
+const readerIdleTimeoutMs = 60_000;
 
 interface OpenSnapshot {
   readonly reader: Promise<SnapshotReader>;
-  /** The last queued read. A reader supports only one read at a time. */
+  /** Settles after the last queued read. Reads are queued because a reader allows one at a time. */
   lastRead: Promise<unknown>;
   lastUsedMs: number;
-  /** True once a client has read to the end. The reader may then be closed to open another. */
+  /** True once a client has read to the end, so this reader may be evicted at `readersMax`. */
   isDone: boolean;
 }
 
@@ -28,10 +27,10 @@ export class SnapshotAdmin {
   constructor(logger: Logger) {
     this.#logger = logger;
     this.#tracker = new SnapshotTracker(logger);
-    setInterval(() => this.#closeIdle(), idleTimeoutMs / 2).unref();
+    setInterval(() => this.#closeIdleReaders(), readerIdleTimeoutMs / 2).unref();
   }
 
-  /** Pass this as the `onProgress` option of `snapshots()`, and pass that layer to `attach`. */
+  /** Pass this as the `onProgress` option of `snapshots()`, then pass the result to `attach`. */
   readonly onProgress = (progress: SnapshotProgress): void => this.#tracker.onProgress(progress);
 
   attach(snapshots: Snapshots): void {
@@ -57,7 +56,6 @@ export class SnapshotAdmin {
     return this.#attachedSnapshots.saveNow();
   }
 
-  /** Suspends automatic snapshots until `resume`. */
   pause(): void {
     this.#attachedSnapshots.pauseSaving();
     this.#isPaused = true;
@@ -71,9 +69,9 @@ export class SnapshotAdmin {
   }
 
   /**
-   * Returns checksum-verified bytes. A partly read snapshot stays readable for a minute after each
-   * call, even if it is deleted. Rejects with RSL_SNAPSHOT_GONE or RSL_SNAPSHOT_CORRUPT, or with
-   * RSL_OVERLOADED if `readersMax` other snapshots are being read.
+   * Reads part of a snapshot and verifies its checksums. A partly read snapshot stays readable for
+   * a minute after each call, even if it is deleted. Rejects with RSL_SNAPSHOT_GONE or
+   * RSL_SNAPSHOT_CORRUPT, or with RSL_OVERLOADED if `readersMax` other snapshots are being read.
    */
   async read(digest: string, offset: number, bytesMax: number): Promise<Uint8Array> {
     const entry = this.#openByDigest.get(digest) ?? this.#open(digest);
@@ -94,7 +92,7 @@ export class SnapshotAdmin {
   #open(digest: string): OpenSnapshot {
     const meta = this.list.find((snapshot) => snapshot.digest === digest);
     if (meta === undefined) throw new SnapshotGoneError(0);
-    if (this.#openByDigest.size >= readersMax) this.#closeOneFinished();
+    if (this.#openByDigest.size >= readersMax) this.#closeOneFinishedReader();
     if (this.#openByDigest.size >= readersMax) {
       throw new OverloadedError('readersMax', `${readersMax} snapshots are already being copied`);
     }
@@ -116,15 +114,15 @@ export class SnapshotAdmin {
     });
   }
 
-  #closeOneFinished(): void {
+  #closeOneFinishedReader(): void {
     const finished = [...this.#openByDigest].find(([, { isDone }]) => isDone);
     if (finished !== undefined) this.#close(finished[0]);
   }
 
-  #closeIdle(): void {
+  #closeIdleReaders(): void {
     const nowMs = performance.now();
     for (const [digest, { lastUsedMs }] of this.#openByDigest) {
-      if (nowMs - lastUsedMs >= idleTimeoutMs) this.#close(digest);
+      if (nowMs - lastUsedMs >= readerIdleTimeoutMs) this.#close(digest);
     }
   }
 }

@@ -27,7 +27,7 @@ export function addSnapshotCommands(root: Command, actions: SnapshotActions): vo
     ['save', actions.saveSnapshot, 'Saves a snapshot and prints its location once it is durable.'],
     ['list', actions.listSnapshots, 'Lists the snapshots of the server, newest first.'],
     ['pause', actions.pauseSnapshots, 'Pauses automatic snapshots until `resume` or a restart.'],
-    ['resume', actions.resumeSnapshots, 'Resumes automatic snapshots, and thus log compaction.'],
+    ['resume', actions.resumeSnapshots, 'Resumes automatic snapshots after `pause`.'],
   ] as const) {
     add(name, description).action(({ client }: { client: HostPort }) => action(client));
   }

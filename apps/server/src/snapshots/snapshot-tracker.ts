@@ -1,4 +1,4 @@
-/** Tracks snapshot progress for INFO and RSL.STATUS. Logs events that @rsl/snapshot does not. */
+/** Tracks snapshot progress for INFO and RSL.STATUS, and logs what @rsl/snapshot does not log. */
 import type { Logger } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotProgress } from '@rsl/snapshot';
@@ -26,7 +26,7 @@ export interface SnapshotStatus {
   } | null;
   /** The most recent snapshot error. A successful save clears it. */
   readonly lastError: string | null;
-  /** Totals since startup. `copied` counts downloads from peers; `quarantined`, corrupt ones. */
+  /** Totals since startup. `copied` is downloads, and `quarantined` is bad snapshots set aside. */
   readonly counters: Readonly<
     Record<'saved' | 'failed' | 'copied' | 'loaded' | 'quarantined', number>
   >;

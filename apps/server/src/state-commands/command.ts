@@ -21,7 +21,7 @@ export interface CommandSpec {
 
 /**
  * - `write` goes through the log.
- * - `timed-read` changes nothing, but goes through the log to get the replicated current time.
+ * - `timed-read` changes nothing, but goes through the log to get the leader's current time.
  * - `read` is served from this replica's state.
  * - `pure` needs no state, but may be part of a transaction.
  */
@@ -41,7 +41,7 @@ export function matchesArity({ arity }: CommandSpec, count: number): boolean {
   return arity < 0 ? count >= -arity : count === arity;
 }
 
-/** Rejects a command without any effect. The message is sent as the error reply. */
+/** Thrown to reject a command before it has any effect. The message is sent as the error reply. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
 }

@@ -17,6 +17,7 @@ const writeDefaults = {
   flags: ['write', 'fast'],
   group: 'generic',
 } as const;
+// A `timed-read` changes nothing, but goes through the log to obtain the current time.
 const readDefaults = { ...writeDefaults, kind: 'timed-read', flags: ['readonly', 'fast'] } as const;
 
 export const expiryCommands: readonly StateCommand[] = [

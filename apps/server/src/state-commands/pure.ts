@@ -1,4 +1,4 @@
-/** Commands that use no stored data. Inside a transaction, they run in the state machine. */
+/** Commands that use no stored data. The state machine runs them when they are in a transaction. */
 import { notAnInteger, formatWrongArity } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import { CommandError, type StateCommand } from './command.ts';

@@ -20,7 +20,6 @@ export const stateCommands: readonly StateCommand[] = [
   ...setCommands,
 ];
 
-/** Indexed by command ID. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
   (_, id) => stateCommands.find((command) => command.id === id),

@@ -5,7 +5,8 @@ import { CommandError, type StateCommand } from './command.ts';
 import { setStringCommand } from './set-string.ts';
 import { checkKeyLimit, stringOf } from './values.ts';
 
-/** V8's memory cost per concatenation. APPEND flattens a string when these outweigh its length. */
+// V8 stores a concatenated string as a tree of fragments, each of which costs this much memory.
+// APPEND copies the string into one piece once the overhead exceeds the string's length.
 const fragmentOverheadBytes = 32;
 
 export const stringCommands: readonly StateCommand[] = [

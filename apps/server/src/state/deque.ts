@@ -18,7 +18,7 @@ export class Deque<T> {
     return this.#length;
   }
 
-  /** Requires 0 ≤ i < length. */
+  /** Returns the item at index `i` from the front. The caller must ensure that 0 ≤ i < length. */
   at(i: number): T {
     return this.#items[(this.#head + i) & (this.#items.length - 1)] as T;
   }

@@ -9,11 +9,11 @@ const shardEntries = 1 << shardBits;
  * depends only on the executed commands, and loading a snapshot reproduces it.
  *
  * The array is split into shards. `freeze` opens a point-in-time view that shares the shards with
- * the table, so the table copies a shard before changing it for the first time after a `freeze`.
+ * the table. After a `freeze`, the table copies each shard before changing it (copy-on-write).
  */
 export class EntryTable {
   #shards: Entry[][] = [];
-  /** The value of `#viewsOpened` when each shard was created. Only later views share the shard. */
+  /** For each shard, `#viewsOpened` at its creation. Only views opened later share that shard. */
   #generations: number[] = [];
   #size = 0;
   #viewsOpened = 0;
@@ -45,7 +45,7 @@ export class EntryTable {
     this.#size = 0;
   }
 
-  /** Opens a view of the current shards. Each is released once yielded, so that it can be freed. */
+  /** Opens a view of the current shards. The view drops each shard it yields, to free memory. */
   freeze(): Generator<readonly Entry[], void, undefined> {
     this.#viewsOpened++;
     return consume([...this.#shards]);
@@ -58,7 +58,7 @@ export class EntryTable {
 
   #writableShard(index: number): Entry[] {
     const shard = this.#shards[index];
-    // Closed views are not tracked, so a shard may be copied needlessly. That takes microseconds.
+    // A shard is copied even if the views that shared it have ended. This takes only microseconds.
     if (shard !== undefined && this.#generations[index] === this.#viewsOpened) return shard;
     const copy = shard?.slice() ?? [];
     this.#shards[index] = copy;

@@ -25,7 +25,7 @@ export class Entry implements ReadonlyEntry {
   value: Value;
   /** Increases whenever the key changes. WATCH uses it to detect changes. */
   version = 0;
-  /** When the key expires, or 0 for never. Compared with log timestamps, not the local clock. */
+  /** When the key expires, or 0 for never. Compared with batch timestamps, not the local clock. */
   expireAtMs = 0;
   /** The index in the expiry heap, or −1 if the key does not expire. */
   heapIndex = -1;
@@ -33,7 +33,7 @@ export class Entry implements ReadonlyEntry {
   tableIndex = -1;
   /** The number of APPENDs since the string was last copied into one contiguous piece. */
   fragmentCount = 0;
-  /** How many snapshots had begun when this object was created. Only later snapshots can see it. */
+  /** The number of saves begun before this object was created. Only later saves can read it. */
   readonly generation: number;
 
   constructor(key: string, value: Value, generation: number) {
@@ -42,7 +42,7 @@ export class Entry implements ReadonlyEntry {
     this.generation = generation;
   }
 
-  /** Large hashes and sets are not copied, because they implement copy-on-write themselves. */
+  /** The copy shares a large hash or set with the original: those do their own copy-on-write. */
   copy(generation: number): Entry {
     return this.withValue(copyValue(this.value), generation);
   }

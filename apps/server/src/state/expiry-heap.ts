@@ -13,7 +13,7 @@ export class ExpiryHeap {
     return this.#entries[0];
   }
 
-  /** Inserts or repositions the entry. An expiry of 0 removes it. */
+  /** Inserts or repositions the entry. If `expireAtMs` is 0, removes the entry from the heap. */
   setExpiry(entry: Entry, expireAtMs: number): void {
     entry.expireAtMs = expireAtMs;
     if (expireAtMs === 0) return this.remove(entry);

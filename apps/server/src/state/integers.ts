@@ -2,7 +2,7 @@
 
 const int64Min = -(2n ** 63n);
 const int64Max = 2n ** 63n - 1n;
-/** An integer of up to this many characters is a safe integer, as is the sum of two of them. */
+/** An integer of up to this many characters is exact as a `number`, and so is the sum of two. */
 const safeCharactersMax = 15;
 const integerPattern = /^(?:0|-?[1-9][0-9]{0,18})$/;
 

@@ -7,7 +7,7 @@ const defaultPrimarySizeMax = 2 ** 21;
 
 export class KeyIndex {
   readonly #primary = new Map<string, Entry>();
-  /** Holds the entries that did not fit in the primary map. Usually empty. */
+  /** The entries that did not fit in `#primary`. A SnapshotMap is sharded, so it grows cheaply. */
   readonly #overflow = new SnapshotMap<string, Entry>();
   readonly #primarySizeMax: number;
 

@@ -13,8 +13,8 @@ export class KeyspaceView {
   /** The sequence number of this view in its keyspace, starting at 1. */
   readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
-  /** Copies of large hashes and sets, each made on the first call to `preserve` or `itemsOf`. */
-  readonly #frozen = new Map<Entry, FrozenMap<string, string | true>>();
+  /** A read-only, copy-on-write view of each large hash or set that was preserved or read. */
+  readonly #frozenItems = new Map<Entry, FrozenMap<string, string | true>>();
   readonly #onClose: () => void;
 
   constructor(
@@ -51,14 +51,14 @@ export class KeyspaceView {
   /** Releases the view. Safe to call more than once. */
   close(): void {
     this.#shards.return();
-    for (const frozen of this.#frozen.values()) frozen.close();
-    this.#frozen.clear();
+    for (const frozen of this.#frozenItems.values()) frozen.close();
+    this.#frozenItems.clear();
     this.#onClose();
   }
 
   #freezeOnce(entry: Entry, value: LargeValue): FrozenMap<string, string | true> {
-    let frozen = this.#frozen.get(entry);
-    if (frozen === undefined) this.#frozen.set(entry, (frozen = value.freeze()));
+    let frozen = this.#frozenItems.get(entry);
+    if (frozen === undefined) this.#frozenItems.set(entry, (frozen = value.freeze()));
     return frozen;
   }
 }

@@ -1,4 +1,7 @@
-/** All keys and their values, with expiry and with point-in-time views for saving snapshots. */
+/**
+ * All keys and their values, with expiry and with point-in-time *views* for saving snapshots.
+ * Entries are changed in place, except that an entry shared with an open view is copied first.
+ */
 import { requires } from '@rsl/contracts';
 import { MalformedError } from '../encoding.ts';
 import { Entry, type ReadonlyEntry, type Value } from './entry.ts';
@@ -8,21 +11,19 @@ import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
 import { stateLimits } from './state-limits.ts';
 
-/** Each batch removes at most this many expired keys. The rest stay hidden until later batches. */
+/** Each batch of commands removes at most this many expired keys. Lookups skip the others. */
 const expiredPerBatchMax = 10_000;
 
-/** Entries are changed in place, except that an entry shared with an open view is copied first. */
 export class Keyspace {
   readonly expiries = new ExpiryHeap();
   /** The timestamp of the last executed batch, which is the same on all replicas. */
   timeMs = 0;
-  /** Counts all changes. A changed key takes the new count as its version. */
-  changes = 0;
+  changes = 0; // The number of changes to the keyspace so far.
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
-  #viewsOpened = 0;
-  /** The newest open view's generation, or 0. Entries of lower generations are shared with it. */
+  #viewsOpened = 0; // Each new view or entry takes this count as its *generation*.
+  /** The newest open view's generation, or 0. That view shares all entries of lower generations. */
   #openGeneration = 0;
 
   get size(): number {
@@ -33,17 +34,17 @@ export class Keyspace {
     return this.#table.size >= stateLimits.keysMax;
   }
 
-  /** Ignores expired keys. */
+  /** Returns undefined if the key does not exist or has expired. */
   find(key: string): ReadonlyEntry | undefined {
     return this.#find(key);
   }
 
-  /** Returns 0 if the key does not exist. */
+  /** Returns the value of `changes` at the key's last change, or 0 if the key does not exist. */
   versionOf(key: string): number {
     return this.#find(key)?.version ?? 0;
   }
 
-  /** Returns an entry that is safe to change in place. A command calls this before any change. */
+  /** Returns `current` or a copy that replaces it. Commands may change only the returned entry. */
   makeWritable(current: ReadonlyEntry): Entry {
     const entry = current as Entry;
     if (entry.generation >= this.#openGeneration) return entry;
@@ -112,7 +113,7 @@ export class Keyspace {
     this.expiries.setExpiry(entry, expireAtMs);
   }
 
-  /** Opens a view of the current state. It can be iterated once, and must then be closed. */
+  /** Opens a view of the current state. The view can be iterated once, and must then be closed. */
   freeze(): KeyspaceView {
     this.#openGeneration = ++this.#viewsOpened;
     const view = new KeyspaceView(this, this.#table.freeze(), this.#openGeneration, () => {
@@ -133,7 +134,6 @@ export class Keyspace {
     return entry === undefined || this.#isExpired(entry) ? undefined : entry;
   }
 
-  /** Open views continue to see the old entry. */
   #replace(entry: Entry, replacement: Entry): Entry {
     this.#index.replace(replacement);
     this.#table.replace(entry, replacement);

@@ -1,4 +1,4 @@
-/** Hashes and sets that are too large to copy whole while a snapshot is being saved. */
+/** Hashes and sets that are too large to copy whole when they change during a snapshot save. */
 import { type FrozenMap, SnapshotMap } from '@rsl/snapshot';
 
 /** A hash or set with more items than this becomes a LargeHash or LargeSet. */
@@ -6,7 +6,7 @@ export const smallItemsMax = 128;
 
 /**
  * A large hash never becomes small again, so replicas agree on which hashes are large. They must
- * agree because replies list the fields of a small hash in insertion order, but not of a large one.
+ * agree, because replies list a hash's fields in insertion order only while the hash is small.
  */
 export class LargeHash extends SnapshotMap<string, string> {
   constructor(fields: Iterable<readonly [string, string]> = []) {
@@ -44,6 +44,7 @@ export class LargeSet {
     for (const [member] of this.#members) yield member;
   }
 
+  /** Returns a view of the current members that later changes to the set do not affect. */
   freeze(): FrozenMap<string, true> {
     return this.#members.freeze();
   }

@@ -1,14 +1,14 @@
-/** The list value type: a double-ended queue that is cheap to copy. */
+/**
+ * The list value type: a double-ended queue that is cheap to copy. A list has a front, a middle and
+ * a back. The middle consists of immutable blocks that copies of the list share, so `copy`
+ * duplicates only the front, the back and one pointer per block.
+ */
 import { Deque } from './deque.ts';
 
 const blockItems = 512;
 /** When the front or back reaches this size, one block of its items moves to the middle. */
 const frontOrBackItemsMax = 2 * blockItems;
 
-/**
- * A list has a front, a middle and a back. The middle consists of immutable blocks that copies of
- * the list share, so `copy` duplicates only the front, the back and one pointer per block.
- */
 export class List {
   /** Undefined while the list is short, in which case `#back` holds all items. */
   #front: Deque<string> | undefined;
@@ -91,9 +91,9 @@ export class List {
     return (this.#front?.length ?? 0) + blockItems * (this.#middle?.length ?? 0);
   }
 
-  /** Switches back to using only `#back`. `end` is the deque that holds all remaining items. */
-  #collapseTo(end: Deque<string> | undefined): void {
-    this.#back = end ?? this.#back;
+  /** Returns to the short form, in which `#back` holds all items. They are now all in `deque`. */
+  #collapseTo(deque: Deque<string> | undefined): void {
+    this.#back = deque ?? this.#back;
     this.#front = undefined;
     this.#middle = undefined;
   }

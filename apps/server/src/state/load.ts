@@ -6,7 +6,7 @@ import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 import { snapshotFormatVersion, snapshotEntryKinds } from './save.ts';
 
-/** Exceeds the largest valid block, which is a nearly full block plus one maximum-size item. */
+/** More than the largest valid block, which is a nearly full block plus one maximum-size item. */
 const blockBytesMax = 128 * 1024 * 1024;
 
 /** Chunks may be split anywhere. Throws MalformedError if the snapshot is truncated or invalid. */
@@ -46,7 +46,7 @@ class Loader {
   readonly #cursor = new Cursor();
   /** The number of keys according to the header, or −1 until the header has been read. */
   #keyCount = -1;
-  /** The list, hash or set being filled, which still lacks `#remainingItems` items. */
+  /** The value being read. If it is a collection, `#remainingItems` items are still to come. */
   #value: Value = '';
   #remainingItems = 0;
   #hasEnded = false;

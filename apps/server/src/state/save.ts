@@ -18,15 +18,15 @@ export const snapshotEntryKinds = {
 } as const;
 
 const blockBytes = 64 * 1024;
-const overrunBytes = 4 * 1024; // Extra capacity, since a block's last item may pass `blockBytes`.
+const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end past `blockBytes`.
 
 /**
  * Captures the keyspace at the time of the call, and encodes it lazily as blocks of about 64 KiB.
- * Each block has a 32-bit little-endian length prefix and never splits an item. Numbers are
- * varints, and strings are length-prefixed.
+ * Each block has a 32-bit little-endian length prefix and never splits an item. Numbers are varints
+ * and strings are length-prefixed. The content is a header, one entry per key, and an end marker:
  *
- *     header  format version, timestamp of the last batch, change count, key count
- *     key     kind, key, version, expiry (0 for never), value
+ *     header  format version, timestamp of the last batch, number of changes so far, key count
+ *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash)
  *     end     kind 0, key count
  */

@@ -1,7 +1,7 @@
 /** Limits on the replicated state. They are not configurable, because all replicas must agree. */
 
 export const stateLimits = {
-  /** The heap of key expiry times is one array, and V8 limits arrays to 134,217,725 items. */
+  /** All key expiry times are stored in one array, and V8 limits arrays to 134,217,725 items. */
   keysMax: 100_000_000,
   /** Per list, hash or set. */
   itemsMax: 16_000_000,

@@ -1,4 +1,4 @@
-/** Carries pending reads and the disk-full flag over to the next configuration's protocol. */
+/** Each configuration has its own Paxos instance. This carries unfinished inputs to the next. */
 import type { Input, ReadId } from '@rsl/core/protocol';
 
 export class CarriedInputs {

@@ -14,7 +14,7 @@ import type { ConfigMessage } from '../messages.ts';
 export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
   status: 1,
   announce: 2,
-  follow: 3,
+  follow: 3, // A non-member polls for decided slots.
   'leader-info': 4,
   change: 5,
   progress: 6,
@@ -33,7 +33,7 @@ const unknownLag = Number.MAX_SAFE_INTEGER;
 
 export const createChangeCodec = (membersMax: number): LayerCodec => ({
   kindOf: (message) => messageCodes[(message as ConfigMessage).kind],
-  // A peer has two ordered streams (lanes), 'votes' and 'bulk'. These messages are not bulk data.
+  // Of the two streams (lanes) to a peer, `votes` carries small messages such as these.
   laneOf: () => 'votes',
   write: (message, out) => writeMessage(message as ConfigMessage, out),
   read(frame) {

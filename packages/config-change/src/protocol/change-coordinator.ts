@@ -1,6 +1,6 @@
 /**
- * The leader's side of reconfiguration: validates one change at a time, waits for its members to
- * catch up, and then proposes a stop, the log value that ends the current configuration.
+ * The leader's side of reconfiguration: validates one change at a time, waits for the new members
+ * to catch up, and then proposes a stop, the log value that ends the current configuration.
  */
 import {
   type Member,
@@ -30,7 +30,7 @@ export interface ChangeCoordinatorContext {
   readonly self: ReplicaId;
   readonly membersMax: number;
   readonly peers: PeerTracker;
-  /** Whether to automatically re-add a member that returns with a different store ID. */
+  /** Whether to re-add a member that returns with a new log, and thus with a new store ID. */
   readonly renewsLostStores: boolean;
   send(to: ReplicaId, message: ConfigMessage, nowMs: number): void;
   /** Sends the current configuration to a replica that is behind. */
@@ -40,7 +40,7 @@ export interface ChangeCoordinatorContext {
   propose(value: Value, nowMs: number): void;
 }
 
-/** How long after `PeerTracker.peerTimeoutMs` the leader waits before it refuses a change. */
+/** The leader waits for the peer timeout plus this margin before refusing for lack of a quorum. */
 const refusalMarginMs = 500;
 const progressIntervalMs = 250;
 
@@ -53,9 +53,8 @@ export class ChangeCoordinator {
   #leaderSinceMs = Infinity;
   #progressSentAtMs = -Infinity;
   #lastSeenDecided: Slot = 0;
-  /** Removed members. The leader stays connected to each until it is retired and has shut down. */
+  /** Removed members. The leader stays connected to each of them until it has shut down. */
   #removedPeers: readonly PeerAddress[] = [];
-  /** Members that the current change adds. */
   #addedPeers: readonly PeerAddress[] = [];
 
   constructor(context: ChangeCoordinatorContext) {
@@ -89,7 +88,7 @@ export class ChangeCoordinator {
     this.#setPeers(removed, []);
   }
 
-  /** Disconnects removed members that have shut down. The rest still forward to the leader. */
+  /** Disconnects removed members that have shut down. The others may still forward commands. */
   releaseRemovedPeers(nowMs: number): void {
     if (this.#removedPeers.length === 0) return;
     const { peers } = this.#context;
@@ -124,7 +123,7 @@ export class ChangeCoordinator {
     }
     if (this.#change?.isAutomatic === true) this.#abandon();
     if (this.#change !== undefined && !isEquivalentMembership(this.#change.target, target)) {
-      return { rule: 'one-at-a-time', reason: 'another change is in progress; retry after it' };
+      return { rule: 'one-at-a-time', reason: 'another change is in progress; retry later' };
     }
     return validateMembership(target, this.#context.membersMax);
   }
@@ -139,7 +138,7 @@ export class ChangeCoordinator {
     if (this.#leaderSinceMs === Infinity) this.#leaderSinceMs = nowMs;
     this.#lagTracker.record(view.dispatchedThrough, nowMs);
     const context = this.#changeContext(view, nowMs);
-    if (this.#change === undefined) return this.#replaceLostStore(context);
+    if (this.#change === undefined) return this.#renewMemberWithNewStore(context);
     if (this.#change.isExpired(nowMs)) return this.#abandon();
     this.#advance(this.#change, context, isQuorumCaughtUp);
   }
@@ -149,7 +148,7 @@ export class ChangeCoordinator {
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
     // Wait before refusing: an idle group sends no heartbeats, so live peers may appear to be down.
-    // Never refuse while a stop is in flight (`freeSlots` is 0), because it may still be decided.
+    // Never refuse if `freeSlots` is 0: a stop may be in flight, and could still be decided.
     const graceMs = context.peers.peerTimeoutMs + refusalMarginMs;
     const canRefuse =
       context.freeSlots > 0 &&
@@ -191,16 +190,16 @@ export class ChangeCoordinator {
     this.#setPeers(this.#removedPeers, []);
   }
 
-  /** Starts an automatic change for a member that has come back with a different store ID. */
-  #replaceLostStore({ current, nowMs, peers, self }: ChangeContext): void {
+  /** Starts a change that replaces a member's old store ID with the new one that it reports. */
+  #renewMemberWithNewStore({ current, nowMs, peers, self }: ChangeContext): void {
     if (!this.#context.renewsLostStores) return;
-    const lostMember = current.members.find(({ id }) => {
+    const member = current.members.find(({ id }) => {
       const store = peers.get(id)?.store;
       const hasNewStore = store !== undefined && memberOf(current, id, store) === undefined;
       return hasNewStore && peers.isUp(id, nowMs);
     });
-    if (lostMember === undefined) return;
-    const target = applyEdit(current, { renew: [lostMember.id] }, this.#context.membersMax);
+    if (member === undefined) return;
+    const target = applyEdit(current, { renew: [member.id] }, this.#context.membersMax);
     if (isRefusal(target)) return;
     this.#begin(new MembershipChange({ target, isForced: false, isAutomatic: true }), current);
     this.#change?.addRequester(self, 0, nowMs);

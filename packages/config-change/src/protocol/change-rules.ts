@@ -12,10 +12,14 @@ import {
 } from '@rsl/core/protocol';
 import type { MembersEdit, NewMember } from '../api.ts';
 
-/** A placeholder for a new member's store ID (its disk's identity), which the leader fills in. */
+/** Stands for a new member's store ID (the random ID of its log) until the leader fills that in. */
 export const anyStore: StoreId = '0000000000000000';
 
-/** The rules for a change. docs/guide/reconfiguration.md says what to do when one is broken. */
+/**
+ * The rules for a change. docs/guide/reconfiguration.md explains what to do when one is broken. To
+ * *move* a member is to change its addresses. To *renew* a member is to record its new store ID,
+ * after its log was lost or rolled back. The *cookie* is opaque application data.
+ */
 export const changeRules = {
   'known-member': 'only members can be removed, promoted, demoted, moved or renewed',
   'new-id': 'an added ID must not be a member already',
@@ -52,7 +56,6 @@ export function applyEdit(
     updateMembers(members, edit.promote ?? [], () => ({ role: 'voter' })) ??
     updateMembers(members, edit.demote ?? [], () => ({ role: 'observer' })) ??
     moveMembers(members, edit.move ?? []) ??
-    // Renewing a member gives it a new store ID, after its data was lost or rolled back.
     updateMembers(members, edit.renew ?? [], () => ({ store: anyStore }));
   if (refusal !== undefined) return refusal;
   const cookie = edit.cookie ?? current.cookie;
@@ -76,14 +79,15 @@ export function validateMembership(target: Membership, membersMax: number): Refu
   if (members.length > membersMax) {
     return refuse('members-max', `${members.length} members exceed the limit of ${membersMax}`);
   }
-  const invalid = members.find(({ addresses }) => Object.keys(addresses).length === 0);
-  if (invalid !== undefined) return refuse('has-address', `member ${invalid.id} has no address`);
+  const addressless = members.find(({ addresses }) => Object.keys(addresses).length === 0);
+  if (addressless !== undefined)
+    return refuse('has-address', `member ${addressless.id} has no address`);
   const cookieBytes = Buffer.byteLength(cookie);
   if (cookieBytes <= membershipCookieBytesMax) return undefined;
   return refuse('cookie-size', `the cookie has ${cookieBytes} bytes; the limit is 8 KiB`);
 }
 
-/** Compares `next` with `target`, in which `anyStore` matches any store that `current` lacks. */
+/** True if `next` equals `target`. `anyStore` in `target` matches any store ID not in `current`. */
 export function matchesTarget(next: Membership, target: Membership, current: Membership): boolean {
   const members = target.members.map((member) => {
     const { id, store } = member;
@@ -94,7 +98,7 @@ export function matchesTarget(next: Membership, target: Membership, current: Mem
   return isEquivalentMembership(next, { ...target, members });
 }
 
-/** Compares the cookie (opaque application data) and the members, including addresses. */
+/** True if the cookies and the members are equal, including the members' addresses. */
 export const isEquivalentMembership = (a: Membership, b: Membership): boolean =>
   a.cookie === b.cookie &&
   a.members.length === b.members.length &&

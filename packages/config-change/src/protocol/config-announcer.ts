@@ -1,7 +1,7 @@
 /**
- * Announces a configuration until each member confirms that it has all earlier slots (those of past
- * configurations) on disk. Until then, the previous members must stay up to serve those slots. A
- * replica resumes announcing after a restart, in case no other replica is still doing so.
+ * Announces a configuration until each member confirms that it has all *earlier slots* (those of
+ * past configurations) on disk. Until then, the previous members must stay up to serve those slots.
+ * A replica resumes announcing after a restart, in case no other replica is still doing so.
  */
 import { ensures } from '@rsl/contracts';
 import { type Membership, memberOf, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
@@ -19,7 +19,7 @@ export class ConfigAnnouncer {
   readonly #quorum: Quorum;
   readonly #self: ReplicaId;
   readonly #unconfirmed: Set<ReplicaId>;
-  #hasAckedSelf = false;
+  #hasConfirmed = false;
   #announcedAtMs = -Infinity;
   #waitMs = intervalMsMin;
 
@@ -32,7 +32,7 @@ export class ConfigAnnouncer {
     this.#unconfirmed = new Set(members.map(({ id }) => id));
   }
 
-  /** The sender must have the member's store ID, unless it is already in a later configuration. */
+  /** The sender must have the member's store ID (log ID) or be in a later configuration. */
   onStatus({ from, number, store, through }: StatusReport): void {
     const { firstSlot, number: ownNumber } = this.#membership;
     const isMember = memberOf(this.#membership, from, store) !== undefined || number > ownNumber;
@@ -50,15 +50,15 @@ export class ConfigAnnouncer {
     return this.#unconfirmed.size === 0 ? [] : [...this.#unconfirmed];
   }
 
-  /** True only once, when this replica has all earlier slots and should send itself a status. */
+  /** Returns true once, when this replica has all earlier slots and must send itself a report. */
   takeDueSelfAck(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
-    if (this.#hasAckedSelf || !hasEarlierSlots || !this.#unconfirmed.has(this.#self)) return false;
-    this.#hasAckedSelf = true;
+    if (this.#hasConfirmed || !hasEarlierSlots || !this.#unconfirmed.has(this.#self)) return false;
+    this.#hasConfirmed = true;
     return true;
   }
 
-  /** True if a quorum has all earlier slots, so that the next change may be proposed. */
+  /** True if a quorum has all earlier slots. Only then may another change be proposed. */
   get isQuorumCaughtUp(): boolean {
     const quorum = this.#quorum;
     if (this.#unconfirmed.size === 0) return quorum.voters.length > 0;

@@ -1,6 +1,8 @@
 /**
  * Exchanges configuration messages with peers, and reports group state to the application. A "stop"
  * is the log value that ends a configuration. A "dispatched" slot is decided and queued to execute.
+ * A member is identified by its replica ID and its store ID, the random ID of its current log. A
+ * `status` message reports the sender's configuration number and its last dispatched slot.
  */
 import {
   type Input,
@@ -30,8 +32,8 @@ import { PendingChanges } from './pending-changes.ts';
 export interface ConfigExchangeContext {
   readonly layerContext: LayerContext;
   readonly outbox: LayerOutbox<ConfigMessage, ChangeNotification>;
-  /** The initial configuration. */
   readonly membership: Membership;
+  /** If true, a member that restarts with a new store ID automatically regains its vote. */
   readonly renewsLostStores: boolean;
   /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
@@ -60,9 +62,8 @@ export class ConfigExchange {
   #isRetired = false;
   #reportedAtMs = -Infinity;
   #reportedThrough = 0;
-  /** The last group view showed a change in progress, so a later view must report its end. */
+  /** True if the last group view showed a change, so another view must still report its end. */
   #isChangeReported = false;
-  /** The last `change-status` received from the leader. */
   #lastChangeStatus: { readonly change: ActiveChange; readonly atMs: number } | undefined;
   /** Every member has the slots of earlier configurations, so removed members are not needed. */
   #areAllMembersCaughtUp = false;
@@ -106,7 +107,7 @@ export class ConfigExchange {
     this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
   }
 
-  /** Sends status on connect: either end may have missed a configuration and have no other peer. */
+  /** Sends status on connect, in case this is the only peer that can report a missed change. */
   onConnection(peer: ReplicaId, up: boolean): void {
     if (!up) return this.#peers.onDisconnected(peer);
     this.#peers.onConnected(peer);
@@ -173,7 +174,7 @@ export class ConfigExchange {
     else if (peerConfiguration > this.#membership.number) this.#sendStatus(from);
   }
 
-  /** Non-voters switch at once. Voters wait to learn the stop, since peers may need their votes. */
+  /** A non-voter switches at once. A voter first learns the stop, as peers may need its votes. */
   #onAnnounced(from: ReplicaId, next: Membership, nowMs: number): void {
     const context = this.#context;
     if (next.number > this.#membership.number) {
@@ -181,7 +182,7 @@ export class ConfigExchange {
       const through = next.firstSlot - 1;
       context.stepProtocol({ kind: 'decided-hint', from, through, leader: undefined }, nowMs);
     }
-    // Do not reply before reaching `next`: an older status would only trigger another announcement.
+    // Reply only after switching to `next`, or the peer would just announce it again.
     if (next.number <= this.#membership.number) this.#sendStatus(from);
   }
 
@@ -216,7 +217,7 @@ export class ConfigExchange {
     this.#context.outbox.sendWhenDurable(to, { kind: 'status', number, store, through });
   }
 
-  /** A retired replica sends a placeholder store ID, so that the leader cannot add it again. */
+  /** A retired replica hides its store ID, which the leader would need in order to add it again. */
   get #storeToSend(): StoreId {
     return this.#isRetired ? anyStore : this.#context.layerContext.store;
   }
@@ -230,6 +231,7 @@ export class ConfigExchange {
     const view = this.#context.view();
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
+    // This replica confirms its own catch-up as peers do, with a status that waits for the disk.
     if (this.#announcer.takeDueSelfAck(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);

@@ -4,9 +4,9 @@
  *   configuration 1 … stop │ configuration 2, from the slot after the stop … stop │ …
  *
  * A stop is the log value that ends a configuration and names the next one's members. A voter moves
- * to the next configuration only by reaching the stop or loading a snapshot that includes it, since
- * until then peers may need its votes to learn what was decided. A non-voter moves as soon as a
- * peer announces the change.
+ * to the next configuration only by reaching the stop in its log, or by loading a snapshot that
+ * includes the stop. Until then, peers may need the voter's votes to learn what was decided. A
+ * non-voter moves as soon as a peer announces the change.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -40,7 +40,7 @@ export interface ConfigurationChainOptions {
   readonly membership: Membership;
   readonly restored: RestoredState;
   readonly layerContext: LayerContext;
-  /** Whether to automatically re-add a member that returns with a different store ID. */
+  /** Whether to automatically re-add a member that lost its log, and so has a new store ID. */
   readonly renewsLostStores: boolean;
 }
 
@@ -166,13 +166,13 @@ export class ConfigurationChain implements Protocol {
       ...(initialState === undefined ? {} : { initialState }),
     };
     this.#startConfiguration(next, slot, nowMs);
-    // The leader named in the stop campaigns at once, because nothing is decided without a leader.
-    // If it reaches the stop late, campaigning could depose a leader elected in the meantime.
+    // The leader named in the stop campaigns at once, to shorten the pause. If it was lagging and
+    // reaches the stop late, it must not, because it could depose a leader elected in the meantime.
     const reachedStopPromptly = wasLeader || hasRecentLeader;
     if (nextLeader === self && reachedStopPromptly) this.#stepInner({ kind: 'campaign' }, nowMs);
   }
 
-  /** Switches to `next`. The state machine gets, or already has, all slots up to `stateThrough`. */
+  /** Switches to `next`. Slots up to `stateThrough` are dispatched or covered by a snapshot. */
   #startConfiguration(next: Membership, stateThrough: Slot, nowMs: number): void {
     const { layerContext, createProtocol } = this.#options;
     const { view } = this.#inner;
@@ -191,7 +191,7 @@ export class ConfigurationChain implements Protocol {
     // Votes for slots after the stop are discarded.
     const votes = { promised, votes: new Map(), decided: new Map(), lost: new Map(), leaseMs: 0 };
     const slots = { firstSlot, decidedThrough: dispatchedThrough, executedThrough };
-    // An existing store may be an outdated copy, so a new voter waits until peers rule that out.
+    // An existing log may be an outdated copy, so a new voter votes only once peers rule that out.
     const isAwaitingAdmission =
       !layerContext.isNewStore && !wasVoter && isVoter(next, layerContext);
     this.#inner = createProtocol(next, { ...votes, ...slots, isAwaitingAdmission });

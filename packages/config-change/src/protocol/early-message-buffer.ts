@@ -1,13 +1,13 @@
 /**
  * Buffers messages from the next configuration's leader that arrive before this replica has entered
- * that configuration. Dropping them would cost an election timeout. Only 1a messages and heartbeats
- * are buffered, because the leader resends proposals anyway.
+ * that configuration. If they were dropped, the election could take an extra timeout. Only 1a
+ * messages and heartbeats are buffered, because the leader resends proposals anyway.
  */
 import { fingerprintOf, type Input, type Membership, memberOf } from '@rsl/core/protocol';
 
 type CrossConfigInput = Input & { readonly kind: 'cross-config-message' };
 
-/** Enough for one message per member of a large configuration, plus a margin. */
+/** Enough for one message from each member of a large configuration, plus a margin. */
 const bufferedMax = 64;
 
 export class EarlyMessageBuffer {
@@ -20,7 +20,7 @@ export class EarlyMessageBuffer {
     if (this.#buffered.length > bufferedMax) this.#buffered.shift();
   }
 
-  /** Returns members' messages for this configuration, and keeps those for later configurations. */
+  /** Returns the messages that are valid in `membership`. Keeps those for later configurations. */
   drain(membership: Membership): readonly Input[] {
     const buffered = this.#buffered;
     if (buffered.length === 0) return [];

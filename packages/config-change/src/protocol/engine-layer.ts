@@ -5,8 +5,8 @@ import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
   /**
-   * Whether a member whose data was lost or rolled back is re-added under its new store ID once it
-   * has caught up. Defaults to false, in which case the application must call `change({ renew })`.
+   * A replica whose data was lost or rolled back gets a new store ID, and so stops being a member.
+   * If true, it is re-added once it has caught up. By default, `change({ renew })` must be called.
    */
   readonly renewsLostStores: boolean;
 }

@@ -1,15 +1,16 @@
 /**
- * Schedules the `follow` messages that a non-member, which gets no heartbeats, sends to poll for
- * decided slots. It polls every member, so that any future leader already knows about it.
+ * A non-member gets no heartbeats, so it polls for decided slots by sending `follow` messages. This
+ * timer schedules the polls. They go to every member, so that a future leader knows the non-member.
  */
 import type { Slot } from '@rsl/core/protocol';
 
 const idleIntervalMs = 1_000;
+/** The interval while the non-member keeps receiving new slots. */
 const learningIntervalMs = 100;
 
 export class FollowTimer {
-  #sentAtMs = -Infinity;
-  #sentThrough: Slot = 0;
+  #polledAtMs = -Infinity;
+  #learnedAtLastPoll: Slot = 0;
   /** True if a reply to the latest poll named a leader. */
   #isLeaderKnown = false;
   /** The poll interval while no leader is known. Doubles with each poll. */
@@ -20,14 +21,14 @@ export class FollowTimer {
     this.#backoffMs = learningIntervalMs;
   }
 
-  /** Restarts the timer and returns true if a poll is due. The caller must then send `follow`. */
+  /** If a poll is due, restarts the timer and returns true. The caller must then send `follow`. */
   restartIfDue(learnedThrough: Slot, nowMs: number): boolean {
-    const hasAdvanced = learnedThrough > this.#sentThrough;
+    const hasAdvanced = learnedThrough > this.#learnedAtLastPoll;
     const waitMs = this.#isLeaderKnown ? idleIntervalMs : this.#backoffMs;
-    if (nowMs - this.#sentAtMs < (hasAdvanced ? learningIntervalMs : waitMs)) return false;
+    if (nowMs - this.#polledAtMs < (hasAdvanced ? learningIntervalMs : waitMs)) return false;
     if (!this.#isLeaderKnown) this.#backoffMs = Math.min(idleIntervalMs, 2 * this.#backoffMs);
-    this.#sentAtMs = nowMs;
-    this.#sentThrough = learnedThrough;
+    this.#polledAtMs = nowMs;
+    this.#learnedAtLastPoll = learnedThrough;
     this.#isLeaderKnown = false;
     return true;
   }

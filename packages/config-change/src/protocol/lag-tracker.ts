@@ -1,6 +1,7 @@
-/** Measures a replica's lag in time, since lag in slots varies with load. Used by the leader. */
+/** Lets the leader measure a replica's lag as a time, because a lag in slots varies with load. */
 import type { Slot } from '@rsl/core/protocol';
 
+/** At time `atMs`, the slots up to `through` were decided. */
 interface Sample {
   readonly atMs: number;
   readonly through: Slot;

@@ -1,6 +1,8 @@
 /**
- * A change that the leader has accepted but not yet proposed as a stop (the log value that ends a
- * configuration). New voters must catch up first, or the next configuration would stall on them.
+ * A change that the leader has accepted but not yet proposed as a *stop* (the log value that ends a
+ * configuration). New voters must catch up first, or the next configuration would wait for them.
+ * A member is identified by its *store ID*, the random ID of its log. The target configuration has
+ * the placeholder `anyStore` for a new member, until the leader learns that member's store ID.
  */
 import { requires } from '@rsl/contracts';
 import {
@@ -20,12 +22,12 @@ import { anyStore, type Refusal } from './change-rules.ts';
 import type { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 
-/** A change that is not requested again within this time is abandoned. */
+/** The leader abandons a change if no replica has repeated the request for this long. */
 const requestTtlMs = 2_000;
 
 export interface MembershipChangeOptions {
   readonly target: Membership;
-  readonly isForced: boolean;
+  readonly isForced: boolean; // Do not wait for members to catch up or check that a quorum is up.
   /** True if the leader started the change itself. A caller's request preempts such a change. */
   readonly isAutomatic?: boolean;
 }
@@ -70,7 +72,7 @@ export class MembershipChange {
     return nowMs - this.#lastRequestedMs > requestTtlMs;
   }
 
-  /** Returns a refusal if so many existing voters are down that the target has no quorum up. */
+  /** Returns a refusal if so many current voters are down that the target would have no quorum. */
   checkQuorum(context: ChangeContext): Refusal | undefined {
     if (this.isForced) return undefined;
     const { size, voters } = new Quorum(this.target);
@@ -81,7 +83,6 @@ export class MembershipChange {
     return { rule: 'quorum-is-up', reason };
   }
 
-  /** The members that the change is waiting for. */
   laggingMembers(context: ChangeContext): readonly LaggingMember[] {
     const { decidedThrough, peers } = context;
     // Existing voters may lag, as long as a quorum of the next configuration is caught up.
@@ -97,7 +98,6 @@ export class MembershipChange {
       });
   }
 
-  /** Creates the log value that ends the current configuration. */
   createStopValue(context: ChangeContext): Value {
     requires(
       () => this.laggingMembers(context).length === 0,
@@ -124,7 +124,7 @@ export class MembershipChange {
     return this.#isCaughtUp(id, context);
   }
 
-  /** A peer with a store ID other than the target's has other data, so it does not count as up. */
+  /** A peer counts as up only if its store ID matches the one in the target, if there is one. */
   #isUp(id: ReplicaId, context: ChangeContext): boolean {
     const store = this.#targetStore(id);
     return id === context.self || context.peers.isUp(id, context.nowMs, store);
@@ -138,7 +138,7 @@ export class MembershipChange {
     return lagTracker.isCaughtUp(peer.through, peer.reportedAtMs, decidedThrough);
   }
 
-  /** Undefined if the target has only the `anyStore` placeholder for this member. */
+  /** Returns the member's store ID in the target, or undefined if that is still `anyStore`. */
   #targetStore(id: ReplicaId): StoreId | undefined {
     const store = this.target.members.find((member) => member.id === id)?.store;
     return store === anyStore ? undefined : store;
@@ -146,9 +146,9 @@ export class MembershipChange {
 }
 
 /**
- * Returns the store ID that replaces the `anyStore` placeholder. Returns undefined if the peer's
- * store is already a member, or the peer was removed and is shutting down, or the peer is down. A
- * peer that is down could return with another store, and the stop would name one that is gone.
+ * Returns the store ID that replaces `anyStore`. Returns undefined if the peer's store is already a
+ * member, if the peer was removed and is shutting down, or if the peer is down. A peer that is down
+ * could return with a new store, and the stop would then name a store that no longer exists.
  */
 function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): string | undefined {
   const store = peers.storeOf(id, nowMs);
@@ -157,8 +157,8 @@ function resolveStore(id: ReplicaId, { current, nowMs, peers }: ChangeContext): 
 }
 
 /**
- * Prefers the current leader, and then the most advanced current voter that is up. New voters come
- * last, because they do not learn promptly that the stop is decided.
+ * Prefers the current leader, and then the current voter that is up and has the most slots. New
+ * voters come last, because they do not learn promptly that the stop has been decided.
  */
 function chooseNextLeader(members: readonly Member[], context: ChangeContext): ReplicaId {
   const voters = members.filter(({ role }) => role === 'voter');

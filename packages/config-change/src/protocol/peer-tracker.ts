@@ -1,4 +1,4 @@
-/** Tracks each peer's liveness, progress and store ID (the identity of its on-disk data). */
+/** Tracks each peer's liveness, progress and store ID (which changes if the peer loses its log). */
 import type { Timings } from '@rsl/core';
 import type { Membership, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import type { PeerStatus } from '../messages.ts';
@@ -10,17 +10,17 @@ export interface PeerState {
   through: Slot;
   reportedAtMs: number;
   lastContactMs: number;
-  /** True from a disconnect until the next report: the peer may return with a different store. */
+  /** True from a disconnect until the next report, because the store ID may change meanwhile. */
   isStale: boolean;
-  /** When this replica last replied to a frame that the peer sent in a different configuration. */
+  /** When this replica last replied to a frame in which the peer named another configuration. */
   lastMismatchReplyMs: number;
 }
 
-/** The most peers to track, including non-members. The peer silent the longest is evicted first. */
+/** The most peers to track, including non-members. The least recently seen is evicted first. */
 const peersMax = 256;
 /** A peer times out after `electionTimeoutMsMin` or after this long, whichever is longer. */
 const peerTimeoutMsMin = 1_500;
-/** Rate-limits responses to a peer that sends frames from another configuration. */
+/** The shortest time between two replies to a peer that is in another configuration. */
 const mismatchReplyIntervalMs = 100;
 
 export class PeerTracker {
@@ -76,7 +76,7 @@ export class PeerTracker {
     this.#nonMembers.add(id);
   }
 
-  /** Removes new members from `nonMembers`, because they receive heartbeats from now on. */
+  /** Removes the replicas that have just become members from `nonMembers`. */
   onConfigurationStarted({ members }: Membership): void {
     for (const { id, store } of members) {
       if (this.get(id)?.store === store) this.#nonMembers.delete(id);

@@ -1,6 +1,6 @@
 /**
- * Tracks the `change` calls made on this replica. Each request is resent to the current leader
- * until this replica sees a new configuration start, so a lost reply is harmless.
+ * Tracks the calls to `change` (the membership change API) on this replica. Each request is resent
+ * to the current leader until this replica enters a new configuration, so a lost reply is harmless.
  */
 import { ensures } from '@rsl/contracts';
 import { type Ballot, type Membership, type ReplicaId, sameBallot } from '@rsl/core/protocol';
@@ -14,7 +14,7 @@ import type {
 } from '../messages.ts';
 import { applyEdit, matchesTarget, isRefusal } from './change-rules.ts';
 
-/** Requests must be repeated, because the leader abandons a change once they stop arriving. */
+/** The leader abandons a change if its request is not repeated, so requests are resent. */
 const resendIntervalMs = 500;
 /** The limit on concurrent `change` calls on one replica. */
 export const pendingChangesMax = 64;
@@ -24,24 +24,24 @@ interface PendingChange {
   /** The configuration that the edit was applied to. */
   readonly base: Membership;
   readonly target: Membership;
-  readonly isForced: boolean;
+  readonly isForced: boolean; // The leader does not wait for new members to catch up.
   readonly deadlineMs: number;
   sentMs: number;
-  lagging: readonly LaggingMember[];
-  isApplied: boolean;
+  lagging: readonly LaggingMember[]; // The members that the leader last reported it is waiting for.
+  isApplied: boolean; // `target` has taken effect.
   /** The ballot of the leader that the request was last sent to. */
   sentTo?: Ballot;
-  /** The request was also sent to an earlier leader. */
+  /** True if the request has been sent to more than one leader. */
   hasLeaderChanged?: boolean;
 }
 
-/** Returns the configuration that was decided with the number `target.number`, if it is known. */
+/** Returns the configuration numbered `target.number`, if known. It may differ from `target`. */
 function findOutcome(latest: Membership, { base, target }: PendingChange): Membership | undefined {
   if (latest.number === target.number) return latest;
   if (latest.number !== target.number + 1) return undefined;
   const previous = { ...latest, members: latest.previous };
   // `latest` records the previous members but not the previous cookie (opaque application data).
-  // If those members match the target but the cookie in `latest` does not, the outcome is unknown.
+  // If those members match the target but `latest` has a different cookie, the outcome is unknown.
   const { cookie: _, ...withoutCookie } = target;
   const { cookie } = latest;
   const candidate = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
@@ -73,7 +73,7 @@ export class PendingChanges {
     this.#changes.set(requestId, { ...request, sentMs: -Infinity, lagging: [], isApplied: false });
   }
 
-  /** Returns the requests that are due for the leader of `ballot`, and marks them as sent. */
+  /** Returns the requests to send or resend now to the leader of `ballot`, and marks them sent. */
   takeDueRequests(ballot: Ballot, nowMs: number): readonly ChangeMessage[] {
     if (this.#changes.size === 0) return [];
     const due = [...this.#changes.values()].filter((change) => {
@@ -100,7 +100,7 @@ export class PendingChanges {
     if (change === undefined || change.isApplied) return;
     this.#changes.delete(requestId);
     const { hasLeaderChanged, lagging } = change;
-    // A refusal is not final if an earlier leader may have proposed the change: it may be decided.
+    // An earlier leader may have proposed the change, so it may be decided despite this refusal.
     if (hasLeaderChanged) this.#notify({ kind: 'unfinished', requestId, lagging });
     else this.#notify({ kind: 'refused', requestId, rule, reason });
   }
@@ -124,7 +124,7 @@ export class PendingChanges {
     }
   }
 
-  /** Ends timed-out calls, and applied ones once no member is still catching up (`waitingFor`). */
+  /** Answers each call that has timed out, or whose change is applied with `waitingFor` empty. */
   finishCalls(membership: Membership, waitingFor: readonly ReplicaId[], nowMs: number): void {
     for (const { deadlineMs, isApplied, lagging, requestId } of this.#changes.values()) {
       const isTimedOut = nowMs >= deadlineMs;

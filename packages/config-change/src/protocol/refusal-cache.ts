@@ -1,6 +1,6 @@
 /**
- * Remembers the membership changes that the leader recently refused. A retry that was already in
- * flight must be refused too, because the refusal tells the caller that nothing changed.
+ * Remembers the membership changes that the leader recently refused. A refusal assures the caller
+ * that nothing changed, so a retry of the same request that is still in flight must be refused too.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '@rsl/core/protocol';

@@ -1,4 +1,4 @@
-/** Runs the half of each layer (protocol plug-in) that works with the state machine. */
+/** A layer (protocol plug-in) has an engine side and an application side. This runs the latter. */
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type {
@@ -26,7 +26,6 @@ export class ApplicationLayers implements SnapshotSource {
     this.#logger = logger;
   }
 
-  /** Opens all layers. If one fails, closes those that were already opened. */
   static async open(
     layers: readonly Layer[],
     context: OpenContext,
@@ -47,7 +46,7 @@ export class ApplicationLayers implements SnapshotSource {
     return this.#layers.size === 0;
   }
 
-  /** Starts every layer. A layer that provides snapshots loads its latest one as it starts. */
+  /** Starts every layer. Starting the snapshot layer is what loads the latest snapshot. */
   async loadLatest(firstSlot: Slot): Promise<'awaiting-snapshot' | void> {
     const options = this.#options;
     let result: 'awaiting-snapshot' | undefined;

@@ -15,7 +15,7 @@ import type { Value } from '../paxos/value.ts';
 
 export interface RetainedSlot {
   readonly slot: Slot;
-  /** Replicated time after this slot. */
+  /** Replicated time after this slot: the highest timestamp of any batch executed so far. */
   readonly timeMs: number;
   /** The batch of commands decided in this slot, or undefined if none of them executed. */
   readonly value: Value | undefined;
@@ -43,7 +43,6 @@ export class ExecutedSlots {
     return this.#bytes;
   }
 
-  /** The number of streams waiting for the next slot. */
   get waiterCount(): number {
     return this.#waiters.size;
   }
@@ -120,7 +119,7 @@ export class ExecutedSlots {
     for (const wake of this.#waiters) wake();
   }
 
-  /** Always retains the newest slot, however large, so a reader that keeps up misses nothing. */
+  /** Never evicts the newest slot, however large, so that a reader that keeps up misses nothing. */
   #evict(): void {
     while (this.#bytes > this.#limits.streamBytesMax && this.#first < this.#next - 1) {
       this.#bytes -= retainedBytesOf(this.#slots.get(this.#first) as RetainedSlot);

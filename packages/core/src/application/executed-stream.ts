@@ -1,4 +1,4 @@
-/** Streams executed slots in order, at the pace of the reader. */
+/** Implements `Replica.executed`, which streams executed slots at the pace of its consumer. */
 import { requires } from '@rsl/contracts';
 import type { ExecutedSlot } from '../api.ts';
 import { BatchReader } from '../codec/batch.ts';
@@ -41,7 +41,7 @@ export async function* streamExecutedSlots<C>(
   }
 }
 
-/** `positions` lists the indexes of the commands that executed, or is undefined if all did. */
+/** `positions` holds the indexes of the batch's commands that executed; undefined means all. */
 function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,
   reader: BatchReader,

@@ -50,7 +50,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
     return doneResult;
   }
 
-  /** Turns an exception from a synchronous iterator into a rejection. */
+  /** This is async so that an exception from a synchronous iterator becomes a rejection. */
   async #nextChunk(): Promise<IteratorResult<Uint8Array>> {
     return this.#chunks.next();
   }

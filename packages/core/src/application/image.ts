@@ -4,8 +4,8 @@
  *
  *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
- *    8  header: u8 format (1); u64 slot; u64 replicated time in ms; the highest ballot of any
- *       executed batch (u32 configuration, u32 round, u16 proposer); the client session table
+ *    8  header: u8 format (1); u64 slot; u64 `timeMs`; `highestBatchBallot` (u32 configuration,
+ *       u32 round, u16 proposer); the client session table
  *    …  body: the bytes saved by the state machine
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
@@ -19,14 +19,16 @@ import type { SessionTable } from '../sessions/session-table.ts';
 /** The replicated state that is outside the state machine. */
 export interface ImageHeader {
   readonly slot: Slot;
+  /** Replicated time: the clock that leaders advance by timestamping their batches. */
   readonly timeMs: number;
+  /** Each batch records the ballot of the leader that built it. This is the highest executed. */
   readonly highestBatchBallot: Ballot;
   readonly sessions: SessionTable;
 }
 
 const format = 1;
 const prefixBytes = 8;
-/** Exceeds the largest possible session table, including its retained results. */
+/** Larger than any possible session table, including the command results stored in the table. */
 const headerBytesMax = 1024 * 1024 * 1024;
 
 export function encodeImageHeader(image: ImageHeader): Uint8Array {
@@ -45,7 +47,7 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
   return out.peek(); // No copy is needed, since the writer is not used again.
 }
 
-/** Splits an image into header and body. A bad header throws FrameError before the body is read. */
+/** Splits an image into header and body. `readHeader` throws FrameError if the header is bad. */
 export class ImageReader {
   readonly #chunks: AsyncIterator<Uint8Array>;
   /** Bytes read from `#chunks` but not yet returned. */
@@ -74,7 +76,6 @@ export class ImageReader {
     return { slot, timeMs, highestBatchBallot, sessions };
   }
 
-  /** Streams the bytes after the header. */
   async *readBody(): AsyncGenerator<Uint8Array, void, void> {
     for (const part of this.#buffered.splice(0)) yield part;
     for (;;) {
@@ -84,7 +85,7 @@ export class ImageReader {
     }
   }
 
-  /** Releases the source, even if it has not been read to the end. */
+  /** Closes the chunk iterator, even if it has not been read to the end. */
   async close(): Promise<void> {
     await this.#chunks.return?.();
   }
@@ -106,9 +107,9 @@ export class ImageReader {
 }
 
 /**
- * Converts a snapshot image so that a new group can be bootstrapped from it. The ballot is reset,
- * because ballots restart in a new group. Nothing else changes, so the conversion is deterministic.
- * Throws FrameError if the input is not a valid image.
+ * Converts a snapshot image so that a new group can be bootstrapped from it. Only the header's
+ * `highestBatchBallot` changes: it is reset, because a new group's ballots start from zero. The
+ * same input always gives the same output. Throws FrameError if the input is not a valid image.
  */
 export async function* toInitialStateImage(
   chunks: AsyncIterable<Uint8Array>,

@@ -15,7 +15,7 @@ export class LeadershipTracker implements LeadershipListener {
   readonly #emit: EmitEvent;
   #current: Leadership | undefined;
   #controller: AbortController | undefined;
-  /** Used only by runtime assertions (`CONTRACTS`). */
+  /** Maintained only in builds with runtime assertions (`CONTRACTS`), for the check in `begin`. */
   #lastBallot: Ballot = zeroBallot;
 
   constructor(emit: EmitEvent) {

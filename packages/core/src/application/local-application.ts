@@ -24,10 +24,10 @@ import { LocalReplicatedState } from './replicated-state.ts';
 
 export interface LocalApplicationOptions {
   readonly self: ReplicaId;
-  /** A random 48-bit number that identifies this run of the replica. */
+  /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly runId: number;
   readonly limits: Limits;
-  /** Slots whose commands must not be executed. */
+  /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
   readonly clock: Clock;
   readonly stateMachine: StateMachine;
@@ -84,8 +84,7 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#proposals.pendingCount === 0 && this.#barriers.waiterCount === 0;
   }
 
-  // ---- calls from users
-
+  /** Queues the commands and returns the sequence number of the first. */
   propose(
     commands: CommandList,
     listener: ResultListener,
@@ -95,7 +94,7 @@ export class LocalApplication implements Application, ProposalSink {
   ): number {
     this.throwIfClosed();
     if (this.#engine()?.refusesCommands === true) throw storageFullError();
-    const first = this.#proposals.add(
+    const firstSequence = this.#proposals.add(
       commands,
       listener,
       deadlineMs,
@@ -103,7 +102,7 @@ export class LocalApplication implements Application, ProposalSink {
       firstSessionSequence,
     );
     this.#engine()?.wake();
-    return first;
+    return firstSequence;
   }
 
   cancel(sequence: number, reason: unknown): void {
@@ -122,7 +121,7 @@ export class LocalApplication implements Application, ProposalSink {
   async barrierAtLeast(slot: Slot, deadlineMs: number, options: CallOptions): Promise<Slot> {
     this.throwIfClosed();
     const { executedThrough } = this.#runner;
-    // A partly loaded state must not be read. Waiting for a later slot also waits for the load.
+    // A partly loaded snapshot must not be read. A later slot executes only once the load is done.
     const target = this.isLoading ? Math.max(slot, executedThrough + 1) : slot;
     if (executedThrough >= target) return executedThrough;
     this.#engine()?.wake();
@@ -135,8 +134,6 @@ export class LocalApplication implements Application, ProposalSink {
     const reason = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
     throw new ClosedError(`the replica ${reason}`, { cause: failure });
   }
-
-  // ---- calls from the engine
 
   /** `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
@@ -176,7 +173,7 @@ export class LocalApplication implements Application, ProposalSink {
     return this.#barriers.expire(nowMs);
   }
 
-  /** Does nothing, because events are buffered only when the engine runs on a worker thread. */
+  /** Does nothing, because there are no buffered events to flush when both sides share a thread. */
   onTurnEnd(): void {}
 
   close(failure: RslError | undefined): void {
@@ -187,7 +184,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner.executedSlots.close(failure);
   }
 
-  /** `voids` counts the batches that were ignored because they came from a superseded leader. */
+  /** `voids` counts batches that were not executed because a newer leader's batch came first. */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
     return { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
@@ -197,5 +194,5 @@ export class LocalApplication implements Application, ProposalSink {
 const storageFullError = (): StorageError =>
   new StorageError(
     'RSL_STORAGE_FULL',
-    'the log is low on disk space; free some, and the replica will accept commands again',
+    'the log is low on disk space; the replica will accept commands again when space is freed',
   );

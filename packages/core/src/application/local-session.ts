@@ -19,7 +19,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   readonly #controller = new AbortController();
   readonly #stopTicks: () => void;
   readonly #ttlMs: number;
-  /** Sequence numbers above `#session.acknowledged` whose commands have finished out of order. */
+  /** Finished commands that cannot be acknowledged until an earlier command finishes too. */
   readonly #finished = new Set<number>();
   #nextSequence = 1;
   #lastUsedMs: number;
@@ -93,7 +93,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     return this.#closing;
   }
 
-  /** Ends the session locally, without proposing a close. */
+  /** Ends the session on this replica only, without proposing a command to close it. */
   end(reason: RslError): void {
     this.#stopTicks();
     this.#controller.abort(reason);
@@ -126,7 +126,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     return first;
   }
 
-  /** The caller has this command's outcome and will not resend it, so it can be acknowledged. */
+  /** The caller has this command's outcome, so the group need no longer retain its result. */
   #finish(sequence: number): void {
     this.#finished.add(sequence);
     while (this.#finished.delete(this.#session.acknowledged + 1)) this.#session.acknowledged += 1;

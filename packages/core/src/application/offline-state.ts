@@ -9,8 +9,8 @@ import { ProposalQueue } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
 
 /**
- * Executes decided slots against a state machine without a running replica. It tracks sessions,
- * replicated time and ballots as a replica would, but joins no group and returns no results.
+ * Executes decided slots against a state machine without a running replica. It tracks sessions and
+ * the batches' timestamps and ballots as a replica would, but joins no group and discards results.
  */
 export class OfflineState {
   readonly state: ReplicatedState;
@@ -21,7 +21,7 @@ export class OfflineState {
     this.state = new LocalReplicatedState(runner, machine);
   }
 
-  /** Opens the state before slot 1. `skip` must match the `skip` option of the replicas. */
+  /** Starts before slot 1. `skip` lists the slots not to execute, as on the replicas. */
   static async open(
     machine: StateMachine,
     skip: ReadonlySet<Slot> = new Set(),
@@ -32,7 +32,7 @@ export class OfflineState {
     return new OfflineState(machine, runner);
   }
 
-  /** `slot` must be `state.executedThrough + 1`. Throws RSL_STATE_MACHINE_FAILED. */
+  /** `slot` must be `state.executedThrough + 1`. May throw RSL_STATE_MACHINE_FAILED. */
   execute(slot: Slot, value: Value): void {
     this.#runner.execute(slot, value, false);
   }

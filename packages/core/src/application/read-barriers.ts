@@ -1,7 +1,7 @@
 /**
  * Tracks read barriers: calls that wait until the local state is recent enough to read.
- * Linearizable reads that arrive in one pass of the event loop share a single request to the
- * protocol (a `ReadId`). A read with a minimum slot only waits until that slot executes locally.
+ * Linearizable reads that arrive in one pass of the event loop share one read request, identified
+ * by a `ReadId`. A read with a minimum slot needs no request: it waits for that slot to execute.
  */
 import {
   AbortedError,
@@ -21,10 +21,8 @@ interface Waiter {
   readonly atLeast: Slot | undefined;
   readonly resolve: (slot: Slot) => void;
   readonly reject: (error: RslError) => void;
-  /** True once the promise has been resolved or rejected. */
   settled: boolean;
-  /** Removes the abort listener. */
-  cleanUp: () => void;
+  cleanUp: () => void; // Removes the abort listener.
 }
 
 export class ReadBarriers {
@@ -48,12 +46,12 @@ export class ReadBarriers {
     return this.#waitersBySlot.size;
   }
 
-  /** Waits until a linearizable read is allowed. */
+  /** Waits until reading the local state is linearizable. */
   waitForRead(deadlineMs: number, signal: AbortSignal | undefined): Promise<Slot> {
     return this.#wait(undefined, deadlineMs, signal, (waiter) => this.#queued.push(waiter));
   }
 
-  /** Waits until `slot` has executed on this replica. It must not have executed yet. */
+  /** Waits until `slot` has executed on this replica. `slot` must not have executed yet. */
   waitForSlot(slot: Slot, deadlineMs: number, signal: AbortSignal | undefined): Promise<Slot> {
     return this.#wait(slot, deadlineMs, signal, (waiter) => {
       const waiters = this.#waitersBySlot.get(slot) ?? new Set();
@@ -88,7 +86,7 @@ export class ReadBarriers {
     }
   }
 
-  /** Fails overdue waiters. Returns the read requests that had no waiters left before this call. */
+  /** Removes and returns the read requests with no waiters left. Then fails overdue waiters. */
   expire(nowMs: number): readonly ReadId[] {
     const abandoned: ReadId[] = [];
     for (const [read, waiters] of this.#inFlight) {
@@ -162,7 +160,7 @@ export class ReadBarriers {
     if (waiter.atLeast !== undefined) this.#removeFromSlot(waiter.atLeast, waiter);
   }
 
-  /** Removes a settled waiter now rather than when its slot executes, which may take very long. */
+  /** Removes a settled waiter immediately, because its slot may not execute for a long time. */
   #removeFromSlot(slot: Slot, waiter: Waiter): void {
     const waiters = this.#waitersBySlot.get(slot);
     waiters?.delete(waiter);

@@ -1,4 +1,7 @@
-/** Saves and loads images. An image serializes the state machine, sessions, time and ballot. */
+/**
+ * Saves and loads images. An image is the content of a snapshot: the state machine's state, the
+ * client sessions, and the highest timestamp and ballot that any executed batch carried.
+ */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -36,7 +39,7 @@ export class LocalReplicatedState implements ReplicatedState {
     return !this.isLoading && !this.#runner.isMachineAhead;
   }
 
-  /** True if no session is missing a cached result, so other replicas would save the same bytes. */
+  /** True if other replicas would save the same bytes. False while a session lacks a result. */
   get isComparable(): boolean {
     return this.#runner.sessions.hasAllResults;
   }
@@ -76,7 +79,7 @@ export class LocalReplicatedState implements ReplicatedState {
       compareBallots(highestBatchBallot, runner.highestBatchBallot) < 0
     ) {
       throw new FrameError(
-        `the image of slot ${slot} would move replicated time or the ballot back`,
+        `the image of slot ${slot} has an older timestamp or ballot than the current state`,
       );
     }
   }

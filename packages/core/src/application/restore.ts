@@ -23,7 +23,7 @@ export interface SnapshotSource {
 /**
  * Opens the state machine and positions `runner` after the latest snapshot, or else at the start of
  * the log. If slots are missing between the snapshot and the log, execution waits for a snapshot
- * from a peer. Throws RSL_LOG_TRUNCATED if no such snapshot is going to be fetched.
+ * from a peer. Throws RSL_LOG_TRUNCATED if slots are missing and no layer will fetch a snapshot.
  */
 export async function openStateMachine(
   { firstSlot, decidedThrough }: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
@@ -35,8 +35,8 @@ export async function openStateMachine(
   if (snapshots !== undefined) {
     runner.begin(0, appliedThrough);
     const result = await snapshots.loadLatest(firstSlot);
-    // Check for a gap even if the state machine has persisted its state through `appliedThrough`:
-    // that state does not include the sessions, the replicated time or the ballot.
+    // Check for a gap even if the state machine has persisted its own state. That state lacks what
+    // the library tracks for it: the sessions, and the timestamp and ballot of the latest batch.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;
     if (result !== 'awaiting-snapshot') throw new LogTruncatedError(executedThrough + 1, firstSlot);

@@ -15,7 +15,7 @@ import type { CommandOutcome, RejectionReason, SlotPlan } from './slot-plan.ts';
 
 export class ResultDispatcher implements BatchResults {
   readonly #self: ReplicaId;
-  /** True if any slot is configured to be skipped, so a duplicate may not have executed before. */
+  /** True if some slots are skipped, so the original of a duplicate may never have executed. */
   readonly #hasSkippedSlots: boolean;
   readonly #reader: BatchReader;
   readonly #plan: SlotPlan;
@@ -46,6 +46,7 @@ export class ResultDispatcher implements BatchResults {
     if (live) this.#findLocalCommands();
   }
 
+  /** `i` counts only the commands that execute, whereas a position counts all of the commands. */
   isWanted(i: number): boolean {
     return this.#plan.isResultRetained(i) || this.#isLocal(this.#plan.positionOf(i));
   }
@@ -56,7 +57,7 @@ export class ResultDispatcher implements BatchResults {
     if (i < this.#plan.count && this.isWanted(i)) this.#plan.storeResult(i, result);
   }
 
-  /** Settles local proposals. In a skipped slot, those without an outcome get `skipError`. */
+  /** Settles local proposals. If the slot was skipped, `skipError` replaces the missing results. */
   dispatch(skipError?: RslError): void {
     if (!this.#hasLocalCommands) return;
     this.#hasLocalCommands = false;
@@ -84,7 +85,7 @@ export class ResultDispatcher implements BatchResults {
     return this.#hasLocalCommands && (this.#sequences[position] as number) > 0;
   }
 
-  /** Fills `#sequences` for the commands that this replica proposed since it last started. */
+  /** Fills `#sequences`. A segment is a run of commands; `runId` changes at every restart. */
   #findLocalCommands(): void {
     const { count, segments } = this.#reader;
     const { runId } = this.#proposals;

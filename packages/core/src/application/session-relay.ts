@@ -1,4 +1,4 @@
-/** Proposes session commands on behalf of remote clients, which number the commands themselves. */
+/** Proposes commands for remote clients. Each client numbers its commands within a *session*. */
 import type {
   CallOptions,
   CommandList,
@@ -72,6 +72,7 @@ export class LocalSessionRelay implements SessionRelay {
     return this.#proposeControl({ kind: 'close', key: parseKey(session) }, () => {}, options);
   }
 
+  /** Proposes a *control* command: one that opens, keeps alive or closes a session. */
   #proposeControl<T>(
     control: SessionControl,
     decode: (result: Uint8Array) => T,
@@ -83,8 +84,8 @@ export class LocalSessionRelay implements SessionRelay {
 }
 
 /**
- * An undecodable command in the log would crash every replica on every start. The check precedes
- * the proposal, because a check at execution could give different answers on different versions.
+ * An undecodable command in the log would crash every replica on every start. It must be rejected
+ * before it is proposed: at execution, replicas with different codec versions could disagree.
  */
 function checkDecodable(commands: CommandList, codec: Decoder): void {
   if (codec.decodeCommand === undefined) return;

@@ -2,7 +2,7 @@
  * Decides which commands of a slot execute, and presents them to the state machine as a batch.
  * Session control commands (open, keep-alive, close), duplicates and rejected commands are
  * excluded. A `position` is an index into all commands of the slot; `i` is an index into those that
- * execute. The slot is made of command segments, each a run of commands from one proposer.
+ * execute. A slot consists of segments, each holding consecutive commands from one sender.
  */
 import type { BatchReader } from '../codec/batch.ts';
 import type { SegmentHeader, SegmentSession } from '../codec/segment.ts';
@@ -15,13 +15,14 @@ import type { SessionId } from '../sessions/session-key.ts';
 import type { SessionTable } from '../sessions/session-table.ts';
 
 /**
- * Why a command was not executed; all replicas agree on it. `gone`: it is a duplicate whose result
- * was discarded. `expired`: its session ended. `window-full`: its session has too many results.
+ * Why a command was not executed; all replicas agree on the reason. `gone`: it is a duplicate whose
+ * result was discarded. `expired`: its session ended. `window-full`: its session has too many
+ * results that the client has not acknowledged.
  */
 export type RejectionReason = 'expired' | 'gone' | 'window-full' | 'too-many-sessions';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
-/** Adjacent commands of one session, with consecutive sequence numbers from `sequence`. */
+/** A run: adjacent commands of one session, numbered consecutively starting at `sequence`. */
 interface Run {
   readonly session: SessionState;
   readonly sequence: number;
@@ -43,17 +44,15 @@ export class SlotPlan implements Batch {
   /** The outcomes of the commands that do not execute, by position. */
   readonly #outcomes = new Map<number, CommandOutcome>();
   #hasResult = new Uint8Array(16);
-  /** Session commands that execute or are duplicates. Usually a whole segment is one run. */
+  /** The session commands that execute or are duplicates. Usually a whole segment is one run. */
   #runs: Run[] = [];
   /** For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. */
   #runNumbers = new Uint32Array(16);
-  /** True if the slot involves no sessions, so every command executes. */
-  #isPlain = true;
-  /** Sessions closed in this slot, in order. */
-  closedSessions: SessionState[] = [];
+  #isSessionless = true; // True if the slot involves no sessions, so every command executes.
+  closedSessions: SessionState[] = []; // The sessions closed in this slot, in order.
   slot: Slot = 0;
   timeMs = 0;
-  live = false;
+  live = false; // False while the log is replayed at startup.
 
   constructor(reader: BatchReader, sessions: SessionTable) {
     this.#reader = reader;
@@ -63,7 +62,7 @@ export class SlotPlan implements Batch {
   // ---- the batch, as the state machine sees it
 
   get count(): number {
-    return this.#isPlain ? this.#reader.count : this.#includedCount;
+    return this.#isSessionless ? this.#reader.count : this.#includedCount;
   }
 
   get bytes(): Uint8Array {
@@ -79,22 +78,22 @@ export class SlotPlan implements Batch {
   }
 
   session(i: number): SessionId | undefined {
-    return this.#isPlain ? undefined : this.#runAt(this.positionOf(i))?.session.id;
+    return this.#isSessionless ? undefined : this.#runAt(this.positionOf(i))?.session.id;
   }
 
   positionOf(i: number): number {
-    return this.#isPlain ? i : (this.#included[i] as number);
+    return this.#isSessionless ? i : (this.#included[i] as number);
   }
 
   /** The positions of the commands that execute, or undefined if all do. */
   get positions(): Uint32Array | undefined {
-    const isAll = this.#isPlain || this.#includedCount === this.#reader.count;
+    const isAll = this.#isSessionless || this.#includedCount === this.#reader.count;
     return isAll ? undefined : this.#included.slice(0, this.#includedCount);
   }
 
   // ---- before execution
 
-  /** Plans the batch that the reader has open, and applies the batch's session control commands. */
+  /** Plans the batch that is loaded in the reader, and applies its session control commands. */
   begin(slot: Slot, timeMs: number, live: boolean): void {
     this.slot = slot;
     this.timeMs = timeMs;
@@ -102,8 +101,10 @@ export class SlotPlan implements Batch {
     this.closedSessions = [];
     const { count, segments } = this.#reader;
     this.#clear(count);
-    this.#isPlain = segments.every(({ isControl, session }) => !isControl && session === undefined);
-    if (this.#isPlain) return;
+    this.#isSessionless = segments.every(
+      ({ isControl, session }) => !isControl && session === undefined,
+    );
+    if (this.#isSessionless) return;
     let first = 0;
     for (const segment of segments) {
       this.#planSegment(segment, first);
@@ -196,7 +197,7 @@ export class SlotPlan implements Batch {
 
   /** True if a session retains the result of command `i`. */
   isResultRetained(i: number): boolean {
-    return !this.#isPlain && this.#runNumbers[this.positionOf(i)] !== 0;
+    return !this.#isSessionless && this.#runNumbers[this.positionOf(i)] !== 0;
   }
 
   storeResult(i: number, result: Uint8Array): void {
@@ -212,7 +213,7 @@ export class SlotPlan implements Batch {
       if (run.isDuplicate) this.#outcomes.set(run.position, this.#outcomeOfDuplicate(run));
   }
 
-  /** Packs the results into shared buffers, because one object per result would be expensive. */
+  /** Packs many results into each buffer, because one object per result would be expensive. */
   #retainResults({ count, position, sequence, session }: Run, hasResults: boolean): void {
     if (!this.#sessions.isOpen(session)) return;
     if (!hasResults) {
@@ -239,7 +240,7 @@ export class SlotPlan implements Batch {
   #outcomeOfDuplicate({ sequence, session }: Run): CommandOutcome {
     const retained = session.resultOf(sequence);
     if (retained !== undefined) return retained;
-    // The session has dropped the result, so copy it from the original command in this same slot.
+    // The session did not retain the result. Copy it from the original, if that is in this slot.
     const isOriginal = (run: Run): boolean =>
       run.session === session && containsSequence(run, sequence);
     const run = this.#runs.find(isOriginal) as Run;

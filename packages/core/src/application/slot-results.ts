@@ -1,10 +1,10 @@
-/** Stores a slot's results back to back in a reused buffer, to avoid one object per result. */
+/** Stores one slot's command results back to back in a reused buffer, not as separate objects. */
 import { copyBytes, copyTo } from '../codec/bytes.ts';
 import type { PackedResults } from '../sessions/session-state.ts';
 
 /** A buffer that has grown beyond this is released when the next slot starts. */
 const reusedBytesMax = 1024 * 1024;
-/** Limits a `copyPacked` buffer, because retaining one of its results keeps all of it alive. */
+/** Limits the buffers of `copyPacked`, because one retained result keeps its whole buffer alive. */
 const packedBytesMax = 16 * 1024;
 
 export class SlotResults {
@@ -28,7 +28,7 @@ export class SlotResults {
     this.#packedEnds = new Uint32Array(2 * count);
   }
 
-  /** Stores a copy of the result of the command at `position`. Positions must be ascending. */
+  /** Copies in the result of the slot's command number `position`. Call in ascending order. */
   put(position: number, result: Uint8Array): void {
     const start = this.#usedBytes;
     const end = start + result.length;
@@ -52,8 +52,8 @@ export class SlotResults {
   }
 
   /**
-   * Copies up to `countMax` consecutive results, all of which must be present. Stops before
-   * exceeding `packedBytesMax`, but always copies at least one.
+   * Copies up to `countMax` consecutive results into one buffer. They must all have been `put`.
+   * Stops before exceeding `packedBytesMax`, but always copies at least one result.
    */
   copyPacked(position: number, countMax: number): PackedResults {
     const from = this.start(position);

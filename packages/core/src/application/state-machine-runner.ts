@@ -34,7 +34,7 @@ export class StateMachineRunner {
   /** The state machine's own durable state already includes the slots up to this one. */
   #appliedThrough: Slot = 0;
   #isAwaitingSnapshot = false;
-  /** Slots up to this one were executed before the last restart, so they count as replayed. */
+  /** Slots up to this one were decided before the restart, so they are replayed and not `live`. */
   #replayThrough: Slot = 0;
   executedThrough: Slot = 0;
   /** Replicated time: the highest timestamp of any executed batch. */
@@ -42,9 +42,9 @@ export class StateMachineRunner {
   /** The highest ballot of any executed batch. Each batch carries its leader's ballot. */
   highestBatchBallot: Ballot = zeroBallot;
   commandsExecuted = 0;
-  /** Batches ignored because they came from a superseded leader; see `execute`. */
+  /** The number of batches ignored because they came from a superseded leader; see `execute`. */
   voidBatches = 0;
-  /** Batches not executed because of the `skip` option. */
+  /** The number of batches not executed because of the `skip` option. */
   skippedBatches = 0;
 
   constructor(
@@ -64,8 +64,8 @@ export class StateMachineRunner {
   }
 
   /**
-   * Starts after `executedThrough`. Slots up to `appliedThrough` update only the replicated time,
-   * ballot and sessions, because the state machine has already applied them.
+   * Starts execution after `executedThrough`. The state machine has already applied the slots up to
+   * `appliedThrough`, so those slots update only the replicated time, the ballot and the sessions.
    */
   begin(executedThrough: Slot, appliedThrough: Slot): void {
     this.executedThrough = executedThrough;
@@ -75,7 +75,7 @@ export class StateMachineRunner {
 
   /**
    * Suspends execution until a snapshot is installed, because the local state is lost. After that,
-   * slots up to `replayThrough` count as replayed rather than live.
+   * the slots up to `replayThrough` count as log replay, in which no caller awaits a result.
    */
   awaitSnapshot(replayThrough: Slot): void {
     this.#isAwaitingSnapshot = true;
@@ -127,7 +127,8 @@ export class StateMachineRunner {
    * Each batch carries the ballot of the leader that created it. If an earlier slot held a batch
    * with a higher ballot, this batch is *void*: every replica ignores it. That happens when an
    * acceptor votes for an old leader's batch after a newer leader has taken over, and a still newer
-   * leader adopts the vote. The rule makes it safe to resend commands that went to the old leader.
+   * leader adopts the vote. Once a newer leader's batch has executed, the commands still pending
+   * with the old leader can therefore never execute, so it is safe to resend them.
    *
    * Any exception from the state machine is rethrown as StateMachineFailedError, which is fatal.
    */
@@ -159,7 +160,7 @@ export class StateMachineRunner {
     if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
   }
 
-  /** Records the slot for command streams, which deliver only commands that actually executed. */
+  /** Records the slot for `Replica.executed` streams, which omit commands that did not execute. */
   #recordExecuted(slot: Slot, batch: Value | undefined): void {
     const { timeMs } = this;
     const plan = this.#plan;

@@ -5,8 +5,9 @@
 import type { ClientTimings } from './client-options.ts';
 
 /**
- * The backoff resets once a connection has lasted this many times the previous cooldown. With a
- * factor of 1, it would reset every time that two replicas redirect the client to each other.
+ * A cooldown resets once a connection has lasted this many times the previous cooldown. The factor
+ * exceeds 1 because, if two replicas keep redirecting the client to each other, each connection
+ * lasts for the other address's cooldown. The cooldowns must keep growing in that case.
  */
 const resetFactor = 4;
 

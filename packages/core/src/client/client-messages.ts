@@ -6,7 +6,7 @@
  *     │ ◀─ welcome (leader) / refused │
  *     │ ── request (open session) ──▶ │  replicates the opening of the session
  *     │ ◀─ response (session key) ─── │
- *     │ ── commands 1 … 64 ─────────▶ │  SessionRelay.propose
+ *     │ ── commands 1 … 64 ─────────▶ │  proposes the commands
  *     │ ── commands 65 … 80 ────────▶ │
  *     │ ◀─ results 1 … 64 ─────────── │
  *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
@@ -33,8 +33,7 @@ export interface LeaderHint {
 export interface Welcome {
   readonly kind: 'welcome';
   readonly replica: number;
-  /** The leader's client address, as in `LeaderHint`. */
-  readonly leader: string;
+  readonly leader: string; // The leader's client address, as in `LeaderHint`.
   readonly commandBytesMax: number;
 }
 
@@ -44,7 +43,7 @@ export interface ConnectionRefused {
   readonly reason: string;
 }
 
-/** Consecutive commands of one session, packed in the segment format of codec/segment.ts. */
+/** Consecutive commands of one session, packed as a segment (a header and a list of commands). */
 export interface ClientCommands {
   readonly kind: 'commands';
   readonly timeoutMs: number;
@@ -57,7 +56,7 @@ export interface ClientResults {
   readonly segment: Uint8Array;
 }
 
-/** One command failed. Its session is identified by the `slot` and `offset` that opened it. */
+/** One command failed. `slot` and `offset` locate the command that opened its session. */
 export interface CommandFailed {
   readonly kind: 'failed';
   readonly slot: number;
@@ -82,7 +81,7 @@ export interface ClientRequest {
   readonly bytes: Uint8Array;
 }
 
-/** `open`, `use` (a keep-alive) and `close` concern a session; `watch` subscribes to status. */
+/** `open`, `use` (a keep-alive) and `close` manage a session. `watch` toggles status updates. */
 export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
   | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
@@ -99,6 +98,7 @@ export interface ClientResponse {
   readonly bytes: Uint8Array;
 }
 
+/** The reply to a request that failed. */
 export interface RequestDenied {
   readonly kind: 'denied';
   readonly number: number;
@@ -144,7 +144,7 @@ const kindOfCode = new Map<number, ClientMessageKind>(
   Object.entries(clientMessageKinds).map(([kind, code]) => [code, kind as ClientMessageKind]),
 );
 
-/** The frame header's Paxos fields, which client messages do not use. */
+/** Placeholders for the frame header's Paxos fields, which client messages do not use. */
 const envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
 /** Shared, because creating a writer costs more than encoding a frame. */
 const writer = new FrameWriter();

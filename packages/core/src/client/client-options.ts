@@ -14,14 +14,14 @@ const MiB = 1024 * KiB;
 
 /** The default limits of a client. */
 export const defaultClientLimits = {
-  /** At most `sessionWindowMax`. A finished command counts until all older ones have finished. */
+  /** Counts every command since the oldest pending one, even if it has finished. At most 4,096. */
   pendingCommandsMax: sessionLimits.sessionWindowMax as number,
   pendingBytesMax: 16 * MiB,
-  /** The size of one encoded command. The connected replica's limit applies if it is lower. */
+  /** The size of one encoded command. If the replica has a lower limit, that limit applies. */
   commandBytesMax: 1 * MiB,
   /** Queries and other requests that await a response. */
   pendingRequestsMax: 1_024,
-  /** The number and total size of the commands in one frame. A single command may be larger. */
+  /** The count and total size of the commands in one frame. A larger command is sent alone. */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
 } as const;
@@ -29,11 +29,12 @@ export const defaultClientLimits = {
 /** The limits of a client: integers from 1 to 2^31. */
 export type ClientLimits = { readonly [K in keyof typeof defaultClientLimits]: number };
 
-/** How long a replica tries to execute a command before it reports failure to the client. */
+/** The timeout that a replica applies to a client's command before it reports a failure. */
 export const relayTimeoutMs = 10_000;
 
 /** The default timings of a client, in milliseconds of a monotonic clock. */
 export const defaultClientTimings = {
+  /** How often the client checks its timers. */
   tickMs: 20,
   /** The time allowed for connecting, including the handshake. */
   connectTimeoutMs: 2_000,
@@ -47,8 +48,8 @@ export const defaultClientTimings = {
   responseTimeoutMsMin: 2_000,
   responseTimeoutMsMax: 8_000,
   /**
-   * After disconnecting from an address, the client ignores redirects to it for this long. The
-   * cooldown doubles each time, up to the maximum. It resets if a connection lasts 4 times as long.
+   * After disconnecting from an address, the client ignores redirects to it for this long. Each
+   * disconnect doubles this cooldown, but a connection that outlasts 4 cooldowns resets it.
    */
   cooldownMsMin: 1_000,
   cooldownMsMax: 60_000,
@@ -59,20 +60,20 @@ export type ClientTimings = { readonly [K in keyof typeof defaultClientTimings]:
 
 /** Options for `connectClient`. Only the first three are required. */
 export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
-  /** The name of the group. */
+  /** The name of the replica group. */
   readonly group: string;
   /** The client addresses of 1 to 64 replicas. The leader need not be among them. */
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
   /**
-   * With `leader`, the default, the client connects to the current leader. With `any`, it stays
-   * with the first replica that accepts the connection, which forwards commands to the leader. Use
-   * `any` to spread `local` and `atLeast` queries across the replicas.
+   * With `leader`, the default, the client connects to the current leader. With `any`, it uses the
+   * first replica that accepts a connection, and that replica forwards commands to the leader. Use
+   * `any` to spread queries at the read levels `local` and `atLeast` across the replicas.
    */
   readonly connectTo?: 'leader' | 'any';
   /** The state machine's codec, such as `typed(…).codec`. Defaults to raw bytes. */
   readonly codec?: CommandCodec<C, R>;
-  /** How long an unused session lasts: 1,000 to 86,400,000 ms. Defaults to 30,000. */
+  /** Idle timeout of the session that deduplicates commands: 1 s to 24 h. Defaults to 30 s. */
   readonly sessionTtlMs?: number;
   readonly limits?: Partial<ClientLimits>;
   readonly timings?: Partial<ClientTimings>;
@@ -85,8 +86,8 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
 /** Options for `Client.query` and `Client.queryMany`. */
 export interface QueryOptions extends CallOptions {
   /**
-   * Defaults to `linearizable`. The other levels read the state of the connected replica. An
-   * `atLeast` query fails with RSL_SLOT_NOT_REACHED if its slot is not reached by the timeout.
+   * Defaults to `linearizable`. `local` and `atLeast` read the connected replica's state. `atLeast`
+   * first waits for the given slot to execute, and fails with RSL_SLOT_NOT_REACHED on timeout.
    */
   readonly level?: ReadLevel;
 }
@@ -98,7 +99,7 @@ export interface ResolvedClientOptions {
   readonly connectTo: 'leader' | 'any';
 }
 
-/** Fills in defaults. Throws InvalidOptionError. */
+/** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
 export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
   const { addresses, connectTo = 'leader', group, sessionTtlMs: ttlMs = 30_000 } = options;
   checkGroup(group);

@@ -29,7 +29,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
    * ends first, or RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`).
    */
   propose(command: C, options?: CallOptions): Promise<R>;
-  /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */
+  /** Like `propose`, but takes encoded commands and a listener. If it throws, nothing is sent. */
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
@@ -38,8 +38,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   /** Runs `StateMachine.query` on the connected replica. */
   query<Q = Uint8Array, A = Uint8Array>(query: Q, options?: QueryOptions): Promise<A>;
   /**
-   * Runs many encoded queries without a promise for each; the results are not decoded. Large calls
-   * are split into several requests, so later queries may see a later state than earlier ones.
+   * Like `query`, but takes encoded queries and passes the encoded results to a listener. A large
+   * call is split into several requests, so later queries may see a later state than earlier ones.
    * Throws only for invalid options, before sending anything.
    */
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options?: QueryOptions): void;
@@ -193,7 +193,7 @@ class RunningClient<C, R> implements Client<C, R> {
       try {
         listener(status);
       } catch (error) {
-        this.#logger.error({ err: error }, 'a listener threw');
+        this.#logger.error({ err: error }, 'a status listener threw');
       }
     }
   }

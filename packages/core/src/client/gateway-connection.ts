@@ -34,8 +34,10 @@ type Query = (query: Uint8Array) => Uint8Array;
 export interface GatewayContext {
   readonly replica: Pick<Replica, 'barrier' | 'executedThrough' | 'limits' | 'relay' | 'status'>;
   readonly connection: ClientConnection;
+  /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
   readonly query: Query | undefined;
   readonly leaderAddress: () => string;
+  /** Reading from the client pauses while this many commands and requests are pending. */
   readonly commandsMax: number;
   readonly logger: Logger;
   readonly defer: (run: () => void) => void;
@@ -64,11 +66,9 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   constructor(context: GatewayContext) {
     this.#context = context;
-    // Each pending read adds a listener. `commandsMax` limits the reads, so this is not a leak.
+    // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
     setMaxListeners(0, this.#abort.signal);
   }
-
-  // ---- connection events
 
   frame(bytes: Uint8Array): void {
     const message = readClientMessage(readFrame(bytes));
@@ -97,8 +97,6 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context.connection.close();
   }
 
-  // ---- notifications
-
   sendLeaderHint(address: string): void {
     if (this.#hasHandshake) this.#sendOrQueue({ kind: 'leader', address });
   }
@@ -108,14 +106,12 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (this.#backlog.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
   }
 
-  // ---- client messages
-
   #onHello({ group, version }: Hello): void {
     const { group: localGroup, self } = this.#context.replica.status();
     const { leaderAddress, replica } = this.#context;
     if (group !== localGroup || version !== clientProtocolVersion) {
-      const local = `this is group ${localGroup}, version ${clientProtocolVersion}`;
-      const reason = `${local}; the client requested ${group.slice(0, 128)}, version ${version}`;
+      const local = `the replica has group ${localGroup}, protocol ${clientProtocolVersion}`;
+      const reason = `${local}; the client requested ${group.slice(0, 128)}, protocol ${version}`;
       this.#sendOrQueue({ kind: 'refused', reason });
       return this.end();
     }
@@ -124,7 +120,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader: leaderAddress(), commandBytesMax });
   }
 
-  /** `segment` encodes consecutive commands of one session. */
+  /** `segment` holds a header and a run of consecutively numbered commands from one session. */
   #onCommands({ segment, timeoutMs }: ClientCommands): void {
     const header = checkSegment(segment);
     const { session } = header;
@@ -132,7 +128,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       throw new FrameError('expected one non-empty segment of session commands');
     }
     const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
-    this.#addPending(header.count);
+    this.#updatePending(header.count);
     this.#propose(session, commands, timeoutMs);
   }
 
@@ -150,8 +146,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#context.replica.relay.propose(range, commands, results, clampTimeout(timeoutMs));
     } catch (error) {
       const count = commandCountOf(commands);
-      // If any command is undecodable, propose each one separately. Failing the valid commands as
-      // `not-executed` could be wrong, because an earlier attempt may have executed them.
+      // If any command is undecodable, propose each one separately. Reporting the valid commands as
+      // `not-executed` could be wrong, because the client may be resending commands that executed.
       const hasUnreadable = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
       for (let i = 0; i < count; i += 1) {
         const single = { ...session, firstSequence: firstSequence + i };
@@ -169,26 +165,26 @@ export class GatewayConnection implements ClientConnectionEvents {
     end: number,
   ): void {
     if (this.#isClosed) return;
-    this.#addPending(-1);
+    this.#updatePending(-1);
     this.#results.add(session, sequence, bytes, start, end);
     this.#scheduleFlush();
   }
 
   #onFailed({ slot, offset }: SessionKey, sequence: number, error: unknown): void {
     if (this.#isClosed) return;
-    this.#addPending(-1);
+    this.#updatePending(-1);
     this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
   }
 
   async #onRequest({ bytes, number, body, timeoutMs }: ClientRequest): Promise<void> {
-    this.#addPending(1);
+    this.#updatePending(1);
     try {
       const response = await this.#handleRequest(body, bytes, clampTimeout(timeoutMs));
       if (!this.#isClosed) this.#sendOrQueue({ kind: 'response', number, ...response });
     } catch (error) {
       if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
     }
-    if (!this.#isClosed) this.#addPending(-1);
+    if (!this.#isClosed) this.#updatePending(-1);
   }
 
   async #handleRequest(
@@ -236,17 +232,15 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
     await replica.barrier(parseLevel(level), { ...options, signal: this.#abort.signal });
     try {
-      // Report the current slot, not the barrier's: more slots may have executed in the meantime.
+      // Report the current slot, because more slots may have executed since the barrier resolved.
       return { slot: replica.executedThrough, bytes: run(query) };
     } catch (error) {
       throw new QueryFailedError(String(error), { cause: error });
     }
   }
 
-  // ---- flow control
-
   /** Adjusts the pending count (`delta` may be 0), then pauses or resumes reading as needed. */
-  #addPending(delta: number): void {
+  #updatePending(delta: number): void {
     this.#pendingCount += delta;
     const { connection, commandsMax } = this.#context;
     const isFull =
@@ -260,10 +254,10 @@ export class GatewayConnection implements ClientConnectionEvents {
   #sendOrQueue(message: ClientMessage): void {
     if (this.#isClosed) return;
     if (this.#backlog.length > 0 || !this.#send(message)) this.#backlog.push(message);
-    if (this.#backlog.length > 0) this.#addPending(0);
+    if (this.#backlog.length > 0) this.#updatePending(0);
   }
 
-  /** Returns false under backpressure. Sends an error instead of a response that is too large. */
+  /** Returns false if the send queue is full. Replaces an oversized response with an error. */
   #send(message: ClientMessage): boolean {
     const { connection } = this.#context;
     try {
@@ -300,7 +294,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       (result) => this.#onResultTooLarge(result),
     );
     this.#hasResultBacklog = !this.#results.isEmpty;
-    this.#addPending(0);
+    this.#updatePending(0);
   }
 
   #onResultTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {

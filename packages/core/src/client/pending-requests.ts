@@ -1,4 +1,4 @@
-/** Tracks a client's non-command requests, and resends each until it is answered or times out. */
+/** Resends a client's requests (all calls except commands) until they are answered or time out. */
 import {
   AbortedError,
   NotLeaderError,
@@ -81,13 +81,13 @@ export class PendingRequests {
     }
   }
 
-  /** Marks every request as unsent, after a reconnect. */
+  /** Marks every request as unsent, so that it is resent on the new connection. */
   requeueAll(): void {
     for (const pending of this.#pending.values()) pending.isSent = false;
   }
 
   onResponse(response: ClientResponse): void {
-    this.#take(response.number)?.resolve(response);
+    this.#remove(response.number)?.resolve(response);
   }
 
   /** Returns true if the request will be retried, in which case the caller should back off. */
@@ -114,10 +114,10 @@ export class PendingRequests {
   }
 
   #fail(number: number, error: RslError): void {
-    this.#take(number)?.reject(error);
+    this.#remove(number)?.reject(error);
   }
 
-  #take(number: number): PendingRequest | undefined {
+  #remove(number: number): PendingRequest | undefined {
     const pending = this.#pending.get(number);
     this.#pending.delete(number);
     pending?.cleanUp();

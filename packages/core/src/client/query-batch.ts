@@ -1,7 +1,7 @@
 /**
- * Sends many queries in one frame and their results in another. Both frames use the segment format
- * of commands: a header followed by a list of byte strings. A failed query has an empty result, and
- * its error is in a second segment that follows the results.
+ * Sends many queries in one frame and their results in another. Each frame holds a segment: a
+ * header followed by a list of byte strings, the same format as for commands. A failed query has an
+ * empty result, and its error is in a second segment that follows the results.
  */
 import type { ResultListener } from '../api.ts';
 import {
@@ -109,7 +109,7 @@ async function sendRange(
   }
 }
 
-/** Delivers a response's results, the first of which has `firstIndex`. Returns their count. */
+/** Delivers the results in a response, starting at query `firstIndex`. Returns their count. */
 function deliverResults(
   bytes: Uint8Array,
   countMax: number,

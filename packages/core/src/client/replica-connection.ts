@@ -41,15 +41,14 @@ export class ReplicaConnection {
   #isUp = false;
   #isClosed = false;
   #address = '';
-  /** If not empty, the address to dial next instead of a configured one. */
+  /** If not empty, the leader's address, which is dialed next instead of a configured address. */
   #redirect = '';
-  #nextIndex: number;
+  #nextIndex: number; // The index of the configured address to dial next.
   #failureCount = 0;
   #retryAtMs = 0;
   #handshakeDeadlineMs = Infinity;
   #upSinceMs = 0;
-  /** The leader's address, according to the connected replica. */
-  #leaderAddress = '';
+  #leaderAddress = ''; // As reported by the connected replica.
   readonly #backoff: AddressBackoff;
   #lastError: Error | undefined;
 
@@ -76,7 +75,7 @@ export class ReplicaConnection {
     return this.#isUp && (this.#connection?.send(encodeClientMessage(message)) ?? false);
   }
 
-  /** Reconnects, times out the handshake, or moves to the leader once backoff allows it. */
+  /** Reconnects, times out the handshake, or switches to the leader, whichever is due. */
   onTick(): void {
     const nowMs = this.#options.clock.nowMs();
     if (this.#isClosed) return;
@@ -85,17 +84,17 @@ export class ReplicaConnection {
     } else if (nowMs >= this.#handshakeDeadlineMs) {
       this.disconnect('handshake timed out');
     } else if (this.#isUp) {
-      this.#followLeader(nowMs);
+      this.#switchToLeader(nowMs);
     }
   }
 
   /** `address` is empty if the leader is unknown. */
   onLeaderHint(address: string): void {
     this.#leaderAddress = address;
-    this.#followLeader(this.#options.clock.nowMs());
+    this.#switchToLeader(this.#options.clock.nowMs());
   }
 
-  #followLeader(nowMs: number): void {
+  #switchToLeader(nowMs: number): void {
     const leader = this.#leaderAddress;
     if (this.#options.connectTo === 'any') return;
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
@@ -149,7 +148,7 @@ export class ReplicaConnection {
     this.#handshakeDeadlineMs = Infinity;
     this.#failureCount = 0;
     this.#options.on.up(message);
-    // If the client cannot move to the leader yet, the connected replica forwards commands there.
+    // Until the client switches to the leader, the connected replica forwards commands for it.
     this.onLeaderHint(message.leader);
   }
 

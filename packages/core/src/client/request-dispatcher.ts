@@ -1,7 +1,7 @@
 /**
- * Sends a client's commands within its session, and resends unanswered ones after a reconnect. It
- * uses the same ProposalQueue class as replicas, which tags each sent command with a ballot. Each
- * connection gets a higher fake ballot, so the queue resends what was sent on earlier connections.
+ * Sends a client's commands in its session, which deduplicates them, and resends unanswered ones
+ * after a reconnect. It reuses the replicas' ProposalQueue, which resends commands when the ballot
+ * increases. To trigger that, each new connection is given a higher, made-up ballot.
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -40,7 +40,7 @@ export interface RequestDispatcherOptions
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  /** Receives a ReplicaStatus as JSON. */
+  /** Receives the replica's periodic status (JSON), after `setWatching(true)`. */
   readonly onStatus: (bytes: Uint8Array) => void;
 }
 
@@ -66,7 +66,7 @@ export class RequestDispatcher implements ProposalSink {
   readonly #responseTimeout: ResponseTimeout;
   /** `commandBytesMax` is the lower of the client's limit and the connected replica's. */
   readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
-  /** Identifies the session by where it was opened in the log. `slot` is 0 without a session. */
+  /** The log position at which the session was opened. `slot` is 0 if there is no session. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
   #connectionCount = 0;
   #isOpeningSession = false;
@@ -200,7 +200,7 @@ export class RequestDispatcher implements ProposalSink {
     }
   }
 
-  /** `segment` holds the results of consecutive commands, in the same format as the commands. */
+  /** `segment` is an encoded sequence of results, one for each of some consecutive commands. */
   #onResults(segment: Uint8Array): void {
     const header = checkSegment(segment);
     const { session } = header;
@@ -284,7 +284,7 @@ export class RequestDispatcher implements ProposalSink {
     });
   }
 
-  /** Fails the commands sent in the expired session; their outcome can never be determined. */
+  /** Fails the commands sent in the expired session, because their outcome cannot be determined. */
   #onSessionExpired(error: RslError): void {
     this.#sessionRef.slot = 0;
     this.#unsentFrame = undefined;
@@ -354,7 +354,6 @@ export class RequestDispatcher implements ProposalSink {
     this.#scheduleSend();
   }
 
-  /** Pauses sending, with exponential backoff and jitter. */
   #backOff(): void {
     const nowMs = this.#options.clock.nowMs();
     if (nowMs < this.#pausedUntilMs) return;

@@ -3,13 +3,14 @@ import type { SegmentSession, SessionKey } from '../codec/segment.ts';
 import { encodeClientMessage } from './client-messages.ts';
 import { SegmentBuilder } from './segment-builder.ts';
 
-/** The limit on the result bytes in one frame. Only a single large result may exceed it. */
+/** The limit on the result bytes in one frame. A frame with a single result may exceed it. */
 const frameResultBytesMax = 256 * 1024;
 
 /** The results of consecutive commands of one session, which become one frame. */
 class ResultRun extends SegmentBuilder {
   readonly session: SegmentSession;
 
+  /** A session is identified by the slot and offset of the command that opened it. */
   constructor({ slot, offset }: SessionKey, firstSequence: number) {
     super();
     this.session = { slot, offset, firstSequence, acknowledged: 0 };
@@ -23,7 +24,7 @@ class ResultRun extends SegmentBuilder {
 
   toFrame(): readonly Uint8Array[] {
     const { session } = this;
-    // Results are encoded like a segment of commands. The fields that identify a proposer are 0.
+    // Results reuse the encoding of a segment (a list of commands), with no `origin` or `runId`.
     const header = { origin: 0, runId: 0, firstSequence: session.firstSequence, session };
     return encodeClientMessage({ kind: 'results', segment: this.encode(header) });
   }

@@ -1,7 +1,4 @@
-/**
- * Accumulates copies of any number of command or query results, and encodes them as a segment: a
- * header followed by a list of byte strings (see codec/segment.ts).
- */
+/** Collects command or query results, and encodes them as a segment (a list of byte strings). */
 import { copyTo } from '../codec/bytes.ts';
 import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 
@@ -24,7 +21,7 @@ export class SegmentBuilder {
     this.count += 1;
   }
 
-  /** Appends the results with indexes `[from, to)` to `other`. */
+  /** Appends the results with indexes `[from, to)` to `target`. */
   copyInto(target: Pick<SegmentBuilder, 'add'>, from: number, to: number): void {
     let start = from === 0 ? 0 : (this.#endOffsets[from - 1] as number);
     for (let i = from; i < to; i += 1) {
@@ -34,7 +31,7 @@ export class SegmentBuilder {
     }
   }
 
-  /** `headerFields` holds the sequence number and, for command results, the session. */
+  /** For command results, `headerFields` gives the session and the first sequence number. */
   encode(headerFields: SegmentFields): Uint8Array {
     const writer = new SegmentWriter(headerFields, this.count, this.usedBytes);
     this.copyInto(writer, 0, this.count);

@@ -16,7 +16,7 @@ export interface ServeClientsOptions {
   readonly listen: Factory<ClientListener>;
   /** The state machine passed to `startReplica`. Without it, queries fail. */
   readonly stateMachine?: Pick<StateMachine, 'query'>;
-  /** Pauses a connection that has this many pending commands: 1 to 2^20; default 16,384. */
+  /** Stops reading from a connection at this many pending commands: 1 to 2^20; default 16,384. */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
   readonly clock?: Clock;
@@ -32,7 +32,7 @@ export interface ClientServer {
   close(): Promise<void>;
 }
 
-const statusIntervalMs = 500;
+const statusIntervalMs = 500; // How often clients that watch the replica's status are sent it.
 
 /**
  * Serves client sessions, commands and queries through the public API of a local replica, until
@@ -68,12 +68,12 @@ class Gateway<C, R> implements ClientServer {
     const query = stateMachine?.query?.bind(stateMachine);
     const leaderAddress = (): string => this.#leaderAddress();
     const defer = (run: () => void): void => clock.defer(run);
-    const shared = { replica, query, leaderAddress, commandsMax, logger, defer };
+    const sharedOptions = { replica, query, leaderAddress, commandsMax, logger, defer };
     listener.serve((connection: ClientConnection) => {
-      const onClosed = (): void => void this.#connections.delete(accepted);
-      const accepted = new GatewayConnection({ ...shared, connection, onClosed });
-      this.#connections.add(accepted);
-      return accepted;
+      const onClosed = (): void => void this.#connections.delete(gatewayConnection);
+      const gatewayConnection = new GatewayConnection({ ...sharedOptions, connection, onClosed });
+      this.#connections.add(gatewayConnection);
+      return gatewayConnection;
     });
     const onChange = (): void => this.#sendLeaderHints();
     replica.on('leading', onChange);

@@ -9,7 +9,7 @@
  *    8  u64  timestamp, ms since the Unix epoch
  *   16       ballot of the leader that built it: u32 configuration, u32 round, u16 proposer
  *   26  u16  reserved, 0
- *   28  u32  leader time (expires sessions): ms spent able to propose since the previous batch
+ *   28  u32  ms that the leader was able to propose since the last batch; used to expire sessions
  *   32  …    command segments
  */
 import { FrameError } from '../errors/errors.ts';
@@ -22,7 +22,7 @@ import { checkSegment, segmentHeaderBytesOf, type SegmentHeader } from './segmen
 const format = 1;
 export const batchHeaderBytes = 32;
 
-/** Builds an immutable, checksummed batch. An empty batch only advances the replicated time. */
+/** Builds an immutable, checksummed batch. An empty batch only advances the group's clock. */
 export function sealBatch(
   timestampMs: number,
   ballot: Ballot,
@@ -67,7 +67,7 @@ export class BatchReader {
     const { bytes } = value;
     const reader = new ByteReader(bytes);
     if (reader.u8() !== batchByte || reader.u8() !== format) throw new FrameError('not a batch');
-    const segments = reader.u16();
+    const segmentCount = reader.u16();
     const count = reader.u32();
     this.timestampMs = reader.u64();
     this.ballot = reader.ballot();
@@ -80,7 +80,7 @@ export class BatchReader {
     this.segments = [];
     let offset = batchHeaderBytes;
     let i = 0;
-    for (let s = 0; s < segments; s += 1) {
+    for (let s = 0; s < segmentCount; s += 1) {
       const header = checkSegment(bytes, offset);
       if (i + header.count > count) throw new FrameError('batch command count is too low');
       this.#indexCommands(offset, header, i);

@@ -7,7 +7,7 @@ const twoPow32 = 2 ** 32;
 
 /** Up to this size, copying in a loop is faster than calling `slice` or `set`. */
 const loopCopyBytesMax = 32;
-/** `slice` zero-fills its result first, so above this size `new Uint8Array(view)` is faster. */
+/** Above this size, `new Uint8Array(view)` is faster than `slice`, which zero-fills its result. */
 const sliceCopyBytesMax = 4_096;
 
 /**
@@ -26,7 +26,6 @@ export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uin
   return copy;
 }
 
-/** Copies `bytes[start, end)` into `target` at `offset`. */
 export function copyTo(
   target: Uint8Array,
   offset: number,
@@ -40,7 +39,6 @@ export function copyTo(
     target.set(start === 0 && end === bytes.length ? bytes : bytes.subarray(start, end), offset);
 }
 
-/** Appends little-endian fields to a growable buffer. */
 export class ByteWriter {
   #bytes = new Uint8Array(512);
   #view = new DataView(this.#bytes.buffer);
@@ -92,6 +90,7 @@ export class ByteWriter {
     this.#bytes.set(bytes, offset);
   }
 
+  /** Overwrites 32 bits that were written earlier, such as a length field. */
   patch32(offset: number, value: number): void {
     this.#view.setUint32(offset, value, true);
   }

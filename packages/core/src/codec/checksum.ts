@@ -19,6 +19,6 @@ export function verifyValue(bytes: Uint8Array, checksum: number): Value {
   return { bytes, checksum };
 }
 
-/** The first 8 bytes of a SHA-256, as 16 hexadecimal digits. */
+/** Returns the first 8 bytes of the SHA-256 hash of `text`, as 16 hexadecimal digits. */
 export const digest64 = (text: string): string =>
   createHash('sha256').update(text).digest('hex').slice(0, 16);

@@ -2,7 +2,7 @@
 import { crc32 as crc32OfZlib } from 'node:zlib';
 
 /** Up to this size, computing in JavaScript is faster than calling zlib. */
-const tableBytesMax = 128;
+const jsInputBytesMax = 128;
 
 /** Slicing-by-4 tables: `tableN[b]` is the remainder of byte b followed by N zero bytes. */
 const table0 = Int32Array.from({ length: 256 }, (_, byte) => {
@@ -18,7 +18,7 @@ const table3 = nextTable(table2);
 
 /** Returns the CRC-32 of `bytes[start, end)`, continuing from the checksum `initial`. */
 export function crc32(bytes: Uint8Array, initial = 0, start = 0, end = bytes.length): number {
-  if (end - start > tableBytesMax) {
+  if (end - start > jsInputBytesMax) {
     const isWholeArray = start === 0 && end === bytes.length;
     return crc32OfZlib(isWholeArray ? bytes : bytes.subarray(start, end), initial);
   }

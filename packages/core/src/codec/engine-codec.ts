@@ -23,7 +23,7 @@ export interface ForwardMessage {
 export interface ForwardAck {
   readonly kind: 'forward-ack';
   readonly ballot: Ballot;
-  /** The random ID that the follower chose at startup, so it can ignore acks for earlier runs. */
+  /** The random ID that the follower chose at startup. It ignores acks meant for an earlier run. */
   readonly runId: number;
   readonly received: number;
 }
@@ -87,19 +87,19 @@ export interface ReconfigurationCompleteMessage {
   readonly membership: Membership;
 }
 
-/** The version of the sender's store, now and at startup. Peers use it to detect a rollback. */
+/** The version of the sender's store (its log). Peers use it to detect a restored older copy. */
 export interface StoreVersionMessage {
   readonly kind: 'store-version';
   /** Asks the recipient to compare `atStartup` with the last version it recorded for the sender. */
   readonly wantsReply: boolean;
-  /** How many times the store was started. `nonce` is a random ID of the latest start. */
+  /** `count` numbers the starts, `nonce` identifies this one, and `position` grows with writes. */
   readonly count: number;
   readonly nonce: number;
   readonly position: number;
   readonly atStartup: Omit<StoreVersion, 'store'>;
 }
 
-/** Reports the last version recorded for the requester's store. `nonce` echoes the request's. */
+/** Reports the last `position` recorded for the requester. `nonce` is copied from the request. */
 export interface StoreVersionReply {
   readonly kind: 'store-version-reply';
   readonly nonce: number;

@@ -1,15 +1,15 @@
 /**
- * Encodes frames, the unit that is sent over a transport. A frame is a *head* (the 32-byte header
- * and the message fields) followed by the bytes of its values. All fields are little-endian.
+ * Encodes and decodes frames, the unit sent over a transport. A frame is a *head* (the 32-byte
+ * header plus the message fields) followed by the bytes of its values. Fields are little-endian.
  *
  *   offset  bytes
  *        0      1  'R' (0x52)
  *        1      1  version, 1
- *        2      1  channel (message family): see `channels`; 16 and up are for protocol middleware
+ *        2      1  channel (message family): see `channels`; 16 and up are for protocol plug-ins
  *        3      1  message kind, within the channel
  *        4      4  CRC-32 of the head, excluding these four bytes
  *        8      8  group ID; zero before bootstrap
- *       16      4  the sender's configuration number
+ *       16      4  the number of the sender's configuration (its current set of members)
  *       20      4  fingerprint (checksum) of that configuration
  *       24      4  length of the head
  *       28      4  length of the frame
@@ -51,7 +51,7 @@ export interface Frame extends Envelope {
   readonly kind: number;
   /** The message fields, to be read in order. */
   readonly fields: ByteReader;
-  /** The values, in the order in which the message fields list them. Each is read as a copy. */
+  /** The values, in the order in which the message fields list them. Reading one copies it. */
   readonly values: ValueReader;
 }
 
@@ -97,7 +97,7 @@ export class FrameWriter {
     this.value({ bytes, checksum: crc32(bytes) });
   }
 
-  /** Returns the head followed by the values. The writer does not reuse any of these buffers. */
+  /** Returns the frame as buffers: the head, then the values. The writer never reuses them. */
   end(): readonly Uint8Array[] {
     this.fields.patch32(24, this.fields.length);
     this.fields.patch32(28, this.fields.length + this.#valueBytes);

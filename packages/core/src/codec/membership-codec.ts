@@ -1,4 +1,4 @@
-/** Encodes memberships and stop values (which end a configuration), and derives group IDs. */
+/** Encodes member lists and *stops*: the Paxos values that end one configuration of a group. */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
 import { FrameError } from '../errors/errors.ts';
@@ -10,15 +10,17 @@ const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });
 
 /** Encodes a membership canonically: equal memberships yield equal bytes. */
-export function encodeMembership(m: Membership): Uint8Array {
-  const stateRow = initialStateRowOf(m.initialState);
-  const optionalFields = m.cookie === undefined ? [stateRow] : [stateRow, m.cookie];
-  const lists = [rowsOf(m.members), rowsOf(m.previous)];
-  const hasNoOptionalFields = m.initialState === undefined && m.cookie === undefined;
+export function encodeMembership(membership: Membership): Uint8Array {
+  const stateRow = initialStateRowOf(membership.initialState);
+  const optionalFields =
+    membership.cookie === undefined ? [stateRow] : [stateRow, membership.cookie];
+  const lists = [rowsOf(membership.members), rowsOf(membership.previous)];
+  const hasNoOptionalFields =
+    membership.initialState === undefined && membership.cookie === undefined;
   return packr.pack([
-    m.group,
-    m.number,
-    m.firstSlot,
+    membership.group,
+    membership.number,
+    membership.firstSlot,
     ...lists,
     ...(hasNoOptionalFields ? [] : optionalFields),
   ]);
@@ -42,14 +44,14 @@ export function decodeMembership(bytes: Uint8Array, membersMax: number): Members
     group: toId(group),
     number: toInteger(number, 1, 2 ** 32 - 1),
     firstSlot: toInteger(firstSlot, 1, Number.MAX_SAFE_INTEGER),
-    members: toMemberSet(members, membersMax),
+    members: toUniqueMembers(members, membersMax),
     previous: toList(previous, membersMax).map(toMember),
     ...(cookie === undefined ? {} : { cookie: toCookie(cookie) }),
     ...(hasState ? { initialState: toInitialState(state) } : {}),
   };
 }
 
-function toMemberSet(rows: unknown, membersMax: number): readonly Member[] {
+function toUniqueMembers(rows: unknown, membersMax: number): readonly Member[] {
   const members = toList(rows, membersMax).map(toMember);
   const ids = new Set(members.map(({ id }) => id));
   if (ids.size === 0 || ids.size < members.length) {
@@ -78,7 +80,7 @@ export function readStop({ bytes }: Pick<Value, 'bytes'>, membersMax: number): S
   if (bytes[0] !== stopByte) throw new FrameError('value is not a stop');
   const [members, nextLeader, cookie] = toList(unpack(bytes.subarray(1)), 3);
   return {
-    members: toMemberSet(members, membersMax),
+    members: toUniqueMembers(members, membersMax),
     nextLeader: toInteger(nextLeader, 0, 65_535),
     cookie: cookie === undefined ? undefined : toCookie(cookie),
   };
@@ -101,13 +103,13 @@ function unpack(bytes: Uint8Array): unknown {
   }
 }
 
-/** Returns a checksum that tells apart configurations with the same number. Ignores addresses. */
-export function fingerprintOf(m: Membership): number {
-  const members = m.members.map(({ id, store, role }) => [id, store, role]);
-  return crc32(packr.pack([m.group, m.number, m.firstSlot, members]));
+/** A checksum that distinguishes configurations that share a number. It ignores addresses. */
+export function fingerprintOf(membership: Membership): number {
+  const members = membership.members.map(({ id, store, role }) => [id, store, role]);
+  return crc32(packr.pack([membership.group, membership.number, membership.firstSlot, members]));
 }
 
-/** Hashes the group's name, its initial members and its initial snapshot, if any. */
+/** Derives a group ID from the group's name, initial members and initial snapshot, if any. */
 export function groupIdOf(name: string, members: readonly Member[], state?: InitialState): string {
   const sorted = [...members].sort((a, b) => a.id - b.id).map((m) => [m.id, m.store]);
   return digest64(JSON.stringify([name, sorted, ...initialStateRowOf(state)]));
@@ -119,10 +121,10 @@ function initialStateRowOf(initialState: InitialState | undefined): readonly (nu
   return [slot, digest, ...(from === undefined ? [] : [from])];
 }
 
-/** Returns true if `m` is the group's first membership, from which the group ID was derived. */
-export const isInitialMembership = (name: string, m: Membership): boolean =>
-  groupIdOf(name, m.members, m.initialState) === m.group &&
-  m.firstSlot === (m.initialState?.slot ?? 0) + 1;
+/** Returns true for the group's first membership, from which the group ID was derived. */
+export const isInitialMembership = (name: string, membership: Membership): boolean =>
+  groupIdOf(name, membership.members, membership.initialState) === membership.group &&
+  membership.firstSlot === (membership.initialState?.slot ?? 0) + 1;
 
 function toInitialState(row: unknown): InitialState {
   const [slot, digest, from] = toList(row, 3);

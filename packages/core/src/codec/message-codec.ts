@@ -26,9 +26,9 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
   'read-reply': [channels.requests, 2],
 };
 
-const kindOfCode = indexByWireCode(messageKinds);
+const kindByCode = indexByWireCode(messageKinds);
 
-/** Indexed by wire code. 'lost' means that the acceptor voted but cannot read the value back. */
+/** Indexed by wire code. 'lost' means that the acceptor voted, but the stored value is corrupt. */
 const slotStates = ['voted', 'decided', 'lost'] as const;
 
 /** Writes the fields and values of `message`. Call `out.begin` first. */
@@ -94,7 +94,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
 
 /** Returns undefined if the frame is not a known Paxos message. Throws FrameError if malformed. */
 export function readMessage(frame: Frame): Message | undefined {
-  const kind = kindOfCode.get(frame.channel * 256 + frame.kind);
+  const kind = kindByCode.get(frame.channel * 256 + frame.kind);
   if (kind === undefined) return undefined;
   const message = readFields(kind, frame);
   frame.fields.end();
@@ -204,7 +204,7 @@ function read1b(fields: ByteReader, values: Frame['values']): Message {
   return { kind: '1b', ballot, fromSlot, nextSlot, firstSlot, decidedThrough, reports };
 }
 
-/** Slots must ascend within `[fromSlot, nextSlot)`. A 1b with a `nextSlot` must report a slot. */
+/** Slots must ascend within `[fromSlot, nextSlot)`. A partial 1b must report at least one slot. */
 function checkSlotOrder(
   fromSlot: Slot,
   reports: readonly SlotReport[],
@@ -244,7 +244,7 @@ function readCount(fields: ByteReader, itemBytesMin: number): number {
   return count;
 }
 
-/** A cookie is an opaque field that the wire format reserves in a 1a and a 2a. */
+/** A cookie is an opaque field in a 1a or 2a. The wire format reserves it; it is always empty. */
 function writeCookie(bytes: Uint8Array, fields: ByteWriter): void {
   fields.u16(bytes.length);
   fields.raw(bytes);

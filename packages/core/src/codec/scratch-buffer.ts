@@ -1,4 +1,4 @@
-/** A reusable buffer for bytes that the consumer copies immediately. */
+/** A reusable buffer for temporary data, which the consumer must copy before the next `clear`. */
 
 /** `clear` releases a buffer that has grown beyond this. */
 const retainedBytesMax = 4 * 1024 * 1024;

@@ -3,7 +3,7 @@
  * A segment is copied into a batch exactly as the origin encoded it. All fields are little-endian.
  *
  *    0  u16  origin replica ID
- *    2  u16  kind: 0 commands, 1 commands of one session, 2 session control commands
+ *    2  u16  kind: 0 plain commands, 1 commands of one client session, 2 session control commands
  *    4  u32  command count
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
@@ -17,7 +17,7 @@
  *   56  u32  session key, part 2: the index of the opening command within its slot
  *   60  u32  reserved, 0
  *
- * The header is followed by each command's end offset (u32, from the first command), then the data.
+ * Next come the commands' end offsets (u32 each, relative to the first command), then the commands.
  */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -27,7 +27,7 @@ import { copyTo, put16, put32, put64, ByteReader, u32At } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
 
-/** Identifies a session by the command that opened it: its slot and its index (`offset`) there. */
+/** Identifies a session by the slot of the command that opened it, and the index in that slot. */
 export interface SessionKey {
   readonly slot: Slot;
   readonly offset: number;
@@ -35,7 +35,7 @@ export interface SessionKey {
 
 export interface SegmentSession extends SessionKey {
   readonly firstSequence: number;
-  readonly acknowledged: number;
+  readonly acknowledged: number; // The client has the results up to this sequence number.
 }
 
 export interface SegmentFields {
@@ -43,7 +43,7 @@ export interface SegmentFields {
   /** Chosen at random on each start, so that sequence numbers from different runs never collide. */
   readonly runId: number;
   readonly firstSequence: number;
-  /** True for commands that open, keep alive or close sessions. The state machine sees none. */
+  /** True for commands that open, renew or close sessions. The state machine never sees them. */
   readonly isControl?: boolean;
   readonly session?: SegmentSession | undefined;
 }
@@ -212,7 +212,7 @@ function readSession(reader: ByteReader, count: number): SegmentSession {
   const offset = reader.u32();
   reader.u32();
   if (firstSequence === 0 || !Number.isSafeInteger(firstSequence + count)) {
-    throw new FrameError('session sequences must be from 1 to 2^53 − 1');
+    throw new FrameError('session sequence numbers must be from 1 to 2^53 − 1');
   }
   return { slot, offset, firstSequence, acknowledged };
 }

@@ -1,6 +1,6 @@
 /**
- * Allocates small, short-lived buffers from a shared slab. V8 places each typed array over 64 bytes
- * outside its heap, and that allocation takes longer than encoding a frame.
+ * Allocates small, short-lived buffers from a shared slab. V8 allocates every typed array larger
+ * than 64 bytes outside its heap, and such an allocation takes longer than encoding a message.
  */
 
 /** Slabs are small, because a single live allocation keeps its whole slab in memory. */

@@ -31,7 +31,7 @@ async function sendUntilBlocked(
   for (let sent = 0; sent * frameBytes < bytesMax; sent++) {
     if (from.connection.send([numberedFrame(sent), filler])) continue;
     const { drains: drainsBefore } = from;
-    // The send was refused. If a drain follows, a buffer still had space, so retry the same frame.
+    // The send was refused. If `drain` follows, the sender is not blocked yet, so retry the frame.
     await fixture.runRoundTrips(20);
     if (from.drains === drainsBefore) return sent;
     sent -= 1;
@@ -152,17 +152,17 @@ const backpressureCases: readonly ClientCase[] = [
     smallLimits,
   ),
   defineClientCase(
-    'a sender that continues on each drain loses no frames',
+    'a sender that resumes sending on each drain event loses no frames',
     async (fixture) => {
       const [client, replica] = await fixture.connectPair();
       const count = 2_000;
       const filler = new Uint8Array(5_000);
       let next = 0;
-      const pump = (): void => {
+      const sendUntilRefused = (): void => {
         while (next < count && client.connection.send([numberedFrame(next), filler])) next += 1;
       };
-      client.onEvent = (event) => event === 'drain' && pump();
-      pump();
+      client.onEvent = (event) => event === 'drain' && sendUntilRefused();
+      sendUntilRefused();
       assert.ok(next < count, 'expected at least one refused send');
       await until(() => replica.frames.length >= count, 'all frames arrive');
       assertInOrder(replica, count);
@@ -170,7 +170,7 @@ const backpressureCases: readonly ClientCase[] = [
     smallLimits,
   ),
   defineClientCase(
-    'emits drain only when the refused frame fits',
+    'emits drain only when the queue has space for the frame that was refused',
     async (fixture) => {
       const [client, replica] = await fixture.connectPair(({ connection }) => connection.pause());
       const sent = await sendUntilBlocked(fixture, client, 20 * KiB);
@@ -194,7 +194,7 @@ const backpressureCases: readonly ClientCase[] = [
       const received = replica.frames.length;
       await fixture.runRoundTrips();
       assert.equal(replica.frames.length, received, 'frames arrived while paused');
-      assert.ok(received < sent, 'pause held nothing back');
+      assert.ok(received < sent, 'all frames arrived despite the pause');
       assert.equal(client.connection.send([new Uint8Array(32 * KiB)]), false);
       replica.connection.resume();
       await until(() => replica.frames.length >= sent, 'all arrive');
@@ -377,7 +377,7 @@ const closeCases: readonly ClientCase[] = [
       await until(() => otherReplica.frames.length === 1, 'the other connection still works');
     }),
   ),
-  defineClientCase('a listener closes its connections without local events', async (fixture) => {
+  defineClientCase('closing a listener closes its connections silently', async (fixture) => {
     const server = await fixture.startServer();
     const pairs = [await fixture.connect(server), await fixture.connect(server)];
     for (const [client] of pairs) client.send('in flight');
@@ -385,7 +385,7 @@ const closeCases: readonly ClientCase[] = [
     await Promise.all([closing, server.listener.close()]);
     await until(() => pairs.every(([client]) => client.isClosed), 'all clients close');
     await fixture.runRoundTrips();
-    for (const [, replica] of pairs) assert.deepEqual(replica.events, []);
+    for (const [, replica] of pairs) assert.deepEqual(replica.events, []); // Not even `closed`.
     const lateClient = fixture.dial(server.listener.address);
     await until(() => lateClient.isClosed, 'a new client is refused');
     assert.deepEqual(lateClient.lifecycleEvents, ['closed']);

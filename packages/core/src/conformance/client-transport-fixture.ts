@@ -38,7 +38,7 @@ export class ConnectionProbe {
 
   readonly on = {
     open: () => this.#record('open'),
-    // Frames must not be Buffers: `Buffer.slice` does not copy, so reused memory would fail a test.
+    // `slice` does not copy a Buffer, so a transport must deliver frames as plain Uint8Arrays.
     frame: (frame: Uint8Array) => {
       this.frames.push(frame.slice());
       this.#record('frame');
@@ -75,7 +75,6 @@ export class ConnectionProbe {
   }
 }
 
-/** A listener that accepts connections, with a probe for each. */
 export interface ServingListener {
   readonly listener: ClientListener;
   readonly probes: ConnectionProbe[];
@@ -152,7 +151,7 @@ export class ClientTransportFixture {
   }
 }
 
-/** Queues frames until one is refused. Returns the number accepted. */
+/** Sends `frame` repeatedly until the connection refuses it. Returns how many were accepted. */
 export function fillSendQueue(sender: ConnectionProbe, frame: Uint8Array): number {
   const framesMax = 100_000;
   for (let sent = 0; sent < framesMax; sent++) {

@@ -1,5 +1,5 @@
 /**
- * Conformance suites: runner-independent tests for custom stores, transports and state machines.
+ * Conformance tests for custom stores, transports and state machines, usable with any test runner.
  *
  * @module @rsl/core/conformance
  */

@@ -57,7 +57,7 @@ const slotsMax = 10_000;
 /** Additional cases for stores whose disk can be filled. */
 export const fullLogStoreCases: readonly ConformanceCase<OpenFullLogStore>[] = [
   {
-    name: 'a full disk fails queued appends with RSL_STORAGE_FULL, but later ones are tried (S5)',
+    name: 'a full disk fails queued appends with RSL_STORAGE_FULL, but not permanently (S5)',
     async run(open) {
       const { log, fill, free } = await open();
       await log.recover(() => {});

@@ -83,6 +83,7 @@ export const copyValue = ({ bytes, checksum }: Value): Value => ({
 
 export const ballotOf = (round: number): Ballot => ({ configuration: 1, round, proposer: 2 });
 
+/** Returns a value of `length` bytes whose contents are derived from `text`. */
 export function valueOf(text: string, length = text.length + 1): Value {
   const bytes = new Uint8Array(length);
   for (let i = 1; i < length; i++) bytes[i] = text.charCodeAt(i % text.length) + (i % 3);
@@ -120,7 +121,7 @@ export const storedDecision = (slot: Slot): StoredValue => ({
 
 export const slotsOf = (values: readonly StoredValue[]): Slot[] => values.map(({ slot }) => slot);
 
-/** Returns only the votes. A store may add promise records when it truncates votes. */
+/** Returns only the votes, ignoring any promise records that a store adds when it truncates. */
 export const votesOf = (records: readonly LogRecord[]): LogRecord[] =>
   records.filter((record) => record.kind === 'vote');
 

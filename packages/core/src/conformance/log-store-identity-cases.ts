@@ -1,6 +1,6 @@
 /**
- * LogStore conformance cases for `position`, `changeStoreId`, and records that survive truncation.
- * One such record holds store versions: peers' start counts and positions, which reveal rollbacks.
+ * LogStore conformance cases for the store ID (the random ID of one incarnation of a log), the
+ * `position` write counter, and the records that must survive truncation.
  */
 import assert from 'node:assert/strict';
 import { compareBallots } from '../paxos/ballot.ts';
@@ -71,6 +71,7 @@ export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
     name: 'retains the latest store versions after truncation',
     async run(open) {
       const log = await openTestLog(open);
+      // A store version is a peer's start count and log position, used to detect a rollback.
       const version = { store: '00000000000000a1', count: 3, nonce: 2 ** 47, position: 2 ** 40 };
       const latest: LogRecord = { kind: 'store-versions', storeVersions: [version] };
       await appendRecords(log, [

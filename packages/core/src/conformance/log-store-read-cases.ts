@@ -118,7 +118,7 @@ export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'truncate retains the latest record of each kind that holds no value',
+    name: 'truncate retains the latest metadata record of each kind',
     async run(open) {
       // Append enough to force the store to reclaim space.
       const log = await openTestLog(open);

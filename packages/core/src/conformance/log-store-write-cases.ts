@@ -21,7 +21,7 @@ import {
 
 export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
   {
-    name: 'the store ID has 16 hex digits and survives a restart',
+    name: 'the random store ID has 16 hex digits and survives a restart',
     async run(open) {
       const log = await openTestLog(open);
       const { store } = log.info();
@@ -30,7 +30,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'created is true only for the open that creates the store',
+    name: 'info().created is true only when the store is first opened',
     async run(open) {
       const first = await openAndRecover(open);
       assert.equal(first.info.created, true);
@@ -125,7 +125,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
     },
   },
   {
-    name: 'recover passes valid value bytes to visit, even for a large log',
+    name: 'recover passes intact values to its callback, even for a large log',
     async run(open) {
       const log = await openTestLog(open);
       const slotCount = 40;
@@ -204,7 +204,7 @@ export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
           log.append(records, (error) => {
             if (error !== undefined) reject(error);
             else if (hasReturned) resolve();
-            else reject(new assert.AssertionError({ message: 'done ran inside append' }));
+            else reject(new assert.AssertionError({ message: 'the callback ran synchronously' }));
           });
           hasReturned = true;
         });

@@ -191,7 +191,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'allows one copy at a time, concurrently with one create',
+    name: 'only one copy may run at a time, but it may overlap with a create',
     async run(open) {
       const store = await open();
       const createWriter = await store.create(sampleDescriptor(2));
@@ -203,7 +203,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
     },
   },
   {
-    name: 'commit rejects with RSL_SNAPSHOT_CORRUPT and deletes a copy with the wrong content',
+    name: 'commit of a copy with the wrong content deletes it and fails with RSL_SNAPSHOT_CORRUPT',
     async run(open) {
       const store = await open();
       const meta = expectedMeta(7, 1_000);
@@ -226,7 +226,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
 
 const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
   {
-    name: 'read returns 1 to bytesMax bytes from the offset, and none at the end',
+    name: 'read returns 1 to bytesMax bytes from the offset, or 0 bytes at the end of the content',
     async run(open) {
       const store = await open();
       const meta = await commitSnapshot(store, 1, 100_000);
@@ -348,7 +348,7 @@ export const snapshotStoreCases: readonly ConformanceCase<OpenSnapshotStore>[] =
 /** Additional cases for stores that can be tested with a full disk. */
 export const fullSnapshotStoreCases: readonly ConformanceCase<OpenFullSnapshotStore>[] = [
   {
-    name: 'a full disk fails with RSL_STORAGE_FULL, spares old snapshots and is recoverable (S5)',
+    name: 'a full disk causes RSL_STORAGE_FULL, and the store stays intact and usable (S5)',
     async run(open) {
       const { fill, free, store } = await open();
       const meta = await commitSnapshot(store, 1, 1_000);

@@ -151,7 +151,7 @@ export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
     async run(open) {
       const { machine, commands } = open();
       executeAll(machine, commands, commandsPerSlot);
-      // The leader proposes empty batches while `wakeAtMs` is due, so it must not stay due forever.
+      // The leader proposes empty batches until `wakeAtMs` is in the future, so it has to advance.
       for (let slot = commands.length + 1, wakeUps = 0; wakeUps < 1_000; slot += 1, wakeUps += 1) {
         const wakeAtMs = machine.wakeAtMs?.();
         if (wakeAtMs === undefined) return;

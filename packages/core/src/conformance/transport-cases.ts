@@ -132,7 +132,7 @@ const queueCases: readonly TransportCase[] = [
     const limits = { sendQueueBytesMax: 256 * KiB, frameBytesMax: 128 * KiB };
     const [one, two] = await fixture.connectPair(limits);
     const acceptedCount = fillLane(one, 2, 'bulk', new Uint8Array(16 * KiB).fill(1));
-    assert.ok(!one.events.some((e) => e.kind === 'drain'), 'drain while the queue is full');
+    assert.ok(!one.events.some((e) => e.kind === 'drain'), 'drain fired while the queue was full');
     await until(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
     assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('the last')]), true);
     await until(() => framesOf(two).some((f) => textOf(f) === 'the last'), 'the frame arrives');
@@ -172,7 +172,7 @@ const queueCases: readonly TransportCase[] = [
     connectAll(one, two);
     await until(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
     const order = one.events.map((e) => e.kind);
-    assert.ok(order.indexOf('up') < order.indexOf('drain'), 'drain before up');
+    assert.ok(order.indexOf('up') < order.indexOf('drain'), 'drain fired before the peer was up');
     await sendAndWait(one, two, 'now');
     assert.deepEqual(framesOf(two).map(textOf), ['now']);
   }),
@@ -198,7 +198,7 @@ const connectionCases: readonly TransportCase[] = [
       assert.deepEqual(
         changes.map((e) => e.kind),
         ['up', 'up', 'up'],
-        `${local.id} flapped`,
+        `replica ${local.id} did not connect exactly once to each peer`,
       );
     }
   }),
@@ -228,7 +228,7 @@ const connectionCases: readonly TransportCase[] = [
     let up = false;
     for (const event of one.events) {
       if (event.kind === 'up' || event.kind === 'down') {
-        assert.notEqual(up, event.kind === 'up', `two ${event.kind} in a row`);
+        assert.notEqual(up, event.kind === 'up', `two ${event.kind} events in a row`);
         up = event.kind === 'up';
       } else if (event.kind === 'frame') {
         assert.ok(up, 'received a frame from a peer that is down');
@@ -283,7 +283,7 @@ const refusalCases: readonly TransportCase[] = [
     await runRoundTrips(one, two);
     assert.deepEqual(duplicate.events, []);
     await two.transport.close();
-    // Another store may now connect under this replica ID, because transports ignore membership.
+    // Once the first peer is gone, the duplicate may connect: transports do not check membership.
     await waitUntilConnected(one, duplicate);
     const lastUp = one.events.findLast((event) => event.kind === 'up');
     assert.equal(lastUp?.kind === 'up' ? lastUp.peer.store : '', storeOf(77));

@@ -38,6 +38,7 @@ export interface TestPeer {
   readonly events: RecordedTransportEvent[];
 }
 
+/** `store` identifies a replica's log, and `instance` one start of its process. */
 export interface TestPeerOptions {
   readonly group?: string;
   readonly id: ReplicaId;
@@ -89,7 +90,7 @@ export class TransportFixture {
       instance: identity.instance ?? this.#lastInstanceId,
     };
     const events: RecordedTransportEvent[] = [];
-    // A transport must not deliver Buffers. `slice` does not copy a Buffer, so tests expose that.
+    // `slice` copies a Uint8Array but not a Buffer, so this exposes transports that pass Buffers.
     const endpoint = transport.open(local, {
       frame: (peer, frame) => events.push({ kind: 'frame', peer, bytes: frame.slice() }),
       peer: (peer, up) => events.push({ kind: up ? 'up' : 'down', peer }),
@@ -114,7 +115,6 @@ export class TransportFixture {
 
 export const storeOf = (id: ReplicaId): StoreId => id.toString(16).padStart(16, '0');
 
-/** Makes every peer dial all the others. */
 export function connectAll(...peers: readonly TestPeer[]): void {
   for (const peer of peers) setPeers(peer, ...peers.filter((other) => other !== peer));
 }
@@ -146,7 +146,6 @@ export function framesOf(peer: TestPeer, from?: ReplicaId): Uint8Array[] {
 export const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 export const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
-/** Returns an 8-byte frame that `numberOf` decodes back to `n`. */
 export function numberedFrame(n: number): Uint8Array {
   return bytesOf(String(n).padStart(8, '0'));
 }
@@ -155,7 +154,7 @@ export function numberOf(frame: Uint8Array): number {
   return Number(textOf(frame.subarray(0, 8)));
 }
 
-/** Retries until `text` is queued, then waits for it to arrive. */
+/** Retries until the endpoint accepts `text` for sending, then waits for it to arrive. */
 export async function sendAndWait(
   from: TestPeer,
   to: TestPeer,

@@ -25,21 +25,20 @@ export interface BatcherOptions {
   readonly send: SendEngineMessage;
 }
 
-/** A gap between ticks adds at most this much leader time, because a longer gap is a stall. */
+/** One tick adds at most this much leader time, so that a stall does not expire sessions. */
 const leaderTimeStepMsMax = 500;
 
 export class Batcher {
   readonly #options: BatcherOptions;
   readonly #forwarder: Forwarder;
   readonly #forwarded: ForwardQueue;
-  /** Holds command segments (encoded runs of commands) until they are copied into a batch. */
+  /** Holds segments (encoded lists of commands) until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
-  /** Flips per batch, so local and forwarded commands take turns if `batchCommandsMax` is 1. */
+  /** Alternates, so that local and forwarded commands take turns if `batchCommandsMax` is 1. */
   #preferForwarded = false;
-  /** The leader time accumulated since the last batch. */
-  #leaderTimeMs = 0;
+  #leaderTimeMs = 0; // The leader time accumulated since the last batch.
   #lastTickMs = 0;
 
   constructor(options: BatcherOptions) {
@@ -60,6 +59,7 @@ export class Batcher {
   pump(protocol: Protocol, propose: (value: Value) => void): void {
     const { clock, execution, proposals } = this.#options;
     const { leader, role, ballot } = protocol.view;
+    // After a batch executes, commands sent in lower ballots can never execute, so resend them.
     proposals.requeueBelow(execution.highestBatchBallot);
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
@@ -75,7 +75,7 @@ export class Batcher {
     }
   }
 
-  /** Throws FrameError if forwarded commands are malformed or were not proposed by `from`. */
+  /** Throws FrameError if forwarded commands are malformed or did not originate on `from`. */
   onMessage(from: ReplicaId, message: ForwardMessage | ForwardAck): void {
     if (message.kind === 'forward') this.#forwarded.onForward(from, message);
     else this.#forwarder.onAck(message, this.#options.clock.nowMs());
@@ -111,7 +111,8 @@ export class Batcher {
     const { ballot } = view;
     const segments = this.#takeSegments(ballot);
     const timestampMs = Math.max(execution.timeMs, Math.floor(clock.wallMs()));
-    // Propose a ballot's first batch even if empty, so that older ballots' commands can be resent.
+    // Replicas resend their pending commands only after a batch of the new ballot has executed, so
+    // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
@@ -141,7 +142,7 @@ export class Batcher {
     return [...local, ...this.#forwarded.take(Math.floor(batchCommandsMax / sources), bytesLeft)];
   }
 
-  /** True if a session expiry or timer is due, and no batch is in flight that could trigger it. */
+  /** True if an expiry or timer is due, unless a batch in flight may already trigger it. */
   #isTimerDue(view: ReplicaView, timestampMs: number): boolean {
     const { execution } = this.#options;
     if (view.proposedThrough > view.executedThrough) return false;

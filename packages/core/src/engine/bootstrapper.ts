@@ -1,8 +1,8 @@
 /**
- * Bootstraps a group. One replica collects every member's store ID (the ID of its log) and proposes
- * them as the initial membership. Each store durably accepts at most one initial membership in its
- * lifetime, and no member votes until all have accepted. A replica that has no configuration yet
- * requests one from its peers with `discover` messages.
+ * Bootstraps a group. One replica collects the store ID of every member (the random ID of its log)
+ * and proposes these stores as the initial membership. Each store durably accepts at most one
+ * initial membership in its lifetime, and no member votes until all have accepted. A replica that
+ * has no configuration yet requests one from its peers with `discover` messages.
  */
 import type {
   BootstrapAccepted,
@@ -57,7 +57,7 @@ interface Attempt {
   membership: Membership | undefined;
   /** Members that have accepted `membership`. */
   readonly accepted: Set<number>;
-  /** Members that have also durably stored it as their configuration, after all had accepted. */
+  /** Members that have durably stored `membership` as their configuration, after all accepted. */
   readonly confirmed: Set<number>;
 }
 
@@ -96,12 +96,12 @@ export class Bootstrapper {
     this.#areAllCaughtUp = true;
   }
 
-  /** Declares that the state came from a backup, so only a group started from it may be joined. */
+  /** Records the backup that the state came from. The replica joins only a group based on it. */
   setInitialState(initialState: InitialState): void {
     this.#initialState = initialState;
   }
 
-  /** Declares the configuration of the loaded snapshot, which may be newer than the log's. */
+  /** Records the configuration of the loaded snapshot, which may be newer than the log's. */
   setMembership(membership: Membership): void {
     this.#snapshotMembership = membership;
   }
@@ -198,7 +198,7 @@ export class Bootstrapper {
       return `replica ${id} already belongs to group ${current.group}`;
     }
     if (!isInitialMembership(this.#context.groupName, membership)) {
-      return `group ${membership.group} is not named “${this.#context.groupName}”`;
+      return `group ${membership.group} was not created with the name “${this.#context.groupName}”`;
     }
     if (current === undefined && !sameInitialState(membership.initialState, this.#initialState)) {
       const [local, required] = [this.#initialState, membership.initialState].map(describeState);
@@ -230,14 +230,14 @@ export class Bootstrapper {
 
   #onRefused(from: PeerIdentity, { group, reason }: BootstrapRefused): void {
     if (this.#attempt?.membership?.group !== group) return;
-    const message = `member ${from.id} refused: ${reason}; compare the members with its status`;
+    const message = `member ${from.id} refused: ${reason}; check the member list in its status`;
     this.#attempt.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
     this.#attempt = undefined;
   }
 
   /**
-   * Resolves `bootstrap` once a quorum has stored the configuration. Any sooner, the members that
-   * stored it could all fail. The rest would be bound to it, but never learn that all had accepted.
+   * Resolves `bootstrap` only once a quorum has stored the configuration. If only a minority had
+   * and it failed, the others could neither learn that all had accepted, nor accept another one.
    */
   #onConfirmed({ id, store }: Identity, { group }: Membership): void {
     const attempt = this.#attempt;
@@ -257,7 +257,7 @@ export class Bootstrapper {
     if (restored !== undefined && !sameInitialState(membership.initialState, restored)) return;
     const isInitial = membership.number === 1;
     if (isInitial && !isInitialMembership(this.#context.groupName, membership)) return;
-    // All initial members accepted the group. A member with no record of accepting was rolled back.
+    // Every initial member accepted this membership, so a member with no record was rolled back.
     const isMember = memberOf(membership, id, store) !== undefined;
     if (isInitial && isMember && this.#agreed?.group !== membership.group) {
       if (this.#agreed === undefined && !this.#isWriting) this.#context.onRollbackDetected();
@@ -268,10 +268,10 @@ export class Bootstrapper {
 
   /**
    * A starting replica may not vote until its peers confirm that its store was not rolled back. If
-   * those peers have been removed, it must skip to a later configuration. That is safe once its
-   * votes are not needed: when the next configuration's members have all caught up (`stepsMin` = 1)
-   * or the configuration after that exists (`stepsMin` = 2). The second case is safe because a
-   * change starts only after a quorum of the configuration being changed has all earlier slots.
+   * those peers have been removed, it must skip to a later configuration, which is safe once its
+   * old votes are not needed. That holds if all members of the next configuration have caught up
+   * (`stepsMin` = 1). It also holds if the configuration after that exists (`stepsMin` = 2),
+   * because a configuration is replaced only after a quorum of its members has all earlier slots.
    */
   #skipAheadIfSafe(later: Membership, stepsMin: number): void {
     const current = this.#membership;
@@ -286,7 +286,7 @@ export class Bootstrapper {
 
   #advance(attempt: Attempt): void {
     attempt.membership ??= this.#buildMembership(attempt.addresses);
-    // Reuse the membership accepted earlier: the other members accepted the addresses in it.
+    // If this store accepted the same members earlier, reuse that membership and its addresses.
     if (this.#agreed?.group === attempt.membership?.group) attempt.membership = this.#agreed;
     const { membership } = attempt;
     if (membership === undefined || this.#membership !== undefined) return;

@@ -1,6 +1,6 @@
 /**
- * Reads decided values from the log for replicas that are far behind. A replica also sends such
- * requests to itself, to replay its log after it has replaced its lost state with a snapshot.
+ * Serves learn-requests from the log, for replicas that are far behind. A replica that has replaced
+ * its lost state with a snapshot also sends learn-requests to itself, to replay its own log.
  */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -11,14 +11,14 @@ type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
 export class CatchUpServer {
   readonly #context: CatchUpContext;
-  /** Replicas for which a read is in progress. Their further requests are dropped and retried. */
+  /** Replicas with a read in progress. Their further requests are dropped, and they will retry. */
   readonly #replicasBeingServed = new Set<ReplicaId>();
 
   constructor(context: CatchUpContext) {
     this.#context = context;
   }
 
-  /** Call only once the decided values are durable, or the log could return an older vote. */
+  /** Call only once the decided values are durable, or the log may return a vote they replaced. */
   serve({ to, fromSlot, through, bytesMax, firstSlot, decidedThrough }: ServeEffect): void {
     if (this.#replicasBeingServed.has(to)) return;
     this.#replicasBeingServed.add(to);

@@ -1,6 +1,6 @@
 /**
- * Compares the log's free space with a reserve for the writes of an election. As space runs out,
- * the leader rejects commands before followers reject values, so slots in flight can be decided.
+ * Compares the log's free space with the reserve that elections need for their writes. A leader
+ * stops accepting commands before followers stop voting, so slots in flight can still be decided.
  */
 import { ensures } from '@rsl/contracts';
 
@@ -15,7 +15,7 @@ export class DiskSpaceMonitor {
     this.#reserveBytes = reserveBytes;
   }
 
-  /** Returns true if `isLow` changed. To avoid flapping, flags clear at 125% of their threshold. */
+  /** Returns true if `isLow` changed. To avoid flapping, a flag clears at 125% of its threshold. */
   update(bytesFree: number): boolean {
     const wasLow = this.isLow;
     const reserve = this.#reserveBytes;

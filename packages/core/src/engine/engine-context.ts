@@ -1,7 +1,7 @@
 /**
- * The services that `LocalEngine` offers its components. A *turn* is one pass of the engine's event
- * loop. Each start of the replica is recorded in the log. A *store version* is the number of starts
- * and the log's write position; peers remember it, to detect a rollback to an older copy.
+ * The services that `LocalEngine` offers its components. A *turn* is one pass of the engine's loop.
+ * A *store version* is the number of times the replica has started, plus its log's write position.
+ * Peers remember it, and check at each start that the log was not rolled back to an older copy.
  */
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
@@ -23,7 +23,7 @@ export interface EngineContext extends Instrumentation {
   readonly log: LogStore;
   /** The store version found in the log at startup, before this start was recorded. */
   readonly versionAtStart: StoreVersion;
-  /** The current store version: the count and nonce of this start, and the durable log position. */
+  /** The current store version. Its position counts only durable writes. */
   currentVersion(): StoreVersion;
   /** Undefined until the replica has joined its group, and after a rollback is detected. */
   protocol(): Protocol | undefined;
@@ -31,9 +31,9 @@ export interface EngineContext extends Instrumentation {
   /** Replaces the set of peers that the transport stays connected to. */
   connect(peers: readonly PeerAddress[]): void;
   readonly send: (to: ReplicaId, message: EngineMessage) => void;
-  /** Sends a Paxos message, possibly to this replica. Call it only once its writes are durable. */
+  /** Sends a Paxos message, possibly to this replica. Any write it depends on must be durable. */
   deliver(to: ReplicaId, message: Message): void;
-  /** Appends a record at once, bypassing group commit. `then` runs when it is durable. */
+  /** Appends a record at once, not with the turn's other records. Calls `then` once durable. */
   persist(record: LogRecord, then: () => void): void;
   /** Queues an input for the protocol, without scheduling a turn. */
   pushInput(input: Input): void;
@@ -53,7 +53,7 @@ export interface EngineContext extends Instrumentation {
   flushRollbackDetector(): void;
   /** Called once the replica's configuration is known and durable. */
   onBootstrapped(membership: Membership): void;
-  /** Called if the log has lost writes. A peer that detects this supplies the `position` it saw. */
+  /** Called if the log has lost writes. `position` is the log position that a peer remembers. */
   onRollbackDetected(position?: number): void;
   /** Stops the ticks because the group is idle. */
   onQuiesce(): void;

@@ -1,8 +1,8 @@
 /**
  * Forwards commands from a follower to the leader in numbered frames, resent until acknowledged.
- * A frame holds command segments (encoded runs of commands). The leader accepts each frame once and
- * in order, despite loss, duplication and reordering. On a new ballot, unacknowledged frames are
- * dropped and numbering restarts; `ProposalQueue` decides which commands are sent again.
+ * A frame holds segments (encoded lists of commands). The leader accepts each frame once and in
+ * order, despite loss, duplication and reordering. On a new ballot, the follower drops its
+ * unacknowledged frames and restarts the numbering; `ProposalQueue` decides what to send again.
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
@@ -20,13 +20,13 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 const resendDelayMsMin = 200;
 const resendDelayMsMax = 2_000;
 
-/** The follower's side. */
+/** The follower's side of forwarding. */
 export class Forwarder {
   readonly #limits: Limits;
   readonly #proposals: CommandSource;
   readonly #send: SendEngineMessage;
   #ballot: Ballot = zeroBallot;
-  #number = 0; // The number of the newest frame.
+  #number = 0; // The sequence number of the newest frame.
   #unacknowledged: ForwardMessage[] = [];
   #resendDelayMs = resendDelayMsMin;
   #sentAtMs = 0;
@@ -37,7 +37,7 @@ export class Forwarder {
     this.#send = send;
   }
 
-  /** Resends unacknowledged frames if they are overdue, then fills the window with new ones. */
+  /** Resends overdue frames, then sends new ones until `forwardsInFlightMax` are in flight. */
   pump(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
@@ -87,7 +87,7 @@ export class Forwarder {
   }
 }
 
-/** A forwarding replica during one run. A restart gives it a new run ID, and so a new `Source`. */
+/** A replica that forwards commands. A restart gives it a new `runId`, and so a new `Source`. */
 interface Source {
   readonly id: ReplicaId;
   readonly runId: number;
@@ -97,7 +97,7 @@ interface Source {
 
 const sourcesMax = 65_536;
 
-/** The leader's side: forwarded commands that are waiting for a batch. */
+/** The leader's side of forwarding: holds forwarded commands until they are put in a batch. */
 export class ForwardQueue {
   readonly #limits: Limits;
   #ballot: Ballot | undefined;
@@ -117,7 +117,7 @@ export class ForwardQueue {
     return this.#bytes;
   }
 
-  /** Sets the ballot that this replica leads, if any. A different ballot discards the queue. */
+  /** Sets the ballot in which this replica is leader, if any. A change empties the queue. */
   setBallot(ballot: Ballot | undefined): void {
     if (ballot === this.#ballot) return;
     if (ballot !== undefined && this.#ballot !== undefined && sameBallot(ballot, this.#ballot))
@@ -135,14 +135,14 @@ export class ForwardQueue {
     const [first] = headers;
     if (first === undefined || !headers.every((header) => isFrom(header, from, first.runId))) {
       throw new FrameError(
-        `commands forwarded by replica ${from} have another origin or are empty`,
+        `replica ${from} forwarded an empty frame or segment, or commands that are not its own`,
       );
     }
     checkControlCommands(segments, headers);
     const source = this.#getOrAddSource(from, first.runId);
     if (source === undefined) return;
     source.needsAck = true;
-    // Drop a frame that is out of order or does not fit. The sender will resend it.
+    // Drop a frame that is out of order or does not fit in the queue. The sender will resend it.
     if (number !== source.received + 1) return;
     if (this.#bytes + segments.length > this.#limits.forwardedBytesMax) return;
     source.received = number;
@@ -204,7 +204,7 @@ export class ForwardQueue {
 const isFrom = (header: SegmentHeader, from: ReplicaId, runId: number): boolean =>
   header.origin === from && header.runId === runId && header.count > 0;
 
-/** Throws on an undecodable session control command. If decided, it would crash every replica. */
+/** Throws if a session control command is malformed. Once decided, it would crash every replica. */
 function checkControlCommands(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
   let offset = 0;
   for (const header of headers) {

@@ -97,7 +97,7 @@ export class GroupCommit {
     this.#needsFlush = true;
   }
 
-  /** A 2b (vote) is cumulative, so it replaces a queued 2b with the same recipient and ballot. */
+  /** A 2b also covers earlier slots, so it replaces a queued 2b with the same peer and ballot. */
   #queueSend(send: Send<DurableMessage>): void {
     const { message, to } = send;
     if (message.kind === '2b') {

@@ -13,7 +13,7 @@ type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-confi
 export type RoutedFrame =
   | { readonly to: 'protocol'; readonly message: Message }
   | { readonly to: 'engine'; readonly message: EngineMessage }
-  /** For the layers (protocol plug-ins): a layer's message, or one from another configuration. */
+  /** For a layer (protocol plug-in): its own message, or one sent in another configuration. */
   | { readonly to: 'layer'; readonly input: LayerInput }
   /** The frame is dropped. `reason` names the counter to increment. */
   | { readonly to: 'none'; readonly reason: string };
@@ -65,7 +65,7 @@ export function routeFrame(
   return { to: 'none', reason: 'framesDroppedUnknownKind' };
 }
 
-/** Only layers handle messages from other configurations. */
+/** A Paxos message from another configuration goes to the layers, or is dropped if none exist. */
 function routeCrossConfig(
   frame: Frame,
   from: PeerIdentity,

@@ -1,7 +1,9 @@
 /**
  * The event loop of the engine, the part of a replica that runs the protocol, log and transport.
- * Each *turn* of the loop feeds queued inputs to the protocol and performs the effects it returns.
+ * Each *turn* of the loop feeds queued inputs to the protocol and performs the resulting effects.
  * The *application* runs the state machine, and *layers* are protocol plug-ins (see `boundary.ts`).
+ * A replica is *admitted* (may vote) once it passes the *rollback check*, in which peers confirm
+ * that its log is not an older copy. A *store ID* is the random ID of one incarnation of that log.
  */
 import { requires } from '@rsl/contracts';
 import type { Application, Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
@@ -55,7 +57,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly peers: readonly PeerAddress[];
   /** A random 48-bit number that identifies this run of the replica. */
   readonly runId: number;
-  /** Set when leases are enabled, because a lease cannot be trusted after a machine suspend. */
+  /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
 }
 
@@ -79,10 +81,9 @@ export class LocalEngine implements Engine, TransportEvents {
   #protocol: Protocol | undefined;
   #inputs: Input[] = [];
   /** Layer responses that arrived before the protocol was created. */
-  readonly #deferredInputs: Input[] = [];
+  readonly #earlyLayerResponses: Input[] = [];
   #restored: RestoredState;
-  /** The highest slot that has been reported to the protocol as executed. */
-  #reportedThrough: Slot = 0;
+  #reportedExecutedThrough: Slot = 0;
   #isTurnScheduled = false;
   #isTickDue = false;
   #stopped = false;
@@ -101,7 +102,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const context = this.#createContext();
     this.#groupCommit = new GroupCommit(
       log,
-      ({ to, message }) => this.#deliver(to, message),
+      ({ to, message }) => this.#deliverPaxosMessage(to, message),
       (error) => this.fail(error),
       metrics,
     );
@@ -136,8 +137,8 @@ export class LocalEngine implements Engine, TransportEvents {
       connectedPeers: () => this.#connected.values(),
       connect: (peers) => this.#endpoint?.setPeers(peers),
       send: (to, message) => this.#outbound.sendEngineMessage(to, message),
-      deliver: (to, message) => this.#deliver(to, message),
-      persist: (record, then) => this.#persist(record, then),
+      deliver: (to, message) => this.#deliverPaxosMessage(to, message),
+      persist: (record, then) => this.#persistRecord(record, then),
       pushInput: (input) => this.#inputs.push(input),
       scheduleTick: () => this.#scheduleTick(),
       wake: () => this.wake(),
@@ -165,7 +166,7 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#stopped;
   }
 
-  /** The application must already have executed the decided slots of `restored`. */
+  /** The state machine must already have executed the slots that `restored` marks as decided. */
   start(open: (events: TransportEvents) => Endpoint, restored: RestoredState): void {
     const { peers, self } = this.#options;
     this.#restored = restored;
@@ -195,7 +196,7 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#diskSpace.isLow && this.#protocol?.view.role === 'phase2';
   }
 
-  /** Before `start`, receives the membership and initial state from a snapshot that was loaded. */
+  /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
   get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setMembership'> {
     return this.#bootstrapper;
   }
@@ -207,7 +208,7 @@ export class LocalEngine implements Engine, TransportEvents {
   handleLayerResponse(channel: number, response: LayerResponse): void {
     if (this.#stopped) return;
     const input = { kind: 'layer-response', channel, response } as const;
-    if (this.#protocol === undefined) this.#deferredInputs.push(input);
+    if (this.#protocol === undefined) this.#earlyLayerResponses.push(input);
     else this.#wakeWithInput(input);
   }
 
@@ -293,7 +294,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#scheduleTurn();
   }
 
-  /** If `run` throws, as on a failed assertion, stops this replica rather than the process. */
+  /** If `run` throws, for example on a failed assertion, stops this replica but not the process. */
   #runOrFail(run: () => void): void {
     try {
       run();
@@ -356,14 +357,14 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
   }
 
-  /** Feeds all inputs to the protocol. Repeats, since effects can queue inputs or execute slots. */
+  /** Feeds inputs to the protocol until none remain. Effects may add inputs or execute slots. */
   #drainInputs(): void {
     for (;;) {
       const inputs = this.#inputs;
       if (inputs.length === 0) {
         const through = this.#application.progress.executedThrough;
-        if (this.#protocol === undefined || through <= this.#reportedThrough) return;
-        this.#reportedThrough = through;
+        if (this.#protocol === undefined || through <= this.#reportedExecutedThrough) return;
+        this.#reportedExecutedThrough = through;
         this.#step({ kind: 'executed', through });
         continue;
       }
@@ -414,8 +415,8 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'set-extra-peers':
         return this.#membershipTracker.setExtraPeers(effect.peers);
       case 'truncate-log':
-        // Truncate before any later append. The log lacks the values of slots that a snapshot
-        // skipped, so a later decided-through record could otherwise mark those slots as decided.
+        // Truncate at once. If a snapshot skipped slots, the log lacks their values, so it must
+        // drop those slots before a later record marks them as decided.
         return log.truncate(effect.before);
       case 'leading':
         counters.increment('leading');
@@ -456,20 +457,20 @@ export class LocalEngine implements Engine, TransportEvents {
     if (codec !== undefined) this.#outbound.sendLayerMessage(to, channel, codec, message);
   }
 
-  /** A layer may address the message to its own replica, to find out when a write is durable. */
+  /** A layer may send a message to its own replica, to learn when earlier writes are durable. */
   #routeLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
     if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
     this.#wakeWithInput({ kind: 'layer-message', channel, from: to, message });
   }
 
-  #deliver(to: ReplicaId, message: Message): void {
+  #deliverPaxosMessage(to: ReplicaId, message: Message): void {
     if (this.#stopped || this.#isRolledBack) return;
     if (to !== this.#options.self) return this.#outbound.sendPaxosMessage(to, message);
     this.#inputs.push({ kind: 'message', from: to, message });
     this.#scheduleTurn();
   }
 
-  #persist(record: LogRecord, then: () => void): void {
+  #persistRecord(record: LogRecord, then: () => void): void {
     this.#options.log.append([record], (error) => {
       if (this.#stopped) return;
       if (error !== undefined) this.fail(error);
@@ -480,8 +481,8 @@ export class LocalEngine implements Engine, TransportEvents {
   // ---- membership and the rollback check
 
   #onBootstrapped(membership: Membership): void {
-    // If the write of `membership` was slow, the protocol may be running already. It then reaches
-    // this configuration by itself, and `#onConfigured` repeats the rollback check if necessary.
+    // If writing `membership` to the log was slow, the protocol may already be running. It will
+    // enter this configuration by itself, and `#onConfigured` repeats the rollback check if needed.
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
     this.#rollbackDetector.start(membership, this.#options.recovered.info.created);
@@ -499,10 +500,10 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#application.emit('configuration', { membership });
   }
 
-  /** Once the rollback check passes, records this start in the log and lets the replica vote. */
+  /** Called when the rollback check passes. Logs this start of the replica, then lets it vote. */
   #admit(): void {
     const { runId: nonce, recovered } = this.#options;
-    this.#persist({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
+    this.#persistRecord({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
       this.#rollbackDetector.onAdmitted();
       if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'admitted' });
       else if (!this.#isRolledBack) this.#startProtocol();
@@ -512,8 +513,8 @@ export class LocalEngine implements Engine, TransportEvents {
   #startProtocol(): void {
     const { layers, makeProtocol } = this.#options;
     this.#protocol = makeProtocol(this.#membershipTracker.membership, this.#restored);
-    this.#reportedThrough = this.#application.progress.executedThrough;
-    this.#inputs.push(...this.#deferredInputs.splice(0));
+    this.#reportedExecutedThrough = this.#application.progress.executedThrough;
+    this.#inputs.push(...this.#earlyLayerResponses.splice(0));
     if (layers.size > 0) {
       for (const id of this.#connected.keys())
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
@@ -522,7 +523,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#scheduleTurn();
   }
 
-  /** A rolled-back store may have forgotten promises, so it must rejoin under a new store ID. */
+  /** A rolled-back log may have lost promises, so the replica must rejoin under a new store ID. */
   #onRollbackDetected(position: number): void {
     if (this.#isRolledBack) return;
     this.#isRolledBack = true;
@@ -586,7 +587,7 @@ export class LocalEngine implements Engine, TransportEvents {
     };
   }
 
-  /** Always returns undefined, since the caller can read `options.metrics` directly. */
+  /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */
   metrics(): EngineMetrics | undefined {
     return undefined;
   }

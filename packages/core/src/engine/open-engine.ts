@@ -1,4 +1,4 @@
-/** Opens the log, transport and layers (protocol plug-ins), then runs the engine on them. */
+/** Opens the log, transport and layers (protocol plug-ins), then starts the engine (event loop). */
 import type { LeaseOptions } from '../api.ts';
 import { LogTruncatedError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
@@ -29,7 +29,6 @@ export interface EngineResources {
   close(): Promise<void>;
 }
 
-/** Opens and recovers the log, then opens layers and transport. Closes the log on failure. */
 export async function openEngineResources(
   factories: EngineFactories,
   context: OpenContext,
@@ -56,7 +55,7 @@ export async function openEngineResources(
   }
 }
 
-/** Opens and recovers the log. If its files were copied, gives it a new store ID and reopens it. */
+/** Opens and recovers the log. A copied log gets a new store ID, which makes it a new acceptor. */
 async function openLog(
   factory: Factory<LogStore>,
   context: OpenContext,
@@ -64,7 +63,7 @@ async function openLog(
   const log = await factory.open(context);
   try {
     const recovered = await recoverLog(log);
-    const { copyStatus, store } = recovered.info; // `store` is the store ID, the log's identity.
+    const { copyStatus, store } = recovered.info; // `store` is the store ID, the log's random ID.
     if (copyStatus === 'device') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
@@ -98,8 +97,8 @@ export function createEngine(
   const { group, self, limits, clock, random, logger } = context;
   const { created: isNewStore, store: storeId } = recovered.info;
   const makePaxos: ProtocolFactory = (membership, restored) => {
-    // The snapshot that precedes the log is missing. A snapshot layer would have fetched it before
-    // calling this factory, so there is no such layer. Starting from an empty state would diverge.
+    // The log's first slots are gone and no snapshot replaces them. A snapshot layer would have
+    // fetched one before this call, so none is installed. Starting from empty state would diverge.
     if (restored.isAwaitingSnapshot) throw new LogTruncatedError(1, restored.firstSlot);
     const baseSettings = { self, store: storeId, limits, timings, random };
     const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
@@ -126,8 +125,8 @@ export function startEngine(
 ): void {
   const { info, restored } = recovered;
   const { executedThrough } = engine;
-  // If the snapshot is ahead of the log, the slots between are missing or hold unconfirmed votes.
-  // Truncate them, or a later decided-through record would turn those votes into decisions.
+  // If the snapshot is ahead of the log, the log may hold losing votes for the slots in between.
+  // Truncate those slots, or a later `decided-through` record would mark such votes as decided.
   if (executedThrough > restored.decidedThrough) log.truncate(executedThrough + 1);
   const identity = { group, id: self, store: info.store, instance: runId };
   const state = advanceToSnapshot(restored, executedThrough);

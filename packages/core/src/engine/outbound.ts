@@ -30,7 +30,7 @@ export class Outbound {
     return this.#envelope;
   }
 
-  /** Sets the group ID, configuration number and membership fingerprint that later frames carry. */
+  /** Sets the envelope (frame header): the group ID, configuration number and membership CRC. */
   setMembership(membership: Membership): void {
     const { group, number: configuration } = membership;
     this.#envelope = { group, configuration, fingerprint: fingerprintOf(membership) };
@@ -76,7 +76,7 @@ export class Outbound {
   }
 }
 
-/** Messages with values can be large. They use the `bulk` queue so as not to delay votes. */
+/** Messages with values can be large. They use the `bulk` lane (stream) to avoid delaying votes. */
 export function carriesValues({ kind }: Message): boolean {
   return kind === '2a' || kind === '1b' || kind === 'learn-reply';
 }

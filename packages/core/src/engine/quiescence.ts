@@ -1,8 +1,8 @@
 /**
  * Stops heartbeats, ticks and timers in an idle group (docs/decisions/0021). The leader sends
  * `quiesce` to every connected member. A follower acknowledges and quiesces once it is idle and has
- * executed every decided slot. The leader quiesces when all have acknowledged. Failure detection is
- * then left to the transport: any connection change wakes the replica.
+ * executed every decided slot. The leader quiesces when all have acknowledged. The transport alone
+ * then detects failures: a replica wakes whenever one of its connections goes up or down.
  *
  * Quiescence cannot affect safety, because a quiescent replica still handles every message as
  * usual. A follower that wakes notifies the leader, whose immediate heartbeat wakes the others. The
@@ -40,13 +40,13 @@ export type QuiescenceContext = Pick<
 
 type QuiescenceTimings = Pick<Timings, 'electionTimeoutMsMin' | 'quiesceAfterMs'>;
 
-/** These messages only reply to earlier ones, so they do not count as activity. */
+/** These messages are only replies to a leader's messages, so they do not count as activity. */
 const replyKinds: ReadonlySet<MessageKind> = new Set(['heartbeat-reply', '2b', 'lease-grant']);
 
 /** One attempt by the leader to quiesce the group. */
 interface Attempt {
   readonly ballot: Ballot;
-  /** Numbers the attempts. Unrelated to the round of a ballot. */
+  /** The sequence number of this attempt. It is unrelated to the round of a ballot. */
   readonly round: number;
   readonly untilMs: number;
   readonly unacked: Set<ReplicaId>;
@@ -65,7 +65,7 @@ export class Quiescence {
   #attemptCount = 0;
   /** On the leader: the attempt in progress. Ticks pause until it completes or times out. */
   #attempt: Attempt | undefined;
-  /** On a follower: the leader's request, to be acknowledged as soon as possible. */
+  /** On a follower: the leader's `quiesce` request, until it is acknowledged or expires. */
   #pendingRequest: PendingRequest | undefined;
 
   constructor(context: QuiescenceContext, timings: QuiescenceTimings) {
@@ -82,8 +82,6 @@ export class Quiescence {
     return this.#isQuiescent;
   }
 
-  // ---- waking
-
   /** Records activity and leaves quiescence. `source` is the peer that caused the activity. */
   wake(source?: ReplicaId): void {
     if (!this.#isEnabled()) return;
@@ -96,12 +94,12 @@ export class Quiescence {
   /** Must be called before the protocol receives the message. */
   onPaxosMessage(from: ReplicaId, kind: MessageKind): void {
     if (!this.#isEnabled() || replyKinds.has(kind)) return;
-    // A heartbeat is not activity. It only shows that the leader is awake.
+    // A heartbeat is not activity, but it shows that the leader is awake and is not quiescing.
     if (kind !== 'heartbeat' || this.#isQuiescent) this.wake(from);
     else this.#pendingRequest = undefined;
   }
 
-  /** Also wakes the leader, unless the leader caused the wakeup. */
+  /** Leaves quiescence, and wakes the leader too, unless the leader caused this wakeup. */
   #resume(source: ReplicaId | undefined): void {
     this.#isQuiescent = false;
     const leader = this.#context.protocol()?.view.leader;
@@ -109,8 +107,6 @@ export class Quiescence {
     if (leader === undefined || leader.id === this.#context.self.id || leader.id === source) return;
     this.#context.send(leader.id, { kind: 'wake', ballot: leader.ballot });
   }
-
-  // ---- quiescing
 
   /** Returns whether to tick the protocol. A leader sends no heartbeats during an attempt. */
   onTick(nowMs: number): boolean {
@@ -122,7 +118,7 @@ export class Quiescence {
     return true;
   }
 
-  /** Of these messages, only a `wake` that reaches the leader resets the idle timer. */
+  /** These messages do not count as activity, except for a `wake` that wakes the leader. */
   onQuiescenceMessage(from: PeerIdentity, message: QuiescenceMessage): void {
     switch (message.kind) {
       case 'quiesce':
@@ -136,13 +132,13 @@ export class Quiescence {
     }
   }
 
-  /** Called after each pass of the engine's event loop. */
+  /** Called after each turn, which is one pass of the engine's event loop. */
   onTurnEnd(): void {
     const protocol = this.#context.protocol();
     if (!this.#isEnabled() || protocol === undefined) return;
     const nowMs = this.#context.clock.nowMs();
     if (this.#pendingRequest !== undefined) this.#tryAck(this.#pendingRequest, protocol, nowMs);
-    else if (this.#attempt !== undefined) this.#quiesceIfAcked(this.#attempt, protocol);
+    else if (this.#attempt !== undefined) this.#quiesceIfAllAcked(this.#attempt, protocol);
     else this.#startAttemptIfDue(protocol, nowMs);
   }
 
@@ -152,7 +148,7 @@ export class Quiescence {
     if (this.#isQuiescent || nowMs - this.#lastActiveMs < quiesceAfterMs) return;
     const { ballot, membership, dispatchedThrough, role } = protocol.view;
     if (role !== 'phase2' || !protocol.isIdle) return;
-    // The rollback detector does its periodic work on ticks, which are about to stop.
+    // Peers track this log's position to detect a rollback. Report it now, before the ticks stop.
     this.#context.flushRollbackDetector();
     if (!this.#canQuiesce(protocol)) return;
     const unacked = this.#connectedMembers(membership);
@@ -161,13 +157,13 @@ export class Quiescence {
     const round = this.#attemptCount;
     // Time out well before followers would start an election for lack of heartbeats.
     this.#attempt = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, unacked };
-    // An idle leader has dispatched all decided slots, so `dispatchedThrough` is the last of them.
+    // An idle leader has dispatched every decided slot to the state machine.
     const request = { ballot, round, decidedThrough: dispatchedThrough };
     for (const to of unacked) this.#context.send(to, { kind: 'quiesce', ...request });
-    this.#quiesceIfAcked(this.#attempt, protocol);
+    this.#quiesceIfAllAcked(this.#attempt, protocol);
   }
 
-  #quiesceIfAcked({ unacked }: Attempt, protocol: Protocol): void {
+  #quiesceIfAllAcked({ unacked }: Attempt, protocol: Protocol): void {
     if (unacked.size > 0) return;
     if (!this.#canQuiesce(protocol)) return this.wake();
     this.#attempt = undefined;
@@ -183,7 +179,7 @@ export class Quiescence {
     this.#pendingRequest = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
   }
 
-  /** Called on each pass until the request expires, as log writes may have to finish first. */
+  /** Retried on each turn until the request expires, because log writes may still be pending. */
   #tryAck({ request, untilMs }: PendingRequest, protocol: Protocol, nowMs: number): void {
     if (nowMs >= untilMs) {
       this.#pendingRequest = undefined;
@@ -199,7 +195,7 @@ export class Quiescence {
     if (!this.#isQuiescent) this.#quiesce(protocol);
   }
 
-  /** Ignores acks from earlier attempts, whose senders have been woken since. */
+  /** Ignores an ack of an earlier attempt, because its sender may have woken since then. */
   #onAck({ id }: PeerIdentity, { ballot, round }: QuiesceAck): void {
     if (this.#attempt?.round !== round || !sameBallot(this.#attempt.ballot, ballot)) return;
     this.#attempt.unacked.delete(id);
@@ -222,7 +218,7 @@ export class Quiescence {
     return new Quorum(membership).isMetBy(connected);
   }
 
-  /** Includes this replica. */
+  /** Returns this replica and the members that it is connected to. */
   #connectedMembers(membership: Membership): Set<ReplicaId> {
     const connected = new Set([this.#context.self.id]);
     for (const { id, store } of this.#context.connectedPeers()) {

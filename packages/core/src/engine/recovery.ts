@@ -15,15 +15,13 @@ import { unreachable } from '../unreachable.ts';
 export interface RecoveredState {
   readonly info: LogInfo;
   readonly restored: RestoredState;
-  /** The newest configuration, if this store (the replica's data) has ever belonged to one. */
+  /** The newest configuration in the log, or undefined if the replica never joined one. */
   readonly membership: Membership | undefined;
-  /** The initial membership that this store accepted. A store accepts at most one. */
+  /** The initial membership that the replica accepted during bootstrap. It accepts at most one. */
   readonly bootstrapMembership: Membership | undefined;
-  /** How many times a replica has started on this log before. */
-  readonly startCount: number;
-  /** The random nonce of the previous start, or 0 if there was none. */
-  readonly lastStartNonce: number;
-  /** Each peer's last reported start count and log position, to detect a rollback of its store. */
+  readonly startCount: number; // How many times a replica has started on this log before.
+  readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
+  /** Each peer's last reported start count and log position, to detect a rollback of its log. */
   readonly storeVersions: readonly StoreVersion[];
 }
 
@@ -32,8 +30,8 @@ const readBytesMax = 1024 * 1024;
 const repairBytesMax = 256 * 1024 * 1024;
 
 /**
- * Scans the log and loads the votes and values of the slots above its decided prefix. A corrupt
- * slot cuts that prefix short, so that the replica later fetches the slot from a peer.
+ * Scans the log and loads the votes and values of the slots above its decided prefix. If a slot is
+ * corrupt ("lost"), the prefix ends before it, so that the replica fetches the slot from a peer.
  */
 export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
@@ -46,7 +44,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
   // A vote with a corrupt value was still cast, so its ballot counts as promised.
   const promised = [...info.damaged.values()].reduce(higherBallot, scan.promised);
   const lost = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
-  let gapSlot = decidedThrough + 1;
+  let gapSlot = decidedThrough + 1; // The first slot that is corrupt or not marked as decided.
   for (const slot of lost.keys()) gapSlot = Math.min(gapSlot, slot);
   for (const { slot, value } of await readIntactValues(log, gapSlot + 1, decidedThrough, lost)) {
     decided.set(slot, value);
@@ -111,7 +109,7 @@ class RecoveryScan {
     }
   }
 
-  /** Marks the slots up to `slot` as decided and drops their values, which the log still has. */
+  /** Marks the slots up to `slot` as decided, and drops their values from memory. */
   decideThrough(slot: Slot): void {
     this.decidedThrough = Math.max(this.decidedThrough, slot);
     for (const bySlot of [this.votes, this.decided]) {
@@ -148,7 +146,7 @@ async function readIntactValues(
     if (stored.length === 0) throw missingSlotError(slot);
     for (const { value } of stored) bytes += value.bytes.length;
     if (bytes > repairBytesMax) {
-      const reason = `more than ${repairBytesMax} bytes of decided values follow it`;
+      const reason = `the decided values after it exceed the memory limit, ${repairBytesMax} bytes`;
       throw new CorruptionError('log', 0, `slot ${from - 1} cannot be read, and ${reason}`);
     }
     values.push(...stored);

@@ -1,12 +1,12 @@
 /**
  * Detects a store (a replica's log) that was rolled back to an earlier copy, and has therefore
- * forgotten promises and votes that it sent. Every replica periodically reports its *store
- * version*: its start count, a random nonce for the current start, and its log position. Its peers
- * persist that version. A starting replica is *admitted* (allowed to vote) only when a quorum and
- * all connected voters confirm that they have seen no later version of its store. The start count
- * grows only on admission, so repeated restarts cannot make a rolled-back store look up to date.
- *
- * If only unreachable members have seen a later version, the rollback is missed until one returns.
+ * forgotten promises and votes that it sent. Every replica periodically reports its *store version*
+ * to its peers, which persist it. The version consists of the number of starts (`count`), a random
+ * `nonce` for this start, and a counter of log writes (`position`). A starting replica is
+ * *admitted* (allowed to vote) only when a quorum and all connected voters confirm that they have
+ * seen no later version of its store. `count` grows only on admission, so repeated restarts cannot
+ * make a rolled-back store look up to date. If only unreachable members have seen a later version,
+ * the rollback goes undetected until one of them reconnects.
  */
 import { ensures } from '@rsl/contracts';
 import type { StoreVersionReply, StoreVersionMessage } from '../codec/engine-codec.ts';
@@ -37,18 +37,18 @@ type RollbackDetectorContext = Pick<
 
 /** The most stores to track. The store whose last report is oldest is evicted first. */
 const storesMax = 256;
-/** Peers' versions are persisted when `#positionGrowth` reaches this, at most once an interval. */
+/** Peers' versions are persisted once their positions have grown this much and 10 s have passed. */
 const growthMin = 128;
 const persistIntervalMs = 10_000;
-/** A lower threshold for quiet groups. It exceeds the growth caused by persisting the versions. */
+/** A lower threshold that applies after 60 s. Persisting versions causes less growth than this. */
 const quietGrowthMin = 32;
 const quietPersistIntervalMs = 60_000;
 
 export class RollbackDetector {
   readonly #context: RollbackDetectorContext;
   readonly #reportEveryMs: number;
+  /** The last version that each peer's store reported. */
   readonly #versions = new Map<StoreId, StoreVersion>();
-  /** Voters that have confirmed this store's version. */
   readonly #confirmingVoters = new Set<ReplicaId>();
   #membership: Membership | undefined;
   #state: 'checking' | 'admitting' | 'admitted' | 'rolled-back' = 'checking';
@@ -78,8 +78,8 @@ export class RollbackDetector {
   }
 
   /**
-   * Switches to a later configuration. If this store becomes a voter, the rollback check runs
-   * again, because the store may have voted in that configuration before it was rolled back.
+   * Switches to a later configuration. If this replica becomes a voter, the rollback check runs
+   * again, because the replica may have voted in that configuration before a rollback.
    */
   onConfigured(membership: Membership, isNewStore: boolean): void {
     const { id: self, store } = this.#context.self;
@@ -92,7 +92,7 @@ export class RollbackDetector {
     this.#admitIfConfirmed();
   }
 
-  /** Called once the new start count is durable. Reports it before any Paxos message is sent. */
+  /** Called once this start is recorded on disk. Reports the version before any Paxos message. */
   onAdmitted(): void {
     if (this.#state !== 'admitting') return;
     this.#state = 'admitted';
@@ -115,7 +115,7 @@ export class RollbackDetector {
     return this.#state === 'admitted';
   }
 
-  /** Reports and persists versions now, because an idle replica is about to stop its ticks. */
+  /** Reports and persists versions now, because an idle replica is about to stop its timer. */
   flush(nowMs: number): void {
     if (!this.isAdmitted) return;
     this.#reportIfChanged();
@@ -128,7 +128,7 @@ export class RollbackDetector {
     const lastSeen = this.#versions.get(from.store);
     const isSameStart = lastSeen?.count === count && lastSeen.nonce === nonce;
     const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);
-    // A peer that wants a reply is not admitted yet, so its version must not be tracked.
+    // A peer that wants a reply is not admitted yet, so the version it reports may not be durable.
     if (!isRollback && !wantsReply) this.#track({ store: from.store, count, nonce, position });
     if (!wantsReply && !isRollback) return;
     const reply = { nonce, isRollback, position: lastSeen?.position ?? 0 };
@@ -148,7 +148,6 @@ export class RollbackDetector {
     this.#admitIfConfirmed();
   }
 
-  /** Persists the peers' latest versions on a clean shutdown. */
   close(): void {
     if (this.#positionGrowth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);
   }
@@ -199,7 +198,7 @@ export class RollbackDetector {
     const previous = this.#versions.get(version.store);
     const isSameStart = previous?.count === version.count && previous.nonce === version.nonce;
     const position = isSameStart ? Math.max(previous.position, version.position) : version.position;
-    // A peer's restart adds a full threshold, so that its new version is persisted soon.
+    // A peer's restart counts as `growthMin`, so that the peer's new version is persisted soon.
     this.#positionGrowth += isSameStart ? position - previous.position : growthMin;
     this.#versions.delete(version.store);
     this.#versions.set(version.store, { ...version, position });

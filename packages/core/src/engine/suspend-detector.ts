@@ -1,28 +1,29 @@
 /**
  * Detects a machine suspend, which stops the monotonic clock and so makes a lease unsafe. The wall
  * clock keeps running, so a suspend increases the *offset*: wall time minus monotonic time. The
- * detector compares the offset with a reference, the lowest offset since the last detection, so it
- * also catches many short suspends that add up. It misses a suspend if the wall clock is set
- * back during that suspend by at least the time spent suspended.
+ * detector compares the offset with a *reference*, the lowest offset since the last detection, so
+ * that it also catches many short suspends that add up. A suspend goes undetected if the wall clock
+ * is set back in the meantime by at least the duration of the suspend.
  */
 import { leaseMsMax, suspendMarginMs } from '../paxos/reads/lease.ts';
 import type { Clock } from '../ports/clock.ts';
 
 /** The resolution of the wall clock. */
 const resolutionMs = 1;
-/** The relative drift allowed between the clocks, since NTP may slew only one of them. */
+/** The rate at which the two clocks may drift apart, since NTP may adjust only one of them. */
 const driftMax = 0.0005;
 /**
  * An offset this far above the reference indicates a suspend. A lease tolerates `suspendMarginMs`
- * of undetected suspend time. The drift over the longest lease is subtracted twice: the reference
- * may rise by that amount, and a slow wall clock can hide the same amount of suspend time.
+ * of undetected suspend time, and clock errors count against that margin. The drift during the
+ * longest lease counts twice: the reference may rise by that amount, and a slow wall clock may also
+ * lower the offset by that amount.
  */
 const thresholdMs = suspendMarginMs - resolutionMs - 2 * driftMax * leaseMsMax;
 const attemptsMax = 3;
 
 export class SuspendDetector {
   readonly #clock: Clock;
-  /** The lowest offset seen, raised at the rate `driftMax` so that drift is not a suspend. */
+  /** The lowest offset seen. Rises at the rate `driftMax`, so drift is not taken for a suspend. */
   #referenceOffsetMs = Infinity;
   #checkedAtMs = 0;
   #wasSuspended = false;

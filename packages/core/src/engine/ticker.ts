@@ -37,7 +37,7 @@ export class Ticker {
   onQuiesce(): void {
     this.stop();
     this.#context.counters.increment('quiescences');
-    if (this.#context.protocol()?.view.role === 'phase2') this.#checkTimers();
+    if (this.#context.protocol()?.view.role === 'phase2') this.#pollLeaderTimers();
   }
 
   onWake(): void {
@@ -49,16 +49,16 @@ export class Ticker {
   }
 
   /**
-   * Wakes a quiescent leader when a session expires or a state machine timer is due. Polling is
-   * necessary: `Batcher` treats a long gap between ticks as a stall, in which sessions do not age.
+   * Wakes a quiescent leader when a session expires or a state machine timer is due. It must poll,
+   * because `Batcher` treats a long gap between `onTick` calls as a stall and stops aging sessions.
    */
-  #checkTimers(): void {
+  #pollLeaderTimers(): void {
     this.stop();
     this.#batcher.onTick(this.#context.protocol(), true, this.#context.clock.nowMs());
     const { dueInMs } = this.#batcher;
     if (dueInMs === undefined) return;
     if (dueInMs <= 0) return this.#context.wake();
-    this.#setTimer(Math.min(idleCheckMsMax, Math.ceil(dueInMs)), () => this.#checkTimers());
+    this.#setTimer(Math.min(idleCheckMsMax, Math.ceil(dueInMs)), () => this.#pollLeaderTimers());
   }
 
   #setTimer(periodMs: number, run: () => void): void {

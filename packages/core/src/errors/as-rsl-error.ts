@@ -1,7 +1,7 @@
 /** Converts any exception that stops a replica into an RslError. */
 import { FrameError, RslError } from './errors.ts';
 
-/** A FrameError becomes RSL_INTERNAL: frames are validated on receipt, so a later one is a bug. */
+/** A FrameError here is a bug (RSL_INTERNAL), because invalid frames are rejected on receipt. */
 export function asRslError(error: unknown): RslError {
   if (error instanceof RslError && !(error instanceof FrameError)) return error;
   const message = error instanceof Error ? error.message : String(error);

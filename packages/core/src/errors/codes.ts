@@ -4,7 +4,7 @@
  * What happened to the command that an error concerns.
  * - `not-executed`: it did not execute and never will, so a retry is safe.
  * - `executed`: it executed exactly once.
- * - `unknown`: it may or may not execute, at most once. Only a session makes a retry safe.
+ * - `unknown`: it may execute once or not at all. A retry is safe only within a client session.
  * - `none`: the error is not about any particular command.
  */
 export type Outcome = 'not-executed' | 'executed' | 'unknown' | 'none';
@@ -39,7 +39,7 @@ export const errorCodes = {
     class: 'ClosedError',
     outcome: 'not-executed',
     meaning: 'The replica was closed or stopped before it could handle the call.',
-    action: 'Check the `stopped` event or `status().reason` for the cause, then restart it.',
+    action: 'Find the cause in the `stopped` event or `status().reason`, then restart the replica.',
   },
   RSL_SESSION_EXPIRED: {
     class: 'SessionExpiredError',
@@ -75,7 +75,7 @@ export const errorCodes = {
     class: 'CommandTooLargeError',
     outcome: 'not-executed',
     meaning: 'A command is larger than `commandBytesMax`.',
-    action: 'Split the command, or first raise the limit on every replica.',
+    action: 'Split the command, or raise the limit on every replica before you send it again.',
   },
   RSL_COMMAND_UNREADABLE: {
     class: 'RslError',
@@ -86,8 +86,8 @@ export const errorCodes = {
   RSL_ALREADY_BOOTSTRAPPED: {
     class: 'BootstrapError',
     outcome: 'none',
-    meaning: "The group, or one member's store, was already bootstrapped with different members.",
-    action: 'Compare your member list with `status().members`. Never wipe a store to bypass this.',
+    meaning: "The group, or one member's log, was already bootstrapped with different members.",
+    action: 'Compare your member list with `status().members`. Never delete a log to bypass this.',
   },
   RSL_BOOTSTRAP_INCOMPLETE: {
     class: 'BootstrapError',
@@ -124,7 +124,7 @@ export const errorCodes = {
   RSL_LOG_CORRUPT: {
     class: 'CorruptionError',
     outcome: 'none',
-    meaning: 'Durable log data is corrupt: a checksum failed somewhere other than a torn tail.',
+    meaning: 'Durable log data failed its checksum. An interrupted last write is not the cause.',
     action: 'Keep the files for diagnosis. Replace this member, or restore the affected file.',
   },
   RSL_LOG_UNSYNCED: {
@@ -134,14 +134,14 @@ export const errorCodes = {
       'The log was written without fsync and the machine has since rebooted, so the replica may ' +
       'have lost promises and votes.',
     action:
-      'Restart the replica with an empty directory, then restore its vote with a `renew` ' +
-      'membership change.',
+      'Restart the replica with an empty directory. Then make it a voter again with a membership ' +
+      'change that lists it under `renew`.',
   },
   RSL_SNAPSHOT_CORRUPT: {
     class: 'SnapshotCorruptError',
     outcome: 'none',
     meaning: 'A snapshot, or a copy of one, is corrupt and will not be loaded.',
-    action: "Check the disk. The replica falls back to an older snapshot or to a peer's.",
+    action: 'Check the disk. The replica uses an older snapshot, or fetches one from a peer.',
   },
   RSL_SNAPSHOT_GONE: {
     class: 'SnapshotGoneError',
@@ -201,10 +201,10 @@ export const errorCodes = {
     outcome: 'none',
     meaning:
       "The replica's data was replaced by an older copy: its peers have seen a later version. " +
-      'Because it may have lost promises and votes, it has been given a new store ID.',
+      'Because it may have lost promises and votes, its log has been given a new ID (store ID).',
     action:
-      'Restart the replica, which rejoins as a non-voter. To restore its vote, change the ' +
-      'membership to replace the old store ID with the new one.',
+      'Restart the replica, which rejoins as a non-voter. Then make it a voter again with a ' +
+      'membership change that lists it under `renew`.',
   },
   RSL_STATE_MACHINE_FAILED: {
     class: 'StateMachineFailedError',
@@ -247,12 +247,12 @@ export const errorCodes = {
     class: 'StreamBehindError',
     outcome: 'none',
     meaning: 'A `Replica.executed` stream fell behind by more than `streamBytesMax`.',
-    action: 'Read the state together with `executedThrough`, then stream from the next slot.',
+    action: 'Read the state and `executedThrough` together, then stream from the slot after that.',
   },
   RSL_FRAME_INVALID: {
     class: 'FrameError',
     outcome: 'none',
-    meaning: 'A peer sent a malformed frame, or a frame for another version or group.',
+    meaning: 'A peer sent a frame (message) that is malformed or has an unsupported version.',
     action: 'Check for a wrong address or version. The connection is closed and the error counted.',
   },
   RSL_PEER_REFUSED: {

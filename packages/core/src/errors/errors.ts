@@ -55,7 +55,7 @@ export class AbortedError extends RslError {
   }
 }
 
-/** A read with the `atLeast` option timed out before the replica had executed `slot`. */
+/** A read at the level `{ atLeast: slot }` timed out before the replica had executed `slot`. */
 export class SlotNotReachedError extends RslError {
   override readonly name = 'SlotNotReachedError';
   readonly slot: number;
@@ -66,7 +66,7 @@ export class SlotNotReachedError extends RslError {
   }
 }
 
-/** The replica, client or runtime was closed or has stopped. */
+/** The replica, client or runtime (a host for many groups) was closed or has stopped. */
 export class ClosedError extends RslError {
   override readonly name = 'ClosedError';
   constructor(message: string, options?: ErrorOptions) {
@@ -91,12 +91,12 @@ export class BootstrapError extends RslError {
   }
 }
 
-/** The requested slot was compacted. The log starts at `firstSlot`. */
+/** The requested slot was deleted by log truncation. The log starts at `firstSlot`. */
 export class LogTruncatedError extends RslError {
   override readonly name = 'LogTruncatedError';
   readonly firstSlot: number;
   constructor(slot: number, firstSlot: number) {
-    super('RSL_LOG_TRUNCATED', 'none', `slot ${slot} is compacted; the log starts at ${firstSlot}`);
+    super('RSL_LOG_TRUNCATED', 'none', `slot ${slot} is truncated; the log starts at ${firstSlot}`);
     this.firstSlot = firstSlot;
   }
 }
@@ -133,7 +133,7 @@ export class StorageError extends RslError {
   }
 }
 
-/** The replica's store (its data on disk) was replaced by an older copy, and now has a new ID. */
+/** The replica's store (its log) was replaced by an older copy, so it may have forgotten votes. */
 export class StoreRollbackError extends RslError {
   override readonly name = 'StoreRollbackError';
   constructor(position: number, peerPosition: number) {
@@ -250,7 +250,7 @@ export class LoadFailedError extends RslError {
   }
 }
 
-/** The worker thread (see `isolation: 'thread'`) exited unexpectedly, and the replica stopped. */
+/** The worker thread of `isolation: 'thread'` exited unexpectedly, and the replica stopped. */
 export class EngineFailedError extends RslError {
   override readonly name = 'EngineFailedError';
   constructor(cause: unknown) {
@@ -259,7 +259,7 @@ export class EngineFailedError extends RslError {
   }
 }
 
-/** The command was decided in a slot that is listed in the `skip` option. */
+/** The command did not execute, because the `skip` option lists the slot it was decided in. */
 export class SlotSkippedError extends RslError {
   override readonly name = 'SlotSkippedError';
   readonly slot: number;
@@ -318,7 +318,7 @@ export class QueryFailedError extends RslError {
   }
 }
 
-/** A `Replica.executed` stream fell behind by more than `streamBytesMax`. */
+/** A `Replica.executed` iterator fell more than `streamBytesMax` behind the state machine. */
 export class StreamBehindError extends RslError {
   override readonly name = 'StreamBehindError';
   /** The slot that the stream would have yielded next. */
@@ -327,7 +327,7 @@ export class StreamBehindError extends RslError {
   readonly firstSlot: Slot;
   constructor(slot: Slot, firstSlot: Slot) {
     const problem = `the stream is at slot ${slot}, but the oldest retained slot is ${firstSlot}`;
-    const advice = 'read the state together with `executedThrough`, then stream from the next slot';
+    const advice = 'read the current state and `executedThrough`, then stream from the next slot';
     super('RSL_STREAM_BEHIND', 'none', `${problem} (streamBytesMax); ${advice}`);
     this.slot = slot;
     this.firstSlot = firstSlot;

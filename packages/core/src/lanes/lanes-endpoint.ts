@@ -1,6 +1,6 @@
 /**
- * One group's endpoint over two transports, one for each lane (traffic class): votes and bulk data.
- * It routes each frame to a transport, and merges the peer up and down events of both transports.
+ * One Paxos group's endpoint on a pair of transports, one per lane (traffic class): `votes` and
+ * `bulk`. It routes each frame to a transport, and merges the two transports' peer up/down events.
  */
 import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -26,7 +26,7 @@ export class LanesEndpoint implements Endpoint {
   readonly #clock: Clock;
   readonly #onClosed: (endpoint: LanesEndpoint) => void;
   readonly #routes = new Map<ReplicaId, PeerRoutes>();
-  /** Peers for which `send` returned false. Each gets a `drain` event when it next comes up. */
+  /** Peers for which `send` returned false. `drain` is emitted for each when it next comes up. */
   readonly #needDrain = new Set<ReplicaId>();
   readonly #endpoints: Readonly<Record<Lane, Endpoint>>;
   #stopTicks: (() => void) | undefined;
@@ -34,12 +34,12 @@ export class LanesEndpoint implements Endpoint {
 
   constructor(
     local: LocalIdentity,
-    on: TransportEvents,
+    events: TransportEvents,
     { votes, bulk }: Readonly<Record<Lane, Transport>>,
     clock: Clock,
     onClosed: (endpoint: LanesEndpoint) => void,
   ) {
-    this.#events = on;
+    this.#events = events;
     this.#clock = clock;
     this.#onClosed = onClosed;
     const votesEndpoint = votes.open(local, this.#createEvents('votes'));
@@ -78,7 +78,7 @@ export class LanesEndpoint implements Endpoint {
     this.#onClosed(this);
   }
 
-  /** Stops all events and sends. */
+  /** After this call, the endpoint emits no events and sends no frames. */
   detach(): void {
     this.#isDetached = true;
     this.#stopTicks?.();
@@ -99,12 +99,12 @@ export class LanesEndpoint implements Endpoint {
   #onFrame(transport: Lane, from: PeerIdentity, frame: Uint8Array): void {
     const routes = this.#routes.get(from.id);
     if (routes === undefined) return;
-    // A peer that sends frames considers this replica up, so stop waiting for the other transport.
+    // The peer is sending, so it considers this replica up. Stop waiting for the other transport.
     if (routes.activePeer === undefined) this.#markUp(routes, routes.peerByTransport[transport]);
     if (this.#isDetached) return;
     if (!routes.isActiveOn(transport)) {
-      // The other transport reaches another process with this ID. Throwing closes the connection.
-      throw new FrameError(`replica ${from.id} is already connected as another store or instance`);
+      // The other transport reaches a different process with this ID. Throw to disconnect this one.
+      throw new FrameError(`replica ${from.id} is already connected from another process or log`);
     }
     this.#events.frame(from, frame);
   }
@@ -114,11 +114,11 @@ export class LanesEndpoint implements Endpoint {
     const routes = this.#routes.get(peer.id) ?? new PeerRoutes();
     this.#routes.set(peer.id, routes);
     const { activePeer } = routes;
-    const isLost = !isUp && routes.isActiveOn(transport);
+    const isActivePeerLost = !isUp && routes.isActiveOn(transport);
     routes.peerByTransport[transport] = isUp ? peer : undefined;
-    if (isLost) routes.activePeer = undefined;
+    if (isActivePeerLost) routes.activePeer = undefined;
     routes.updateRoutes();
-    if (isLost && activePeer !== undefined) this.#events.peer(activePeer, false);
+    if (isActivePeerLost && activePeer !== undefined) this.#events.peer(activePeer, false);
     if (routes.activePeer === undefined) this.#markUpOrWait(peer, routes);
   }
 

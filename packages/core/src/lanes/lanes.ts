@@ -32,11 +32,11 @@ const workerModuleUrl = new URL(
 /**
  * Sends votes over one transport and bulk data over another.
  *
- * A peer is reported up as soon as both transports reach it, or after one second if only one does.
- * That transport then carries all traffic, which allows a rolling migration between transports.
- * When the second transport connects, its lane switches back to it, which may reorder frames. If a
- * transport in use fails, the peer is reported down, and then up again under the same conditions.
- * If either transport fails to open, neither is left open.
+ * A peer is reported up as soon as both transports reach it. If only one does, the peer is reported
+ * up after one second, and that transport carries all traffic, which allows a rolling migration.
+ * When the other transport connects, it takes over its share of the traffic, which may reorder
+ * frames. If a transport in use fails, the peer is reported down, and then up again by the same
+ * rules. If either transport fails to open, neither is left open.
  */
 export function lanes<Votes extends Transport, Bulk extends Transport>({
   votes,
@@ -85,7 +85,7 @@ class CombinedTransport<Votes extends Transport, Bulk extends Transport>
   }
 
   async close(): Promise<void> {
-    // Silence the endpoints first, so that closing emits no events. Queued frames are still sent.
+    // Detach the endpoints first, so that closing emits no events. Queued frames are still sent.
     for (const endpoint of this.#endpoints) endpoint.detach();
     this.#endpoints.clear();
     await Promise.all([this.votes.close(), this.bulk.close()]);

@@ -1,7 +1,9 @@
-/** Tracks one peer's connections on the `votes` and `bulk` transports, and routes its traffic. */
+/**
+ * Routes one peer's traffic over two transports. Traffic is divided into two *lanes*, `votes` and
+ * `bulk`. Each lane has a preferred transport, so a `Lane` value also identifies that transport.
+ */
 import type { ConnectedPeer, Lane } from '../ports/transport.ts';
 
-/** A `Lane` names a class of traffic, and also the transport that normally carries that class. */
 export class PeerRoutes {
   readonly peerByTransport: Record<Lane, ConnectedPeer | undefined> = {
     votes: undefined,
@@ -9,21 +11,21 @@ export class PeerRoutes {
   };
   /** Which transport currently carries each lane. Undefined while the peer is down. */
   readonly transportByLane: Record<Lane, Lane | undefined> = { votes: undefined, bulk: undefined };
-  /** The peer's store ID and process instance when it was reported as up. Undefined while down. */
+  /** The peer process that has been reported as up. Undefined while the peer is down. */
   activePeer: ConnectedPeer | undefined;
-  /** How long the peer has been connected on one transport while waiting for the other. */
+  /** Timer ticks spent waiting for the second transport before the peer is reported as up. */
   ticksWaited = 0;
 
-  /** Whether `transport` is connected to the same instance as `activePeer`. */
+  /** Whether `transport` is connected to the same process as `activePeer`. */
   isActiveOn(transport: Lane): boolean {
-    return isSameInstance(this.activePeer, this.peerByTransport[transport]);
+    return isSameProcess(this.activePeer, this.peerByTransport[transport]);
   }
 
   get isSamePeerOnBoth(): boolean {
-    return isSameInstance(this.peerByTransport.votes, this.peerByTransport.bulk);
+    return isSameProcess(this.peerByTransport.votes, this.peerByTransport.bulk);
   }
 
-  /** Call after any field changes. A lane uses the other transport only if its own is down. */
+  /** Call after any field changes. A lane switches transports only if the preferred one is down. */
   updateRoutes(): void {
     const [votes, bulk] = [this.isActiveOn('votes'), this.isActiveOn('bulk')];
     this.transportByLane.votes = votes ? 'votes' : bulk ? 'bulk' : undefined;
@@ -31,7 +33,7 @@ export class PeerRoutes {
   }
 }
 
-function isSameInstance(a: ConnectedPeer | undefined, b: ConnectedPeer | undefined): boolean {
+function isSameProcess(a: ConnectedPeer | undefined, b: ConnectedPeer | undefined): boolean {
   if (a === undefined || b === undefined) return false;
   return a === b || (a.store === b.store && a.instance === b.instance);
 }

@@ -1,4 +1,4 @@
-/** Lets a worker thread recreate the transport factory that `lanes` returned. */
+/** Recreates, on a worker thread, a `lanes` transport: one transport for votes, one for bulk. */
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import { factoryFromSpec, type FactorySpec } from '../ports/factory-spec.ts';
 import type { Lane, Transport } from '../ports/transport.ts';

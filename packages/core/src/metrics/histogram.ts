@@ -1,12 +1,12 @@
 /**
  * An HDR-style histogram of integers, accurate to three significant figures. Buckets are allocated
- * in pages on first use, so the histograms of an idle group stay small (docs/decisions/0021).
+ * in pages on first use, so that a process with many idle groups needs little memory.
  */
 import type { Distribution } from '../api.ts';
 
 /** One hour in microseconds. Larger values are clamped. */
 const valueMax = 3_600_000_000;
-/** Each power of two has at most 2^10 buckets. */
+/** The range from one power of two to the next is divided into at most 2^10 buckets. */
 const bucketBits = 10;
 /** A page holds 2^7 buckets, or 512 bytes. */
 const pageBits = 7;
@@ -65,10 +65,10 @@ export class Histogram {
     return page;
   }
 
-  /** Finds the bucket by nearest rank. Returns its upper bound, or `#max` if that is smaller. */
+  /** Returns the upper bound of the bucket that holds the percentile, but at most `#max`. */
   #percentile(percent: number): number {
     let remaining = Math.max(1, Math.floor((percent / 100) * this.#count + 0.5));
-    // The inner loop avoids an iterator, which would allocate for every bucket on every poll.
+    // The inner loop uses an index, because an iterator would allocate for every bucket.
     for (const [index, page] of this.#pages.entries()) {
       if (page === undefined) continue;
       for (let offset = 0; offset < page.length; offset += 1) {
@@ -80,7 +80,6 @@ export class Histogram {
   }
 }
 
-/** The largest value that falls in a bucket. */
 function upperBoundOf(bucket: number): number {
   const shift = Math.max(0, (bucket >>> bucketBits) - 1);
   return (bucket - (shift << bucketBits) + 1) * 2 ** shift - 1;

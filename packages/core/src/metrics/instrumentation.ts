@@ -1,4 +1,4 @@
-/** Creates the counters and metrics for one thread of a replica. */
+/** Creates a replica's counters and metrics. A replica on two threads has one set per thread. */
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';

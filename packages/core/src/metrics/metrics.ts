@@ -1,7 +1,7 @@
 /**
- * Latency and size distributions since startup or the last reset. Reading the clock is costly, so
- * proposals, decisions and the start of an append use the cached `nowMs`. A *turn* is one pass of
- * the replica's event loop, and a *tick* is one firing of the replica's periodic timer.
+ * Records latencies and batch sizes. Reading the clock is costly, so the times of proposals,
+ * decisions and the start of an append come from the cached `nowMs`. A *turn* is one pass of the
+ * replica's event loop, and a *tick* is one firing of the replica's periodic timer.
  */
 import type { ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -11,7 +11,7 @@ import type { SessionId } from '../sessions/session-key.ts';
 import { Histogram } from './histogram.ts';
 import type { SlowWarnings } from './slow-warnings.ts';
 
-/** One in this many commands is measured. */
+/** The latency of one command in this many is measured. */
 export const commandsPerSample = 64;
 
 /** The maximum number of slots in flight whose decision latency is measured. */
@@ -30,7 +30,7 @@ export class Metrics {
   readonly #batchBytes = new Histogram();
   readonly #proposalTimes: ProposalTimes;
   readonly #tickMs: number;
-  /** A cached clock reading, which `LocalEngine` updates at each protocol step. */
+  /** A cached clock reading, which `LocalEngine` updates before each input to the protocol. */
   nowMs: number;
   /** Starts at infinity, so that the first tick is never late. */
   #lastTickMs = Infinity;
@@ -52,8 +52,6 @@ export class Metrics {
     this.#resetAtMs = this.nowMs;
   }
 
-  // ---- commands
-
   /** Starts timing a call that submits `count` commands. Returns undefined if none is sampled. */
   sample(count: number): CommandSample | undefined {
     if (this.#commandsUntilSample >= count) {
@@ -64,8 +62,6 @@ export class Metrics {
     this.#commandsUntilSample = commandsPerSample - 1 - ((count - 1 - first) % commandsPerSample);
     return new CommandSample(first, this.#clock, this.#commandUs);
   }
-
-  // ---- slots proposed by this replica
 
   onProposed(slot: Slot): void {
     this.#proposalTimes.add(slot, this.nowMs);
@@ -80,8 +76,6 @@ export class Metrics {
   onLeadershipLost(): void {
     this.#proposalTimes.clear();
   }
-
-  // ---- the log
 
   /** Returns the start time to pass to `onAppendEnd`. */
   onAppendStart(): number {
@@ -100,8 +94,6 @@ export class Metrics {
     this.#warnings.checkAppend(nowMs - startedMs, bytes);
   }
 
-  // ---- execution
-
   onExecuted(slot: Slot, startedMs: number, commands: number, bytes: number): void {
     const ms = this.#clock.nowMs() - startedMs;
     this.#executeUs.record(1_000 * ms);
@@ -110,8 +102,6 @@ export class Metrics {
     this.#batchCommands.record(commands);
     this.#batchBytes.record(bytes);
   }
-
-  // ---- turns
 
   /** Called when the tick timer fires. The timer's lateness is a measure of event loop delay. */
   onTick(): void {
@@ -165,7 +155,7 @@ export class Metrics {
   }
 }
 
-/** Times one call's sampled commands: the one at index `first`, and every 64th after that one. */
+/** Times the sampled commands of one call: the one at index `first`, and every 64th after it. */
 export class CommandSample {
   readonly #first: number;
   readonly #clock: Clock;

@@ -8,14 +8,14 @@ import type { Counters } from './counters.ts';
 export type SlowKind = 'append' | 'execute' | 'turn';
 
 /** The minimum interval between warnings of the same kind. */
-const intervalMs = 1_000;
+const warningIntervalMs = 1_000;
 
 const counterOf = { append: 'slowAppends', execute: 'slowExecutes', turn: 'slowTurns' } as const;
 
 const messageOf = {
   append: 'slow log append',
-  execute: 'slow state machine; it delays results, and also votes unless isolation is "thread"',
-  turn: 'slow or late engine turn; something is blocking the event loop',
+  execute: 'slow state machine; results are delayed, and so are votes unless isolation is "thread"',
+  turn: 'a pass of the event loop was slow or started late; something is blocking the event loop',
 } as const;
 
 export class SlowWarnings {
@@ -41,7 +41,7 @@ export class SlowWarnings {
     if (ms >= this.#thresholds.appendMs) this.#onSlow('append', { ms: Math.round(ms), bytes });
   }
 
-  /** Warns about a pending append. The `slowAppends` counter counts it only once it completes. */
+  /** Warns about an append that is still pending. It counts in `slowAppends` once it completes. */
   checkPendingAppend(ms: number): void {
     if (ms < this.#thresholds.appendMs || this.#isRateLimited('append')) return;
     this.#warn('append', { ms: Math.round(ms), outstanding: true });
@@ -60,7 +60,7 @@ export class SlowWarnings {
   }
 
   #isRateLimited(kind: SlowKind): boolean {
-    return this.#clock.nowMs() - this.#warnedAtMs[kind] < intervalMs;
+    return this.#clock.nowMs() - this.#warnedAtMs[kind] < warningIntervalMs;
   }
 
   #warn(kind: SlowKind, fields: object): void {

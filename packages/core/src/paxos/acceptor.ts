@@ -27,6 +27,7 @@ export interface AcceptorOptions {
   /** The first slot of the current configuration. Defaults to 1. */
   readonly configurationFirstSlot?: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
+  /** The ballots of lost votes: votes whose values are corrupt in the log. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly voteAheadSlotsMax: number;
   readonly replyValueBytesMax: number;
@@ -38,14 +39,13 @@ export class Acceptor {
   readonly #learner: Learner;
   /** The newest vote in each slot above `learner.dispatchedThrough`. */
   readonly #votes: Map<Slot, Vote>;
-  /** The ballots of lost votes: votes whose values cannot be read from the log. */
   readonly #lostVotes: Map<Slot, Ballot>;
   #promised: Ballot;
   #firstSlot: Slot;
   #forgottenThrough = 0;
-  /** The last result of `watermark`, from which the next call resumes its scan. */
+  /** The last result of `watermark()`. The next call resumes its scan from there. */
   #lastWatermark = { ballot: zeroBallot, base: 0, through: 0 };
-  /** 64 bits of application data, sent with every 2b. */
+  /** 64 bits that every 2b carries to the leader. Paxos does not interpret them. */
   payload = 0n;
 
   constructor(options: AcceptorOptions) {
@@ -118,7 +118,6 @@ export class Acceptor {
     ensures(() => sameBallot(this.#promised, ballot), 'campaign-4 the ballot is promised (P1)');
   }
 
-  /** Votes for the proposed value, unless a higher ballot has been promised. */
   on2a(from: ReplicaId, message: Phase2a, out: Outbox): void {
     const { configuration } = this.#options;
     const { ballot, base, slot } = message;
@@ -146,9 +145,10 @@ export class Acceptor {
   }
 
   /**
-   * The highest slot to vote in is `voteAheadSlotsMax` past the last dispatched slot. Slots of
-   * earlier configurations count as dispatched, so that a new member can vote while it catches up.
-   * Slots whose local vote this 2a reports as decided count too, as they will be dispatched soon.
+   * Returns the highest slot to vote in: `voteAheadSlotsMax` past the last dispatched slot.
+   * Two other kinds of slot count as dispatched here. Slots of earlier configurations count, so a
+   * new member can vote while it catches up. So do slots that this 2a reports as decided and in
+   * which this acceptor has voted in the same ballot, because they are about to be dispatched.
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
@@ -187,7 +187,10 @@ export class Acceptor {
     out.persist([], [this.#create2b(ballot, base)]);
   }
 
-  /** Returns a 2b's `through`: each slot from `base` to it is decided or has a vote in `ballot`. */
+  /**
+   * Returns the slot that a 2b acknowledges. Every slot from `base` through that one is decided or
+   * has a vote in `ballot`.
+   */
   watermark(ballot: Ballot, base: Slot): Slot {
     const isCached =
       sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;

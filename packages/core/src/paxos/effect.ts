@@ -15,10 +15,10 @@ export interface Send<M> {
 
 /**
  * An action for the engine to perform. A promise or vote must be durable before a message reveals
- * it, so the types allow a 1a, 1b, 2b or lease-grant only in `persist.then`.
+ * it, so the types allow a 1a, 1b, 2b or lease-grant only in the `then` list of a `persist` effect.
  */
 export type Effect =
-  /** Append `records`, if any. Once the log is durable up to here, send the messages in `then`. */
+  /** Append `records`, if any. When they and all earlier records are durable, send `then`. */
   | {
       readonly kind: 'persist';
       readonly records: readonly LogRecord[];
@@ -32,9 +32,9 @@ export type Effect =
       readonly value: Value;
       readonly membership: Membership;
     }
-  /** The value was not proposed and never will be. */
+  /** The value of a `propose` input was refused. It was not proposed and never will be. */
   | { readonly kind: 'reject'; readonly value: Value; readonly leader: ReplicaId | undefined }
-  | { readonly kind: 'read-ready'; readonly read: ReadId }
+  | { readonly kind: 'read-ready'; readonly read: ReadId } // The linearizable read may now run.
   /** Read the slots `fromSlot` … `through` from the log and send them as a learn-reply. */
   | {
       readonly kind: 'serve';
@@ -49,7 +49,7 @@ export type Effect =
   | { readonly kind: 'snapshot-needed'; readonly neededSlot: Slot; readonly peer: ReplicaId }
   /** This slot, just passed to the state machine, holds the value that ends the configuration. */
   | { readonly kind: 'stopped'; readonly slot: Slot }
-  /** The replica entered this configuration: put it in frame headers and connect to its members. */
+  /** The replica entered this configuration. Use it in frame headers and connect to its members. */
   | { readonly kind: 'configured'; readonly membership: Membership }
   /** All members have caught up with this configuration, so removed members can be shut down. */
   | { readonly kind: 'reconfiguration-complete' }
@@ -72,7 +72,7 @@ export type Effect =
       readonly to: ReplicaId;
       readonly message: object;
     }
-  /** Pass a request to the part of the layer that runs on the state machine's thread, in order. */
+  /** Pass a request to the part of the layer that runs on the state machine's thread. */
   | { readonly kind: 'layer-request'; readonly channel: number; readonly request: object }
   /** This replica became leader and may propose. It later emits `recovered` or `following`. */
   | { readonly kind: 'leading'; readonly ballot: Ballot }

@@ -21,7 +21,6 @@ export class Executor {
     this.#executedThrough = executedThrough;
   }
 
-  /** The last slot passed to the state machine. */
   get dispatchedThrough(): Slot {
     return this.#dispatchedThrough;
   }
@@ -58,14 +57,14 @@ export class Executor {
     ensures(() => this.#executedThrough >= before, 'execute-4 progress is never undone (P7)');
   }
 
-  /** Ends this configuration if an installed snapshot has skipped past its stop into `next`. */
+  /** Ends this configuration if `next`, the configuration of an installed snapshot, is newer. */
   onSnapshotMembership(next: Membership, out: Outbox): void {
     if (next.number <= this.#membership.number) return;
     this.#stoppedAt = this.#dispatchedThrough;
     out.persist([{ kind: 'configuration', membership: next }]);
   }
 
-  /** Skips ahead to `slot`, to which the state machine was restored. */
+  /** Skips ahead to `slot` after the state machine has loaded a snapshot of that slot. */
   onInstalled(slot: Slot): void {
     if (slot <= this.#dispatchedThrough) return;
     const before = old(() => this.#executedThrough);

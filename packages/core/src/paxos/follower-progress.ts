@@ -7,29 +7,29 @@ const resendMsMax = 2_000;
 
 export class FollowerProgress {
   readonly id: ReplicaId;
-  /** The watermark: the follower has durably accepted this ballot's proposals up to this slot. */
+  /** The follower's watermark: it has durably accepted this ballot's proposals up to this slot. */
   acceptedThrough: Slot;
-  /** The next slot to send. */
-  nextSlot: Slot;
+  nextSlot: Slot; // The next slot to send.
   executedThrough: Slot = 0;
   isDiskFull = false;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
   hasReplied = false;
-  /** The 64 bits of application data in the follower's latest 2b. */
+  /** Opaque application data (64 bits) from the follower's latest 2b. Paxos does not use it. */
   payload = 0n;
   readonly #resendMsMin: number;
   #resendTimeoutMs: number;
-  #resendTimerAtMs: number;
-  /** When the current wait for a 2b began. Retransmission does not reset this time. */
+  #resendTimerStartMs: number;
+  /** When the leader began to wait for the next 2b. A resend does not reset this time. */
   #outstandingSinceMs: number | undefined;
 
+  /** `base` is the first slot that the leader proposes in this ballot. */
   constructor(id: ReplicaId, base: Slot, resendMsMin: number, nowMs: number) {
     this.id = id;
     this.acceptedThrough = base - 1;
     this.nextSlot = base;
     this.#resendMsMin = resendMsMin;
     this.#resendTimeoutMs = resendMsMin;
-    this.#resendTimerAtMs = nowMs;
+    this.#resendTimerStartMs = nowMs;
   }
 
   on2b(through: Slot, nowMs: number): void {
@@ -40,7 +40,7 @@ export class FollowerProgress {
     ensures(() => this.acceptedThrough > before, 'progress-5 the watermark only increases (P6)');
     this.nextSlot = Math.max(this.nextSlot, through + 1);
     this.#resendTimeoutMs = this.#resendMsMin;
-    this.#resendTimerAtMs = nowMs;
+    this.#resendTimerStartMs = nowMs;
     this.#outstandingSinceMs = this.nextSlot === through + 1 ? undefined : nowMs;
     ensures(
       () => this.nextSlot > this.acceptedThrough,
@@ -50,12 +50,12 @@ export class FollowerProgress {
 
   markSent(slot: Slot, nowMs: number): void {
     requires(() => slot === this.nextSlot, 'progress-2 slots are sent in order (P6)');
-    if (this.nextSlot === this.acceptedThrough + 1) this.#resendTimerAtMs = nowMs;
+    if (this.nextSlot === this.acceptedThrough + 1) this.#resendTimerStartMs = nowMs;
     this.#outstandingSinceMs ??= nowMs;
     this.nextSlot = slot + 1;
   }
 
-  /** How long the follower has had unacknowledged slots without progress; 0 if it has none. */
+  /** How long the leader has waited for the watermark to advance, or 0 if it is not waiting. */
   ackStalledMs(nowMs: number): number {
     return this.#outstandingSinceMs === undefined ? 0 : nowMs - this.#outstandingSinceMs;
   }
@@ -66,10 +66,10 @@ export class FollowerProgress {
    */
   rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
-    if (nowMs - this.#resendTimerAtMs < this.#resendTimeoutMs) return false;
+    if (nowMs - this.#resendTimerStartMs < this.#resendTimeoutMs) return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
     this.nextSlot = this.acceptedThrough + 1;
-    this.#resendTimerAtMs = nowMs;
+    this.#resendTimerStartMs = nowMs;
     this.#resendTimeoutMs = Math.min(resendMsMax, 2 * this.#resendTimeoutMs);
     ensures(() => this.#resendTimeoutMs <= resendMsMax, 'progress-4 the backoff is bounded (L6)');
     return true;

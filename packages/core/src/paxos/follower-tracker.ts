@@ -1,4 +1,4 @@
-/** Tracks the followers of one ballot and sends each the proposals that it is missing. */
+/** Tracks a leader's followers during one ballot, and sends each the proposals that it lacks. */
 import type { Ballot } from './ballot.ts';
 import type { Learner } from './learner.ts';
 import type { ReplicaId } from './membership.ts';
@@ -14,7 +14,7 @@ export interface LeaderState {
   /** The first slot that the leader proposes in this ballot. */
   readonly base: Slot;
   readonly proposedThrough: Slot;
-  /** Opaque data to include in every 2a. */
+  /** A reserved field of the 2a message. Always empty. */
   readonly cookie: Uint8Array;
   /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined;
@@ -73,7 +73,7 @@ export class FollowerTracker {
     }
   }
 
-  /** Sends unsent slots. Stops at a value that is not in memory; the follower must fetch that. */
+  /** Sends unsent slots, up to the first value not in memory, which the follower must request. */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
     const { ballot, base, cookie, proposedThrough } = this.#leader;
     const { slotsInFlightMax } = this.#settings.limits;

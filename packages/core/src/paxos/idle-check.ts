@@ -1,4 +1,4 @@
-/** Decides whether a replica is idle enough to suspend its timers, and restarts them later. */
+/** Decides whether a replica is idle enough to suspend its timers, and restarts them on waking. */
 import { ensures } from '@rsl/contracts';
 import { compareBallots, type LeaderView } from './ballot.ts';
 import type { DecidedThroughWriter } from './learning/decided-through-writer.ts';
@@ -33,7 +33,7 @@ export class IdleCheck {
     );
   }
 
-  /** Restarts the timers from now, because the transport monitored the peers in the meantime. */
+  /** Restarts the timers. Silence while idle does not mean that the leader has failed. */
   onWoken(nowMs: number): void {
     const { election, proposer } = this.#context;
     election.onLeaderContact(nowMs);

@@ -12,11 +12,11 @@ export type ReadId = number;
 export type Input =
   /** Delivered at least every `tickMs`. */
   | { readonly kind: 'tick' }
-  /** A message from a member. The engine has checked the sender's replica ID and store ID. */
+  /** A message from a member, whose replica ID and store ID (the ID of its log) were verified. */
   | { readonly kind: 'message'; readonly from: ReplicaId; readonly message: Message }
   /**
-   * A message from a replica in an earlier or later configuration of this group. It is handled by
-   * the reconfiguration layer (a protocol plug-in). The other fields describe the sender.
+   * A message from an earlier or later configuration of this group, for the reconfiguration layer
+   * (a protocol plug-in). The fields describe the sender; `fingerprint` is its membership's CRC.
    */
   | {
       readonly kind: 'cross-config-message';
@@ -27,8 +27,8 @@ export type Input =
       readonly message: Message;
     }
   /**
-   * Replica `from` can serve all decided values up to `through`, from any configuration. The hint
-   * also names the leader, because replicas that cannot vote receive no heartbeats.
+   * Replica `from` can serve all decided values up to `through`, whichever configuration decided
+   * them. The hint also names the leader, because a non-member receives no heartbeats.
    */
   | {
       readonly kind: 'decided-hint';
@@ -36,7 +36,7 @@ export type Input =
       readonly through: Slot;
       readonly leader: LeaderView | undefined;
     }
-  /** Rejected unless this replica is the leader and has a free slot (`view.freeSlots > 0`). */
+  /** Rejected unless this replica leads and its pipeline is not full (`view.freeSlots > 0`). */
   | { readonly kind: 'propose'; readonly value: Value }
   | { readonly kind: 'read'; readonly read: ReadId }
   /** The caller has stopped waiting for this read. */
@@ -45,11 +45,11 @@ export type Input =
   | { readonly kind: 'executed'; readonly through: Slot }
   /** Whether the log is out of space for new values. Delivered only when that changes. */
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
-  /** Peers confirmed that this replica's store is not an outdated copy, so it may vote. */
+  /** Peers confirmed that this replica's log was not restored from an old copy, so it may vote. */
   | { readonly kind: 'admitted' }
   /** Ticks have resumed. They were stopped while the group was idle. */
   | { readonly kind: 'woken' }
-  /** The host was suspended since the last step, and the monotonic clock missed that time. */
+  /** The machine slept since the last step, and the monotonic clock did not count that time. */
   | { readonly kind: 'suspended' }
   /** This pass of the event loop has no more inputs, so deferred messages can be sent. */
   | { readonly kind: 'turn-end' }
@@ -65,7 +65,7 @@ export type Input =
       readonly from: ReplicaId;
       readonly message: object;
     }
-  /** A response from the layer's other half, which runs on the state machine's thread. */
+  /** A response from the part of a layer that runs on the state machine's thread. */
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
   /** A connection to a replica of the group, member or not, was established or lost. */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

@@ -8,7 +8,7 @@ import { sameValue, type Value } from './value.ts';
 import { ValueCache } from './learning/value-cache.ts';
 import type { Vote } from './vote.ts';
 
-/** The leader of `ballot` announced its proposals for slots `base` to `through` as decided. */
+/** The leader of `ballot` has announced that its proposals for `base` to `through` are decided. */
 interface Announcement {
   readonly ballot: Ballot;
   readonly base: Slot;
@@ -17,19 +17,19 @@ interface Announcement {
 
 export class Learner {
   readonly #executor: Executor;
-  /** Decided values that wait for an earlier slot before they can be dispatched. */
+  /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
   readonly #cache: ValueCache;
   /** The latest announcement from the highest ballot seen. */
   #announcement: Announcement = { ballot: zeroBallot, base: 0, through: 0 };
-  #knownThrough: Slot;
+  #knownThrough: Slot; // The highest slot known to be decided.
 
   constructor(executor: Executor, decided: ReadonlyMap<Slot, Value>, cacheBytesMax: number) {
     this.#executor = executor;
     this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
     this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
     this.#knownThrough = executor.dispatchedThrough;
-    // Not `Math.max(...keys)`: after a corrupt slot, there can be too many keys for one call.
+    // Not `Math.max(...keys)`: if an early slot is corrupt, the keys can exceed the argument limit.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
   }
 
@@ -37,7 +37,7 @@ export class Learner {
     return this.#executor.dispatchedThrough;
   }
 
-  /** The highest slot known to be decided, here or on any other replica. */
+  /** The highest slot that this replica knows to be decided, even if it lacks the value. */
   get knownThrough(): Slot {
     return this.#knownThrough;
   }
@@ -55,7 +55,7 @@ export class Learner {
     return slot <= this.dispatchedThrough || this.#decided.has(slot);
   }
 
-  /** The decided value, or undefined if it is unknown or only in the log. */
+  /** Returns the decided value, or undefined if the value is not in memory. */
   decidedValue(slot: Slot): Value | undefined {
     return this.#decided.get(slot) ?? this.#cache.at(slot);
   }
@@ -91,7 +91,7 @@ export class Learner {
     );
   }
 
-  /** Records that some replica knows the slots up to `through` to be decided. */
+  /** Records that the slots up to `through` are decided, without recording their values. */
   noteDecidedThrough(through: Slot): void {
     const before = old(() => this.#knownThrough);
     this.#knownThrough = Math.max(this.#knownThrough, through);
@@ -99,16 +99,16 @@ export class Learner {
   }
 
   /**
-   * Dispatches decided slots up to the first gap. A local vote is known to be the decided value
-   * only if its ballot matches the leader's announcement and its slot is in the announced range.
+   * Dispatches decided slots up to the first gap. A local vote supplies the decided value only if
+   * the vote is in the ballot and the slot range of the leader's announcement.
    */
   dispatchDecided(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
     while (this.#executor.stoppedAt === undefined) {
       const slot = this.dispatchedThrough + 1;
-      const value = this.#decided.get(slot) ?? this.#provenValue(votes.get(slot), slot);
+      const value = this.#decided.get(slot) ?? this.#valueIfAnnounced(votes.get(slot), slot);
       if (value === undefined) return;
       requires(
-        () => this.#isProven(slot, votes.get(slot)),
+        () => this.#isVoteAnnounced(slot, votes.get(slot)),
         'dispatch-1 a vote proves a decision only in the announced ballot and range (P8)',
         () => !this.#decided.has(slot),
       );
@@ -131,12 +131,12 @@ export class Learner {
     );
   }
 
-  #isProven(slot: Slot, vote: Vote | undefined): boolean {
+  #isVoteAnnounced(slot: Slot, vote: Vote | undefined): boolean {
     const { ballot, base, through } = this.#announcement;
     return vote !== undefined && sameBallot(vote.ballot, ballot) && slot >= base && slot <= through;
   }
 
-  #provenValue(vote: Vote | undefined, slot: Slot): Value | undefined {
+  #valueIfAnnounced(vote: Vote | undefined, slot: Slot): Value | undefined {
     const { ballot, base, through } = this.#announcement;
     if (vote === undefined || slot < base || slot > through) return undefined;
     return sameBallot(vote.ballot, ballot) ? vote.value : undefined;

@@ -14,16 +14,19 @@ export type LogRecord =
   /** For every slot up to `slot`, the value most recently written to the log is the decided one. */
   | { readonly kind: 'decided-through'; readonly slot: Slot }
   | { readonly kind: 'configuration'; readonly membership: Membership }
-  /** The initial membership that this store agreed to. It will never agree to a different one. */
+  /** The initial membership that this replica agreed to. It will never agree to a different one. */
   | { readonly kind: 'bootstrap'; readonly membership: Membership }
-  /** Written at each start in a group. `count` numbers the starts; `nonce` is 48 random bits. */
+  /** Written each time a member starts. `count` numbers the starts; `nonce` is 48 random bits. */
   | { readonly kind: 'start'; readonly count: number; readonly nonce: number }
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
-  /** The longest lease this replica has granted. After a restart, it waits this long to promise. */
+  /** The longest lease granted. After a restart, the replica makes no promise for this long. */
   | { readonly kind: 'lease'; readonly leaseMs: number };
 
-/** A store's latest `start` record and log position. Peers use it to detect a rolled-back store. */
+/**
+ * The latest `start` record and log position of a store (one incarnation of a replica's log). Peers
+ * record it, so that they can detect a log that was rolled back to an earlier state.
+ */
 export interface StoreVersion {
   readonly store: StoreId;
   readonly count: number;

@@ -4,7 +4,7 @@ import type { Slot } from './slot.ts';
 /** Identifies a replica within its group: 1 … 65,535. Zero means no replica. */
 export type ReplicaId = number;
 
-/** Identifies a store (a replica's durable state): 16 random lower-case hex digits. */
+/** Identifies a store (one incarnation of a replica's log): 16 random lower-case hex digits. */
 export type StoreId = string;
 
 /** Identifies a group: 16 lower-case hex digits, a hash of its name and initial members. */
@@ -37,7 +37,7 @@ export interface Membership {
   readonly number: number;
   readonly firstSlot: Slot;
   readonly members: readonly Member[];
-  /** The members of the previous configuration, which can serve the earlier slots. */
+  /** The members of the previous configuration, who can serve the slots before `firstSlot`. */
   readonly previous: readonly Member[];
   /** Application data that every replica receives: at most 8 KiB of UTF-8. */
   readonly cookie?: string;
@@ -51,7 +51,7 @@ export interface InitialState {
   readonly slot: Slot;
   /** SHA-256 of the snapshot's content, as 64 lower-case hex digits. */
   readonly digest: string;
-  /** The group that the state was taken from, if known. */
+  /** The ID of the group in which the snapshot was taken, if known. */
   readonly from?: GroupId;
 }
 

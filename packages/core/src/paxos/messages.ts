@@ -19,7 +19,7 @@ import type { Value } from './value.ts';
 export type SlotReport =
   | { readonly slot: Slot; readonly state: 'voted'; readonly ballot: Ballot; readonly value: Value }
   | { readonly slot: Slot; readonly state: 'decided'; readonly value: Value }
-  /** The acceptor voted in `ballot`, but the value cannot be read from its log. */
+  /** The acceptor voted in `ballot`, but the value is corrupt in its log. */
   | { readonly slot: Slot; readonly state: 'lost'; readonly ballot: Ballot };
 
 /** Prepare: requests a promise for `ballot` and a report on the slots from `fromSlot` on. */
@@ -28,7 +28,7 @@ export interface Phase1a {
   readonly ballot: Ballot;
   /** The first slot that the proposer does not know to be decided. */
   readonly fromSlot: Slot;
-  /** The ballot of a leader that gave up its lease to transfer leadership, or `zeroBallot`. */
+  /** The ballot of a leader that gave up its lease to make the sender leader, or `zeroBallot`. */
   readonly releasedLeaseBallot: Ballot;
   /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
   readonly cookie: Uint8Array;
@@ -46,22 +46,22 @@ export interface Phase1b {
   readonly firstSlot: Slot;
   /** All slots up to this one are decided. The acceptor can serve those from `firstSlot` on. */
   readonly decidedThrough: Slot;
-  /** One per known slot from max(fromSlot, decidedThrough + 1) up to, but excluding, `nextSlot`. */
+  /** The slots that the acceptor has, from max(fromSlot, decidedThrough + 1) to `nextSlot` - 1. */
   readonly reports: readonly SlotReport[];
 }
 
-/** Accepted: each slot from the 2a's `base` to `through` has a durable vote or decided value. */
+/** Accepted: the sender has a durable vote or decided value for slots `Phase2a.base`…`through`. */
 export interface Phase2b {
   readonly kind: '2b';
   readonly ballot: Ballot;
   readonly through: Slot;
-  /** 64 bits of application data. The leader retains only the latest value. */
+  /** 64 bits of opaque data for the leader, which retains each sender's latest value. */
   readonly payload: bigint;
 }
 
 /**
- * The sender will neither campaign nor promise another proposer's ballot until `leaseMs` after it
- * received heartbeat `round`, which specified that duration. The grant survives a restart.
+ * Grants the lease that heartbeat `round` requested. For `leaseMs` after receiving that heartbeat,
+ * the sender will neither campaign nor promise another proposer's ballot, even across a restart.
  */
 export interface LeaseGrant {
   readonly kind: 'lease-grant';
@@ -81,7 +81,7 @@ export interface Phase2a {
   readonly slot: Slot;
   readonly value: Value;
   readonly decidedThrough: Slot;
-  /** Always empty, as in a 1a. */
+  /** Reserved and always empty, as in a 1a. */
   readonly cookie: Uint8Array;
 }
 
@@ -105,7 +105,7 @@ export interface Heartbeat {
   readonly leaseMs: number;
 }
 
-/** Announces decisions between heartbeats so that followers execute promptly. Has no reply. */
+/** Announces decisions between heartbeats, so that followers execute promptly. Gets no reply. */
 export interface DecidedMessage {
   readonly kind: 'decided';
   readonly ballot: Ballot;
@@ -153,11 +153,11 @@ export interface LearnReply {
   readonly fromSlot: Slot;
   /** The decided values of consecutive slots, starting at `fromSlot`. */
   readonly values: readonly Value[];
-  readonly firstSlot: Slot;
+  readonly firstSlot: Slot; // The sender has truncated all earlier slots.
   readonly decidedThrough: Slot;
 }
 
-/** Asks the leader for a read index (a slot), for all reads that began before this request. */
+/** Asks the leader for a read index (a slot), which serves all reads begun before this request. */
 export interface ReadRequest {
   readonly kind: 'read-request';
   readonly number: number;
@@ -166,7 +166,7 @@ export interface ReadRequest {
 export interface ReadReply {
   readonly kind: 'read-reply';
   readonly number: number;
-  /** The slot to execute through before reading, or undefined if the requester must retry. */
+  /** Reads may run once this slot has been executed. Undefined if the requester must retry. */
   readonly slot: Slot | undefined;
 }
 

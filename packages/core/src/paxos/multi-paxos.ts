@@ -1,4 +1,9 @@
-/** Ties the Paxos roles together into the protocol of one replica. */
+/**
+ * Multi-Paxos for one replica in one configuration. Routes inputs to the Paxos roles and tracks the
+ * leader. A slot is *dispatched* once it is decided and passed to the state machine. A leader's
+ * `base` is the first slot that it proposes in, and its `barrier` is the last slot that it adopted
+ * in phase 1. A *stop* is the value that ends the configuration.
+ */
 import { old } from '@rsl/contracts';
 import { unreachable } from '../unreachable.ts';
 import type { Acceptor } from './acceptor.ts';
@@ -27,7 +32,6 @@ import type { PaxosSettings } from './settings.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
-/** Multi-Paxos for one configuration. Routes inputs to the roles and tracks the leader. */
 export class MultiPaxos implements Protocol {
   readonly membership: Membership;
   readonly acceptor: Acceptor;
@@ -45,10 +49,11 @@ export class MultiPaxos implements Protocol {
   readonly #idleCheck: IdleCheck;
   readonly #out = new Outbox();
   #isVoter: boolean;
+  /** The highest round of any ballot seen so far. */
   #maxRound: number;
   #leader: LeaderView | undefined;
   #isDiskFull = false;
-  /** The last ballot for which the `recovered` effect was emitted; see `#emitIfRecovered`. */
+  /** The last ballot for which `#emitIfRecovered` emitted an effect. */
   #recoveredBallot = zeroBallot;
 
   constructor(
@@ -127,9 +132,9 @@ export class MultiPaxos implements Protocol {
         return this.executor.onExecuted(input.through);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
-      case 'admitted':
+      case 'admitted': // Peers confirmed that our log is not an outdated copy, so we may vote.
         return void (this.#isVoter = isVoter(this.membership, this.#settings));
-      case 'suspended':
+      case 'suspended': // The machine slept, so the lease may have expired unnoticed.
         return this.proposer.reads?.lease.relinquish();
       case 'woken':
         return this.#idleCheck.onWoken(nowMs);
@@ -154,7 +159,6 @@ export class MultiPaxos implements Protocol {
     }
   }
 
-  /** Runs after every input: passes decided slots to the state machine and advances reads. */
   #finishStep(nowMs: number): void {
     const dispatchedBefore = this.executor.dispatchedThrough;
     if (this.executor.stoppedAt === undefined) {
@@ -164,7 +168,7 @@ export class MultiPaxos implements Protocol {
       this.acceptor.forgetDispatched();
       this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     }
-    // A decided stop value ends this configuration. The leader announces it, then steps down.
+    // Once a stop is dispatched, the leader announces the decision and steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
       this.proposer.onTurnEnd(this.#out);
       this.#follow(undefined);
@@ -203,7 +207,7 @@ export class MultiPaxos implements Protocol {
     this.#logRepair.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
-    // No 1a is sent until our own promise is durable. Campaigning again would waste that write.
+    // A candidate sends no 1a until its own promise is durable, so do not time out before then.
     if (!this.election.isDue(nowMs) || this.proposer.isPersistingPromise) return;
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
@@ -213,7 +217,7 @@ export class MultiPaxos implements Protocol {
   #onLeaderTick(nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (!this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs)) {
-      // Another replica may already be the leader. Stepping down also notifies local callers.
+      // Another replica may already be the leader. Step down, which also notifies local callers.
       this.election.onSteppedDown(nowMs);
       return this.#follow(undefined);
     }
@@ -251,7 +255,7 @@ export class MultiPaxos implements Protocol {
     if (wasLeading || isNewLeader) this.#out.add({ kind: 'following', leader: leader?.id });
   }
 
-  /** Called for messages from a leader whose ballot is at least our promised ballot. */
+  /** Called for a message from a leader whose ballot is not below our promised ballot. */
   #onLeaderContact(from: ReplicaId, ballot: Ballot, nowMs: number): void {
     if (from === this.#settings.self) return;
     this.election.onLeaderContact(nowMs);
@@ -336,9 +340,9 @@ export class MultiPaxos implements Protocol {
     this.leaseGrantor.release(message.releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(from, nowMs)) return;
     if (!this.acceptor.on1a(from, message, this.#out)) return;
-    const isRepeated =
+    const isFromKnownLeader =
       this.#leader !== undefined && sameBallot(this.#leader.ballot, message.ballot);
-    this.#follow(isRepeated ? this.#leader : undefined);
+    this.#follow(isFromKnownLeader ? this.#leader : undefined);
     this.election.onLeaderContact(nowMs);
   }
 
@@ -384,7 +388,7 @@ export class MultiPaxos implements Protocol {
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }
 
-  /** A hint reports a peer's progress and its leader. Only non-voters adopt that leader. */
+  /** Non-voters may receive no heartbeats, so they learn the leader from a peer's hint instead. */
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logRepair.onDecidedHint(from, through);
     if (leader !== undefined && !this.#isVoter) this.#updateLeader(leader);

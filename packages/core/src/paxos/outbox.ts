@@ -18,6 +18,7 @@ export class Outbox {
     this.#effects.push({ kind: 'send', to, message });
   }
 
+  /** Writes `records` to the log, and sends the messages in `then` once the records are durable. */
   persist(records: readonly LogRecord[], then: readonly Send<DurableMessage>[] = []): void {
     this.#effects.push({ kind: 'persist', records, then });
   }
@@ -31,7 +32,6 @@ export class Outbox {
     return this.#effects.slice(earlierLength);
   }
 
-  /** Returns the collected effects and empties the outbox. */
   drain(): readonly Effect[] {
     const effects = this.#effects;
     if (effects.length === 0) return noEffects;

@@ -31,7 +31,7 @@ export interface ProposerOptions {
 
 export class Proposer implements LeaderState {
   readonly #options: ProposerOptions;
-  readonly #others: readonly ReplicaId[];
+  readonly #peers: readonly ReplicaId[];
   readonly #followers: FollowerTracker;
   /** Values proposed in this ballot and not yet decided, in slot order. */
   readonly #proposed = new Map<Slot, Value>();
@@ -44,19 +44,20 @@ export class Proposer implements LeaderState {
   #stopProposed = false;
   /** The leader's own watermark. Its votes count only once they are durable. */
   #ownWatermark: Slot = 0;
-  /** When the leader's own vote last became durable, or a vote began while none was pending. */
+  /** When the leader's log last made a vote durable, or started on a vote after being idle. */
   #ownProgressAtMs = 0;
   #heartbeatAtMs = 0;
+  /** The highest `decidedThrough` that a message has announced to the followers. */
   #announcedThrough: Slot = 0;
-  #learningSinceMs = 0;
+  #lastLearnedAtMs = 0;
   /** Opaque data to include in every 1a and 2a. */
   cookie: Uint8Array = new Uint8Array(0);
 
   constructor(options: ProposerOptions) {
     this.#options = options;
     const { learner, membership, settings } = options;
-    this.#others = peerIdsOf(membership.members, settings.self);
-    this.#followers = new FollowerTracker(this, settings, learner, this.#others);
+    this.#peers = peerIdsOf(membership.members, settings.self);
+    this.#followers = new FollowerTracker(this, settings, learner, this.#peers);
   }
 
   get ballot(): Ballot {
@@ -68,7 +69,7 @@ export class Proposer implements LeaderState {
     return this.#base;
   }
 
-  /** The last slot adopted in phase 1. Earlier leaders cannot have decided anything after it. */
+  /** The last slot with a value adopted in phase 1. Earlier leaders decided nothing after it. */
   get barrier(): Slot {
     return this.#barrier;
   }
@@ -94,12 +95,12 @@ export class Proposer implements LeaderState {
     return this.isLeading ? this.#nextSlot - 1 : 0;
   }
 
-  /** The number of slots that may be proposed now. */
+  /** How many more slots the pipeline allows the leader to propose now. */
   get freeSlots(): number {
     if (!this.isLeading || this.#stopProposed) return 0;
     const { learner, settings } = this.#options;
     const { slotsInFlightMax, voteAheadSlotsMax } = settings.limits;
-    // `ahead` includes decided slots that wait for an earlier slot, because they take memory too.
+    // `ahead` also counts decided slots that cannot be dispatched yet, because they use memory too.
     const ahead = this.#nextSlot - Math.max(learner.dispatchedThrough + 1, this.#base);
     return Math.max(0, Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead));
   }
@@ -109,18 +110,18 @@ export class Proposer implements LeaderState {
     return this.#proposed.get(slot) ?? this.#options.learner.decidedValue(slot);
   }
 
-  /** `round` must exceed every round seen. The last argument is copied into the 1a. */
+  /** `round` must exceed every round seen. `releasedLeaseBallot` is explained in `Phase1a`. */
   startPhase1(round: number, nowMs: number, out: Outbox, releasedLeaseBallot = zeroBallot): void {
     const { acceptor, learner, membership, quorum, settings } = this.#options;
     const before = old(() => this.#ballot);
     this.stepDown();
     const ballot = { configuration: membership.number, round, proposer: settings.self };
     this.#ballot = ballot;
-    this.#learningSinceMs = nowMs;
+    this.#lastLearnedAtMs = nowMs;
     const firstSlot = Math.max(membership.firstSlot, acceptor.firstSlot);
     const fromSlot = Math.max(learner.dispatchedThrough + 1, firstSlot);
     const request = { ballot, fromSlot, cookie: this.cookie, releasedLeaseBallot };
-    this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#others }, out);
+    this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#peers }, out);
     ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5 the ballot is new (P1)');
     ensures(
       () => !this.isLeading && this.#proposed.size === 0 && this.#followers.count === 0,
@@ -128,7 +129,7 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** Returns false if not a candidate, or if phase 1 is stuck and needs a new ballot. */
+  /** Returns false if this replica is not a candidate, or if phase 1 needs a new ballot. */
   resend1a(out: Outbox): boolean {
     return this.#candidacy?.resend1a(out) ?? false;
   }
@@ -158,7 +159,7 @@ export class Proposer implements LeaderState {
     return false;
   }
 
-  /** Proposes `value` in the next slot. The leader's own vote is written in parallel. */
+  /** Proposes `value` in the next slot. The leader writes its own vote while it sends the 2a. */
   propose(value: Value, nowMs: number, out: Outbox): void {
     const { acceptor, learner } = this.#options;
     requires(() => this.#nextSlot > learner.dispatchedThrough, 'propose-1 not yet dispatched (P8)');
@@ -173,7 +174,7 @@ export class Proposer implements LeaderState {
     this.#nextSlot = slot + 1;
     if (valueKindOf(value) === 'stop') {
       this.#stopProposed = true;
-      // After the stop, the next configuration may elect a leader without waiting for this lease.
+      // Give up the lease: the next configuration may elect a leader before the lease would expire.
       this.#reads?.lease.relinquish();
     }
     this.#proposed.set(slot, value);
@@ -261,13 +262,11 @@ export class Proposer implements LeaderState {
     this.#reads.onHeartbeatReply(from, message.round);
   }
 
-  /** Ignores grants for another ballot or for a round that has not started. */
   onLeaseGrant(from: ReplicaId, { ballot, round }: LeaseGrant): void {
     if (this.#reads === undefined || !sameBallot(ballot, this.#ballot)) return;
-    if (this.#others.includes(from) && round <= this.#reads.round) this.#reads.onGrant(from, round);
+    if (this.#peers.includes(from) && round <= this.#reads.round) this.#reads.onGrant(from, round);
   }
 
-  /** Retransmits unacknowledged proposals and sends a heartbeat if one is due. */
   onTick(nowMs: number, out: Outbox): void {
     if (!this.isLeading) return;
     this.#followers.onTick(nowMs, out);
@@ -276,7 +275,7 @@ export class Proposer implements LeaderState {
     }
   }
 
-  /** How long the leader's own log has had pending votes without progress; 0 if it has none. */
+  /** How long the leader's log has had votes to write without completing any, or 0 if idle. */
   localLogStalledMs(nowMs: number): number {
     if (!this.isLeading || this.#ownWatermark >= this.#nextSlot - 1) return 0;
     return nowMs - this.#ownProgressAtMs;
@@ -287,7 +286,7 @@ export class Proposer implements LeaderState {
     return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
   }
 
-  /** The voters that could take over: they replied recently and hold every dispatched slot. */
+  /** The voters that could become leader: they replied recently and hold every dispatched slot. */
   transferCandidates(nowMs: number): FollowerProgress[] {
     const { learner, quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
@@ -300,20 +299,19 @@ export class Proposer implements LeaderState {
     );
   }
 
-  /** True if the leader cannot learn the slots below `base` and has to campaign again. */
+  /** True if the leader has failed to fetch its missing slots below `base`, so it must campaign. */
   isLearningStalled(nowMs: number): boolean {
     return this.learnStalledMs(nowMs) > this.#options.settings.timings.learnStallMs;
   }
 
-  /** Time since the leader last learned a missing slot below `base`; 0 if none is missing. */
+  /** Time since the leader last fetched a missing slot below `base`, or 0 if none is missing. */
   learnStalledMs(nowMs: number): number {
     if (!this.isLeading || this.#options.learner.dispatchedThrough + 1 >= this.#base) return 0;
-    return nowMs - this.#learningSinceMs;
+    return nowMs - this.#lastLearnedAtMs;
   }
 
-  /** Called when a missing slot has been learned. Resets `learnStalledMs`. */
   onLearned(nowMs: number): void {
-    this.#learningSinceMs = nowMs;
+    this.#lastLearnedAtMs = nowMs;
   }
 
   sendHeartbeat(nowMs: number, out: Outbox): void {
@@ -328,7 +326,7 @@ export class Proposer implements LeaderState {
     };
     this.#heartbeatAtMs = nowMs;
     this.#announcedThrough = message.decidedThrough;
-    for (const to of this.#others) out.send(to, message);
+    for (const to of this.#peers) out.send(to, message);
   }
 
   /** At the end of an event loop pass, announces the decisions that no 2a or heartbeat carried. */
@@ -337,7 +335,7 @@ export class Proposer implements LeaderState {
     if (!this.isLeading || decidedThrough <= this.#announcedThrough) return;
     this.#announcedThrough = decidedThrough;
     const { ballot, base } = this;
-    for (const to of this.#others) out.send(to, { kind: 'decided', ballot, base, decidedThrough });
+    for (const to of this.#peers) out.send(to, { kind: 'decided', ballot, base, decidedThrough });
   }
 
   stepDown(): void {

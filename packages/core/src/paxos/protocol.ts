@@ -22,7 +22,7 @@ export interface Protocol {
   readonly isIdle: boolean;
 }
 
-/** A `pre-candidate` collects pre-votes, `phase1` is a candidate, and `phase2` is a leader. */
+/** A `pre-candidate` collects pre-votes. A candidate is in `phase1`, and a leader in `phase2`. */
 export type Role = 'follower' | 'pre-candidate' | 'phase1' | 'phase2';
 
 /** The protocol state that the engine can read. Valid until the next `step`. */
@@ -64,18 +64,18 @@ export interface RestoredState {
   /** The longest lease ever granted, in milliseconds; 0 if none. */
   readonly leaseMs: number;
   /**
-   * True if the replica became a voter after startup and its store may be an outdated copy. The
-   * replica must not promise or vote until the `admitted` input reports that peers ruled this out.
+   * True if the replica became a voter after startup and its log may be an outdated copy. It must
+   * not promise or vote until it receives the `admitted` input: peers have then ruled this out.
    */
   readonly isAwaitingAdmission?: boolean;
   /**
-   * Set if the snapshot that precedes the log is missing. Nothing has been executed then, despite
-   * `decidedThrough`. A layer must fetch a snapshot before it creates the protocol that it wraps.
+   * Set if no snapshot covers the slots truncated from the log. Nothing has been executed then,
+   * whatever `decidedThrough` is, and a layer must fetch a snapshot before it starts Paxos.
    */
   readonly isAwaitingSnapshot?: true;
 }
 
-/** The state of a new store. */
+/** The state of a replica with a newly created log. */
 export const emptyRestoredState: RestoredState = {
   promised: zeroBallot,
   votes: new Map(),
@@ -86,7 +86,7 @@ export const emptyRestoredState: RestoredState = {
   leaseMs: 0,
 };
 
-/** Identifies a replica and its store. `LogStore.changeStoreId` changes `store`. */
+/** Identifies an acceptor. `store` is the random ID of one incarnation of the replica's log. */
 export interface Identity {
   readonly id: ReplicaId;
   readonly store: StoreId;

@@ -10,7 +10,7 @@ export class Quorum {
   readonly size: number;
 
   constructor(membership: Membership) {
-    this.voters = [...new Set(votersOf(membership).map((m) => m.id))];
+    this.voters = [...new Set(votersOf(membership).map((member) => member.id))];
     this.size = quorumSizeOf(this.voters.length);
   }
 
@@ -21,7 +21,7 @@ export class Quorum {
     return this.voters.length > 0 && count >= this.size;
   }
 
-  /** The highest n such that a quorum of voters has progress ≥ n; -Infinity without voters. */
+  /** The highest n such that `progressOf` is ≥ n for a quorum of voters; -Infinity if no voters. */
   highestReached(progressOf: (voter: ReplicaId) => number): number {
     // Insertion sort, descending: this is a hot path and there are few voters.
     const values: number[] = [];

@@ -2,6 +2,6 @@
 
 /** A source of random numbers. Tests use a seeded one. */
 export interface Random {
-  /** Returns an integer that is at least 0 and less than `limit` (1 … 2^48). */
+  /** Returns an integer that is at least 0 and less than `limit`. `limit` must be 1 to 2^48. */
   nextInt(limit: number): number;
 }

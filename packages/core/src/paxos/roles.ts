@@ -22,7 +22,7 @@ export interface Roles {
   readonly leaseGrantor: LeaseGrantor;
 }
 
-/** Advances the roles past a durable snapshot of `slot`. The others read the executor's state. */
+/** Advances the roles past a durable snapshot of `slot`. The other roles need no update. */
 export function installSnapshot(roles: Roles, slot: Slot, out: Outbox): void {
   roles.executor.onInstalled(slot);
   roles.learner.onInstalled(slot);

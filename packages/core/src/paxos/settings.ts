@@ -1,4 +1,4 @@
-/** The settings that all roles of a replica share. */
+/** The settings that all Paxos roles of a replica share. */
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId, StoreId } from './membership.ts';
 import type { Random } from './random.ts';
@@ -7,10 +7,10 @@ import type { LeaseTerms } from './reads/lease.ts';
 /** The identity, tuning and source of randomness of a `MultiPaxos` instance. */
 export interface PaxosSettings {
   readonly self: ReplicaId;
-  readonly store: StoreId;
+  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
   readonly limits: Limits;
   readonly timings: Timings;
   readonly random: Random;
-  /** The lease to request as leader. If unset, the replica still grants leases to other leaders. */
+  /** The lease to request when leading. A replica grants leases to others even if this is unset. */
   readonly lease?: LeaseTerms;
 }

@@ -1,11 +1,11 @@
 /**
- * The interface for connections between clients and replicas. Unlike `Transport`, it is reliable:
- * frames arrive in order, or the connection is closed.
+ * The interface for connections between clients and replicas. Unlike the `Transport` between
+ * replicas, a client connection is reliable: frames (messages) arrive in order, or it is closed.
  */
 
 /** The events of one client connection. No event follows `closed`. */
 export interface ClientConnectionEvents {
-  /** Delivers a frame, valid only during this call. If the call throws, the connection closes. */
+  /** Delivers a frame, whose bytes are valid only during the call. A throw ends the connection. */
   frame(frame: Uint8Array): void;
   /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
@@ -42,8 +42,8 @@ export interface ClientListener {
   /** The address that clients can connect to, for example `127.0.0.1:7501`. */
   readonly address: string;
   /**
-   * Starts accepting connections; none is accepted earlier. `accept` is called for each one and
-   * returns its event handlers. Call `serve` only once.
+   * Starts accepting connections. The listener calls `accept` for each new connection, and `accept`
+   * returns that connection's event handlers. Call `serve` only once.
    */
   serve(accept: (connection: ClientConnection) => ClientConnectionEvents): void;
   /** Closes the listener and all its connections. No event follows. Idempotent. */

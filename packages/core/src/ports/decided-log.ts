@@ -23,7 +23,7 @@ export interface DecidedLog {
    * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
    * call. `visit` may keep the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below
    * `firstSlot` or is truncated during the read, with RSL_LOG_CORRUPT if the log is corrupt, and
-   * with RSL_OVERLOADED if sorting the records by slot would buffer more than 256 MiB.
+   * with RSL_OVERLOADED if putting the log's records in slot order needs more than 256 MiB.
    */
   read(
     from: Slot,

@@ -1,6 +1,7 @@
 /** Recreates the factory for a store, transport or middleware on a worker thread. */
 import type { Factory, OpenContext, ProcessContext } from './factory.ts';
 
+/** Describes a factory as plain data: the function that creates it, and that function's options. */
 export type FactorySpec = NonNullable<Factory<unknown>['remote']>;
 
 /** Imports the module only in `open`, so that an import error is reported as a failure to open. */

@@ -1,10 +1,11 @@
-/** A helper with which a layer (middleware around the protocol) builds its list of effects. */
+/** Builds the effects (I/O requests) that a layer, a plug-in that wraps the protocol, returns. */
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { noEffects } from '../paxos/outbox.ts';
 
 /** Collects the effects of one step of a layer, in order. */
 export class LayerOutbox<Message extends object, Request extends object> {
+  /** The number that identifies this layer in messages. */
   readonly #channel: number;
   #effects: Effect[] = [];
   /** The wrapped protocol's effects, passed through without a copy unless more are added. */

@@ -17,9 +17,9 @@ import type { Lane } from './transport.ts';
 export interface Layer {
   /** A lower-case word that identifies the layer in logs and errors. */
   readonly name: string;
-  /** The number that marks a frame as this layer's: 16 … 255, unique among a replica's layers. */
+  /** The number that marks a frame as belonging to this layer: 16 … 255, unique per replica. */
   readonly channel: number;
-  /** True if the layer must be last in `layers` (innermost), to see inputs that others add. */
+  /** If true, the layer must be last in `layers`, so it also sees inputs from the other layers. */
   readonly isLast?: boolean;
   /** Opens the engine side, which runs on the protocol's thread. */
   readonly engine: Factory<EngineLayer>;
@@ -37,7 +37,7 @@ export interface EngineLayer {
 /** Describes the replica to the engine side of a layer. */
 export interface LayerContext {
   readonly self: ReplicaId;
-  readonly store: StoreId;
+  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
   /** True if the log store was created during this startup, and so holds no Paxos promise. */
   readonly isNewStore: boolean;
   readonly limits: Limits;
@@ -61,7 +61,7 @@ export type LayerResponse = object;
 export interface LayerCodec {
   /** Returns the message's frame kind: 1 … 255. */
   kindOf(message: LayerMessage): number;
-  /** Returns the stream to send on. Use `bulk` for large messages, so they do not delay votes. */
+  /** Returns the lane (connection) to use. `bulk` keeps large messages from delaying votes. */
   laneOf(message: LayerMessage): Lane;
   /** Writes the message's fields and values. The caller begins and ends the frame. */
   write(message: LayerMessage, out: FrameWriter): void;
@@ -77,9 +77,9 @@ export interface ApplicationLayerContext {
   readonly group: GroupId | undefined;
   /** The backup that the group was created from; undefined if none or not yet bootstrapped. */
   readonly initialState: InitialState | undefined;
-  /** Reports that the loaded snapshot is such a backup. Call before `start` resolves. */
+  /** Reports that the loaded snapshot is the group's `initialState`. Call during `start`. */
   setInitialState(initialState: InitialState): void;
-  /** Reports the configuration of the loaded snapshot. Call before `start` resolves. */
+  /** Reports the configuration of the loaded snapshot. Call during `start`. */
   setMembership(membership: Membership): void;
   /** Sends a response to the layer's engine side. */
   respond(response: LayerResponse): void;
@@ -107,22 +107,22 @@ export interface ApplicationLayer {
 /** The complete state of a replica: its state machine, sessions and replicated time. */
 export interface ReplicatedState {
   readonly executedThrough: Slot;
-  /** The replicated time after `executedThrough`, in Unix milliseconds. */
+  /** The replicated time (the highest timestamp of any executed batch), in Unix milliseconds. */
   readonly timeMs: number;
   /**
-   * False while the state does not correspond to `executedThrough`: during a load, or while a state
-   * machine that persists its own state is ahead of that slot.
+   * False while the state does not correspond to `executedThrough`. That happens during a load, and
+   * while a state machine that persists its own state has already applied later slots.
    */
   readonly canSave: boolean;
   /**
-   * True if the output of `save` can be compared across replicas. False while session results are
-   * missing, for example for slots that a persistent state machine had already applied at startup.
+   * True if the output of `save` can be compared across replicas. False while sessions lack some
+   * results, for example from slots that a persistent state machine had applied before startup.
    */
   readonly isComparable: boolean;
   /**
    * Returns the state as of this call, unaffected by later execution, in bounded chunks that the
    * caller owns. Requires `canSave`. A caller that stops early must call `return`. If
-   * `isComparable`, all replicas save the same bytes for a slot, provided their state machines do.
+   * `isComparable` and the state machine saves deterministically, all replicas save the same bytes.
    */
   save(): AsyncIterableIterator<Uint8Array, undefined, undefined>;
   /**

@@ -8,7 +8,7 @@ import type { Value } from '../paxos/value.ts';
 
 /** The identity and current state of a log store. */
 export interface LogInfo {
-  /** The store's ID, chosen at random when it is created. Only `changeStoreId` changes it. */
+  /** A random ID that identifies the store as an acceptor. Only `changeStoreId` changes it. */
   readonly store: StoreId;
   /** True if no store existed and this `open` created it. */
   readonly created: boolean;
@@ -18,9 +18,9 @@ export interface LogInfo {
   readonly lastSlot: Slot;
   readonly bytesUsed: number;
   /**
-   * A write counter that never decreases, even across restarts: data that was durable at one
-   * position is durable at every later one. A store that opens at a lower position than it once
-   * reported has been replaced by an older copy. `recover` returns the position as of `open`.
+   * A write counter that never decreases, even across restarts. Data that was durable at one
+   * position is durable at every later one. If a store opens at a lower position than it once
+   * reported, it was replaced by an older copy. `recover` returns the position as of `open`.
    */
   readonly position: number;
   /**
@@ -49,7 +49,7 @@ export interface StoredValue {
  * file or device. All calls come from one thread.
  *
  * A factory's `open` must take an exclusive lock and refuse a store of another group or replica.
- * After a crash it must erase a torn tail (an unfinished write), but never treat corruption as one.
+ * After a crash it must erase an unfinished write, but must never mistake corruption for one.
  * `@rsl/core/conformance` tests these requirements, except for crashes between two writes.
  */
 export interface LogStore {
@@ -65,8 +65,8 @@ export interface LogStore {
    * all earlier ones.
    *
    * RSL_STORAGE_FAILED is permanent: every later append fails with the same error. RSL_STORAGE_FULL
-   * is temporary: nothing from the failed append is stored, and any later append made before its
-   * `done` is called fails too. Appends made after that call are attempted normally.
+   * is temporary: nothing from the failed append is stored. Any other append made before the failed
+   * append's `done` is called fails too, but appends made after that call are attempted normally.
    */
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void;
   /**
@@ -85,8 +85,9 @@ export interface LogStore {
   /**
    * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
    * promises (including the ballots of discarded votes), the longest lease, and the newest
-   * `configuration`, `bootstrap`, `start` and `store-versions` records. The truncation must be
-   * durable no later than any later append, which may mark slots as decided that were never stored.
+   * `configuration`, `bootstrap`, `start` and `store-versions` records. The truncation must become
+   * durable before or with the next append. Otherwise a crash could leave a `decided-through`
+   * record that covers slots that are neither stored nor truncated.
    */
   truncate(before: Slot): void;
   /** Returns the current state, counting only the appends that are durable. */

@@ -1,8 +1,8 @@
 /** The pluggable interface for logging. */
 
 /**
- * A structured logger; a pino logger can be passed directly. The only messages logged on the
- * command path are warnings about slow operations, at most three per second.
+ * A structured logger; a pino logger can be passed directly. Processing commands logs nothing
+ * except warnings about slow operations, at most three per second.
  */
 export interface Logger {
   /** Logs details that are useful only for troubleshooting. */

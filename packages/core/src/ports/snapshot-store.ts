@@ -8,7 +8,7 @@ export interface SnapshotDescriptor {
   readonly slot: Slot;
   /** The configuration in effect for the next slot. */
   readonly membership: Membership;
-  /** The content's format version, 1 … 65,535. The writer chooses it; it is opaque to the store. */
+  /** The content's format version, 1 … 65,535. The caller chooses it; the store just records it. */
   readonly layout: number;
 }
 
@@ -27,8 +27,8 @@ export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
  * Stores the snapshots of one replica. All calls come from one thread. After a crash at any point,
  * the committed snapshots must be intact, and no uncommitted snapshot may be visible.
  *
- * The factory's `open` method must refuse a store that belongs to another group or replica, and
- * delete the remains of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
+ * The factory that opens the store must refuse one that belongs to another group or replica, and
+ * delete the files of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
  */
 export interface SnapshotStore {
   /**
@@ -44,9 +44,9 @@ export interface SnapshotStore {
    */
   create(descriptor: SnapshotDescriptor): Promise<SnapshotWriter>;
   /**
-   * Starts copying another replica's snapshot. If a partial copy of it exists, even from before a
-   * crash, the copy resumes after the verified bytes. A partial copy of a different snapshot is
-   * deleted. Only one copy may run at a time, but it may overlap with a `create`.
+   * Starts copying another replica's snapshot. If a partial copy of that snapshot exists, even from
+   * before a crash, the copy resumes after the verified bytes. A partial copy of any other snapshot
+   * is deleted. Only one copy may run at a time, but it may overlap with a `create`.
    */
   copy(meta: SnapshotMeta): Promise<SnapshotWriter>;
   /** Returns the snapshot whose partial copy can be resumed, if any, even after a crash. */
@@ -83,7 +83,7 @@ export interface SnapshotWriter {
   commit(): Promise<SnapshotMeta>;
   /** Deletes everything written. Does nothing after `commit` or an earlier `abort`. */
   abort(): Promise<void>;
-  /** Pauses a copy, so that a later `copy` can resume it. Aborts a writer that `create` made. */
+  /** Pauses a copy, so that a later `copy` can resume it. For a new snapshot, same as `abort`. */
   suspend(): Promise<void>;
 }
 
@@ -91,8 +91,8 @@ export interface SnapshotWriter {
 export interface SnapshotReader {
   readonly meta: SnapshotMeta;
   /**
-   * Returns 1 … `bytesMax` verified content bytes from `offset`, or none at the end. The caller
-   * owns the result. Rejects with RSL_SNAPSHOT_CORRUPT on a checksum mismatch.
+   * Returns 1 … `bytesMax` verified bytes of content from `offset`, or no bytes at the end. The
+   * caller owns the result. Rejects with RSL_SNAPSHOT_CORRUPT on a checksum mismatch.
    */
   read(offset: number, bytesMax: number): Promise<Uint8Array>;
   /** Reads all content. Rejects with RSL_SNAPSHOT_CORRUPT if it differs from what was committed. */

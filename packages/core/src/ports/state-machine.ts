@@ -2,7 +2,7 @@
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 
-/** The slot and time at which an event occurs. Both are the same on every replica. */
+/** The log slot that is being executed, and its time. Both are the same on every replica. */
 export interface SlotContext {
   readonly slot: Slot;
   /** Replicated time: the highest leader timestamp of any executed batch, in Unix milliseconds. */
@@ -32,7 +32,7 @@ export interface Batch {
 
 /** Collects one result per command, in order. */
 export interface BatchResults {
-  /** True if this replica needs result `i`. If not, you may push an empty result in its place. */
+  /** False if no local caller or session needs result `i`. You may then push an empty result. */
   isWanted(i: number): boolean;
   /** Adds the result of the next command. The bytes are copied, so the buffer can be reused. */
   push(result: Uint8Array): void;
@@ -51,20 +51,20 @@ export interface StateMachine {
    * executing while the chunks are read, and must not affect the content of the chunks.
    *
    * The replica requests the first chunk synchronously, so `save` may be a generator, provided that
-   * it freezes or copies all of its state before its first `yield` or `await`. If the replica stops
-   * reading early, it calls the iterator's `return`.
+   * it captures all of its state (by copy, or copy-on-write) before its first `yield` or `await`.
+   * If the replica stops reading early, it calls the iterator's `return`.
    */
   save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
   /** Replaces the entire state with one that `save` produced. */
   load(chunks: AsyncIterable<Uint8Array>): Promise<void>;
   /**
-   * For a state machine that persists its own state: resolves to the last slot that the state
-   * reflects, or 0 if none. Slots up to that one are not executed again.
+   * Only for a state machine that persists its own state. Resolves to the last slot that the stored
+   * state reflects, or 0 if none. The replica resumes execution after that slot.
    */
   open?(): Promise<Slot>;
   /**
    * Returns the replicated time of the next scheduled event (such as an expiry), if any. At that
-   * time the leader proposes an empty batch, so that time advances without writes.
+   * time the leader proposes an empty batch, so that replicated time advances without commands.
    */
   wakeAtMs?(): number | undefined;
   /**
@@ -86,9 +86,10 @@ export interface CommandCodec<C, R> {
   /** Decodes a result. If it throws, `propose` rejects with that error. */
   decodeResult(bytes: Uint8Array): R;
   /**
-   * Decodes a command, as `Replica.executed` requires. Also validates commands from clients: if it
-   * throws, the command is rejected with RSL_COMMAND_UNREADABLE. This does not stop attacks, as a
-   * deeply nested command could pass validation on one replica and overflow the stack on another.
+   * Decodes a command. Required for `Replica.executed`. It also validates commands from clients: if
+   * it throws, the command is rejected with RSL_COMMAND_UNREADABLE. Validation does not stop a
+   * malicious client: a deeply nested command may decode on one replica and overflow the stack on
+   * another.
    */
   decodeCommand?(bytes: Uint8Array): C;
   /** Encodes a query. By default, queries are passed through as bytes. */

@@ -11,8 +11,9 @@ export interface LocalIdentity {
   /** The name of the group. */
   readonly group: string;
   readonly id: ReplicaId;
+  /** The store ID: the random ID of this replica's log. A wiped or copied log gets a new ID. */
   readonly store: StoreId;
-  /** Random for each start, to distinguish two processes that have the same ID and store. */
+  /** Chosen at random on each start, to distinguish processes with the same `id` and `store`. */
   readonly instance: number;
 }
 
@@ -31,9 +32,9 @@ export interface ConnectedPeer extends PeerIdentity {
 /** The events that a transport reports to one group. */
 export interface TransportEvents {
   /**
-   * A frame arrived. It is valid only during the call, so copy whatever must be retained. It is a
-   * plain Uint8Array, never a Buffer, so `slice` makes a copy. If the handler throws, the transport
-   * counts a bad frame and closes this group's connection to the peer.
+   * A frame arrived. Its bytes are valid only during the call, so copy any that must be retained.
+   * `frame` is a plain Uint8Array, never a Buffer, so `slice` makes a copy. If the handler throws,
+   * the transport counts the frame as invalid and closes this group's connection to the peer.
    */
   frame(from: PeerIdentity, frame: Uint8Array): void;
   /** A peer went up (both lanes work) or down. Its frames are delivered only while it is up. */
@@ -44,12 +45,12 @@ export interface TransportEvents {
 
 /**
  * Carries frames between processes for any number of groups. It may lose, delay, duplicate or
- * reorder frames, but never corrupts, truncates, merges or invents one. It refuses a peer that is
- * in another group or has an unexpected ID. It also refuses a peer whose ID is already connected
- * with a different `store` or `instance`.
+ * reorder frames, but never corrupts, truncates, merges or invents one. It refuses a peer that does
+ * not serve the group or has an unexpected ID. It also refuses a peer if a process with the same
+ * `id`, but a different `store` or `instance`, is already connected.
  */
 export interface Transport {
-  /** Starts serving a group. Throws RSL_INVALID_OPTION if one with that name is already open. */
+  /** Starts serving a group. Throws RSL_INVALID_OPTION if a group of that name is already open. */
   open(local: LocalIdentity, events: TransportEvents): Endpoint;
   /** The address on which the transport accepts peers once it listens, such as `127.0.0.1:7001`. */
   readonly address: string;
@@ -67,7 +68,7 @@ export interface Endpoint {
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Drops the frame and returns false if the queue is full, the peer is down or the frame exceeds
-   * `frameBytesMax`; resume on `drain`. Within a lane, frames may be lost but stay in order.
+   * `frameBytesMax`. In that case, wait for `drain`. A lane may lose frames but keeps their order.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */

@@ -4,7 +4,7 @@ import { copyBytes } from '../codec/bytes.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { Logger } from '../ports/logger.ts';
 
-/** Measures the latency of some commands of one call. `i` is a command's index in that call. */
+/** Measures latencies within one call that proposes commands. `i` is a command's index in it. */
 export interface LatencySample {
   onResult(i: number): void;
 }

@@ -12,7 +12,7 @@ import type { controlMarker, SessionRef } from './proposal-ring.ts';
 const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2 ** 31 - 1;
 
-/** Marks commands as belonging to a session, or as session control commands. */
+/** The client session that commands belong to, or `controlMarker` if they manage a session. */
 export interface SessionTag {
   readonly session: SessionRef | typeof controlMarker;
   readonly firstSessionSequence?: number;
@@ -36,7 +36,7 @@ export interface ProposalApiOptions<C, R> {
   readonly codec: CommandCodec<C, R>;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Returns an object that times a call of `count` commands, or undefined to not measure it. */
+  /** Starts a latency measurement for `count` commands. Returns undefined to take none. */
   readonly sample?: (count: number) => LatencySample | undefined;
 }
 
@@ -60,7 +60,7 @@ export class ProposalApi<C, R> {
     return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, tag);
   }
 
-  /** `tag` allocates a session sequence number, so it runs last, after every step that can fail. */
+  /** Calls `tag()` only once nothing can fail, because it consumes a session sequence number. */
   proposeEncoded<T>(
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,

@@ -1,9 +1,9 @@
 /**
  * Holds each local command until its result arrives, with no object, promise or closure per
  * command. A command gets a sequence number ("sequence"), is queued, and is sent to the leader of
- * some ballot in a *command segment* (an encoded run of commands). It is queued again only after a
- * batch of a higher ballot has executed. From then on, replicas ignore batches of lower ballots
- * (see `StateMachineRunner.execute`), so no command executes twice.
+ * some ballot in a *segment* (an encoded run of commands). It is queued again only after a batch
+ * created in a higher ballot has executed. From then on, replicas skip batches created in lower
+ * ballots (see `StateMachineRunner.execute`), so the first copy can no longer execute.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
@@ -35,7 +35,7 @@ const stateDone = 0;
 const stateQueued = 1;
 /** Sent to a leader, so it may execute. */
 const stateSent = 2;
-/** Waiting to be resent. It may have executed already, but its session detects duplicates. */
+/** Waiting to be resent. It may have executed, but its client session filters out duplicates. */
 const stateRetry = 3;
 
 const isQueued = (state?: number): boolean => state === stateQueued || state === stateRetry;
@@ -49,6 +49,7 @@ interface SentRange {
 
 export interface ProposalQueueOptions {
   readonly self: ReplicaId;
+  /** A random number, chosen at each start, that distinguishes this run's sequence numbers. */
   readonly runId: number;
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
 }
@@ -76,7 +77,6 @@ export class ProposalQueue {
     return this.#options.runId;
   }
 
-  /** The number of commands waiting to be sent to a leader. */
   get queuedCount(): number {
     return this.#queuedCount;
   }
@@ -116,7 +116,7 @@ export class ProposalQueue {
       throw new CommandTooLargeError(largest, commandBytesMax);
     if (this.#pendingBytes + bytes > pendingBytesMax)
       throw pendingLimitError('pendingBytesMax', pendingBytesMax);
-    // The ring spans from the oldest pending sequence to the newest, including finished ones.
+    // Finished commands still occupy the ring until all older commands have finished too.
     if (this.#tail - this.#head + count > pendingCommandsMax) {
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax);
     }
@@ -166,7 +166,7 @@ export class ProposalQueue {
     return this.#ring.encodeSegment(header, from, this.#cursor, scratch);
   }
 
-  /** Encodes segments until either limit is reached. A segment never mixes sessions. */
+  /** Encodes segments up to either limit. Several are needed if the commands' sessions differ. */
   takeSegments(
     ballot: Ballot,
     commandsMax: number,
@@ -220,7 +220,7 @@ export class ProposalQueue {
     return { ...plain, session: { slot, offset, firstSequence, acknowledged } };
   }
 
-  /** True if `sequence` can share a segment that starts at `from`. */
+  /** True if both commands have the same session, with no gap in its numbering between them. */
   #canShareSegment(sequence: number, from: number): boolean {
     const index = this.#ring.indexOf(sequence);
     const first = this.#ring.indexOf(from);
@@ -245,7 +245,7 @@ export class ProposalQueue {
     );
   }
 
-  /** Passes the result, the range [start, end) of `bytes`, to the command's listener. */
+  /** Passes the command's result, which is `bytes` from `start` to `end`, to its listener. */
   resolve(sequence: number, bytes: Uint8Array, start = 0, end = bytes.length): void {
     if (!this.isPending(sequence)) return;
     const index = this.#ring.indexOf(sequence);
@@ -271,20 +271,20 @@ export class ProposalQueue {
     this.#requeue(ballot, stateQueued);
   }
 
-  /** Requeues commands of lower ballots even if they may have executed. All must have a session. */
+  /** Requeues commands of lower ballots even if they may have executed. Each needs a session. */
   resendBelow(ballot: Ballot): void {
     this.#requeue(ballot, stateRetry);
   }
 
-  /** Like `resendBelow`, for one command. */
+  /** Requeues one command even if it may have executed. The command must have a session. */
   resend(sequence: number): void {
     if (this.isPending(sequence)) this.#requeueOne(sequence, stateRetry);
   }
 
   /**
-   * A snapshot skips slots in which a sent command may have executed. Such a command is resent if
-   * it has a session, and otherwise fails with an unknown outcome. Session control commands (open,
-   * keep-alive, close) are resent too: at worst, an extra session is opened and later expires.
+   * Installing a snapshot skips slots in which a sent command may have executed. Such a command is
+   * resent if it has a session, and otherwise fails with an unknown outcome. Commands that open,
+   * keep alive or close a session are also resent: at worst, an extra session opens and expires.
    */
   onSnapshotInstalled(): void {
     this.#sentRanges = [];
@@ -353,7 +353,7 @@ export class ProposalQueue {
     }
   }
 
-  /** Fails every pending command because the replica has stopped. */
+  /** Fails every pending command because the replica or client has stopped. */
   closeAll(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
     const options = cause === undefined ? undefined : { cause };

@@ -4,7 +4,7 @@ import type { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import { type SegmentFields, SegmentWriter } from '../codec/segment.ts';
 import { isPacked } from './command-list.ts';
 
-/** A client session, identified by the slot and offset of the command that opened it. */
+/** A client session, identified by the slot of the command that opened it and its index there. */
 export interface SessionRef {
   slot: number;
   offset: number;
@@ -24,6 +24,7 @@ export class ProposalRing {
   /** Each command's index in the list that its caller passed. */
   callIndexes = new Uint32Array(0);
   deadlines = new Float64Array(0);
+  /** Whether each command is queued, sent or done; see the constants in proposal-queue.ts. */
   states = new Uint8Array(0);
   sessions: (SessionRef | typeof controlMarker | undefined)[] = [];
   sessionSequences = new Float64Array(0);
@@ -37,7 +38,7 @@ export class ProposalRing {
     return sequence & (this.#capacity - 1);
   }
 
-  /** Doubles the capacity until the commands numbered [head, tail) and `more` new ones fit. */
+  /** Doubles the capacity until it fits the sequence numbers [head, tail) and `more` commands. */
   ensureCapacity(head: number, tail: number, more: number): void {
     const count = tail - head + more;
     const oldCapacity = this.#capacity;

@@ -4,7 +4,7 @@
  *   open        u8 1; u32 TTL in ms              result: key
  *   close       u8 2; key                        result: empty
  *   keep-alive  u8 3; key; u64 acknowledged      result: empty
- * A key identifies a session, and is encoded as: u64 slot; u32 offset.
+ * A key is the log position of the session's `open` command: u64 slot; u32 offset in the batch.
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { FrameError } from '../errors/errors.ts';

@@ -25,7 +25,7 @@ export class ExpiryQueue<S extends SessionKey & { readonly expiresAtMs: number }
     this.#insert(session);
   }
 
-  /** Drops closed sessions, so that the heap stays proportional to the number of open ones. */
+  /** Drops closed sessions, so that the heap size stays proportional to the open sessions. */
   #sweep(): void {
     const open = this.#heap.map(({ session }) => session).filter(this.#isOpen);
     this.#heap = [];

@@ -1,14 +1,13 @@
-/** Converts between session keys and their string IDs. */
+/** Converts the identity of a client session between its object form and its string form. */
 import type { SessionKey } from '../codec/segment.ts';
 
 export type { SessionKey };
 
-/** Identifies a client session by the log position of its `open` command, as "slot.offset". */
+/** "slot.offset": the slot of the command that opened the session, and its index in that slot. */
 export type SessionId = string;
 
 export const sessionIdOf = ({ slot, offset }: SessionKey): SessionId => `${slot}.${offset}`;
 
-/** Returns undefined if `id` is not a well-formed session ID. */
 export function parseSessionId(id: SessionId): SessionKey | undefined {
   const match = /^(?<slot>[1-9]\d{0,15})\.(?<offset>0|[1-9]\d{0,9})$/.exec(id);
   if (match?.groups === undefined) return undefined;

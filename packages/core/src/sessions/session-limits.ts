@@ -1,12 +1,12 @@
-/** Limits on client sessions. They affect what executes, so they are fixed for all replicas. */
+/** Limits on client sessions. They affect execution, so they are constants and not options. */
 export const sessionLimits = {
   /** The maximum number of open sessions per group. Opening another is refused. */
   sessionsMax: 16_384,
-  /** How far a sequence number may be ahead of the last one that the client acknowledged. */
+  /** How far a command's sequence number may exceed that of the last acknowledged result. */
   sessionWindowMax: 4_096,
-  /** The result bytes retained per session. A session that exceeds this loses all its results. */
+  /** The bytes of results cached per session. If a session exceeds this, all are dropped. */
   sessionResultBytesMax: 4 * 1024 * 1024,
-  /** The result bytes retained in total. The least recently used sessions lose results first. */
+  /** The bytes of results cached in total. The least recently used sessions lose theirs first. */
   resultBytesMax: 256 * 1024 * 1024,
   /** The bytes charged for each retained result in addition to its length. */
   resultOverheadBytes: 64,

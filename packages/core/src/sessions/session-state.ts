@@ -1,4 +1,4 @@
-/** The state of one client session, which ensures that each command executes at most once. */
+/** The state of one client session, whose commands carry sequence numbers and run at most once. */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { FrameError } from '../errors/errors.ts';
 import { type SessionId, sessionIdOf, type SessionKey } from './session-key.ts';
@@ -7,45 +7,45 @@ import { sessionLimits } from './session-limits.ts';
 const { resultOverheadBytes, sessionWindowMax } = sessionLimits;
 
 /**
- * `new`: the command may execute. `executed`: it has run and its result is retained. `gone`: the
- * result is not retained. `refused`: the sequence number exceeds `acknowledged + sessionWindowMax`.
+ * `new`: the command may run. `executed`: it ran, and its result is retained. `gone`: its result
+ * is not retained. `refused`: its number exceeds `acknowledged + sessionWindowMax`.
  */
 export type SequenceStatus = 'new' | 'executed' | 'gone' | 'refused';
 
 /** The concatenated results of consecutive sequence numbers. */
 export interface PackedResults {
-  /** Must not be modified afterwards. */
+  /** The receiver retains these bytes, so the caller must not modify them. */
   readonly bytes: Uint8Array;
-  /** The end offset of each result. Valid only during the call that receives it. */
+  /** The end offset of each result. The receiver must not retain this array. */
   readonly ends: Uint32Array;
 }
 
-/** The bytes that these results count toward the retention limits. */
+/** Returns the size of these results, as counted against the limits on retained results. */
 export const retainedBytesOf = ({ bytes, ends }: PackedResults): number =>
   bytes.length + ends.length * resultOverheadBytes;
 
-/** Once all results are acknowledged, their ring buffer shrinks if it exceeds this many entries. */
+/** An empty ring buffer of results shrinks only if it has more than this many entries. */
 const shrinkAboveEntries = 256;
-/** A ring with at most this many entries per incoming command will be reused, so is not shrunk. */
-const reuseFactor = 64;
+/** The ring also must exceed this many entries per incoming command, or it would soon regrow. */
+const entriesPerIncomingMax = 64;
 const stateNew = 0;
 const stateExecuting = 1;
 const stateExecuted = 2;
 const stateGone = 3;
 
 export class SessionState implements SessionKey {
-  readonly slot: number;
+  readonly slot: number; // `slot` and `offset` locate the command that opened the session.
   readonly offset: number;
   readonly id: SessionId;
   readonly ttlMs: number;
-  /** When the session was last used, in leader time (time during which a leader could propose). */
+  /** The time of last use, in *leader time*: a clock that runs only while a leader can propose. */
   lastUsedMs: number;
   /** The client has received the results of all sequence numbers up to this one. */
   acknowledged = 0;
   /** The size of the retained results, including overhead. */
   bytes = 0;
   #highestSequence = 0;
-  /** The state of each sequence number. This array and the next three form the ring of results. */
+  /** The state of each sequence number. This array and the next three form the ring buffer. */
   #states = new Uint8Array(16);
   /** The buffer that holds each result. Results of the same slot may share one. */
   #results: (Uint8Array | undefined)[] = new Array<undefined>(16).fill(undefined);
@@ -81,13 +81,13 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If it is
-   * the highest so far, marks up to `countMax` consecutive numbers. Returns how many were marked.
+   * Marks `sequence` as executing, so that a duplicate in the same slot is not executed. If no
+   * higher number was seen, marks up to `countMax` numbers from `sequence` on. Returns the count.
    */
   begin(sequence: number, countMax = 1): number {
     requires(() => this.statusOf(sequence) === 'new', 'session-1 a command executes once (P9)');
-    const inWindow = this.acknowledged + sessionWindowMax - sequence + 1;
-    const count = sequence > this.#highestSequence ? Math.min(countMax, inWindow) : 1;
+    const windowRemaining = this.acknowledged + sessionWindowMax - sequence + 1;
+    const count = sequence > this.#highestSequence ? Math.min(countMax, windowRemaining) : 1;
     this.#markExecuting(sequence, count);
     return count;
   }
@@ -103,7 +103,7 @@ export class SessionState implements SessionKey {
 
   /**
    * Stores a result and returns the bytes retained. `result` is undefined if this replica does not
-   * know it. A missing result does not change which commands execute later.
+   * know the result, which is safe because results do not affect which commands execute later.
    */
   finish(
     sequence: number,
@@ -166,8 +166,8 @@ export class SessionState implements SessionKey {
   }
 
   /**
-   * Frees the results up to `through` and returns their size. `incoming` is the number of commands
-   * that arrive with this acknowledgement.
+   * Frees the results up to sequence number `through` and returns their size. `incoming` is the
+   * number of new commands that arrived together with this acknowledgement.
    */
   acknowledge(through: number, incoming = 0): number {
     const before = this.bytes;

@@ -1,11 +1,12 @@
 /**
  * Serializes the session table. Replicas that have executed the same slots produce the same bytes.
- * Integers are little-endian. Times are *leader time*: total ms in which a leader could propose.
- *   table     u8 format (1); u64 leader time; u32 count; sessions, in the order they were opened;
+ * Integers are little-endian. Times are *leader time*, a millisecond clock that runs only while a
+ * leader can propose. A session's slot and offset locate the command that opened the session.
+ *   table     u8 format (1); u64 current time; u32 count; sessions, in the order they were opened;
  *             u32 count; u32 indexes of the sessions with results, least recently used first
- *   session   u64 slot and u32 offset (the session's key); u32 TTL; u64 time of last use;
- *             u64 last acknowledged sequence number; u32 count; executed commands
- *   executed  u64 sequence number; u32 result length + 1, or 0 if it is not retained; the result
+ *   session   u64 slot; u32 offset; u32 TTL in ms; u64 time of last use;
+ *             u64 last sequence number that the client acknowledged; u32 count; executed commands
+ *   executed  u64 sequence number; u32 length of the result + 1 (0 if not retained); the result
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { FrameError } from '../errors/errors.ts';
@@ -103,7 +104,7 @@ function readSession(
   return session;
 }
 
-/** Reads an item count and checks it against the remaining input, to bound allocations. */
+/** Reads a count, and checks that the input can hold that many items of `bytesMin` bytes each. */
 function readCount(reader: ByteReader, bytesMin: number): number {
   const count = reader.u32();
   if (count * bytesMin > reader.remaining) throw new FrameError(`count ${count} exceeds the input`);

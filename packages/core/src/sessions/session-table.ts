@@ -1,7 +1,7 @@
 /**
  * The client sessions of a group. They are part of the replicated state, so the table is identical
- * on all replicas after the same slot. TTLs are measured in leader time, which each batch records
- * and which advances only while a leader can propose. An outage therefore expires no sessions.
+ * on all replicas after the same slot. TTLs are measured in *leader time*, a clock carried in the
+ * batches that runs only while a leader can propose. Sessions therefore do not expire in an outage.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import { ExpiryQueue } from './expiry-queue.ts';
@@ -41,7 +41,7 @@ export class SessionTable {
     return session;
   }
 
-  /** Restarts an open session's TTL. Never reopens a session, as that could run a command twice. */
+  /** Restarts a session's TTL. A closed session stays closed, or a command could run twice. */
   touch(key: SessionKey): SessionState | undefined {
     const session = this.#byId.get(sessionIdOf(key));
     if (session === undefined) return undefined;
@@ -54,7 +54,7 @@ export class SessionTable {
     return this.#byId.get(session.id) === session;
   }
 
-  /** Frees the results up to `through`. `incoming` is the number of commands sent with the ack. */
+  /** Frees the results up to `through`. `incoming` counts the commands sent with this ack. */
   acknowledge(session: SessionState, through: number, incoming = 0): void {
     this.bytes -= session.acknowledge(through, incoming);
     if (session.bytes === 0) this.#withResults.delete(session.id);
@@ -62,7 +62,7 @@ export class SessionTable {
 
   /**
    * Stores `bytes` from `start` to `end` as a command's result, and evicts results if over a limit.
-   * `bytes` is not copied and must not be modified. Pass undefined if the result is unknown here.
+   * `bytes` is not copied and must not be modified. It is undefined if the result is not known.
    */
   finish(
     session: SessionState,
@@ -79,7 +79,7 @@ export class SessionTable {
     invariant(() => this.#bytesAddUp(), 'sessions-3 bytes is the total of the open sessions');
   }
 
-  /** Like `finish`, for consecutive sequence numbers. Works in bulk if no limit is exceeded. */
+  /** Like `finish`, for consecutive sequence numbers. Stores them in bulk if they all fit. */
   finishAll(session: SessionState, firstSequence: number, packed: PackedResults): void {
     const addedBytes = retainedBytesOf(packed);
     const freeBytes = Math.min(sessionResultBytesMax - session.bytes, resultBytesMax - this.bytes);
@@ -157,7 +157,7 @@ export class SessionTable {
     return this.#withResults.values();
   }
 
-  /** Accounts for a loaded session's results. Call for the least recently used session first. */
+  /** Registers results loaded from a snapshot. Call in order, least recently used session first. */
   trackResults(session: SessionState): void {
     requires(() => session.bytes > 0, 'sessions-5 a tracked session has results');
     this.#withResults.set(session.id, session);

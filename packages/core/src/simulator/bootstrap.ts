@@ -34,6 +34,7 @@ export class SimBootstrap {
         this.isDone = true;
       },
       (error: { readonly code?: string }) => {
+        // If the listener is gone, the process has exited and a retry is already scheduled.
         if (!coordinator.exitListeners.delete(retry)) return;
         if (retryableCodes.has(error.code ?? '')) retry();
         else onFailure(error);

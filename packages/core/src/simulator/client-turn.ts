@@ -18,7 +18,7 @@ export class ReplicaDownError extends Error {
 }
 
 /**
- * Runs one turn of a client: a few calls to one replica. It need not catch errors from those calls.
+ * Makes the calls of one turn (see `ClientTurn`). The simulator catches errors from those calls.
  * To stay deterministic, take all randomness from `turn.random` and await only the turn's calls.
  */
 export type Workload = (turn: ClientTurn) => Promise<void>;
@@ -35,7 +35,7 @@ export interface ClientTurnOptions {
 }
 
 const defaultTimeoutMs = 4_000;
-/** How much simulated time a call may take, allowing for slow clocks and coarse timer ticks. */
+/** The simulated time within which a call must end, allowing for slow clocks and late timers. */
 export const callDeadlineMs = (timeoutMs: number): number => 1.5 * timeoutMs + 500;
 
 /** A client's turn: a few calls to one replica. Timeouts default to 4 s of simulated time. */
@@ -110,23 +110,23 @@ export class ClientTurn {
       const bytes = commands.map((command, i) => withCommandId(ids[i] as number, command));
       let remaining = ids.length;
       await new Promise<void>((resolve) => {
-        const finishCommand = (run: () => void): void => {
+        const onCommandFinished = (run: () => void): void => {
           if (this.#isReplicaAlive) this.#options.checkers.runGuarded(run);
           remaining -= 1;
           if (remaining === 0) resolve();
         };
         const result = (i: number): void =>
-          finishCommand(() => reads.onAcknowledged(outcomes.onResult(ids[i] as number).slot));
+          onCommandFinished(() => reads.onAcknowledged(outcomes.onResult(ids[i] as number).slot));
         const error = (i: number, { outcome }: RslError): void =>
-          finishCommand(() => outcomes.onError(ids[i] as number, outcome));
+          onCommandFinished(() => outcomes.onError(ids[i] as number, outcome));
         process.replica?.proposeMany(bytes, { result, error }, { timeoutMs });
       });
     });
   }
 
   /**
-   * Proposes a command in this client's session, opening one if needed, and resends the session's
-   * unanswered commands to this replica. Each command must execute at most once.
+   * Proposes a command in this client's session, which is opened if needed. Also resends the
+   * session's unanswered commands. The checkers verify that each command executes at most once.
    */
   async proposeInSession(command: Uint8Array, ttlMs: number): Promise<void> {
     const { nextCommandId, session } = this.#options;
@@ -184,15 +184,15 @@ export class ClientTurn {
     const { session, checkers } = this.#options;
     if (session.id !== id) return;
     const isUnanswered = session.unanswered.some((other) => other.sequence === sequence);
-    const isLost = code === 'RSL_RESULT_GONE' && isUnanswered;
-    check(!isLost, () => `the result of command ${commandId} was evicted before it was delivered`);
+    const isGone = code === 'RSL_RESULT_GONE' && isUnanswered;
+    check(!isGone, () => `the result of command ${commandId} was evicted before it was delivered`);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)
       checkers.outcomes.onError(remaining.commandId, 'unknown');
     session.id = undefined;
   }
 
-  /** Waits until the replica can serve a read at `level`. Returns the slot that its state is at. */
+  /** Waits until the replica can serve a read at `level`. Returns the slot that was read. */
   read(level: ReadLevel = 'linearizable', timeoutMs = defaultTimeoutMs): Promise<Slot> {
     const { process } = this.#options;
     const { reads } = this.#options.checkers;
@@ -221,7 +221,7 @@ export class ClientTurn {
     return process.isUp && process.startCount === this.#startCountAtTurnStart;
   }
 
-  /** Tracks a call for the liveness check, and rejects it if the process exits first. */
+  /** Registers a call so that the checkers detect a hang. Rejects if the process exits first. */
   async #trackCall<T>(description: string, timeoutMs: number, run: () => Promise<T>): Promise<T> {
     const { process, checkers, world } = this.#options;
     const { calls } = checkers;

@@ -1,4 +1,4 @@
-/** The default workload. In each turn, a client reads, or proposes one or more random commands. */
+/** The simulator's default workload. In each turn (step), a client reads or proposes commands. */
 import type { Workload, ClientTurn } from './client-turn.ts';
 
 export const digestWorkload: Workload = async (turn) => {

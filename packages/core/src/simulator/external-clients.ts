@@ -20,7 +20,7 @@ export interface ExternalClientsOptions {
   readonly random: SeededRandom;
   /** How long the group must be idle before it suspends its heartbeats. 0 if it never does. */
   readonly quiesceAfterMs: number;
-  /** True for soak runs, which use longer session TTLs and a coarser timer tick. */
+  /** True for soak (very long) runs, which use longer session TTLs and a coarser timer tick. */
   readonly isSoak: boolean;
   readonly nextCommandId: () => number;
   readonly onFailure: (error: unknown) => void;
@@ -38,7 +38,7 @@ export class ExternalClients {
   readonly #servers = new Map<number, ClientServer>();
   /** While true, clients make no new calls, but still keep their sessions alive. */
   isPaused = false;
-  /** Reduces the load: each scheduled call (turn) is made with probability 1 / `turnDivisor`. */
+  /** Reduces the load: a client makes each scheduled call with probability 1 / `turnDivisor`. */
   turnDivisor = 1;
 
   constructor(options: ExternalClientsOptions) {
@@ -85,7 +85,7 @@ export class ExternalClients {
       group: 'simulated',
       addresses: allProcesses.map(({ id }) => clientAddress(id)),
       connector: this.#network.connector(clock),
-      // Clients send three keep-alives per TTL. The TTL must let the group quiesce between them.
+      // A keep-alive is sent every TTL / 3, which must be long enough for the group to go idle.
       sessionTtlMs: Math.max(10 * quiesceAfterMs, random.pick(isSoak ? longTtlsMs : ttlsMs)),
       ...(isSoak ? { timings: { tickMs: 100 } } : {}),
       limits: { frameCommandsMax: random.pick([1, 3, 1_024]) },
@@ -96,7 +96,8 @@ export class ExternalClients {
     this.#acknowledgedCounts.set(index, 0);
     const loop = (): void => {
       const onFailure = (error: unknown): void => this.#options.onFailure(error);
-      if (shouldTakeTurn(this, random)) void this.#takeTurn(index, client, random).catch(onFailure);
+      if (shouldTakeTurn(this, random))
+        void this.#makeRandomCall(index, client, random).catch(onFailure);
       world.schedule(5 + random.nextInt(pauseMsMax), loop);
     };
     loop();
@@ -109,12 +110,11 @@ export class ExternalClients {
     return id;
   }
 
-  /** The number of acknowledged commands, per client. */
   get acknowledgedCounts(): readonly number[] {
     return [...this.#acknowledgedCounts.values()];
   }
 
-  async #takeTurn(index: number, client: Client, random: SeededRandom): Promise<void> {
+  async #makeRandomCall(index: number, client: Client, random: SeededRandom): Promise<void> {
     const { checkers, world } = this.#options;
     const timeoutMs = random.pick([300, 4_000, 4_000, 4_000]);
     const isQuery = random.chance(15);
@@ -160,7 +160,7 @@ export class ExternalClients {
   }
 }
 
-/** RslErrors are expected under faults. */
+/** Rethrows anything but an RslError, which is expected while faults are being injected. */
 function ignoreRslError(error: unknown): undefined {
   if (!(error instanceof RslError)) throw error;
 }

@@ -1,6 +1,6 @@
 /**
- * A phase without client load, in which the group may quiesce (suspend its heartbeats and timers)
- * before a fault hits it. The group must work normally when the clients return.
+ * A phase of the simulation without client load, in which the group may quiesce (suspend heartbeats
+ * and timers) before a fault is injected. The group must work normally when the clients resume.
  */
 import type { FaultContext } from './faults/fault-context.ts';
 import type { SeededRandom } from '../testing/seeded-random.ts';
@@ -11,20 +11,20 @@ export interface IdlePhaseOptions {
   /** How long the group must be idle before it quiesces. 0 disables this phase. */
   readonly quiesceAfterMs: number;
   readonly clients: readonly { isPaused: boolean }[];
-  readonly advance: (forMs: number) => Promise<void>;
+  readonly advance: (forMs: number) => Promise<void>; // Advances simulated time.
   readonly isFaultFree: boolean;
 }
 
 export class IdlePhase {
   readonly #options: IdlePhaseOptions;
-  /** How many times a replica was sampled as quiescent. */
+  /** The number of quiescent replicas, summed over all samples. */
   quiescentSamples = 0;
 
   constructor(options: IdlePhaseOptions) {
     this.#options = options;
   }
 
-  /** Returns false if the phase is disabled. If it turns on fault injection, that stays on. */
+  /** Returns false if the phase is disabled. May leave random fault injection turned on. */
   async run(): Promise<boolean> {
     const { advance, clients, random, quiesceAfterMs } = this.#options;
     if (quiesceAfterMs === 0) return false;

@@ -65,7 +65,7 @@ export class LocalClients {
     return this.#options.workload(turn).catch((error: unknown) => this.#onTurnError(error));
   }
 
-  /** Errors with an `outcome` field are expected under faults, and so is `ReplicaDownError`. */
+  /** Faults explain a `ReplicaDownError` or a library error (which has an `outcome` field). */
   #onTurnError(error: unknown): void {
     const hasOutcome = error instanceof Error && 'outcome' in error;
     if (!hasOutcome && !(error instanceof ReplicaDownError)) this.#options.onFailure(error);

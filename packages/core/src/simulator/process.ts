@@ -23,7 +23,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 import { MachineClock, ProcessClock, type SimWorld } from './world.ts';
 import { type OnExecuted, type OnState, RecordingStateMachine } from './recording-state-machine.ts';
 
-/** The effects just before which the simulator may kill a process. */
+/** The actions just before which the simulator may kill a process. */
 export type CrashPoint = 'append' | 'send' | 'execute';
 
 /** Callbacks through which a `SimProcess` reports to the simulation. */
@@ -31,7 +31,7 @@ export interface SimProcessEvents {
   readonly executed: OnExecuted;
   /** The replica has started and accepts calls. */
   readonly started?: (process: SimProcess) => void;
-  /** The process is about to perform an effect. The callback may kill or pause it. */
+  /** The process is about to append, send or execute. The callback may kill or pause it. */
   readonly beforeEffect: (process: SimProcess, effect: CrashPoint) => void;
   /** The replica failed to start, or stopped with an error. */
   readonly stopped: (process: SimProcess, error: unknown) => void;
@@ -80,7 +80,7 @@ export interface SimMembershipEdit {
   readonly remove?: readonly ReplicaId[];
   readonly promote?: readonly ReplicaId[];
   readonly demote?: readonly ReplicaId[];
-  /** Members that rejoin under a new store ID. */
+  /** Members that lost their data, and rejoin as new acceptors with a new log. */
   readonly renew?: readonly ReplicaId[];
 }
 
@@ -210,7 +210,7 @@ export class SimProcess {
 
   /**
    * Crashes the process. Only the first `appendsKept` pending log appends survive. The random
-   * source `nextInt` decides which unfinished snapshot writes survive.
+   * number generator `nextInt` decides which unfinished snapshot writes survive.
    */
   kill(appendsKept = 0, nextInt: (limit: number) => number = () => 0): void {
     if (!this.isUp) return;

@@ -6,7 +6,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 
 const KiB = 1024;
 
-/** Some of these limits are small enough to be hit constantly. */
+/** Some of the choices are so small that the simulation reaches those limits constantly. */
 export function randomLimits(random: SeededRandom): Partial<Limits> {
   const isSmall = random.chance(50);
   return {
@@ -35,12 +35,12 @@ export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Ti
     heartbeatMs,
     electionTimeoutMsMin: heartbeatMs * random.pick([4, 6]),
     candidateTimeoutMsMin: random.pick(isSoak ? [500, 1_000] : [100, 200, 400]),
-    // The default timings also use ten heartbeat intervals for this setting.
+    // Keep the default ratio between this interval and the heartbeat interval.
     ...(isSoak ? { storeVersionIntervalMs: 10 * heartbeatMs } : {}),
   };
 }
 
-/** Returns the idle time after which heartbeats stop, or 0 (never stop) for two thirds of seeds. */
+/** Returns the idle time after which heartbeats stop. Two thirds of seeds get 0, meaning never. */
 export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<Timings>): number {
   const { electionTimeoutMsMin } = { ...defaultTimings, ...timings };
   return random.pick([0, 0, electionTimeoutMsMin + random.nextInt(1_500)]);
@@ -54,7 +54,6 @@ export function shouldTakeTurn(
   return !isPaused && (turnDivisor === 1 || random.nextInt(turnDivisor) === 0);
 }
 
-/** The clock drift and the lease settings of a simulation. */
 export interface ClockConfig {
   /** Undefined disables leases. */
   readonly lease: LeaseOptions | undefined;
@@ -64,7 +63,7 @@ export interface ClockConfig {
   readonly changedRates: readonly number[];
 }
 
-/** Enables leases for up to half of the seeds. Their clocks stay within the allowed drift. */
+/** Enables leases for up to half of the seeds, and then keeps clocks within the lease's drift. */
 export function randomClockConfig(random: SeededRandom, timings: Partial<Timings>): ClockConfig {
   const narrowRates = [0.95, 1, 1.05];
   const wideRates = [0.8, 0.95, 1, 1.05, 1.25];

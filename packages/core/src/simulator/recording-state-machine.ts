@@ -34,9 +34,9 @@ export class RecordingStateMachine implements StateMachine {
   readonly #onExecuted: OnExecuted;
   readonly #onState: OnState;
   readonly #batch = new UnprefixedBatch();
-  /** The last executed slot that had a batch. */
+  /** The last executed slot that held a batch. */
   slot = 0;
-  /** The digest of every batch executed and every session ended so far. */
+  /** A running checksum of every batch executed and every session ended so far. */
   digest = 0;
 
   constructor(machine: StateMachine, onExecuted: OnExecuted, onState: OnState = () => {}) {
@@ -72,7 +72,7 @@ export class RecordingStateMachine implements StateMachine {
     return this.#machine.wakeAtMs?.();
   }
 
-  /** Prefixes the state with the slot and digest, so that `load` can resume the digest. */
+  /** Prefixes the state with `slot` and `digest`, so that `load` can restore them. */
   save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
     const header = Buffer.alloc(headerBytes);
     header.writeDoubleLE(this.slot);
@@ -90,7 +90,7 @@ export class RecordingStateMachine implements StateMachine {
     let head = Buffer.alloc(0);
     while (head.length < headerBytes) {
       const next = await iterator.next();
-      if (next.done === true) throw new Error('the snapshot ends before the recorder header');
+      if (next.done === true) throw new Error('the snapshot is too short for a slot and digest');
       head = Buffer.concat([head, next.value]);
     }
     const rest = { [Symbol.asyncIterator]: () => iterator };
@@ -127,14 +127,14 @@ function* withHeader(
   chunks: Iterable<Uint8Array>,
   onChecksum: (checksum: number) => void,
 ): Generator<Uint8Array> {
-  const prefix = [header];
+  const unsent = [header];
   let sum = 0;
   for (const chunk of chunks) {
-    yield* prefix.splice(0);
+    yield* unsent.splice(0);
     sum = crc32(chunk, sum);
     yield chunk;
   }
-  yield* prefix;
+  yield* unsent;
   onChecksum(sum);
 }
 
@@ -143,9 +143,9 @@ async function* withHeaderAsync(
   chunks: AsyncIterable<Uint8Array>,
   onChecksum: (checksum: number) => void,
 ): AsyncGenerator<Uint8Array> {
-  const prefix = [header];
-  for await (const chunk of withChecksum(chunks, onChecksum)) yield* [...prefix.splice(0), chunk];
-  yield* prefix;
+  const unsent = [header];
+  for await (const chunk of withChecksum(chunks, onChecksum)) yield* [...unsent.splice(0), chunk];
+  yield* unsent;
 }
 
 async function* prepend(

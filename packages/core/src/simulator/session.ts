@@ -1,4 +1,4 @@
-/** The session state of a simulated client, which the client keeps when it changes replicas. */
+/** A simulated client's session, which continues when the client switches to another replica. */
 import type { SessionId } from '../sessions/session-key.ts';
 import { check } from './checkers/check.ts';
 
@@ -41,7 +41,7 @@ export class SimSession {
     this.#unanswered.set(sequence, { sequence, commandId, bytes, attempts: 0 });
   }
 
-  /** Returns true if this is the command's first result. Checks that later ones are identical. */
+  /** Returns true for a command's first result. Checks that any later result equals the first. */
   onResult({ commandId, sequence, attempts }: UnansweredCommand, result: Uint8Array): boolean {
     const previous = this.#results.get(commandId);
     if (previous !== undefined) {

@@ -49,13 +49,13 @@ export interface SimulationOptions {
   readonly seed: number;
   /** Creates the state machine each time a replica starts. Defaults to a `DigestMachine`. */
   readonly stateMachine?: () => StateMachine;
-  /** Makes a few calls each time a client acts. Defaults to a mix of reads and random proposals. */
+  /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
   /** Runs each replica's protocol through the worker-thread code path. Defaults to false. */
   readonly useWorker?: boolean;
   /** Creates each replica's protocol extensions (layers), such as snapshots. Defaults to none. */
   readonly layers?: SimLayerFactory;
-  /** The number of in-process clients: 4 by default. Half of them overlap their calls. */
+  /** In-process clients: 4 by default. Half of them make new calls while others are pending. */
   readonly clients?: number;
   /** The initial number of members: 3 or 5 by default. */
   readonly replicas?: number;
@@ -63,7 +63,7 @@ export interface SimulationOptions {
   readonly spares?: number;
   /** Overrides the intensity (0 to 3) of individual kinds of fault. `'none'` disables them all. */
   readonly faults?: Partial<FaultProfile> | 'none';
-  /** Lets a majority of members lose data, and does not check liveness. */
+  /** If true, a majority of the members may lose data, and liveness is not checked. */
   readonly safetyOnly?: boolean;
   /**
    * Ends the run after the round (one cycle of faults and recovery) that reaches this simulated
@@ -77,7 +77,7 @@ export interface SimulationOptions {
   readonly canStop?: (report: SimulationReport) => boolean;
   /** The length of each round's fault phase: 6 to 18 s by default. */
   readonly faultPhaseMs?: number;
-  /** Ends each round with a period of light load and rare faults, up to this long. Default: 0. */
+  /** Ends each round with a soak (light load, rare faults) of at most this length. Default: 0. */
   readonly soakMsMax?: number;
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
@@ -85,7 +85,7 @@ export interface SimulationOptions {
   readonly clocks?: ClockConfig;
   /** Called with each line of the trace. */
   readonly onTrace?: (line: string) => void;
-  /** How the simulator lets pending promises settle between events. See `SimWorldOptions`. */
+  /** When to let promises settle between events. Defaults to `as-needed`, which is faster. */
   readonly settle?: 'always' | 'as-needed';
 }
 
@@ -141,10 +141,10 @@ export class Simulation {
   readonly world: SimWorld;
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
-  /** See `SimulationOptions.safetyOnly`. */
+  /** If true, a majority of the members may lose data, and liveness is not checked. */
   readonly safetyOnly: boolean;
   readonly network: MemoryNetwork;
-  /** The replica processes that currently take part. The list changes with the membership. */
+  /** The replica processes, except for unused spares. The list changes with the membership. */
   readonly processes: SimProcess[];
   readonly #allProcesses: readonly SimProcess[];
   readonly #faultContext: FaultContext;
@@ -159,7 +159,7 @@ export class Simulation {
   readonly #externalClients: ExternalClients;
   readonly #idlePhase: IdlePhase;
   readonly #soakPhase: SoakPhase;
-  /** The time that replicas need to exchange log positions, which they use to detect a rollback. */
+  /** How long replicas need to exchange log positions, by which they detect a rolled-back disk. */
   readonly #positionExchangeMs: number;
   #rounds = 0;
   #failure: unknown;
@@ -214,10 +214,10 @@ export class Simulation {
       nextCommandId: this.#localClients.nextCommandId,
       random: this.#random.fork('outsiders'),
     });
-    const advance = (forMs: number): Promise<void> => this.#advance(forMs);
+    const advance = (durationMs: number): Promise<void> => this.#advance(durationMs);
     const phase = { faultContext, clients: [this.#localClients, this.#externalClients], advance };
     const idle = { ...phase, quiesceAfterMs, isFaultFree: options.faults === 'none' };
-    const soak = { ...phase, soakMsMax, heal: () => this.#heal() };
+    const soak = { ...phase, soakMsMax, heal: () => this.#endFaults() };
     this.#idlePhase = new IdlePhase({ ...idle, random: this.#random.fork('night') });
     this.#soakPhase = new SoakPhase({ ...soak, random: this.#random.fork('day') });
   }
@@ -248,17 +248,17 @@ export class Simulation {
   /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
   async run(): Promise<SimulationReport> {
     const { durationMs = durationMsMin } = this.#options;
-    this.#every(faultIntervalMs, () => this.#tick());
-    this.#every(10, () => this.#leaderChurn.tick());
-    this.#every(500, () => this.#checkReplicas());
+    this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
+    this.#repeatEvery(10, () => this.#leaderChurn.tick());
+    this.#repeatEvery(500, () => this.#checkReplicas());
     await this.#bootstrap();
     const { clients = 4 } = this.#options;
     for (let client = 0; client < clients; client += 1)
       this.#localClients.start(client, this.#random.fork(`client ${client}`));
-    // External clients connect over the network, and send commands that only suit `DigestMachine`.
+    // External (network) clients send `DigestMachine` commands, so a custom workload omits them.
     const externalCount = this.#options.workload === undefined ? 2 : 0;
     for (let client = 0; client < externalCount; client += 1) this.#externalClients.start(client);
-    for (this.#rounds = 0; this.#needsRound(durationMs); this.#rounds += 1) {
+    for (this.#rounds = 0; this.#needsAnotherRound(durationMs); this.#rounds += 1) {
       this.#faultContext.isFaultPhase = true;
       await this.#advance(this.#options.faultPhaseMs ?? 6_000 + this.#random.nextInt(12_000));
       await this.#recover();
@@ -279,13 +279,13 @@ export class Simulation {
       onFailure: (error) => this.#fail(error),
     });
     bootstrap.start();
-    await this.#until('bootstrap to complete', () => bootstrap.isDone, 10_000);
-    this.#heal();
-    await this.#until('bootstrap to complete', () => bootstrap.isDone);
+    await this.#runUntil('bootstrap to complete', () => bootstrap.isDone, 10_000);
+    this.#endFaults();
+    await this.#runUntil('bootstrap to complete', () => bootstrap.isDone);
     this.#lossBudget.enable();
   }
 
-  #heal(): void {
+  #endFaults(): void {
     this.#faultContext.isFaultPhase = false;
     this.#leaderChurn.heal();
     this.#networkFaults.heal();
@@ -294,27 +294,27 @@ export class Simulation {
     for (const process of this.processes) if (!process.isUp) process.start();
   }
 
-  /** Ends all faults, then waits for client progress, replica catch-up and overdue calls. */
+  /** Ends all faults. Waits for clients to progress, replicas to catch up and late calls to end. */
   async #recover(): Promise<void> {
-    this.#heal();
+    this.#endFaults();
     if (this.safetyOnly) return this.#advance(5_000);
     const { calls, outcomes } = this.checkers;
     const target = outcomes.acknowledged + 10;
-    await this.#until('commands to be acknowledged', () => outcomes.acknowledged >= target);
+    await this.#runUntil('commands to be acknowledged', () => outcomes.acknowledged >= target);
     const countsBefore = this.#externalClients.acknowledgedCounts;
-    await this.#until('every external client to make progress', () =>
+    await this.#runUntil('every external client to make progress', () =>
       this.#externalClients.acknowledgedCounts.every((count, i) => count > (countsBefore[i] ?? 0)),
     );
     await this.#awaitCatchUp();
     await this.#testRollback();
     const { nowMs } = this.world;
-    await this.#until('overdue calls to end', () => calls.hasNoneDueBefore(nowMs));
+    await this.#runUntil('overdue calls to end', () => calls.hasNoneDueBefore(nowMs));
     for (const { expectedErrorCodes } of this.processes) expectedErrorCodes.clear();
   }
 
   async #awaitCatchUp(): Promise<void> {
     const { lastSlot } = this.checkers.agreement;
-    await this.#until('every replica to catch up', () =>
+    await this.#runUntil('every replica to catch up', () =>
       this.#membershipFaults.haveAllExecuted(lastSlot),
     );
   }
@@ -323,15 +323,15 @@ export class Simulation {
   async #testRollback(): Promise<void> {
     if (this.#faultContext.faultProfile.storeRollback === 0) return;
     // A replica with a stalled disk cannot report its final log position to its peers yet.
-    await this.#until('pending writes to complete', this.#diskFaults.trackPendingWrites());
+    await this.#runUntil('pending writes to complete', this.#diskFaults.trackPendingWrites());
     await this.#advance(this.#positionExchangeMs);
     const victim = this.#diskFaults.rollBackStore();
     if (victim === undefined) return;
-    await this.#until('the rollback to be detected', () => this.#lossBudget.isWiped(victim.id));
+    await this.#runUntil('the rollback to be detected', () => this.#lossBudget.isWiped(victim.id));
     await this.#awaitCatchUp();
   }
 
-  #needsRound(durationMs: number): boolean {
+  #needsAnotherRound(durationMs: number): boolean {
     if (this.#rounds === 0 || this.world.nowMs < durationMs) return true;
     const { executed } = this.checkers.outcomes;
     const { canStop = () => true } = this.#options;
@@ -341,8 +341,8 @@ export class Simulation {
     return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
 
-  /** Advances time until `isDone` holds. A timeout fails the run, unless `giveUpMs` is given. */
-  async #until(goal: string, isDone: () => boolean, giveUpMs?: number): Promise<void> {
+  /** Advances time until `isDone()`. With `giveUpMs`, a timeout returns instead of throwing. */
+  async #runUntil(goal: string, isDone: () => boolean, giveUpMs?: number): Promise<void> {
     const deadlineMs = this.world.nowMs + (giveUpMs ?? recoveryMsMax);
     while (!isDone()) {
       if (this.world.nowMs < deadlineMs) await this.#advance(100);
@@ -351,12 +351,12 @@ export class Simulation {
     }
   }
 
-  async #advance(forMs: number): Promise<void> {
-    await this.world.run(this.world.nowMs + forMs);
+  async #advance(durationMs: number): Promise<void> {
+    await this.world.run(this.world.nowMs + durationMs);
     if (this.#failure !== undefined) throw this.#failure;
   }
 
-  #every(periodMs: number, run: () => void): void {
+  #repeatEvery(periodMs: number, run: () => void): void {
     const tick = (): void => {
       this.checkers.runGuarded(run);
       this.world.schedule(periodMs, tick);
@@ -415,7 +415,7 @@ export class Simulation {
   #onStopped(process: SimProcess, error: unknown): void {
     const { code } = error as { readonly code?: string };
     this.#trace.record(`stopped ${process.id} ${code} ${this.world.nowMs}`);
-    // A rolled-back store gets a new ID, so it is no longer a voter, just as if it had been wiped.
+    // After a rollback the replica is a new acceptor and cannot vote, as if its disk was wiped.
     if (code === 'RSL_STORE_ROLLBACK') this.#lossBudget.recordWipe(process.id);
     const retirement = code === 'RSL_RETIRED' ? (error as RetiredError) : undefined;
     if (retirement && this.#membershipFaults.handleRetirement(process, retirement)) return;
@@ -438,7 +438,7 @@ export class Simulation {
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }
 
-  #tick(): void {
+  #injectFaults(): void {
     if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
     this.#processFaults.tick();

@@ -8,7 +8,7 @@ import type { SeededRandom } from '../testing/seeded-random.ts';
 export interface SoakPhaseOptions {
   readonly faultContext: FaultContext;
   readonly random: SeededRandom;
-  /** The phase lasts from a quarter of this time to about all of it. 0 disables the phase. */
+  /** The phase lasts a random 25% to about 100% of this time. 0 disables the phase. */
   readonly soakMsMax: number;
   /** Setting `turnDivisor` to n reduces a client's load to 1/n. */
   readonly clients: readonly { turnDivisor: number }[];

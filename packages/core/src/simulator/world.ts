@@ -6,9 +6,9 @@ import { EventQueue } from '../testing/event-queue.ts';
 /** Options for a `SimWorld`. */
 export interface SimWorldOptions {
   /**
-   * How promises settle between events. `always` yields to the real event loop after each event.
-   * `as-needed`, the default, drains microtasks only after promise activity, and is faster. Both
-   * give the same trace.
+   * How pending promise callbacks get to run between events. `always` yields to Node's event loop
+   * after each event. `as-needed`, the default, is faster: it drains the microtask queue only if
+   * the event created or settled a promise. The simulation behaves the same in both modes.
    */
   readonly settle?: 'always' | 'as-needed';
 }
@@ -18,7 +18,7 @@ const eventsPerYieldMax = 20_000;
 
 /** Detects promise activity, which may have queued microtasks. False positives are possible. */
 class PromiseTracker {
-  /** Meaningful only while tracking. The owner clears it once the microtask queue is empty. */
+  /** Valid only while tracking. `SimWorld` clears this flag once the microtask queue is empty. */
   mayHaveMicrotasks = true;
   #stopHooks: readonly (() => void)[] = [];
 
@@ -76,9 +76,9 @@ export class SimWorld {
       await new Promise<void>((resolve, reject) => {
         const proceed = (): void => {
           try {
-            const yieldTo = this.#runEvents(untilMs);
-            if (yieldTo === undefined) resolve();
-            else yieldTo(resume);
+            const scheduleResume = this.#runEvents(untilMs);
+            if (scheduleResume === undefined) resolve();
+            else scheduleResume(resume);
           } catch (error) {
             reject(error);
           }
@@ -95,7 +95,7 @@ export class SimWorld {
     }
   }
 
-  /** Runs events until one requires a yield. Returns the function to yield with, if not done. */
+  /** Runs events until it must yield. Returns a scheduler for the next call; undefined if done. */
   #runEvents(untilMs: number): ((proceed: () => void) => void) | undefined {
     const queue = this.#queue;
     const tracker = this.#tracker;
@@ -128,7 +128,7 @@ const wallStartMs = 1_700_000_000_000;
 export class MachineClock {
   readonly #world: SimWorld;
   #rate: number;
-  /** The clock reads `#baseMs` until simulated time `#sinceMs`, and advances from then on. */
+  /** The clock shows `#baseMs` until simulated time `#sinceMs`, and advances from then on. */
   #sinceMs = 0;
   #baseMs = 0;
   /** An offset that is added to the wall clock only. */
@@ -183,7 +183,7 @@ export class MachineClock {
   }
 }
 
-/** The clock of one process. Its callbacks are delayed by pauses, and dropped after `kill`. */
+/** The clock of one process. A pause delays its callbacks, and `kill` cancels them. */
 export class ProcessClock implements Clock {
   readonly #world: SimWorld;
   readonly #machine: MachineClock;
@@ -197,8 +197,8 @@ export class ProcessClock implements Clock {
   }
 
   /**
-   * While the process is blocked, returns the time at which it will continue. The result never
-   * decreases, even if the machine's clock slows down in the meantime.
+   * Returns the monotonic time. While the process is blocked, this is the time at which the process
+   * will resume. The result never decreases, even if the machine's clock slows down meanwhile.
    */
   nowMs(): number {
     this.#lastReadMs = Math.max(this.#lastReadMs, this.#machine.nowMs(this.#unblockedAtMs()));

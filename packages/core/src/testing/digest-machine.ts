@@ -12,7 +12,7 @@ export interface ExecutedDigest {
   readonly digest: number;
 }
 
-/** Folds every command into a running digest. A command's result is `<slot>.<index in batch>`. */
+/** Hashes every command into one digest. A command's result is `<slot>.<index in batch>`. */
 export class DigestMachine implements StateMachine {
   readonly #onExecuted: ((executed: ExecutedDigest) => void) | undefined;
   digest = 0;
@@ -39,7 +39,7 @@ export class DigestMachine implements StateMachine {
     return Buffer.from(`${this.slot}`);
   }
 
-  /** Reads the state lazily, to catch a replica that executes a slot before reading the chunk. */
+  /** Reads the state lazily, so tests fail if a replica executes a slot before it takes a chunk. */
   *save(): Iterable<Uint8Array> {
     yield Buffer.from(JSON.stringify([this.slot, this.digest]));
   }

@@ -29,7 +29,7 @@ export class EventQueue {
     while (node > 0) {
       const parent = 3 * (((node - 3) / 6) | 0);
       if ((heap[parent] as number) <= atMs) break;
-      move(heap, parent, node);
+      copyNode(heap, parent, node);
       node = parent;
     }
     heap[node] = atMs;
@@ -51,10 +51,10 @@ export class EventQueue {
     for (let child = 3; child < last; child = 2 * node + 3) {
       if (child + 3 < last && isBefore(heap, child + 3, child)) child += 3;
       if (!isBefore(heap, child, last)) break;
-      move(heap, child, node);
+      copyNode(heap, child, node);
       node = child;
     }
-    move(heap, last, node);
+    copyNode(heap, last, node);
     return run;
   }
 
@@ -66,11 +66,11 @@ export class EventQueue {
 }
 
 function isBefore(heap: Float64Array, a: number, b: number): boolean {
-  const field = heap[a] === heap[b] ? 1 : 0;
+  const field = heap[a] === heap[b] ? 1 : 0; // Equal times are compared by insertion order.
   return (heap[a + field] as number) < (heap[b + field] as number);
 }
 
-function move(heap: Float64Array, from: number, to: number): void {
+function copyNode(heap: Float64Array, from: number, to: number): void {
   heap[to] = heap[from] as number;
   heap[to + 1] = heap[from + 1] as number;
   heap[to + 2] = heap[from + 2] as number;

@@ -14,8 +14,8 @@ import { transferListOf } from '../worker/transfer-list.ts';
 
 /**
  * Starts a replica as `isolation: 'thread'` does, but runs its engine (the protocol, log and
- * transport) on the calling thread. Messages to and from the engine are deferred, and are cloned or
- * transferred as they would be between threads. `engineClock` defaults to the replica's clock.
+ * transport) on the calling thread. As between real threads, messages to and from the engine are
+ * cloned or transferred, and arrive asynchronously. `engineClock` defaults to the replica's clock.
  */
 export const startReplicaWithInProcessWorker = <C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R>,

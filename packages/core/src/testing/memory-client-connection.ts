@@ -15,7 +15,7 @@ export interface ClientDirection {
 
 /** Schedules deliveries. Implemented by the network. */
 interface Scheduler {
-  /** Calls `run` when a frame sent now would arrive. */
+  /** Calls `run` after the simulated network delay for `frame`. */
   transmit(
     direction: ClientDirection,
     frame: Uint8Array,
@@ -35,7 +35,7 @@ export interface ConnectionProcess {
 }
 
 /** A frame or a control event (connect, open or close) in flight. */
-interface InFlight {
+interface InFlightItem {
   readonly bytes: number;
   arrived: boolean;
   readonly run: Task;
@@ -53,7 +53,7 @@ export class MemoryClientConnection implements ClientConnection {
   #other: MemoryClientConnection | undefined;
   #handlers: ClientConnectionEvents | undefined;
   /** Sent by this side and not yet delivered to the other. */
-  #inFlight: InFlight[] = [];
+  #inFlight: InFlightItem[] = [];
   #queuedBytes = 0;
   /** The size of the largest frame refused by `send`, or 0. `drain` waits until this much fits. */
   #refusedBytes = 0;
@@ -105,7 +105,7 @@ export class MemoryClientConnection implements ClientConnection {
     const other = this.#other;
     if (this.#isClosed || !this.#isOpen || other === undefined) return false;
     if (this.#queuedBytes + bytes > this.#process.limits.sendQueueBytesMax) {
-      // `drain` is normally checked after a delivery, but there may be none, so schedule a check.
+      // `drain` is normally emitted after a delivery, but nothing may be in flight, so check soon.
       if (this.#refusedBytes === 0)
         this.#scheduler.soon(this.#process.clock, () => this.#emitDrainIfDue());
       this.#refusedBytes = Math.max(this.#refusedBytes, bytes);
@@ -157,7 +157,7 @@ export class MemoryClientConnection implements ClientConnection {
     if (this.#isClosed) return false;
     this.#isClosed = true;
     this.onClosed();
-    // If this side was paused, resume the other side's deliveries, or they would wait forever.
+    // If this side was paused, deliver what the other side has sent, or it would wait forever.
     const other = this.#other;
     if (this.#isPaused && other !== undefined) {
       this.#scheduler.soon(this.#process.clock, () => other.#deliverArrived());
@@ -166,7 +166,7 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #transmit(frame: Uint8Array, run: () => void): void {
-    const item: InFlight = { bytes: frame.length, arrived: false, run };
+    const item: InFlightItem = { bytes: frame.length, arrived: false, run };
     this.#inFlight.push(item);
     this.#scheduler.transmit(this.#direction, frame, this.#process.clock, () => {
       item.arrived = true;
@@ -190,7 +190,7 @@ export class MemoryClientConnection implements ClientConnection {
     this.#emitDrainIfDue();
   }
 
-  #nextDeliverable(): InFlight | undefined {
+  #nextDeliverable(): InFlightItem | undefined {
     const item = this.#inFlight[0];
     const other = this.#other;
     if (item?.arrived !== true) return undefined;
@@ -198,7 +198,7 @@ export class MemoryClientConnection implements ClientConnection {
   }
 
   #receive(frame: Uint8Array): void {
-    // A reset does not drop the frames of a sender that had already closed, so they may arrive.
+    // Frames can arrive after this side has closed, even after a reset if the sender closed first.
     if (this.#isClosed) return;
     try {
       this.#handlers?.frame(frame);

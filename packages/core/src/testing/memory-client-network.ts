@@ -41,7 +41,7 @@ export class MemoryClientNetwork {
     this.#options = options;
   }
 
-  /** Returns a listener factory whose `open` rejects with RSL_LISTEN_FAILED on a taken address. */
+  /** Returns a listener factory. Its `open` rejects (RSL_LISTEN_FAILED) if `address` is in use. */
   listener(address: string): Factory<ClientListener> {
     return {
       open: async ({ clock, limits }) => {

@@ -19,14 +19,14 @@ export interface PendingAppend {
 }
 
 /**
- * The persistent state of an in-memory log, which outlives the stores opened on it. To restart a
- * replica, reuse its disk; to lose unsynced writes, call `crash()` first.
+ * The persistent state of an in-memory log, which outlives each `LogStore` opened on it. To restart
+ * a replica, reuse its disk; to lose unsynced writes, call `crash()` first.
  *
  * Appends are atomic and ordered, so a crash retains a prefix of them. This disk does not model
  * partial writes; the real log stores have their own tests for those.
  */
 export class MemoryDisk {
-  /** The store ID. Undefined until a store is first opened on this disk. */
+  /** The store ID: the random ID of this incarnation of the log. Undefined until first opened. */
   store: string | undefined;
   firstSlot: Slot = 1;
   lastSlot: Slot = 0;
@@ -36,7 +36,7 @@ export class MemoryDisk {
   /** Maps each slot whose value is corrupt to the ballot of the slot's vote. */
   readonly damaged = new Map<Slot, Ballot>();
   readonly #damagedDecisions = new Set<Slot>();
-  bytes = 0;
+  bytes = 0; // The disk usage that the store reports.
   /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */
   position = 0;
   /** The duration of the longest lease recorded in the log. */
@@ -49,11 +49,11 @@ export class MemoryDisk {
   copied: LogInfo['copyStatus'] = 'no';
   isOpen = false;
   pending: PendingAppend[] = [];
-  /** Advances on close and crash. A store opened in an earlier generation cannot write. */
+  /** Advances on each close and crash, so that a store that was opened earlier cannot write. */
   generation = 0;
   /** Test hook: the next write fails with this error. */
   failure: RslError | undefined;
-  /** True after a failed write. Later appends never reach the disk, even through `crash`. */
+  /** True after a failed write. Later appends never reach the disk, even with `appendsKept`. */
   hasFailed = false;
   /** When a write of several appends fails, this many of them still reach the disk. */
   appendsKeptOnFailure = 0;
@@ -128,21 +128,23 @@ export class MemoryDisk {
     return decidedThrough;
   }
 
-  /** A vote implies a promise, so the highest truncated `ballot` must survive as a promise. */
+  /** A vote implies a promise, so truncating the vote with the highest ballot writes a promise. */
   #retainPromise(before: Slot): void {
-    let ballot = zeroBallot;
-    let retained = zeroBallot;
+    let highestTruncated = zeroBallot;
+    let highestRetained = zeroBallot;
     for (const record of this.records) {
-      if (record.kind === 'promise') retained = higherBallot(retained, record.ballot);
+      if (record.kind === 'promise') highestRetained = higherBallot(highestRetained, record.ballot);
       else if (record.kind === 'vote') {
-        if (record.slot < before) ballot = higherBallot(ballot, record.vote.ballot);
-        else retained = higherBallot(retained, record.vote.ballot);
+        if (record.slot < before)
+          highestTruncated = higherBallot(highestTruncated, record.vote.ballot);
+        else highestRetained = higherBallot(highestRetained, record.vote.ballot);
       }
     }
     for (const [slot, damagedBallot] of this.damaged) {
-      if (slot < before) ballot = higherBallot(ballot, damagedBallot);
+      if (slot < before) highestTruncated = higherBallot(highestTruncated, damagedBallot);
     }
-    if (compareBallots(ballot, retained) > 0) this.records.push({ kind: 'promise', ballot });
+    if (compareBallots(highestTruncated, highestRetained) > 0)
+      this.records.push({ kind: 'promise', ballot: highestTruncated });
   }
 
   /** Switches to a new store ID, and deletes all promises and all votes in undecided slots. */
@@ -160,7 +162,7 @@ export class MemoryDisk {
     this.copied = 'no';
   }
 
-  /** Corrupts a slot's value; returns false if it has none. No store may have the disk open. */
+  /** Corrupts a slot's value, or returns false if it has none. Call it while the log is closed. */
   damage(slot: Slot): boolean {
     const stored = this.values.get(slot);
     if (stored === undefined) return false;

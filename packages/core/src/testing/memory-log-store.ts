@@ -19,7 +19,7 @@ export interface MemoryLogOptions {
   readonly disk?: MemoryDisk;
   /** Simulates write latency: calls `run` to complete a write. Defaults to `clock.defer`. */
   readonly scheduleWrite?: (run: () => void) => void;
-  /** Called before each append. If it crashes the disk, the append is dropped. */
+  /** Called before each append. If the callback simulates a disk crash, the append is dropped. */
   readonly onAppend?: () => void;
 }
 
@@ -44,8 +44,8 @@ class MemoryLogStore implements LogStore {
   readonly #scheduleWrite: (run: () => void) => void;
   readonly #onAppend: () => void;
   readonly #random: Random;
-  readonly #generation: number;
-  readonly #created: boolean;
+  readonly #diskGenerationAtOpen: number;
+  readonly #isNewStore: boolean;
   #idleWaiters: (() => void)[] = [];
   #isWriting = false;
   #failure: RslError | undefined;
@@ -55,8 +55,8 @@ class MemoryLogStore implements LogStore {
     this.#disk = disk;
     this.#scheduleWrite = options.scheduleWrite ?? ((run) => context.clock.defer(run));
     this.#onAppend = options.onAppend ?? (() => {});
-    this.#generation = disk.generation;
-    this.#created = disk.store === undefined;
+    this.#diskGenerationAtOpen = disk.generation;
+    this.#isNewStore = disk.store === undefined;
     this.#random = context.random;
     disk.store ??= this.#newStoreId();
     disk.isOpen = true;
@@ -128,7 +128,7 @@ class MemoryLogStore implements LogStore {
     } = this.#disk;
     return {
       store: store as string,
-      created: this.#created,
+      created: this.#isNewStore,
       firstSlot,
       lastSlot,
       bytesUsed: bytes,
@@ -154,9 +154,9 @@ class MemoryLogStore implements LogStore {
     this.#disk.generation += 1;
   }
 
-  /** False after a close or crash, when this store must not touch the disk. */
+  /** False once this store is closed or its disk has crashed. It must then not touch the disk. */
   get #ownsDisk(): boolean {
-    return this.#disk.generation === this.#generation;
+    return this.#disk.generation === this.#diskGenerationAtOpen;
   }
 
   /** Runs one write at a time. Each write contains every append that is pending when it starts. */

@@ -12,6 +12,7 @@ export interface MemorySnapshot {
 }
 
 export type SnapshotDiskFault = 'corruption' | 'full' | 'failure' | 'readError' | 'crash';
+/** `copy` is the download of a snapshot from a peer. */
 export type SnapshotDiskOperation = 'save' | 'copy' | 'read' | 'removal';
 export type RemovalReason = 'discarded' | 'quarantined';
 
@@ -37,7 +38,7 @@ export class MemorySnapshotDisk {
   bytesFree = Infinity;
   /** Test hook: while set, writes, commits and removals fail with this error. */
   failure: RslError | undefined;
-  /** Test hook: a failed commit still takes effect, and is visible after the next open. */
+  /** Test hook: if true, a failed commit still takes effect, and is visible after the next open. */
   keepsFailedCommit = false;
   /** Test hook: while set, reads fail with this error. */
   readFailure: RslError | undefined;
@@ -46,20 +47,20 @@ export class MemorySnapshotDisk {
   /** Test hook: called when a commit starts, so that the test can crash the process during it. */
   onCommit: () => void = () => {};
   on: SnapshotDiskEvents = { committed: () => {}, removing: () => {}, faultHit: () => {} };
-  /** Advances on each crash. A store from an earlier generation can no longer write. */
+  /** Incremented on each crash. A store that was opened before the crash can no longer write. */
   generation = 0;
   /** True once a store has been opened on this disk. */
   isUsed = false;
   /** Test hook: the number of snapshots that the replica is configured to retain. */
   snapshotsMax = Infinity;
-  /** Counts opens and failed discards since the last discard. Each may leave an extra snapshot. */
+  /** How many snapshots beyond `snapshotsMax` may exist due to restarts and failed removals. */
   extraSnapshotsAllowed = 0;
-  /** The snapshot slot of each open reader. */
+  /** For each open reader, the slot of the snapshot that it reads. */
   openSlots: readonly Slot[] = [];
   /** Commits in progress. After a crash, each may or may not be durable. */
   readonly committing = new Set<MemorySnapshot>();
   /** Snapshots that are durable, but not visible until the next open. */
-  #hidden: MemorySnapshot[] = [];
+  #hiddenUntilOpen: MemorySnapshot[] = [];
   /** The originals of corrupted snapshots. */
   readonly #originals = new Map<Slot, MemorySnapshot>();
   readonly #repaired = new WeakSet<MemorySnapshot>();
@@ -72,20 +73,20 @@ export class MemorySnapshotDisk {
   open(): number {
     this.isUsed = true;
     this.extraSnapshotsAllowed += 1;
-    for (const snapshot of this.#hidden.splice(0)) this.put(snapshot);
+    for (const snapshot of this.#hiddenUntilOpen.splice(0)) this.put(snapshot);
     return this.generation;
   }
 
   /**
    * Simulates a process crash. The random source `nextInt` decides whether each commit in progress
-   * survives, and whether `partialCopy` is cut short. By default, neither happens.
+   * survives, and whether `partialCopy` is truncated. By default, neither happens.
    */
   crash(nextInt: (limit: number) => number = () => 0): void {
     this.generation += 1;
     for (const snapshot of this.committing) {
       const isCopy = this.partialCopy?.meta.digest === snapshot.meta.digest;
       this.on.faultHit('crash', isCopy ? 'copy' : 'save');
-      if (nextInt(2) === 1) this.#hidden.push(snapshot);
+      if (nextInt(2) === 1) this.#hiddenUntilOpen.push(snapshot);
     }
     this.committing.clear();
     this.openSlots = [];
@@ -105,10 +106,10 @@ export class MemorySnapshotDisk {
 
   /** Records a failed commit, which still takes effect if `keepsFailedCommit` is set. */
   failCommit(snapshot: MemorySnapshot): void {
-    if (this.keepsFailedCommit) this.#hidden.push(snapshot);
+    if (this.keepsFailedCommit) this.#hiddenUntilOpen.push(snapshot);
   }
 
-  /** Removes snapshots. Open readers can still read them. */
+  /** Removes snapshots. Readers that already have them open can still read them. */
   remove(slots: readonly Slot[], reason: RemovalReason): void {
     // Do not quarantine a snapshot that was repaired after it failed verification.
     const removed =
@@ -155,7 +156,7 @@ export class MemorySnapshotDisk {
     const copy = new MemorySnapshotDisk();
     for (const [slot, snapshot] of this.snapshots) copy.snapshots.set(slot, snapshot);
     for (const [slot, snapshot] of this.#originals) copy.#originals.set(slot, snapshot);
-    copy.#hidden = [...this.#hidden];
+    copy.#hiddenUntilOpen = [...this.#hiddenUntilOpen];
     copy.partialCopy = this.partialCopy;
     copy.isUsed = this.isUsed;
     copy.snapshotsMax = this.snapshotsMax;

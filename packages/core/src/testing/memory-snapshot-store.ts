@@ -84,8 +84,8 @@ class MemorySnapshotStore implements SnapshotStore {
   async discard(before: Slot): Promise<void> {
     this.#assertOpen();
     await this.#ioDelay();
-    if (!this.#isCurrent) return;
-    this.#disk.extraSnapshotsAllowed += 1; // Assumes failure; a successful `remove` resets the count.
+    if (!this.#isAlive) return;
+    this.#disk.extraSnapshotsAllowed += 1; // In case the removal fails. `remove` resets this to 0.
     checkWritable(this.#disk, 'removal');
     const slots = [...this.#disk.snapshots.keys()].filter((slot) => slot < before);
     this.#disk.remove(slots, 'discarded');
@@ -94,7 +94,7 @@ class MemorySnapshotStore implements SnapshotStore {
   async quarantine({ digest, slot }: SnapshotMeta): Promise<void> {
     this.#assertOpen();
     const exists = this.#disk.snapshots.get(slot)?.meta.digest === digest;
-    if (!exists || !this.#isCurrent) return;
+    if (!exists || !this.#isAlive) return;
     checkWritable(this.#disk, 'removal');
     this.#disk.remove([slot], 'quarantined');
   }
@@ -106,8 +106,8 @@ class MemorySnapshotStore implements SnapshotStore {
     await this.#writers.copy?.suspend();
   }
 
-  /** False once this store's process has crashed. The store must then not modify the disk. */
-  get #isCurrent(): boolean {
+  /** False after a simulated crash of this store's process, when it must not modify the disk. */
+  get #isAlive(): boolean {
     return this.#generation === this.#disk.generation;
   }
 
@@ -122,7 +122,7 @@ class MemorySnapshotStore implements SnapshotStore {
     }
     checkWritable(this.#disk, kind === 'copy' ? 'copy' : 'save');
     const onEnd = (): void => void delete this.#writers[kind];
-    const context = { disk: this.#disk, isCurrent: () => this.#isCurrent, ioDelay: this.#ioDelay };
+    const context = { disk: this.#disk, isAlive: () => this.#isAlive, ioDelay: this.#ioDelay };
     const writer = new MemoryWriter(context, descriptor, source, onEnd);
     this.#writers[kind] = writer;
     return writer;
@@ -135,13 +135,13 @@ class MemorySnapshotStore implements SnapshotStore {
 
 interface WriterContext {
   readonly disk: MemorySnapshotDisk;
-  readonly isCurrent: () => boolean;
+  readonly isAlive: () => boolean;
   readonly ioDelay: IoDelay;
 }
 
 class MemoryWriter implements SnapshotWriter {
   readonly #disk: MemorySnapshotDisk;
-  readonly #isCurrent: () => boolean;
+  readonly #isAlive: () => boolean;
   readonly #ioDelay: IoDelay;
   readonly #descriptor: SnapshotDescriptor;
   /** The metadata of the peer's snapshot that is being copied. Undefined for a local save. */
@@ -152,13 +152,13 @@ class MemoryWriter implements SnapshotWriter {
   #isOpen = true;
 
   constructor(
-    { isCurrent, ioDelay, disk }: WriterContext,
+    { isAlive, ioDelay, disk }: WriterContext,
     { layout, membership, slot }: SnapshotDescriptor,
     source: SnapshotMeta | undefined,
     onEnd: () => void,
   ) {
     this.#disk = disk;
-    this.#isCurrent = isCurrent;
+    this.#isAlive = isAlive;
     this.#ioDelay = ioDelay;
     this.#descriptor = { slot, membership, layout }; // `layout` is the content's format version.
     this.#source = source;
@@ -179,7 +179,7 @@ class MemoryWriter implements SnapshotWriter {
     await this.#ioDelay();
     this.#consumeSpace(bytes.length);
     this.#append(bytes.slice());
-    if (this.#source === undefined || !this.#isCurrent()) return;
+    if (this.#source === undefined || !this.#isAlive()) return;
     this.#disk.partialCopy = { meta: this.#source, bytes: Buffer.concat(this.#chunks) };
   }
 
@@ -194,7 +194,7 @@ class MemoryWriter implements SnapshotWriter {
       throw new SnapshotCorruptError('memory', 0, 'the copy does not match its digest');
     }
     const snapshot: MemorySnapshot = { meta, bytes };
-    if (this.#isCurrent()) {
+    if (this.#isAlive()) {
       disk.committing.add(snapshot);
       disk.onCommit();
     }
@@ -202,7 +202,7 @@ class MemoryWriter implements SnapshotWriter {
     disk.committing.delete(snapshot);
     this.#checkCommit(snapshot);
     this.#end();
-    if (!this.#isCurrent()) return meta;
+    if (!this.#isAlive()) return meta;
     if (this.#source !== undefined) disk.partialCopy = undefined;
     disk.put(snapshot);
     disk.on.committed(this.#operation);
@@ -212,7 +212,7 @@ class MemoryWriter implements SnapshotWriter {
   async abort(): Promise<void> {
     if (!this.#isOpen) return;
     this.#end();
-    if (this.#source !== undefined && this.#isCurrent()) this.#disk.partialCopy = undefined;
+    if (this.#source !== undefined && this.#isAlive()) this.#disk.partialCopy = undefined;
   }
 
   async suspend(): Promise<void> {
@@ -236,7 +236,7 @@ class MemoryWriter implements SnapshotWriter {
   /** Applies injected faults to a commit. A commit needs space for a trailer, as a file would. */
   #checkCommit(snapshot: MemorySnapshot): void {
     const disk = this.#disk;
-    if (disk.failure !== undefined && this.#isCurrent()) {
+    if (disk.failure !== undefined && this.#isAlive()) {
       if (disk.keepsFailedCommit && this.#source !== undefined) disk.partialCopy = undefined;
       disk.failCommit(snapshot);
     }
@@ -290,7 +290,7 @@ function openReader(
   const { meta } = opened;
   let latest = opened;
   disk.openSlots = [...disk.openSlots, meta.slot];
-  // A reader sees corruption that happens after it opens, but is unaffected by removal.
+  // As with an open file, a reader sees later corruption, but can still read a deleted snapshot.
   const readSnapshot = async (): Promise<MemorySnapshot> => {
     await ioDelay();
     checkReadable(disk);

@@ -1,6 +1,6 @@
 /**
- * The in-memory Transport between replicas. A link is a connection between two endpoints. Each link
- * has two send queues, called lanes: `votes` for small messages and `bulk` for large ones.
+ * The in-memory Transport. Each replica opens an endpoint, and a link connects two endpoints.
+ * Each link has two send queues, called lanes: `votes` for small messages and `bulk` for the rest.
  */
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
@@ -40,7 +40,7 @@ export interface MemoryNetworkOptions {
 
 /**
  * Connects transports within one process, for tests, examples and the simulator. Any string is a
- * valid address; members list it under the key `memory`.
+ * valid address. A member's `addresses` lists its address under the key `memory`.
  */
 export class MemoryNetwork {
   readonly #options: MemoryNetworkOptions;
@@ -215,7 +215,7 @@ export class MemoryEndpoint implements Endpoint {
     queue[lane] += bytes;
     const connectionCountAtSend = this.#connectionCounts.get(to);
     const delays = network.deliveryDelays(this.local.id, to, lane, frame);
-    // The frame occupies the queue until the delivery for `delays[0]`, or until it is dropped.
+    // The frame occupies the queue until its first copy is delivered, or until it is dropped.
     for (let i = 0; i < delays.length; i += 1) {
       network.schedule(delays[i] as number, clock, () => {
         if (i === 0) this.#dequeue(to, lane, bytes);
@@ -239,7 +239,7 @@ export class MemoryEndpoint implements Endpoint {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    // Deregister first: a handler of the `down` event may trigger reconnection.
+    // Deregister first, because a handler of the disconnect event may try to reconnect.
     this.#transport.endpoints.delete(this.local.group);
     for (const peer of this.links.values()) this.unlink(peer);
   }
@@ -255,7 +255,7 @@ export class MemoryEndpoint implements Endpoint {
     this.links.set(id, peer);
     peer.links.set(this.local.id, this);
     this.#emitPeer(peer, true);
-    // The handler may have sent a frame that broke the connection.
+    // The `peer` event handler may have sent a frame that broke the connection.
     if (this.links.get(id) === peer) peer.#emitPeer(this, true);
   }
 
@@ -289,7 +289,6 @@ export class MemoryEndpoint implements Endpoint {
     }
   }
 
-  /** Returns the bytes queued for a peer, per lane. */
   #queuedBytesByLane(to: ReplicaId): Record<Lane, number> {
     const existing = this.#queuedBytesByPeer.get(to);
     if (existing !== undefined) return existing;

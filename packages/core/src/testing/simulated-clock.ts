@@ -3,7 +3,7 @@ import type { Clock } from '../ports/clock.ts';
 import { EventQueue } from './event-queue.ts';
 
 const wallStartMs = 1_700_000_000_000;
-/** The simulated duration of a `defer` callback. Without it, busy replicas would starve timers. */
+/** Each `defer` callback advances the clock by this much, so that timers fire even under load. */
 const callbackMs = 0.01;
 
 /**
@@ -16,11 +16,11 @@ const callbackMs = 0.01;
  */
 export class SimulatedClock implements Clock {
   #timers = new EventQueue();
-  readonly #conditions = new Set<() => void>();
+  readonly #conditionChecks = new Set<() => void>();
   #nowMs = 0;
   #pendingCallbacks = 0;
-  #wasBusy = false;
-  #isRunning = false;
+  #wasBusyThisPass = false;
+  #isStepScheduled = false;
 
   nowMs(): number {
     return this.#nowMs;
@@ -46,7 +46,7 @@ export class SimulatedClock implements Clock {
     setImmediate(() => {
       this.#pendingCallbacks -= 1;
       this.#nowMs += callbackMs;
-      this.#wasBusy = true;
+      this.#wasBusyThisPass = true;
       run();
     });
   }
@@ -54,8 +54,8 @@ export class SimulatedClock implements Clock {
   /** Calls `run` once, after `delayMs` of simulated time. */
   schedule(delayMs: number, run: () => void): void {
     this.#timers.push(this.#nowMs + delayMs, run);
-    if (this.#isRunning) return;
-    this.#isRunning = true;
+    if (this.#isStepScheduled) return;
+    this.#isStepScheduled = true;
     setImmediate(this.#step);
   }
 
@@ -66,7 +66,7 @@ export class SimulatedClock implements Clock {
 
   /**
    * Resolves once `condition` returns true, checking after every pass of the event loop. Rejects if
-   * `condition` throws, or after `timeoutMs` of simulated time. `label` appears in that error.
+   * `condition` throws, or after `timeoutMs` of simulated time. The timeout error includes `label`.
    */
   until(label: string, condition: () => boolean, timeoutMs = 20_000): Promise<void> {
     const deadlineMs = this.#nowMs + timeoutMs;
@@ -79,12 +79,12 @@ export class SimulatedClock implements Clock {
         } catch (error) {
           reject(error);
         }
-        this.#conditions.delete(check);
-        this.#wasBusy = true;
+        this.#conditionChecks.delete(check);
+        this.#wasBusyThisPass = true;
       };
-      this.#conditions.add(check);
+      this.#conditionChecks.add(check);
       check();
-      if (this.#conditions.has(check)) this.schedule(timeoutMs, () => {});
+      if (this.#conditionChecks.has(check)) this.schedule(timeoutMs, () => {});
     });
   }
 
@@ -95,11 +95,11 @@ export class SimulatedClock implements Clock {
 
   /** Runs at most one timer per event loop pass, so that promises settle in between, as in Node. */
   readonly #step = (): void => {
-    for (const check of this.#conditions) check();
-    const isIdle = this.#pendingCallbacks === 0 && !this.#wasBusy;
-    this.#wasBusy = false;
-    this.#isRunning = this.#timers.size > 0;
-    if (!this.#isRunning) return;
+    for (const check of this.#conditionChecks) check();
+    const isIdle = this.#pendingCallbacks === 0 && !this.#wasBusyThisPass;
+    this.#wasBusyThisPass = false;
+    this.#isStepScheduled = this.#timers.size > 0;
+    if (!this.#isStepScheduled) return;
     setImmediate(this.#step);
     if (isIdle) this.#nowMs = Math.max(this.#nowMs, this.#timers.firstAtMs);
     if (this.#timers.firstAtMs <= this.#nowMs) this.#timers.pop()();

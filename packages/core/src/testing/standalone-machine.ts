@@ -59,8 +59,8 @@ export class StandaloneLog {
 }
 
 /**
- * Executes slots on a state machine exactly as a replica does, including sessions, but without the
- * protocol. Each new batch has a timestamp one millisecond after the previous one.
+ * Executes slots on a state machine exactly as a replica does, including client sessions, but with
+ * no Paxos. Each new slot holds a batch of commands, timestamped 1 ms after the previous batch.
  */
 export class StandaloneMachine {
   readonly log: StandaloneLog;
@@ -90,7 +90,7 @@ export class StandaloneMachine {
     return this.executeValue(this.#encodeCommands(commands, undefined));
   }
 
-  /** Like `execute`, but within a session. */
+  /** Like `execute`, but the commands belong to a client session, which deduplicates them. */
   executeInSession(session: SegmentSession, ...commands: readonly (Uint8Array | string)[]): Slot {
     return this.executeValue(this.#encodeCommands(commands, session));
   }
@@ -98,13 +98,13 @@ export class StandaloneMachine {
   /** Opens a session in the next slot. `ttlMs` counts only time during which there is a leader. */
   openSession(ttlMs: number): SessionKey {
     const control = encodeControl({ kind: 'open', ttlMs });
-    // `origin` and the run ID identify the proposer, which is an arbitrary other replica.
+    // `origin` is an arbitrary other replica, and `runId` identifies one start of that replica.
     const header = { origin: 9, runId: 1, firstSequence: 1, isControl: true };
     const slot = this.executeValue(this.#encodeBatch([encodeSegment(header, [control])]));
     return { slot, offset: 0 };
   }
 
-  /** Returns the result that the session has cached for `sequence`. */
+  /** Returns the result that a session has cached for its command with number `sequence`. */
   resultOf({ slot, offset }: SessionKey, sequence: number): Uint8Array | undefined {
     const sessions = [...this.#runner.sessions.all()];
     return sessions.find((s) => s.slot === slot && s.offset === offset)?.resultOf(sequence);
@@ -132,7 +132,7 @@ export class StandaloneMachine {
     return this.#encodeBatch(bytes.length === 0 ? [] : [encodeSegment(header, bytes)]);
   }
 
-  /** Encodes a batch from command segments, each a run of commands from one proposer. */
+  /** Encodes a batch. Each segment is a sequence of encoded commands from one replica. */
   #encodeBatch(segments: readonly Uint8Array[]): Value {
     const timestampMs = this.#runner.timeMs + 1;
     return sealBatch(timestampMs, { configuration: 1, round: 1, proposer: 1 }, segments);

@@ -1,4 +1,4 @@
-/** Represents the application (the state machine and its callers) on the engine's worker thread. */
+/** Stands in for the application (the state machine and its callers) on the protocol's thread. */
 import { requires } from '@rsl/contracts';
 import type { ReplicaEvents } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
@@ -24,14 +24,15 @@ import {
 export interface ApplicationProxyOptions {
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
-  /** Carries commands, reads and execution progress from the application thread. */
+  /** The ring buffer that carries commands, reads and execution progress from the application. */
   readonly commands: RingReader;
-  /** A shared counter for flow control: the command bytes that the engine has taken or dropped. */
+  /** A shared flow control counter: the bytes of commands that the protocol took or dropped. */
   readonly staged: SharedArrayBuffer;
+  /** Returns the object that sends decided slots to the state machine. */
   readonly feed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
-  /** True if there are layers (plug-ins). A layer may load a snapshot newer than any slot sent. */
+  /** True if there are layers (plug-ins), which can load a snapshot that is ahead of the feed. */
   readonly hasLayers: boolean;
   readonly onLayerRequest: (channel: number, request: LayerRequest) => void;
   readonly onSnapshotInstalled: (slot: Slot) => void;
@@ -41,6 +42,7 @@ export interface ApplicationProxyOptions {
 
 export class ApplicationProxy implements Application {
   readonly #options: ApplicationProxyOptions;
+  /** Encoded commands, in runs called *segments*, that are waiting to be proposed. */
   readonly commands: StagedSegments;
   readonly progress: Mutable<ExecutionProgress> = {
     executedThrough: 0,
@@ -49,11 +51,11 @@ export class ApplicationProxy implements Application {
     wakeAtMs: undefined,
     sessions: { nextExpiryInMs: undefined },
   };
-  /** Always false, since this thread cannot see pending calls. Heartbeats therefore never pause. */
+  /** Always false, as this thread cannot see pending calls. Heartbeats therefore never pause. */
   readonly isIdle = false;
-  /** Application reads that the engine has not yet taken. */
+  /** The application's reads that `takeRead` has not yet passed to the protocol. */
   #queuedReads: ReadId[] = [];
-  /** Maps each engine read to the application reads that it covers. */
+  /** Maps each combined read (see `takeRead`) to the application's reads that it covers. */
   readonly #inFlightReads = new Map<ReadId, ReadId[]>();
   #lastReadId: ReadId = 0;
 
@@ -99,7 +101,7 @@ export class ApplicationProxy implements Application {
     this.#options.onSnapshotInstalled(slot);
   }
 
-  /** Combines the application reads received since the last call into one engine read. */
+  /** Combines all queued reads into one read for the protocol, and returns that read's ID. */
   takeRead(): ReadId | undefined {
     if (this.#queuedReads.length === 0) return undefined;
     this.#lastReadId += 1;
@@ -114,7 +116,7 @@ export class ApplicationProxy implements Application {
     if (reads !== undefined && reads.length > 0) this.#options.onReadsReady(reads);
   }
 
-  /** Returns the engine reads that have no waiters left. The application enforces the deadlines. */
+  /** Returns the combined reads that no caller awaits. Timeouts are handled by the application. */
   expire(): readonly ReadId[] {
     const canceled: ReadId[] = [];
     for (const [read, reads] of this.#inFlightReads) {
@@ -164,7 +166,7 @@ export class ApplicationProxy implements Application {
       'remote-2 only sent slots are executed, unless a layer loads a snapshot (P7)',
       () => !hasLayers,
     );
-    // Progress beyond the sent slots comes from a snapshot. Ignore it until `onSnapshotInstalled`.
+    // Only a snapshot can advance past the sent slots. Ignore that until `onSnapshotInstalled`.
     const executedThrough = Math.min(progress.executedThrough, sentThrough);
     Object.assign(this.progress, progress, { executedThrough });
   }

@@ -1,7 +1,7 @@
 /**
  * Sends execution progress, reads and commands from the state machine's thread (the application) to
- * the protocol's worker thread (the engine). The engine buffers at most `stagedBytesMax` of
- * commands. The rest stay in the application's queue, where they can still be rejected.
+ * the protocol's worker thread (the engine), through a ring buffer in shared memory. The engine
+ * buffers at most `stagedBytesMax` of commands. The rest wait here, where they can be canceled.
  */
 import type { Limits } from '../limits.ts';
 import type { LocalApplication } from '../application/local-application.ts';
@@ -41,7 +41,7 @@ export class CommandFeed {
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
     this.#reportedThrough = executedThrough;
-    // Send at most half a batch at a time, so that a leader has space for its followers' commands.
+    // Send at most half a batch at a time, to leave space in it for commands from other replicas.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));
     this.#bytesMax = Math.max(1, Math.floor(options.limits.batchBytesMax / 2));
   }

@@ -1,6 +1,6 @@
 /**
  * Queues events from the protocol's worker thread for the application thread, which may be stalled.
- * Only one message is in flight at a time, and a full queue is coalesced to bound its memory.
+ * Only one message is in flight at a time. A full queue drops obsolete events to bound its memory.
  */
 import type { EngineEvent } from './messages.ts';
 
@@ -53,8 +53,8 @@ export class EngineEventQueue {
 }
 
 /**
- * Drops all log lines and the role changes before the last `leadership-ended`, and keeps only each
- * peer's latest event. The application still ends up with the same leader, peers and configuration.
+ * Drops all log lines, each peer's events except its latest, and leadership events before the last
+ * `leadership-ended`. The application still ends up with the same leader, peers and configuration.
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');

@@ -41,8 +41,8 @@ export interface EngineProxyOptions {
   readonly onFailure: (error: RslError) => void;
 }
 
-/** How long one call of `#runTurn` may execute slots before it yields to the event loop. */
-const turnMsMax = 5;
+/** How long the main thread may execute slots before it yields to the event loop. */
+const executeMsMax = 5;
 
 interface PendingBootstrap {
   readonly resolve: (result: 'bootstrapped' | 'already-bootstrapped') => void;
@@ -51,18 +51,19 @@ interface PendingBootstrap {
 
 export class EngineProxy implements Engine {
   readonly #options: EngineProxyOptions;
+  /** The shared-memory ring buffer through which the engine sends decided slots. */
   readonly #slotRing: RingReader;
   readonly #sharedStatus: SharedStatusReader;
   readonly #commandFeed: CommandFeed;
   readonly #bootstraps = new Map<number, PendingBootstrap>();
   readonly #stopTicks: () => void;
   #lastCallId = 0;
-  /** Counts the metrics resets requested. Metrics are stale until the engine has applied them. */
+  /** Counts requests to reset the metrics, which are stale until the engine has applied them. */
   #resetCount = 0;
-  #isTurnScheduled = false;
+  #isWakeScheduled = false;
   #stopped: { readonly failure: RslError | undefined } | undefined;
 
-  /** The engine resumes sending slots after `executedThrough`. */
+  /** Asks the engine to send the decided slots that follow `executedThrough`. */
   constructor(options: EngineProxyOptions, executedThrough: Slot) {
     this.#options = options;
     const { application, clock, limits, send, shared, timings } = options;
@@ -83,11 +84,11 @@ export class EngineProxy implements Engine {
   // ---- calls from the application
 
   wake(): void {
-    if (this.#isTurnScheduled || this.#stopped !== undefined) return;
-    this.#isTurnScheduled = true;
+    if (this.#isWakeScheduled || this.#stopped !== undefined) return;
+    this.#isWakeScheduled = true;
     this.#options.clock.defer(() => {
-      this.#isTurnScheduled = false;
-      this.#runTurn();
+      this.#isWakeScheduled = false;
+      this.#executeSlotsAndSendCommands();
     });
   }
 
@@ -144,7 +145,7 @@ export class EngineProxy implements Engine {
   onMessage(response: WorkerResponse): void {
     switch (response.kind) {
       case 'wake':
-        return this.#runTurn();
+        return this.#executeSlotsAndSendCommands();
       case 'reads-ready':
         for (const read of response.reads) this.#options.application.onReadReady(read);
         return;
@@ -189,10 +190,10 @@ export class EngineProxy implements Engine {
   #tick(): void {
     const { application, clock } = this.#options;
     this.#commandFeed.cancelReads(application.expire(clock.nowMs()));
-    this.#runTurn();
+    this.#executeSlotsAndSendCommands();
   }
 
-  #runTurn(): void {
+  #executeSlotsAndSendCommands(): void {
     if (this.#stopped !== undefined) return;
     try {
       this.#executeSlots();
@@ -220,18 +221,18 @@ export class EngineProxy implements Engine {
     }
   }
 
-  /** Executes slots from the ring until it is empty or `turnMsMax` has passed. */
+  /** Executes slots from the ring until the ring is empty or `executeMsMax` has passed. */
   #executeSlots(): void {
     const { application, clock } = this.#options;
     const executeRecord = (_: number, bytes: Uint8Array): void => {
       const { slot, live, value } = readSlot(bytes);
-      // Skip a slot that is covered by a snapshot loaded while the slot was waiting in the ring.
+      // A snapshot that was loaded while this slot waited in the ring may already include the slot.
       if (slot <= application.progress.executedThrough) return;
       application.execute(slot, value, live);
     };
     // While a snapshot is being loaded, slots stay in the ring.
     if (application.isLoading) return;
-    const untilMs = clock.nowMs() + turnMsMax;
+    const untilMs = clock.nowMs() + executeMsMax;
     do {
       while (this.#slotRing.read(executeRecord)) {
         if (this.#stopped !== undefined) return;

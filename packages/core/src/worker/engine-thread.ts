@@ -31,6 +31,6 @@ const worker = new EngineWorker({
   },
 });
 messagePort.on('message', (request: WorkerRequest) => worker.onMessage(request));
-// If the state machine's thread exits, nothing can execute, so stop rather than remain leader.
+// If the state machine's thread exits, no command can execute, so this replica must stop leading.
 messagePort.on('close', () => void worker.close());
 void worker.open();

@@ -1,6 +1,6 @@
 /**
- * Hosts the engine (protocol, log and transport) on a worker thread. The main thread's `begin`
- * request starts replaying the log into the state machine. The engine starts when the replay ends.
+ * Hosts the engine (protocol, log and transport) on a worker thread. On the main thread's `begin`
+ * request, the log is replayed into the state machine. The engine starts when that replay ends.
  */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { LocalEngine } from '../engine/local-engine.ts';
@@ -51,6 +51,7 @@ export class EngineWorker {
   readonly #stopTicks: () => void;
   #opening: Promise<EngineResources> | undefined;
   #resources: EngineResources | undefined;
+  /** Sends decided slots to the state machine through a ring buffer in shared memory. */
   #slotFeed: SlotFeed | undefined;
   #engine: LocalEngine | undefined;
   #isReplayStarted = false;
@@ -130,13 +131,13 @@ export class EngineWorker {
   #handle(request: WorkerRequest): void {
     switch (request.kind) {
       case 'wake':
-        return this.#pollApplication();
+        return this.#pollMainThread();
       case 'begin':
         this.#startReplay(
           request.executedThrough,
           (this.#resources as EngineResources).recovered.restored,
         );
-        return this.#pollApplication();
+        return this.#pollMainThread();
       case 'set-initial-state':
         return this.#engine?.bootstrapper.setInitialState(request.initialState);
       case 'set-membership':
@@ -163,13 +164,13 @@ export class EngineWorker {
   #startReplay(executedThrough: Slot, { decidedThrough, firstSlot }: RestoredState): void {
     this.#isReplayStarted = true;
     this.#application.progress.executedThrough = executedThrough;
-    // If the snapshot that precedes the log is missing, nothing can be replayed yet.
+    // The log may start after a snapshot that this replica lacks. Then nothing can be replayed yet.
     const isAwaitingSnapshot = executedThrough < firstSlot - 1;
     this.#replayThrough = isAwaitingSnapshot ? executedThrough : decidedThrough;
     this.#slotFeed?.start(executedThrough, this.#replayThrough);
   }
 
-  #pollApplication(): void {
+  #pollMainThread(): void {
     const hasInput = this.#application.drainRing();
     const resources = this.#resources;
     const engine = this.#engine;
@@ -209,7 +210,7 @@ export class EngineWorker {
 
   #tick(): void {
     try {
-      this.#pollApplication();
+      this.#pollMainThread();
       this.#slotFeed?.pump();
       if (this.#isRunning && this.#options.clock.nowMs() - this.#lastStatusMs >= statusIntervalMs)
         this.#publishStatus();
@@ -242,7 +243,7 @@ export class EngineWorker {
     const counters = {
       ...status.counters,
       slotFeedLogReads: this.#slotFeed?.logReadCount ?? 0,
-      segmentsDropped: this.#application.commands.droppedCount, // Runs of commands for an old leader.
+      segmentsDropped: this.#application.commands.droppedCount, // Commands sent to an old leader.
       logLinesDropped: this.#events.logLinesDropped,
     };
     const resetCount = this.#metricsResetCount;

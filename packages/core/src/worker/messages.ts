@@ -14,14 +14,15 @@ import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
 
-/** The record kind in the ring from the engine to the application. */
+/** The only record kind in the `slots` ring buffer: a decided slot. */
 export const slotRecordKind = 1;
-/** The record kinds in the ring from the application to the engine. */
+/** The record kinds in the `commands` ring buffer. A segment is a sequence of encoded commands. */
 export const segmentRecordKind = 1;
 export const progressRecordKind = 2;
 export const readRecordKind = 3;
 export const cancelReadRecordKind = 4;
 
+/** `slots` and `status` are written by the engine, and `commands` by the application. */
 export interface SharedBuffers {
   readonly slots: SharedArrayBuffer;
   readonly commands: SharedArrayBuffer;
@@ -44,6 +45,7 @@ export interface EngineThreadData {
   readonly slow: SlowThresholds;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
+  /** A random number that changes each time the replica starts. */
   readonly runId: number;
 }
 
@@ -63,15 +65,15 @@ export type EngineEvent =
       readonly message: string;
     };
 
-/** Messages from the engine to the application. Slots go through the ring instead. */
+/** Messages from the engine to the application. Decided slots use the ring buffer instead. */
 export type WorkerResponse =
   /** The ring buffer has new slots, and the application asked to be woken when that happens. */
   | { readonly kind: 'wake' }
   /** The log and transport are open, and the engine is waiting for `begin`. */
   | {
       readonly kind: 'opened';
+      /** The random ID of the log. */
       readonly store: StoreId;
-      /** The group that the log belongs to, if any. */
       readonly group: GroupId | undefined;
       /** The backup that the group was bootstrapped from, if any. */
       readonly initialState: InitialState | undefined;
@@ -95,10 +97,10 @@ export type WorkerResponse =
   /** The log and transport are closed, and the thread is exiting. */
   | { readonly kind: 'closed' };
 
-/** Messages from the application to the engine. Commands go through the ring instead. */
+/** Messages from the application to the engine. Commands use the ring buffer instead. */
 export type WorkerRequest =
   | { readonly kind: 'wake' }
-  /** The state machine has executed through this slot and is ready for the next. */
+  /** The state machine is restored up to `executedThrough`. The engine may send later slots. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
   /** Sent before `begin` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }
@@ -111,7 +113,7 @@ export type WorkerRequest =
       readonly kind: 'bootstrap';
       readonly callId: number;
       readonly members: readonly PeerAddress[];
-      /** Relative, because the clocks of the two threads have different origins. */
+      /** A duration, not a deadline, because the two threads' clocks have different origins. */
       readonly timeoutMs: number;
     }
   | { readonly kind: 'reset-metrics' }

@@ -12,13 +12,13 @@ export interface SlotRecord {
   readonly value: Value;
 }
 
-/** Returns the record's parts without copying the value. `readSlot` copies it out of the ring. */
+/** Returns the buffers that make up the record. The value's bytes are not copied. */
 export function writeSlot({ slot, live, value }: SlotRecord): readonly Uint8Array[] {
-  return [bytesOf([slot, value.checksum, live ? 1 : 0]), value.bytes];
+  return [encodeNumbers([slot, value.checksum, live ? 1 : 0]), value.bytes];
 }
 
 export function readSlot(bytes: Uint8Array): SlotRecord {
-  const [slot = 0, checksum = 0, live] = numbersOf(bytes, 3);
+  const [slot = 0, checksum = 0, live] = decodeNumbers(bytes, 3);
   return { slot, live: live === 1, value: { bytes: copyBytes(bytes, 24), checksum } };
 }
 
@@ -30,27 +30,27 @@ const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => 
 
 /** Encodes a command segment (a run of commands) with the ballot of the leader it is meant for. */
 export const writeSegment = (ballot: Ballot, segment: Uint8Array): readonly Uint8Array[] => [
-  bytesOf(ballotNumbers(ballot)),
+  encodeNumbers(ballotNumbers(ballot)),
   segment,
 ];
 
 export function readSegment(bytes: Uint8Array): { ballot: Ballot; segment: Uint8Array } {
-  const [configuration = 0, round = 0, proposer = 0] = numbersOf(bytes, 3);
+  const [configuration = 0, round = 0, proposer = 0] = decodeNumbers(bytes, 3);
   return { ballot: { configuration, round, proposer }, segment: copyBytes(bytes, 24) };
 }
 
-/** Stands for an undefined deadline. */
+/** Encodes `undefined` for `wakeAtMs` and `nextExpiryInMs`. */
 const noDeadline = Infinity;
 
 export function writeProgress(progress: ExecutionProgress): readonly Uint8Array[] {
   const { executedThrough, timeMs, highestBatchBallot, wakeAtMs = noDeadline } = progress;
   const { nextExpiryInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
-  return [bytesOf([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs])];
+  return [encodeNumbers([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs])];
 }
 
 export function readProgress(bytes: Uint8Array): ExecutionProgress {
-  const numbers = numbersOf(bytes, 7);
+  const numbers = decodeNumbers(bytes, 7);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
   return {
     executedThrough,
@@ -61,12 +61,12 @@ export function readProgress(bytes: Uint8Array): ExecutionProgress {
   };
 }
 
-export const writeNumber = (number: number): readonly Uint8Array[] => [bytesOf([number])];
+export const writeNumber = (number: number): readonly Uint8Array[] => [encodeNumbers([number])];
 
-export const readNumber = (bytes: Uint8Array): number => numbersOf(bytes, 1)[0] ?? 0;
+export const readNumber = (bytes: Uint8Array): number => decodeNumbers(bytes, 1)[0] ?? 0;
 
-const bytesOf = (numbers: readonly number[]): Uint8Array =>
+const encodeNumbers = (numbers: readonly number[]): Uint8Array =>
   new Uint8Array(Float64Array.from(numbers).buffer);
 
-const numbersOf = (bytes: Uint8Array, count: number): Float64Array =>
+const decodeNumbers = (bytes: Uint8Array, count: number): Float64Array =>
   new Float64Array(copyBytes(bytes, 0, 8 * count).buffer);

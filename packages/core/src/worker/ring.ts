@@ -2,10 +2,10 @@
  * A single-producer, single-consumer ring of records in shared memory.
  *
  * The memory holds four control words, then a buffer whose size is a power of two. `head` and
- * `tail` count bytes modulo 2^32. A record is a length, a kind and a payload padded to eight bytes.
- * Records never wrap, so they can be read in place; large ones are split into fragments. Only the
- * reader advances `head`, and only the writer advances `tail`. Each does so atomically, once done
- * with the bytes, so a record is never read while incomplete or overwritten while unread.
+ * `tail` count bytes modulo 2^32. A record is a length, a kind, and a payload padded to a multiple
+ * of eight bytes. Records never wrap, so they can be read in place; large ones are split into
+ * fragments. Only the reader advances `head`, and only the writer advances `tail`. Each does so
+ * atomically once done with the bytes, so a record is never read or overwritten too early.
  */
 import { ensures, requires } from '@rsl/contracts';
 
@@ -73,8 +73,8 @@ export class RingWriter extends Ring {
   }
 
   /**
-   * Writes a record, or returns false if the ring is full. An oversized record is copied, and this
-   * and later calls write it in fragments. Other records are refused until it is complete.
+   * Writes a record, or returns false if the ring is full. An oversized record is copied, and then
+   * written in fragments as space allows. Later calls return false until it is complete.
    */
   tryWrite(kind: number, parts: readonly Uint8Array[]): boolean {
     requires(() => kind > paddingKind && kind < moreFlag, 'ring-2 record kinds are 1 to 255');
@@ -132,7 +132,7 @@ export class RingWriter extends Ring {
 export class RingReader extends Ring {
   #fragments: Uint8Array[] = [];
 
-  /** Passes the next record to `visit`, which must not retain the bytes. False if there is none. */
+  /** Passes the next record to `visit`, which must not retain the bytes. Returns false if none. */
   read(visit: (kind: number, bytes: Uint8Array) => void): boolean {
     for (;;) {
       const head = this.loadHead();

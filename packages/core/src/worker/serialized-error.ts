@@ -37,7 +37,7 @@ export function serializeError(error: unknown, causesLeft = causesMax): Serializ
   };
 }
 
-/** Restores the code, outcome, message, name and fields. Subclasses become a plain RslError. */
+/** Restores the name, message and fields. Any subclass of RslError becomes a plain RslError. */
 export function deserializeError(serialized: SerializedError): Error {
   const { name, message, stack, outcome, fields, cause } = serialized;
   const options = cause === undefined ? undefined : { cause: deserializeError(cause) };

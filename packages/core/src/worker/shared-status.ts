@@ -18,7 +18,7 @@ export interface LeaderInfo {
 export interface StatusUpdate {
   readonly status: EngineStatus;
   readonly metrics: EngineMetrics;
-  /** How many metrics resets the worker thread has applied. */
+  /** How many requests to reset the metrics the worker thread has carried out. */
   readonly resetCount: number;
 }
 
@@ -30,12 +30,12 @@ const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lo
 const controlBytes = 32;
 const flag = { hasLeader: 1, refusesCommands: 2 } as const;
 const KiB = 1_024;
-/** Space for one member's 16 addresses, each with a name and a value of 1,024 two-byte chars. */
+/** A member has up to 16 addresses, whose names and values have up to 1,024 two-byte chars. */
 const memberBytesMax = 64 * KiB;
 const membersAllocatedMax = 256;
 const attemptsMax = 1_000;
 
-/** Allocates space for the status of a group of `membersMax` members, or of 256 if that is less. */
+/** Allocates space for the status of a group with `membersMax` members, capped at 256. */
 export function allocateSharedStatus(membersMax: number): SharedArrayBuffer {
   const bytes = 64 * KiB + Math.min(membersMax, membersAllocatedMax) * memberBytesMax;
   return new SharedArrayBuffer(controlBytes + bytes);

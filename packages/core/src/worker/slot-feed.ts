@@ -1,8 +1,8 @@
 /**
  * Sends decided slots, in order, through a ring buffer to the state machine's thread, which may be
- * slow or stalled. The protocol *dispatches* each decided slot to this feed. When the ring is full,
- * the feed buffers nothing: it tracks only the last slot dispatched and the last slot sent, and
- * reads the slots between them from the log once the ring has space.
+ * slow or stalled. The protocol *dispatches* (hands over) each decided slot to this feed. If the
+ * ring is full, the feed does not queue the slot. It only records how far it has sent, and reads
+ * the unsent slots from the log once the ring has space.
  */
 import { ensures, requires } from '@rsl/contracts';
 import { missingSlotError } from '../errors/missing-slot.ts';
@@ -16,7 +16,6 @@ import { slotRecordKind } from './messages.ts';
 export interface SlotFeedOptions {
   readonly ring: RingWriter;
   readonly log: Pick<LogStore, 'read'>;
-  /** The maximum size of one log read. */
   readonly readBytesMax: number;
   /** Calls `run` once every slot dispatched so far is durable in the log. */
   readonly whenDurable: (run: () => void) => void;
@@ -27,13 +26,12 @@ export class SlotFeed {
   readonly #options: SlotFeedOptions;
   #sentThrough: Slot = 0;
   #dispatchedThrough: Slot = 0;
-  /** Slots up to this one were decided before startup, and are marked as replayed (not `live`). */
+  /** Slots up to this one were decided before startup, so they are sent with `live: false`. */
   #replayThrough: Slot = 0;
   #isReading = false;
   /** Counts calls of `skipThrough`, so that a log read can detect that it is obsolete. */
   #skipCount = 0;
   #isStopped = false;
-  /** The number of log reads made to replay slots or to catch up after a full ring. */
   logReadCount = 0;
 
   constructor(options: SlotFeedOptions) {
@@ -74,7 +72,7 @@ export class SlotFeed {
     this.#skipCount += 1;
   }
 
-  /** Starts a log read if slots are unsent and the ring is at least half empty. */
+  /** Reads unsent slots from the log and sends them, if the ring is at least half empty. */
   pump(): void {
     if (this.#isStopped || this.#isReading || !this.#options.ring.flush()) return;
     if (this.#sentThrough >= this.#dispatchedThrough || !this.#isRingHalfEmpty) return;
@@ -83,7 +81,7 @@ export class SlotFeed {
     const through = this.#dispatchedThrough;
     const from = this.#sentThrough + 1;
     const skipCount = this.#skipCount;
-    // Wait until the slots are durable, because until then the log may hold older votes for them.
+    // Until the slots are durable, the log may still hold outdated votes for them.
     this.#options.whenDurable(() => this.#read(from, through, skipCount));
   }
 
@@ -112,7 +110,7 @@ export class SlotFeed {
     );
   }
 
-  /** Abandons a read that `skipThrough` has made obsolete, and returns true if it did. */
+  /** If `skipThrough` was called since a log read began, abandons that read and returns true. */
   #abandonIfSkipped(skipCount: number): boolean {
     if (skipCount === this.#skipCount) return false;
     this.#isReading = false;

@@ -1,8 +1,8 @@
 /**
- * Buffers (stages) command segments, which are encoded runs of commands, on the protocol's worker
- * thread until they can be proposed. Each segment is bound to one ballot, and either goes to that
- * ballot's leader or is dropped. It must not go to a later leader: the application thread resends
- * the commands once a batch of a higher ballot has executed, so they could execute twice.
+ * Buffers ("stages") segments of encoded commands on the protocol's worker thread until they can be
+ * proposed. Each segment is addressed to the leader of one ballot, and is sent to that leader or
+ * dropped. The application thread resends the commands once it has executed a batch built by a
+ * later leader, so if a segment also went to a later leader, its commands could execute twice.
  */
 import { ensures } from '@rsl/contracts';
 import type { CommandSource } from '../boundary.ts';
@@ -16,11 +16,11 @@ interface StagedSegment {
 
 export class StagedSegments implements CommandSource {
   readonly runId: number;
-  /** A shared counter of the bytes that have been taken or dropped, modulo 2^32. */
+  /** The bytes taken or dropped so far, modulo 2^32. `StagingCredit` reads this shared counter. */
   readonly #releasedBytes: Int32Array;
   #segments: StagedSegment[] = [];
   #bytes = 0;
-  /** True if the segments may have different ballots. If false, checking the first is enough. */
+  /** True if the segments may have different ballots. If false, the first one represents all. */
   #hasMixedBallots = false;
   /** The number of segments dropped because their ballot was superseded. */
   droppedCount = 0;
@@ -62,7 +62,7 @@ export class StagedSegments implements CommandSource {
     return taken.map((segment) => segment.bytes);
   }
 
-  /** Only drops the segments of lower ballots, because the application thread resends them. */
+  /** Drops the segments of lower ballots. The application thread does the actual requeueing. */
   requeueBelow(ballot: Ballot): void {
     this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);
   }

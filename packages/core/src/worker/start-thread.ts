@@ -24,21 +24,22 @@ export async function startThread<C, R>(
   context: OpenContext,
   events: ReplicaEventEmitter,
 ): Promise<ReplicaSides> {
-  const log = requireRemote('log', options.log);
-  const transport = requireRemote('transport', options.transport);
+  const log = requireFactorySpec('log', options.log);
+  const transport = requireFactorySpec('transport', options.transport);
+  // A layer is a protocol extension, such as snapshots. Its `engine` part runs on the worker.
   const layers = (options.layers ?? []).map(({ name, channel, engine }) => ({
     channel,
-    engine: requireRemote(`layers: ${name}`, engine),
+    engine: requireFactorySpec(`layers: ${name}`, engine),
   }));
   return startWorkerEngine(options, resolved, context, events, (data) =>
     launchWorker({ ...data, log, transport, layers }, context.logger),
   );
 }
 
-/** Returns the description from which a worker thread can rebuild the given factory. */
-function requireRemote(option: string, { remote }: Factory<unknown>): FactorySpec {
+/** Returns the factory's `remote` field, which describes how to recreate it on a worker thread. */
+function requireFactorySpec(option: string, { remote }: Factory<unknown>): FactorySpec {
   if (remote !== undefined) return remote;
-  const reason = 'cannot be opened on a worker thread because it has no `remote`';
+  const reason = 'cannot be opened on a worker thread because its factory has no `remote` field';
   throw new InvalidOptionError(
     option,
     `${reason}; use another implementation or isolation: 'inline'`,

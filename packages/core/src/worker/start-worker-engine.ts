@@ -1,4 +1,7 @@
-/** Starts a replica whose engine (protocol, log and transport) runs on a worker thread. */
+/**
+ * Starts a replica whose engine (protocol, log and transport) runs on a worker thread. The state
+ * machine stays on this thread, as does one half of each layer (a plug-in, such as snapshots).
+ */
 import type { ReplicaOptions } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { ReplicaEventEmitter } from '../events.ts';
@@ -87,10 +90,10 @@ function createEngineData<C, R>(
 ): EngineStartupData {
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
-    // Twice the limit on buffered commands, which leaves space for progress and read records.
+    // Twice the limit on queued commands, as this ring also carries progress reports and reads.
     commands: allocateRing(2 * limits.stagedBytesMax),
     status: allocateSharedStatus(limits.membersMax),
-    releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT),
+    releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.
   };
   const runId = random.nextInt(2 ** 47);
   return { shared, group, self, limits, slow, timings, peers, lease, runId };

@@ -1,7 +1,7 @@
 /** Builds the `postMessage` transfer list, so that payloads like snapshot chunks are not copied. */
 import type { WorkerRequest, WorkerResponse } from './messages.ts';
 
-/** Transfers the `bytes` of a plug-in layer's message, but only if they fill their whole buffer. */
+/** Lists the buffer behind `bytes` in a layer's (plug-in's) message, if `bytes` spans all of it. */
 export function transferListOf(message: WorkerRequest | WorkerResponse): ArrayBuffer[] {
   const { bytes } = layerPayloadOf(message) as { readonly bytes?: unknown };
   if (!(bytes instanceof Uint8Array) || !(bytes.buffer instanceof ArrayBuffer)) return [];

@@ -41,7 +41,7 @@ export class WorkerHandle {
     this.#exited = new Promise((resolve) => (this.#onExited = resolve));
     this.opened = Promise.race([opened, failed]);
     this.running = Promise.race([running, failed]);
-    // Startup awaits one promise at a time, so a failure would leave the other ones unhandled.
+    // Startup awaits one promise at a time, so a failure would be unhandled on the others.
     for (const promise of [failed, this.opened, this.running]) promise.catch(() => undefined);
   }
 
@@ -80,7 +80,7 @@ export class WorkerHandle {
     this.send({ kind: 'events-ack' });
   }
 
-  /** Rejects `opened` and `running`. */
+  /** Rejects `opened` and `running`, unless they have already resolved. */
   failStartup(error: RslError): void {
     this.#onFailed(error);
   }

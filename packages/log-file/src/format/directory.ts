@@ -1,8 +1,8 @@
 /**
- * The layout of a log directory, and the identity file that ties it to one replica.
+ * The layout of a log directory. A *store ID* is a log's random ID, which changes if it is copied.
  *
  *   identity            format version, group name, replica ID and store ID, as checksummed JSON
- *   0000000001.log …    segments, numbered without gaps
+ *   0000000001.log …    the log's data files (segments), numbered without gaps
  *   spare-<n>           preallocated files, ready to become segments
  *   draft-<n>           temporary files, deleted at the next start
  *   lock.<n>            see @rsl/storage/directory-lock
@@ -33,7 +33,7 @@ const probeNumberMin = 5_000_000_000;
 const probeNumberEnd = 10_000_000_000;
 
 export interface DirectoryListing {
-  /** Sequence numbers in ascending order. */
+  /** The segments' sequence numbers, in ascending order. */
   readonly segments: readonly number[];
   readonly spares: readonly string[];
   readonly tempFiles: readonly string[];
@@ -60,19 +60,19 @@ export function prepareDirectory(directory: string, files: FileSystem): void {
   try {
     makeDirectory(path.resolve(directory), files);
     fs.accessSync(directory, fs.constants.R_OK | fs.constants.W_OK | fs.constants.X_OK);
-    // The lock is not held yet, so the probe file gets a random number, far above those of other
-    // temporary files. If a crash leaves it behind, it is deleted at the next start.
+    // The lock is not held yet, so the probe file gets a random number in its name, far above
+    // those of other temporary files. If a crash leaves it behind, the next start deletes it.
     const probe = tempFile(directory, randomInt(probeNumberMin, probeNumberEnd));
     files.close(files.open(probe, 'create'));
     files.remove(probe);
   } catch (cause) {
-    // An existing store can be opened on a full disk, because its segments are preallocated.
+    // A full disk is not an error here: an existing log has preallocated its files, and can open.
     const { code } = cause as NodeJS.ErrnoException;
     if (!isDiskFullCode(code)) throw toStorageError(directory, cause);
   }
 }
 
-/** Creates parents itself, as Node's recursive mkdir hangs under a directory such as /proc. */
+/** Recurses by hand, because Node's recursive mkdir hangs under a directory such as /proc. */
 function makeDirectory(directory: string, files: FileSystem): void {
   if (isDirectory(directory)) return;
   const parent = path.dirname(directory);
@@ -130,7 +130,7 @@ export interface StoreIdentity {
   readonly store: StoreId;
   /** Earlier store IDs that segment headers may still contain. Updated when the ID changes. */
   readonly formerly: readonly StoreId[];
-  /** Set if disaster recovery replaced the group with a new one. If set, opening the log fails. */
+  /** Describes the new group if disaster recovery replaced this one. The log then cannot open. */
   readonly successor?: Successor;
 }
 
@@ -168,7 +168,7 @@ function toJson({ formerly, successor, ...rest }: StoreIdentity): object {
 
 const checksumOf = (identity: StoreIdentity): number => crc32(JSON.stringify(toJson(identity)));
 
-/** Returns undefined for invalid text. For another format version, only `format` is meaningful. */
+/** Returns undefined if invalid. If the format version differs, only `format` is filled in. */
 export function parseIdentity(text: string): StoreIdentity | undefined {
   let parsed: unknown;
   try {

@@ -14,7 +14,6 @@ export interface FileSystem {
    * With `isDirect`, writes bypass the page cache and must be whole blocks from aligned memory.
    */
   open(this: void, file: string, mode: 'create' | 'existing', isDirect?: boolean): number;
-  /** Writes all of `bytes`. */
   write(this: void, fd: number, bytes: Uint8Array, position: number): void;
   close(this: void, fd: number): void;
   rename(this: void, from: string, to: string): void;
@@ -25,7 +24,7 @@ export interface FileSystem {
 
 export type Durability = 'durable' | 'none';
 
-/** Uses O_DSYNC rather than fsync, so a sync error is reported by the write that it affects. */
+/** Uses O_DSYNC rather than fsync, so that a failure to sync is reported by the affected write. */
 export function createFileSystem(durability: Durability): FileSystem {
   const { O_RDWR, O_CREAT, O_EXCL, O_DSYNC } = fs.constants;
   const syncFlag = durability === 'durable' ? O_DSYNC : 0;
@@ -50,7 +49,7 @@ export function createFileSystem(durability: Durability): FileSystem {
   };
 }
 
-/** Continues after a short write. If an error cut the write short, the next write throws it. */
+/** Writes the rest after a short write. If an error caused the short write, the retry throws. */
 export function writeFully(fd: number, bytes: Uint8Array, position: number): void {
   for (let offset = 0; offset < bytes.length; ) {
     const written = fs.writeSync(fd, bytes, offset, bytes.length - offset, position + offset);
@@ -62,7 +61,6 @@ export function writeFully(fd: number, bytes: Uint8Array, position: number): voi
 export const zeroFillStepBytes = 256 * 1024;
 let zeros: Uint8Array | undefined;
 
-/** Fills [from, to) with zeros, yielding after each step. */
 export function* zeroFillSteps(
   files: FileSystem,
   fd: number,
@@ -85,7 +83,7 @@ interface PreallocateTask {
   readonly isDirect?: boolean;
 }
 
-/** File operations other than appending. A spare is a preallocated file for a future segment. */
+/** File operations other than appending. A spare is a preallocated future segment (log file). */
 export type FileTask =
   | PreallocateTask
   /** Writes the segment header into `spare`, and only then renames it to `file`. */
@@ -154,7 +152,7 @@ function* preallocate(
   }
 }
 
-/** Fails early instead of using up the last free space that other processes may need. */
+/** Fails before writing, so as not to fill the disk with a file that cannot be completed. */
 function checkFreeSpace(directory: string, bytes: number): void {
   const { bavail, bsize, blocks } = fs.statfsSync(directory);
   // Some file systems do not report their size.

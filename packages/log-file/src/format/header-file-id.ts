@@ -1,6 +1,6 @@
-/** The file ID (device, inode, birth time) in a segment header, used to detect a copied file. */
+/** Each log file's header records its own device, inode and birth time, to reveal file copies. */
 import { crc32 } from 'node:zlib';
-// Subpath imports keep the writer thread from loading @rsl/core via @rsl/storage's index.
+// Import subpaths: the index of @rsl/storage would load @rsl/core into the log's writer thread.
 import { type ByteView, byteViewOf } from '@rsl/storage/byte-view';
 import type { FileId } from '@rsl/storage/file-id';
 

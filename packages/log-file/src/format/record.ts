@@ -1,6 +1,7 @@
 /**
- * The encoding of a write group: the records that one append stores atomically. Integers are
- * little-endian, and a u64 holds a safe integer. A write group starts at a multiple of 64 bytes:
+ * The encoding of a write group: the records that one append stores atomically in a segment (a file
+ * of the log). Integers are little-endian, and a u64 is below 2^53. A write group starts at a
+ * multiple of 64 bytes:
  *
  *   write group header, 64 bytes       record header, 32 bytes, one per record
  *    0 u32 magic "RSLg"                  0 u8  kind (1 … 13, in the order of `kinds`)
@@ -17,8 +18,8 @@
  *   52 u32 offset in the segment       the write group to its total length.
  *   56 u64 0
  *
- * A `start` record stores its nonce at offset 4 and its count in the slot field. A `lease` record
- * stores its duration in the slot field.
+ * A `start` record, which logs a start of the replica, stores its nonce at offset 4 and the number
+ * of starts in the slot field. A `lease` record stores its duration in the slot field.
  *
  * The header's checksum is seeded per segment and covers the offset, so it detects misdirected
  * writes and stale data in a recycled file. Record headers and values have separate checksums, so a
@@ -58,26 +59,26 @@ const kinds: readonly FileRecord['kind'][] = [
   'lease',
   'owner',
   'first-slot',
-  'lost-vote',
+  'lost-vote', // This kind and the next stand in for a record whose value was found corrupt.
   'lost-decided',
 ];
 
 export const promiseKind = 1;
 export const voteKind = 2;
 export const decidedKind = 3;
-/** The highest LogRecord kind. Higher kinds are internal to shared logs. */
+/** The highest LogRecord kind. Higher kinds occur only in logs that several replicas share. */
 export const logRecordKindMax = 9;
 
 export interface WriteGroupFields {
   readonly number: number;
-  /** Everything before this segment and offset was synced before this write group was written. */
+  /** The log had been synced up to this segment and offset when this write group was written. */
   readonly syncedSegment: number;
   readonly syncedOffset: number;
   /** The log's truncation point: lower slots are discarded. */
   readonly firstSlot: Slot;
   /** Older segments can be reclaimed once this write group is durable. */
   readonly oldestNeededSegment: number;
-  /** True for a segment's first write group, which repeats the promise and other metadata. */
+  /** True for a segment's first write group, which repeats (carries over) the log's metadata. */
   readonly isCarryOver: boolean;
   readonly offset: number;
 }
@@ -111,11 +112,11 @@ export function buildWriteGroup(
   return { records, ownerIds, relocated, values, bytes: roundUp(bytes, groupAlignment) };
 }
 
-/** Shared-log records other than `owner` have no value; `valueBytesOf` returns an empty array. */
+/** `valueBytesOf` also accepts the other shared-log records, and returns no bytes for them. */
 const serializeValue = (record: FileRecord): Uint8Array =>
   record.kind === 'owner' ? encodeOwner(record.owner) : valueBytesOf(record as LogRecord);
 
-/** Encodes at offset `at`, except for the length and checksum, which `sealWriteGroup` adds. */
+/** Encodes a write group at offset `at`. `sealWriteGroup` later adds the length and checksum. */
 export function encodeWriteGroup(
   target: ByteView,
   at: number,
@@ -219,7 +220,7 @@ function setBallot(view: DataView, at: number, ballot: Ballot): void {
   view.setUint32(at + 8, ballot.round, true);
 }
 
-/** Parses the header at `at` in the buffer, if it is valid and belongs at file offset `offset`. */
+/** Parses the header at `at`, unless it is invalid or was not written at file offset `offset`. */
 export function readWriteGroupHeader(
   { bytes, view }: ByteView,
   at: number,
@@ -250,11 +251,10 @@ export function readWriteGroupHeader(
 export const hasWriteGroupMagic = (view: DataView, at: number): boolean =>
   view.getUint32(at, true) === writeGroupMagic;
 
-/** A parsed record header. */
 export interface StoredRecord {
   kind: number;
   slot: Slot;
-  /** Offsets of the header and the value in the buffer that the record was read from. */
+  /** `at` and `valueAt` are the offsets of the record's header and value in the read buffer. */
   at: number;
   valueAt: number;
   length: number;
@@ -316,7 +316,7 @@ export const ballotAt = (view: DataView, at: number): Ballot => ({
   proposer: view.getUint16(at + 2, true),
 });
 
-/** Returns undefined for a malformed or shared-log record. A slot's value is a view of `bytes`. */
+/** Returns undefined for a malformed or shared-log record. Paxos values are views, not copies. */
 export function decodeRecord(
   { bytes, view }: ByteView,
   stored: StoredRecord,

@@ -1,6 +1,6 @@
 /**
- * The header in the first block of a log segment file, little-endian. The rest of the file holds
- * write groups, each of which contains the records of one atomic append.
+ * The little-endian header in the first block of a segment (one file of the log). The rest of the
+ * file holds write groups, each of which contains the records of one atomic append.
  *
  *    0 u32 magic "RSLs"               28 u32 writeBytesMax
  *    4 u32 checksum of bytes 8 … 4095 32 u64 size of the file
@@ -10,7 +10,7 @@
  *   24 u32 random salt                80 zeros
  *
  * `previousEnd` is the offset at which the previous segment's data ends. That data is durable
- * before this header is written, so any invalid data below that offset is corrupt, not torn.
+ * before this header is written, so invalid data below that offset is corruption, not a torn write.
  */
 import { crc32 } from 'node:zlib';
 import type { StoreId } from '@rsl/core/protocol';
@@ -22,14 +22,14 @@ export const formatVersion = 1;
 const segmentMagic = 0x73_4c_53_52;
 
 export interface SegmentHeader {
-  readonly sequence: number;
-  readonly store: StoreId;
-  /** Seeds the checksums. Clients never see it, so they cannot forge a write group in a value. */
+  readonly sequence: number; // The segment's number.
+  readonly store: StoreId; // The random ID of this incarnation of the replica's log.
+  /** Seeds the checksums, so that a client cannot craft a value that passes for a write group. */
   readonly salt: number;
   /** The size limit for a disk write that contains several write groups. */
   readonly writeBytesMax: number;
-  readonly size: number;
-  readonly firstGroupNumber: number;
+  readonly size: number; // The size of the file in bytes.
+  readonly firstGroupNumber: number; // Write groups are numbered consecutively across segments.
   readonly previousEnd: number;
   /** Identifies the physical file, to detect a copy. Filled in when the header is written. */
   readonly fileId: FileId;

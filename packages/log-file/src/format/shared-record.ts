@@ -8,10 +8,10 @@ export const sharedIdentity = { group: 'many groups', self: 0 };
 export interface OwnerEntry {
   readonly group: string;
   readonly replica: ReplicaId;
-  /** If this differs from the owner's previous entry, the store ID changed at this record. */
+  /** The random ID of one incarnation of the owner's log. A new ID takes effect at this record. */
   readonly store: StoreId;
   readonly firstSlot: Slot;
-  /** The sequence number of the owner's last write group (atomic append). Detects a rollback. */
+  /** The number of the owner's last write group (atomic append). Used to detect rollbacks. */
   readonly position: number;
   /** True if the log's files were copied or restored since the owner got this store ID. */
   readonly copied: boolean;
@@ -20,7 +20,7 @@ export interface OwnerEntry {
 export type SharedRecord =
   | { readonly kind: 'owner'; readonly owner: OwnerEntry }
   | { readonly kind: 'first-slot'; readonly slot: Slot }
-  /** Replaces a vote whose value is corrupt, so that the ballot outlives the vote's segment. */
+  /** Written when compaction finds a vote's value corrupt, to preserve the slot and ballot. */
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 
@@ -32,7 +32,6 @@ export const lostDecidedKind = 13;
 export const encodeOwner = (entry: OwnerEntry): Uint8Array =>
   Buffer.from(JSON.stringify(entry), 'utf8');
 
-/** Returns undefined if the bytes are malformed. */
 export function decodeOwner(bytes: Uint8Array): OwnerEntry | undefined {
   let parsed: unknown;
   try {

@@ -1,6 +1,6 @@
 /**
  * When a group permanently loses its majority, disaster recovery starts a new group from one
- * member's state. That member's log is marked as abandoned and names the new group as successor.
+ * member's state. That member's log is then marked as abandoned, and records its successor group.
  */
 import { StorageError } from '@rsl/core';
 import type { Slot } from '@rsl/core/protocol';
@@ -28,6 +28,6 @@ export function abandonedStoreError(directory: string, successor: Successor): St
     'RSL_WRONG_STORE',
     `${directory} was abandoned when its group lost its majority; its state through slot ${slot} ` +
       `continues as a new group in ${where} (digest ${digest.slice(0, 16)}…); start that group, ` +
-      'and add this replica to it with an empty directory',
+      'then add this replica to the new group, starting it with an empty directory',
   );
 }

@@ -14,7 +14,7 @@ import type {
   LogReport,
 } from './report.ts';
 
-/** The most bytes of values to buffer while the next slot's value lies further on in the log. */
+/** Limits the values that are buffered because they are stored before those of earlier slots. */
 const waitingBytesMax = 256 * 1024 * 1024;
 
 /** Options for `openDecidedLog`. */
@@ -115,7 +115,7 @@ export class FileDecidedLog implements DecidedLog {
     this.decidedThrough = decidedThrough;
   }
 
-  /** The group's configured name. */
+  /** The group's name, as given in the replica's options. */
   get name(): string {
     return this.#store.group;
   }
@@ -155,21 +155,21 @@ export class FileDecidedLog implements DecidedLog {
         await buffer.flush();
       },
     });
-    // The first scan found slot `buffer.next`, so a running replica must have truncated it since.
-    if (buffer.next <= to) throw new LogTruncatedError(buffer.next, buffer.next + 1);
+    // The first scan found `buffer.nextSlot`, so a running replica must have truncated it since.
+    if (buffer.nextSlot <= to) throw new LogTruncatedError(buffer.nextSlot, buffer.nextSlot + 1);
   }
 }
 
 /** Accepts values in log order and emits them in slot order. */
 class ReorderBuffer {
-  next: Slot;
+  nextSlot: Slot;
   readonly #to: Slot;
   readonly #consume: ValueConsumer;
   readonly #buffered = new Map<Slot, Value>();
   #bytes = 0;
 
   constructor(from: Slot, to: Slot, consume: ValueConsumer) {
-    this.next = from;
+    this.nextSlot = from;
     this.#to = to;
     this.#consume = consume;
   }
@@ -180,19 +180,19 @@ class ReorderBuffer {
     }
     this.#bytes += value.length;
     if (this.#bytes > waitingBytesMax) {
-      const problem = `buffered over ${waitingBytesMax} bytes before finding slot ${this.next}`;
+      const problem = `buffered over ${waitingBytesMax} bytes before finding slot ${this.nextSlot}`;
       throw new OverloadedError('waitingBytesMax', problem);
     }
     this.#buffered.set(slot, { bytes: Uint8Array.from(value), checksum });
   }
 
   async flush(): Promise<void> {
-    for (; this.next <= this.#to; this.next += 1) {
-      const value = this.#buffered.get(this.next);
+    for (; this.nextSlot <= this.#to; this.nextSlot += 1) {
+      const value = this.#buffered.get(this.nextSlot);
       if (value === undefined) return;
-      this.#buffered.delete(this.next);
+      this.#buffered.delete(this.nextSlot);
       this.#bytes -= value.bytes.length;
-      await this.#consume(this.next, value);
+      await this.#consume(this.nextSlot, value);
     }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * Inspects a log directory read-only and without the lock, so it also works while a replica runs.
+ * Inspects a log directory without writing to it or locking it, so a replica may be using the log.
  * Damage that would stop a replica from opening the log is listed, and the scan continues past it.
  */
 import fs from 'node:fs';
@@ -22,12 +22,12 @@ import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
 import { isSharedIdentity } from './record-collector.ts';
 import { recordReadError } from './walk-segment.ts';
 
-/** A directory listing that races with a rename can miss a segment, so it is retried. */
+/** A listing can miss a segment file that is being renamed, so a listing with a gap is retried. */
 const listAttemptsMax = 5;
 
 /**
- * Reports a log's identity, its segments, each replica's stored state, and any damage. Only one
- * append at a time, plus the slots with corrupt values, is held in memory, however long the log is.
+ * Reports which replica and group a log belongs to, its segment files, each replica's stored state,
+ * and any damage. The scan holds only one append and a list of the corrupt slots in memory.
  *
  * Rejects with `RSL_INVALID_OPTION` if there is no log, `RSL_STORAGE_UNUSABLE` if permission is
  * denied, or `RSL_WRONG_STORE` if the format version is unsupported.
@@ -94,7 +94,7 @@ function listLog(directory: string): DirectoryListing {
 const hasGap = ({ segments }: DirectoryListing): boolean =>
   segments.some((sequence, i) => sequence !== (segments[0] as number) + i);
 
-/** True if the log is only partly created. Creation writes the identity file last. */
+/** True if creation was interrupted before its last step, which writes the identity file. */
 const isPartlyCreated = (directory: string, { segments }: DirectoryListing): boolean =>
   segments.length === 1 && segments[0] === 1 && isEmptySegment(segmentFile(directory, 1));
 

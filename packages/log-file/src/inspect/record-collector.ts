@@ -1,6 +1,6 @@
 /**
  * Decodes write groups (the records of one atomic append) for `inspectLog`, and builds a summary
- * for each owner. An owner is a replica with records in the log; only a shared log has several.
+ * for each owner: a replica with records in the log. A *shared* log has several owners.
  */
 import type { LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, DamageList } from '@rsl/storage';
@@ -29,7 +29,7 @@ import {
 import { StoreSummary, type LostSlots } from './store-summary.ts';
 import type { InspectedWriteGroup, InspectedRecord, InspectedStore } from './report.ts';
 
-/** The slots in which an earlier scan found corrupt values, by owner ID. Empty on a first scan. */
+/** By owner ID, the slots whose values an earlier scan found to be lost (corrupt), if any. */
 export type LostSlotsByOwner = ReadonlyMap<number, LostSlots>;
 
 const noLostSlots: LostSlots = new Set();
@@ -41,8 +41,9 @@ export class RecordCollector {
   readonly #damage: DamageList;
   readonly #lostSlots: LostSlotsByOwner;
   readonly #summaries = new Map<number, StoreSummary>();
+  /** From the log's identity file: its group, replica and store ID. Undefined if unreadable. */
   readonly #identity: StoreIdentity | undefined;
-  /** Taken from the header of the last write group read. */
+  /** Segment files with lower numbers are obsolete, according to the last write group read. */
   oldestNeededSegment = 1;
 
   constructor(
@@ -55,14 +56,14 @@ export class RecordCollector {
     this.#lostSlots = lostSlots;
   }
 
-  /** Whether the log is shared. Inferred from the records if the identity file is unreadable. */
+  /** Inferred from the records if the identity file is unreadable. */
   get isShared(): boolean {
     if (this.#identity === undefined)
-      return [...this.#summaries.keys()].some((n) => n !== soleOwnerId);
+      return [...this.#summaries.keys()].some((ownerId) => ownerId !== soleOwnerId);
     return isSharedIdentity(this.#identity);
   }
 
-  /** Applies the segment header's store ID. That is how an unshared log records a change of ID. */
+  /** Applies the store ID (the ID of the log's current incarnation) from a segment's header. */
   beginSegment({ header: { store } }: Segment): void {
     const existing = this.#summaries.get(soleOwnerId);
     if (existing !== undefined) existing.applyStoreId(store);
@@ -70,7 +71,7 @@ export class RecordCollector {
       this.#addSoleOwner(this.#identity, store);
   }
 
-  /** Applies the identity file's store ID, which may be newer than any segment's. Call last. */
+  /** Call last. Applies the identity file's store ID, which may be newer than any segment's. */
   finish(): void {
     if (this.#identity !== undefined)
       this.#summaries.get(soleOwnerId)?.applyStoreId(this.#identity.store);
@@ -80,19 +81,19 @@ export class RecordCollector {
   applyWriteGroup(
     segment: Segment,
     memory: ByteView,
-    at: number,
+    groupAt: number,
     header: WriteGroupHeader,
     corruptOffsets: ReadonlySet<number>,
   ): InspectedWriteGroup {
     const { file } = segment;
     const records: InspectedRecord[] = [];
     this.oldestNeededSegment = header.oldestNeededSegment;
-    forEachRecord(memory, at, header, (stored) => {
-      const offset = header.offset + stored.at - at;
+    forEachRecord(memory, groupAt, header, (stored) => {
+      const offset = header.offset + stored.at - groupAt;
       const isCorrupt = corruptOffsets.has(stored.at);
       if (isCorrupt) {
         const problem = `the value of slot ${stored.slot} fails its checksum`;
-        this.#damage.add(file, header.offset + stored.valueAt - at, problem);
+        this.#damage.add(file, header.offset + stored.valueAt - groupAt, problem);
       }
       const record = this.#applyRecord(segment, stored, memory, header, isCorrupt);
       const summary = this.#summaries.get(stored.ownerId);
@@ -121,8 +122,8 @@ export class RecordCollector {
   }
 
   /**
-   * An owner's position is the number of its last write group with new records. That excludes empty
-   * write groups and carry-overs, which start a segment by repeating earlier metadata.
+   * Updates an unshared log's `position`: the number of its last write group with new records. A
+   * carry-over, which starts a segment by repeating earlier metadata, has no new records.
    */
   #applyHeader({ isCarryOver, count, firstSlot, number }: WriteGroupHeader): void {
     const summary = this.#summaries.get(soleOwnerId);

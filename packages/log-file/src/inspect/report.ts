@@ -19,11 +19,11 @@ export interface Damage {
   readonly problem: string;
 }
 
-/** One segment file. */
+/** One of the files (segments) that make up the log. */
 export interface InspectedSegment {
   readonly sequence: number;
   readonly file: string;
-  /** Undefined if the header is unreadable or belongs to another segment. */
+  /** The store ID in the header. Undefined if the header is unreadable or is another segment's. */
   readonly store: StoreId | undefined;
   /** The file size. */
   readonly bytes: number;
@@ -37,7 +37,7 @@ export interface InspectedSegment {
   readonly wasRemoved: boolean;
 }
 
-/** The stored state of one replica. A shared log has one per replica group. */
+/** One replica's stored state, identified by the random ID `store`. A shared log holds many. */
 export interface InspectedStore {
   readonly group: string;
   readonly replica: ReplicaId;
@@ -53,9 +53,9 @@ export interface InspectedStore {
   readonly configuration: Membership | undefined;
   /** The membership with which this replica agreed to create the group. */
   readonly bootstrap: Membership | undefined;
-  /** How often the replica has started, and the random nonce of its latest start. */
+  /** How many times the replica has started, and the random nonce of its latest start. */
   readonly start: { readonly count: number; readonly nonce: number } | undefined;
-  /** The start count and log position that each peer reported, to detect a rollback of its log. */
+  /** The start count and log position last reported by each peer, to detect a peer's rollback. */
   readonly storeVersions: readonly StoreVersion[];
   /** The longest lease that the replica may have granted, in milliseconds. */
   readonly leaseMs: number;
@@ -66,7 +66,7 @@ export interface InspectedStore {
   /** `votes` and `decided` count the records of each kind, including those of truncated slots. */
   readonly votes: number;
   readonly decided: number;
-  /** The slots that have no intact copy of their value, each with the ballot of the lost vote. */
+  /** The slots whose value has no intact copy, each with the ballot of the corrupt vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
 }
 
@@ -84,7 +84,7 @@ export interface LogTail {
 /** Describes a log, except for its individual records. */
 export interface LogReport {
   readonly directory: string;
-  /** Describes the process that has the log open, if any. It may write during the inspection. */
+  /** Describes the process that has the log open, and so may be writing to it, if there is one. */
   readonly usedBy: string | undefined;
   /**
    * True if the machine stopped before the log was synced, or a sync failed. The stored records are

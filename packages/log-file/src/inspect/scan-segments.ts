@@ -1,4 +1,4 @@
-/** Scans all segments of a log for inspection, and summarizes each replica's stored state. */
+/** Scans all segment files of a log for inspection, and summarizes each replica's stored state. */
 import fs from 'node:fs';
 import type { StoreId } from '@rsl/core/protocol';
 import { compareFileIds, type CopyStatus, type DamageList } from '@rsl/storage';
@@ -29,8 +29,8 @@ export interface SegmentScanResult {
 }
 
 /**
- * A slot with a corrupt value may have an intact copy earlier in the log. So if the first pass
- * finds corrupt values, a second pass tracks every record of those slots and produces the result.
+ * If a slot's value is corrupt, the log may hold an earlier, intact copy. So if the first pass
+ * finds corrupt (`lost`) values, a second pass tracks all the records of those slots.
  */
 export async function scanSegments(
   options: SegmentScanOptions,
@@ -76,7 +76,7 @@ class ScanPass {
     return { lost, result: { segments, stores, tail: this.#tail, isShared } };
   }
 
-  /** Retries if a running replica deletes the newest listed segment before its header is read. */
+  /** Lists the files again if a running replica deleted the newest before its header was read. */
   #readHeaders(): readonly SegmentFile[] {
     const damageCount = this.#damage.count;
     for (let attempts = 1; ; attempts++) {
@@ -88,7 +88,7 @@ class ScanPass {
     }
   }
 
-  /** Reports damage if the oldest segment that the last append still needed is missing. */
+  /** Each append records the oldest segment still needed. Reports damage if that one is gone. */
   #checkOldestSegment(files: readonly SegmentFile[]): void {
     const [oldest] = files;
     const newest = files.at(-1);
@@ -104,7 +104,7 @@ class ScanPass {
       const previous = sequences[i - 1];
       if (previous === undefined || previous === sequence - 1) continue;
       const furtherMissing = sequence - previous - 2;
-      const suffix = furtherMissing === 0 ? '' : `, along with the next ${furtherMissing}`;
+      const suffix = furtherMissing === 0 ? '' : `, along with ${furtherMissing} more after it`;
       this.#damage.add(segmentFile(directory, previous + 1), 0, `the segment is missing${suffix}`);
     }
   }
@@ -175,7 +175,7 @@ class ScanPass {
   #createVisitor(segment: Segment, isOldest: boolean): WriteGroupVisitor {
     const { visit } = this.#options;
     return (memory, at, header, lost) => {
-      // A segment's first write group, and no other, must be a carry-over of earlier metadata.
+      // A segment's first write group (append), and no other, must carry over earlier metadata.
       if (header.isCarryOver !== (header.offset === blockBytes)) {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }

@@ -1,14 +1,14 @@
 /** Maps each slot to the file and offset of its `decided` record, or else of its newest vote. */
 import type { Slot } from '@rsl/core/protocol';
 
-/** Locations take 8 bytes each, and are allocated in arrays of this many slots. */
+/** Locations take 8 bytes each, and are allocated in arrays (chunks) of this many slots. */
 const slotsPerChunk = 4_096;
 /** This is larger than any segment file, so a file ID and an offset can share one number. */
-const offsetsMax = 2 ** 40;
+const offsetLimit = 2 ** 40;
 
 export class SlotLocations {
   readonly #fileIds = new Map<string, number>();
-  /** Packed locations by slot: negative for a decided record, 0 if there is no record. */
+  /** Results of `#pack`, by slot. Negated for a decided record, and 0 if the slot has no record. */
   readonly #chunks = new Map<number, Float64Array>();
 
   /** A later record replaces an earlier one, except that a vote never replaces a decided record. */
@@ -37,6 +37,6 @@ export class SlotLocations {
   #pack(file: string, offset: number): number {
     let id = this.#fileIds.get(file);
     if (id === undefined) this.#fileIds.set(file, (id = this.#fileIds.size + 1));
-    return id * offsetsMax + offset;
+    return id * offsetLimit + offset;
   }
 }

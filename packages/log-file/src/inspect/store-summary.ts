@@ -4,21 +4,21 @@ import { MetadataRecords, LostValues } from '@rsl/storage';
 import type { OwnerEntry } from '../format/shared-record.ts';
 import type { InspectedStore } from './report.ts';
 
-/** Slots in which the first pass over the log found a lost (corrupt) value. Empty in that pass. */
+/** When the log is scanned a second time: the slots whose value was lost (corrupt) in the first. */
 export type LostSlots = ReadonlySet<Slot>;
 
 export class StoreSummary {
   readonly group: string;
   readonly replica: ReplicaId;
-  store: StoreId;
+  store: StoreId; // The random ID of one incarnation of the log. A new ID makes a new acceptor.
   firstSlot: Slot;
-  /** The sequence number of the last write group (atomic append) that the replica appended. */
+  /** The sequence number of the replica's last write group (the records of one atomic append). */
   position: number;
   #wereFilesCopied: boolean;
   readonly #metadata = new MetadataRecords();
   readonly #losses = new LostValues();
   readonly #slotsWithLoss: LostSlots;
-  /** The ballots of the intact records in `#slotsWithLoss`. A decided value has no ballot. */
+  /** Per slot in `#slotsWithLoss`, the ballots of its intact records; undefined for a decision. */
   readonly #intactBallots = new Map<Slot, (Ballot | undefined)[]>();
   #voteCount = 0;
   #decidedCount = 0;
@@ -36,8 +36,8 @@ export class StoreSummary {
   }
 
   /**
-   * Applies a vote, or a decided value if `ballot` is undefined. A vote relocated by compaction
-   * raises no promise: the original vote already did, or was cast under an obsolete store ID.
+   * Applies a vote, or a decided value if `ballot` is undefined. A vote raises the promise, unless
+   * compaction `relocated` it: the original vote already did, or belongs to an old store ID.
    */
   applyValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean, isLost: boolean): void {
     if (ballot === undefined) {

@@ -11,7 +11,7 @@ export interface SurvivorLog extends DecidedLog {
    * to be decided: this member's votes are the only evidence left of what a majority accepted.
    */
   readonly knownThrough: Slot;
-  /** The number of slots after `decidedThrough` that have a value but are omitted from this log. */
+  /** The number of slots after `decidedThrough` whose values are unusable, such as after a gap. */
   readonly omittedSlots: number;
 }
 
@@ -38,7 +38,7 @@ export async function openSurvivorLog(
   const knownThrough = Math.max(logKnownThrough, snapshot?.slot ?? 0);
   const assumedThrough = votes.findLastContiguousSlot(knownThrough);
   const omittedSlots = votes.countAfter(assumedThrough);
-  // If the snapshot is ahead of the log, the votes in the slots that it covers may be stale.
+  // If the snapshot is ahead of the log, skip the slots that it covers: their votes may be stale.
   const firstSlot = knownThrough > logKnownThrough ? knownThrough + 1 : store.firstSlot;
   const log = new FileDecidedLog(directory, { ...store, firstSlot }, locations, assumedThrough);
   return Object.assign(log, { knownThrough, omittedSlots });

@@ -5,7 +5,7 @@ import type { InspectedRecord, InspectedValue } from './report.ts';
 interface TailValue {
   /** Undefined for a decided value. */
   readonly ballot: Ballot | undefined;
-  /** True if the value is a stop command, which ends a configuration. */
+  /** True if the value is a stop, which ends a configuration. */
   readonly isStop: boolean;
 }
 
@@ -36,9 +36,9 @@ export class TailVotes {
   }
 
   /**
-   * Returns the last of the consecutive slots after `knownThrough` that have a usable value. A vote
-   * is unusable if it was cast in an older configuration than the one that its slot belongs to. The
-   * search also ends at a stop command, unless the configuration that follows the stop is known.
+   * Returns the last of the consecutive slots after `knownThrough` (the last slot known to be
+   * decided) that have a usable value. A vote is unusable if it was cast in a configuration that
+   * ended before its slot. The search also ends at a stop, unless the next configuration is known.
    */
   findLastContiguousSlot(knownThrough: Slot): Slot {
     let slot = knownThrough;
@@ -46,7 +46,6 @@ export class TailVotes {
     return slot;
   }
 
-  /** Counts the slots above `slot` that have a value. */
   countAfter(slot: Slot): number {
     return [...this.#values.keys()].filter((other) => other > slot).length;
   }

@@ -1,6 +1,6 @@
 /**
- * Scans one segment for inspection, and resumes at the next valid header after damage. Invalid data
- * is read twice before it is reported, because the first read may have raced with a write.
+ * Scans one segment (log file) for inspection, and resumes at the next valid header after damage.
+ * Invalid data is read twice before it is reported, as the first read may have raced with a write.
  */
 import { CorruptionError } from '@rsl/core';
 import type { DamageList } from '@rsl/storage';
@@ -132,7 +132,7 @@ class SegmentWalker {
     const { previousEnd, firstGroupNumber } = nextHeader;
     if (scan.end < previousEnd) return scan.problem;
     if (scan.end === previousEnd && scan.nextGroupNumber === firstGroupNumber) return undefined;
-    return `the next segment expects the end at byte ${previousEnd}, group ${firstGroupNumber - 1}`;
+    return `the next segment expects group ${firstGroupNumber - 1} to end at byte ${previousEnd}`;
   }
 
   /** Moves to the next valid write group after the damage. Returns false if there is none. */

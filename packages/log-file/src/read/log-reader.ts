@@ -1,4 +1,4 @@
-/** Reads values by slot, directly from the segment files and independently of the writer. */
+/** Reads values by slot directly from the log's files (*segments*), independently of the writer. */
 import { open } from 'node:fs/promises';
 import { crc32 } from 'node:zlib';
 import { CorruptionError, LogTruncatedError } from '@rsl/core';
@@ -28,7 +28,7 @@ interface Chunk {
 
 export class LogReader {
   readonly #state: LogState;
-  readonly #loading = new Map<Segment, Promise<void>>();
+  readonly #pendingTableLoads = new Map<Segment, Promise<void>>();
 
   constructor(state: LogState) {
     this.#state = state;
@@ -55,7 +55,7 @@ export class LogReader {
       // If the slot's value is corrupt, fail rather than fall back to an older vote.
       if (this.#state.lost.isDamaged(slot)) {
         const file = segments.find((segment) => segment.coversSlot(slot))?.file ?? '';
-        throw new CorruptionError(file, 0, `the value of slot ${slot} is lost`);
+        throw new CorruptionError(file, 0, `the value of slot ${slot} was lost to corruption`);
       }
       const match = this.#findCached(segments, slot) ?? (await this.#loadAndFind(segments, slot));
       if (match === 'nothing') break;
@@ -99,10 +99,10 @@ export class LogReader {
 
   async #getSlotTable(segment: Segment): Promise<SlotTable> {
     while (segment.table === undefined) {
-      let loading = this.#loading.get(segment);
+      let loading = this.#pendingTableLoads.get(segment);
       if (loading === undefined) {
-        loading = loadSlotTable(segment).finally(() => this.#loading.delete(segment));
-        this.#loading.set(segment, loading);
+        loading = loadSlotTable(segment).finally(() => this.#pendingTableLoads.delete(segment));
+        this.#pendingTableLoads.set(segment, loading);
       }
       await loading;
     }
@@ -112,14 +112,14 @@ export class LogReader {
   }
 }
 
-/** Only runs on files that are complete, because the active segment's table is always in memory. */
+/** Scans a finished segment. The table of the segment being written is always in memory. */
 async function loadSlotTable(segment: Segment): Promise<void> {
   const table = new SlotTable();
   const reader = await SegmentReader.open(segment);
   try {
     const { firstGroupNumber } = segment.header;
-    const visit: WriteGroupVisitor = (memory, offset, header, lost) =>
-      forEachValue(memory, offset, header, lost, (value) => table.add(value));
+    const visit: WriteGroupVisitor = (memory, offset, header, corruptOffsets) =>
+      forEachValue(memory, offset, header, corruptOffsets, (value) => table.add(value));
     const scan = await reader.scan(blockBytes, firstGroupNumber, visit, segment.end);
     if (scan.end < segment.end) throw new CorruptionError(segment.file, scan.offset, scan.problem);
   } finally {

@@ -1,6 +1,7 @@
 /**
- * The in-memory state of a single replica's log. It is built by recovery, and updated as each write
- * group (the records of one atomic append) becomes durable.
+ * The in-memory state of a single replica's log, whose files are called segments. Recovery builds
+ * the state, and each write group (the records of one atomic append) updates it once durable. The
+ * *store ID* is the log's random identity. A log that gets a new store ID becomes a new acceptor.
  */
 import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
 import { MetadataRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
@@ -23,20 +24,19 @@ export const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
-  /** The number of the last durable write group with new records. It is used to detect rollback. */
+  /** The number of the last durable write group with new records. Used to detect a rollback. */
   position = 0;
-  /** Votes from an earlier store ID remain valid through this slot, because they are decided. */
+  /** Votes cast under an earlier store ID stay valid up to this slot, because they were decided. */
   oldVotesThrough: Slot = 0;
-  readonly lost = new LostValues();
-
+  readonly lost = new LostValues(); // The slots whose values are corrupt.
   #lastVoteSlot: Slot = 0;
   #lastDecidedSlot: Slot = 0;
   readonly #metadata = new MetadataRecords();
 
-  /** The segments with a cached table, least recently used first. */
+  /** The segments whose slot table is in memory, least recently used first. */
   readonly #cachedSegments: Segment[] = [];
 
-  /** Also detects a store ID change, by comparing the segment's ID with that of its predecessor. */
+  /** Also detects a change of store ID, by comparing the IDs in this and the previous segment. */
   override add(segment: Segment): void {
     const previous = this.segments.at(-1);
     if (previous !== undefined && previous.header.store !== segment.header.store)
@@ -45,7 +45,7 @@ export class LogState extends SegmentCatalog {
     this.touch(segment);
   }
 
-  /** Marks the segment's table as recently used, and evicts the least recently used table. */
+  /** Marks the segment's slot table as recently used, and evicts another if too many are cached. */
   touch(segment: Segment): void {
     const index = this.#cachedSegments.indexOf(segment);
     if (index >= 0) this.#cachedSegments.splice(index, 1);
@@ -65,7 +65,7 @@ export class LogState extends SegmentCatalog {
     return this.#metadata.promise;
   }
 
-  /** Returns false for a vote that was not known to be decided when the store ID changed. */
+  /** Returns false for an old vote that was not known to be decided when the store ID changed. */
   isValueValid(segment: Segment, slot: Slot, ballot: Ballot | undefined): boolean {
     return ballot === undefined || slot <= this.oldVotesThrough || !this.hasOldStoreId(segment);
   }
@@ -89,6 +89,7 @@ export class LogState extends SegmentCatalog {
     return Math.min(oldest?.sequence ?? Number.POSITIVE_INFINITY, this.current.sequence);
   }
 
+  /** Builds a new segment's first write group, which repeats the promise and other metadata. */
   buildCarryOver(): WriteGroup {
     return buildWriteGroup(this.#metadata.records());
   }
@@ -137,7 +138,7 @@ export class LogState extends SegmentCatalog {
     else if (count > 0) this.position = number;
   }
 
-  /** A lost (corrupt) value still has an intact record header, so its slot and ballot count. */
+  /** A lost (corrupt) value still has an intact record header, so its slot and ballot are used. */
   #applyValue(segment: Segment, value: ValueLocation, isLost: boolean): void {
     const { slot, ballot } = value;
     if (isLost) this.lost.markLost(slot, ballot);
@@ -170,7 +171,7 @@ export function valueLocationOf(
   return { slot, ballot, offset: valueAt - groupAt + header.offset, length, checksum };
 }
 
-/** Visits the location of each slot value in a write group, skipping the records in `lost`. */
+/** Visits the location of each Paxos value in a write group, except the corrupt ones in `lost`. */
 export function forEachValue(
   memory: ByteView,
   groupAt: number,

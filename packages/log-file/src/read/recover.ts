@@ -1,11 +1,11 @@
 /**
- * Rebuilds a log's state from its segments, and distinguishes corruption from a torn tail.
+ * Rebuilds a log's state from its segment files, and distinguishes corruption from a torn write.
  *
  * A segment is a sequence of write groups, each holding the records of one atomic append. Every
  * segment but the last must be valid up to the end offset stored in the next segment's header. In
  * the last segment, the log ends at the first invalid write group. If a later write group shows
- * that the invalid one was synced, the log is corrupt and recovery fails. Otherwise it is a torn,
- * unacknowledged write, and is erased so that its remains cannot be mistaken for later appends.
+ * that the invalid one was synced, the log is corrupt and recovery fails. Otherwise the invalid one
+ * is a torn, unacknowledged write, and is erased so that it cannot be mistaken for a later append.
  * Valid data that is not known to be synced is rewritten, as it may exist only in the page cache.
  */
 import fs from 'node:fs';
@@ -24,9 +24,9 @@ import { readSegmentHeader, type SegmentHeader } from '../format/segment-header.
 import { type WriteGroupScan, SegmentReader, type WriteGroupVisitor } from './segment-reader.ts';
 
 export interface SegmentRecoveryResult {
-  /** False if the log ends with a sync marker, an empty write group that shows all is synced. */
+  /** False if the log ends in a sync marker: an empty write group written after an fsync. */
   readonly isSyncMarkerNeeded: boolean;
-  /** The segments whose files appear to be copies. Only those with the current store ID count. */
+  /** The segments that appear to be copied files and that have the log's current store ID. */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
 }
 
@@ -65,7 +65,7 @@ export async function recoverSegments(
   return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments };
 }
 
-/** Rescans the log for intact replacements of corrupt values, which one pass may have missed. */
+/** Rescans the log for intact copies of corrupt values, which may precede the corrupt record. */
 export async function findReplacements(state: LogState): Promise<void> {
   for (const segment of state.segments) {
     const reader = await SegmentReader.open(segment);
@@ -95,7 +95,8 @@ function openSegment(
   const mismatch = findSegmentMismatch(header, sequence, size, identity);
   if (mismatch !== undefined) throw new CorruptionError(file, mismatch.offset, mismatch.problem);
   const status = compareFileIds(header.fileId, fileId);
-  // The store ID changes once a copy is detected, so copies with an earlier ID are already handled.
+  // Detecting a copy gives the log a new store ID (its random identity as an acceptor). A segment
+  // with an earlier store ID therefore needs no further action, even if it is a copy.
   if (status !== 'no' && header.store === identity.store) copiedSegments.set(segment, status);
   return segment;
 }
@@ -108,7 +109,7 @@ export interface SegmentMismatch {
   readonly isReadable: boolean;
 }
 
-/** Checks a header against its file. The store ID is not checked without an `identity`. */
+/** Checks a header against its file and, if `identity` is given, against the log's store IDs. */
 export function findSegmentMismatch(
   header: SegmentHeader,
   sequence: number,
@@ -131,7 +132,7 @@ export function findSegmentMismatch(
   return undefined;
 }
 
-/** Stores each file's current ID in its header, so that a moved log is not taken for a copy. */
+/** Stores each file's current ID (inode etc.) in its header, so a move is not taken for a copy. */
 export function recordFileIds(segments: Iterable<Segment>, files: FileSystem): void {
   for (const { file } of segments) {
     const { block } = readFirstBlock(file);
@@ -178,7 +179,7 @@ async function readSegment(
   try {
     Object.assign(last, { offset: 0, syncedOffset: blockBytes, needsSyncMarker: false });
     const apply: WriteGroupVisitor = (memory, at, writeGroup, lost) => {
-      // Each segment has exactly one carry-over, at its start, which repeats earlier metadata.
+      // A segment starts with its only carry-over, a write group that repeats earlier metadata.
       if (writeGroup.isCarryOver !== (writeGroup.offset === blockBytes)) {
         throw new CorruptionError(file, writeGroup.offset, 'missing or misplaced carry-over group');
       }
@@ -204,19 +205,16 @@ async function readSegment(
   }
 }
 
-/** A segment is synced before the next one starts, so it must end where that one's header says. */
+/** A segment is synced before the next is created, so it must end where the next header says. */
 function checkSegmentEnd({ file }: Segment, scan: WriteGroupScan, next: SegmentHeader): void {
   if (scan.end < next.previousEnd) throw new CorruptionError(file, scan.offset, scan.problem);
   if (scan.end > next.previousEnd || scan.nextGroupNumber !== next.firstGroupNumber) {
-    throw new CorruptionError(
-      file,
-      next.previousEnd,
-      "the end differs from the next segment's record",
-    );
+    const problem = "the segment does not end where the next segment's header says";
+    throw new CorruptionError(file, next.previousEnd, problem);
   }
 }
 
-/** Throws if a later header shows that the invalid data was synced, and so is not a torn tail. */
+/** Throws if a later write group shows that the invalid data was synced, and so is not torn. */
 async function checkTailIsTorn(
   segment: Segment,
   scan: WriteGroupScan,

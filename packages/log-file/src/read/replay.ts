@@ -1,4 +1,7 @@
-/** Replays an unshared log record by record, without loading it all into memory. */
+/**
+ * Replays the log of a single replica record by record, without loading it all into memory. The log
+ * consists of segment files, which contain write groups (atomic appends) of records.
+ */
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, type LogRecordVisitor, trackBallots } from '@rsl/storage';
 import { ballotOf, type LogState } from './log-state.ts';
@@ -13,16 +16,16 @@ export const replayRecords = (state: LogState, visit: LogRecordVisitor): Promise
   withPinnedSegments([...state.segments], () => replaySegments(state, visit));
 
 async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise<void> {
-  const lostCountBefore = state.lost.size;
+  const corruptCountBefore = state.lost.size;
   const tracker = trackBallots(visit);
   for (const [i, segment] of [...state.segments].entries()) {
     // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
-    const visitor: WriteGroupVisitor = (memory, at, header, lost) => {
-      // Skip later segments' carry-overs, which only repeat metadata that was already replayed.
+    const visitor: WriteGroupVisitor = (memory, offset, header, corruptOffsets) => {
+      // A carry-over, which starts a segment, only repeats the metadata of earlier segments.
       if (i > 0 && header.isCarryOver) return;
-      forEachRecord(memory, at, header, (stored) => {
-        replayRecord(state, segment, memory, stored, lost.has(stored.at), tracker.visit);
+      forEachRecord(memory, offset, header, (stored) => {
+        replayRecord(state, segment, memory, stored, corruptOffsets.has(stored.at), tracker.visit);
         return true;
       });
     };
@@ -35,7 +38,8 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
       await reader.close();
     }
   }
-  if (state.lost.size > lostCountBefore) await findReplacements(state);
+  // Values that turned out to be corrupt ("lost") may have intact copies elsewhere in the log.
+  if (state.lost.size > corruptCountBefore) await findReplacements(state);
   tracker.finish(state.promise);
 }
 
@@ -44,16 +48,17 @@ function replayRecord(
   segment: Segment,
   memory: ByteView,
   stored: StoredRecord,
-  isLost: boolean,
+  isCorrupt: boolean,
   visit: LogRecordVisitor,
 ): void {
   if (isSlotRecord(stored)) {
     const ballot = ballotOf(stored, memory);
     if (stored.slot < state.firstSlot || !state.isValueValid(segment, stored.slot, ballot)) return;
     // The value fails its checksum. It may have become corrupt since the log was opened.
-    if (isLost) return state.lost.markLost(stored.slot, ballot);
+    if (isCorrupt) return state.lost.markLost(stored.slot, ballot);
   }
   const record = decodeRecord(memory, stored);
+  // A promise is not binding if it was made before the log got its current identity (store ID).
   const isObsoletePromise = record?.kind === 'promise' && state.hasOldStoreId(segment);
   if (record !== undefined && !isObsoletePromise) visit(record);
 }

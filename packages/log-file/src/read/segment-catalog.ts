@@ -1,6 +1,6 @@
 /**
- * The list of a log's segment files. The state classes of single-replica and shared logs extend it.
- * A log is written and read in write groups, each of which holds the records of one atomic append.
+ * Lists a log's files (*segments*). This is the base class of the in-memory state of both unshared
+ * and shared logs. A segment consists of *write groups*, each the records of one atomic append.
  */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -10,8 +10,9 @@ import type { Segment } from './segment.ts';
 export abstract class SegmentCatalog {
   /** The segments in sequence order, without gaps. Appends go to the last one, `current`. */
   readonly segments: Segment[] = [];
+  /** The number that the next write group will get. */
   nextGroupNumber = 1;
-  /** The store ID for new segments. */
+  /** The log's current store ID: a random ID that changes if the log is copied or rolled back. */
   store: StoreId;
 
   constructor(store: StoreId) {
@@ -52,18 +53,18 @@ export abstract class SegmentCatalog {
   /** Builds a write group of at most one disk block that records the pending truncations. */
   abstract buildTruncations(): WriteGroup | undefined;
 
-  /** True if a truncation is not yet on disk. `firstSlot` comes from the last durable header. */
+  /** True if a truncation is not on disk yet. `firstSlot` is the last durable write's value. */
   abstract hasPendingTruncation(firstSlot: Slot): boolean;
 
   /**
-   * Applies the durable write group at offset `at` of `memory`. `lost` holds the offsets of the
-   * records whose values are corrupt. Returns false if a record is malformed.
+   * Applies the durable write group at `offset` in `memory`. `corruptOffsets` holds the offsets of
+   * the records whose values are corrupt. Returns false if a record is malformed.
    */
   abstract applyWriteGroup(
     segment: Segment,
     memory: ByteView,
-    at: number,
+    offset: number,
     header: WriteGroupHeader,
-    lost?: ReadonlySet<number>,
+    corruptOffsets?: ReadonlySet<number>,
   ): boolean;
 }

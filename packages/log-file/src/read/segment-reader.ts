@@ -1,4 +1,4 @@
-/** Reads a log segment sequentially, and verifies each write group (one atomic append). */
+/** Reads a segment (log file) sequentially, and verifies each write group (one atomic append). */
 import { type FileHandle, open } from 'node:fs/promises';
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
@@ -21,13 +21,13 @@ export type WriteGroupVisitor = (
   memory: ByteView,
   at: number,
   header: WriteGroupHeader,
-  /** Offsets in `memory` of the records whose values are lost, that is, fail their checksum. */
-  lost: ReadonlySet<number>,
+  /** The offsets in `memory` of the records whose values fail their checksum ("lost" values). */
+  corruptRecords: ReadonlySet<number>,
 ) => void | Promise<void>;
 
 export const noLostValues: ReadonlySet<number> = new Set();
 
-/** The segment is synced up to offset `end`. The write group at `proofOffset` records that fact. */
+/** The segment is synced up to offset `end`, according to the write group at `proofOffset`. */
 export interface SyncedExtent {
   readonly end: number;
   readonly proofOffset: number | undefined;
@@ -49,7 +49,7 @@ export class SegmentReader {
   /** The range of the file that is in `#memory`. */
   #from = 0;
   #to = 0;
-  /** Cached, because data that was once synced stays synced. */
+  /** The result of `findSyncedExtent`. It is cached because synced data stays synced. */
   #synced: SyncedExtent | undefined;
 
   private constructor(file: FileHandle, segment: Segment) {
@@ -66,9 +66,9 @@ export class SegmentReader {
   }
 
   /**
-   * Visits the write groups from offset `start` up to the first invalid one. A synced write group
-   * in which only slot values are corrupt is still visited, with those values marked as lost. The
-   * segment counts as synced up to `knownSyncedEnd`, which defaults to `findSyncedExtent`'s result.
+   * Visits the write groups from offset `start` up to the first invalid one. If a write group was
+   * synced and only its slot values are corrupt, it is still visited. The segment is taken to be
+   * synced up to `knownSyncedEnd`; if that is undefined, `findSyncedExtent` determines the offset.
    */
   async scan(
     start: number,
@@ -87,8 +87,8 @@ export class SegmentReader {
       if (header === undefined) return stop('no valid write group');
       const { number } = header;
       if (number !== nextGroupNumber)
-        return stop(`expected group ${nextGroupNumber}, got ${number}`);
-      if (end + header.length > size) return stop('the group extends past the end of the segment');
+        return stop(`expected write group ${nextGroupNumber}, got ${number}`);
+      if (end + header.length > size) return stop('the write group overruns the segment');
       if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       const damage = findDamage(this.#memory, end - this.#from, header);
       if (damage !== undefined) {
@@ -107,8 +107,8 @@ export class SegmentReader {
   }
 
   /**
-   * Finds how far the segment was synced, from the `syncedOffset` in the headers after `end`. The
-   * mere presence of later data proves nothing: a write's blocks may be persisted in any order.
+   * Finds how far the segment was synced, from the `syncedOffset` in the headers after `end`. Later
+   * data alone does not prove a sync, because the blocks of a write may reach disk in any order.
    */
   async findSyncedExtent(end: number, numberMin: number): Promise<SyncedExtent> {
     this.#synced ??= await this.#readSyncedExtent(end, numberMin);
@@ -130,7 +130,7 @@ export class SegmentReader {
     return synced;
   }
 
-  /** Searches from offset `from` for a valid header whose number is at least `numberMin`. */
+  /** Searches from offset `from` for the header of a write group numbered `numberMin` or more. */
   async findNextHeader(from: number, numberMin: number): Promise<WriteGroupHeader | undefined> {
     const { size, checksumSeed } = this.#segment;
     for (let at = from; at + groupHeaderBytes <= size; at += groupAlignment) {
@@ -142,7 +142,6 @@ export class SegmentReader {
     return undefined;
   }
 
-  /** Forces the next access to read from the file again. */
   discardBuffer(): void {
     this.#to = this.#from;
   }
@@ -171,7 +170,7 @@ export interface WriteGroupDamage {
   readonly problem: string;
   /** Relative to the start of the write group, like the offsets in `lost`. */
   readonly offset: number;
-  /** The records with corrupt slot values. Undefined if anything else is corrupt too. */
+  /** The offsets of the records with corrupt slot values. Undefined if anything else is corrupt. */
   readonly lost: ReadonlySet<number> | undefined;
 }
 

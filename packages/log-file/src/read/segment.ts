@@ -7,13 +7,13 @@ import { SlotTable } from './slot-table.ts';
 export class Segment {
   readonly file: string;
   readonly header: SegmentHeader;
-  /** The initial value for the checksum of each write group's header in this file. */
+  /** The seed for the header checksum of each write group (atomic append) in this file. */
   readonly checksumSeed: number;
   /** The end offset of the durable data. */
   end: number = blockBytes;
   minSlot: Slot = Number.POSITIVE_INFINITY;
   maxSlot: Slot = 0;
-  /** Locates each slot's value. Undefined after eviction from the cache; rebuilt on demand. */
+  /** Maps slots to file offsets. Undefined if evicted to save memory; rebuilt on demand. */
   table: SlotTable | undefined = new SlotTable();
   /** The number of reads in progress. While there are any, the file is not deleted or recycled. */
   readers = 0;

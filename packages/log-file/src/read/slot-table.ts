@@ -1,10 +1,11 @@
 /**
- * Maps each slot in one log segment to the location of its decided value, or else its newest vote.
- * Slots added in ascending order go into typed arrays; the rest go into a map that takes priority.
+ * Maps each slot in one log file to the location of its decided value, or else its newest vote.
+ * Slots added in ascending order go into typed arrays. Others go into a map that is searched first.
  */
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 import type { ValueLocation } from '@rsl/storage';
 
+/** Marks a decided value in `#ballotIndexes`. Only votes have a ballot. */
 const noBallot = 0xffff_ffff;
 
 export class SlotTable {

@@ -1,6 +1,6 @@
 /**
- * Reads single write groups (the records of one atomic append) at known offsets. It reads
- * synchronously, which is ten times faster for small reads that usually hit the page cache.
+ * Reads write groups (the records of one atomic append) at known offsets in a segment (log file).
+ * Reads are synchronous, which is ten times faster for small reads that usually hit the page cache.
  */
 import fs from 'node:fs';
 import { CorruptionError } from '@rsl/core';
@@ -17,13 +17,13 @@ export interface LoadedWriteGroup {
   readonly memory: ByteView;
   readonly at: number;
   readonly header: WriteGroupHeader;
-  /** Offsets in `memory` of the records whose values fail their checksum. */
+  /** The offsets in `memory` of the records whose values are corrupt (fail their checksum). */
   readonly lost: ReadonlySet<number>;
 }
 
 export class WriteGroupReader {
   readonly segment: Segment;
-  /** Counts file reads. The caller may reset the count. */
+  /** The number of file reads so far. The caller may reset it. */
   readCount = 0;
   readonly #fd: number;
   #memory: ByteView = byteViewOf(new Uint8Array(readBytesMin));
@@ -36,7 +36,7 @@ export class WriteGroupReader {
     this.#fd = fs.openSync(segment.file, 'r');
   }
 
-  /** `offset` must come from an earlier scan. Throws on any damage except corrupt slot values. */
+  /** A write group must start at `offset`. Throws on any damage other than corrupt slot values. */
   loadWriteGroup(offset: number): LoadedWriteGroup {
     this.#load(offset, groupHeaderBytes);
     const { checksumSeed, file } = this.segment;

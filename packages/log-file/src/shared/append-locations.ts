@@ -1,10 +1,9 @@
-/** Lists the locations of one replica's appends in a shared log, in order. Each takes 8 bytes. */
+/** Lists, in order, where one replica's appends are stored in a log that many replicas share. */
 
 const capacityMin = 8;
 
 export interface LogLocation {
-  /** The segment's sequence number. */
-  readonly segment: number;
+  readonly segment: number; // The sequence number of the segment file.
   readonly offset: number;
 }
 
@@ -16,7 +15,7 @@ export class AppendLocations {
   #words = new Uint32Array(2 * capacityMin);
   #count = 0;
 
-  /** Ignores a repeat of the last location, because every record of an append has the same one. */
+  /** Called per record. Records of one append have the same location, which is stored once. */
   push(segment: number, offset: number): void {
     const end = 2 * this.#count;
     if (this.#words[end - 2] === segment && this.#words[end - 1] === offset) return;

@@ -1,9 +1,9 @@
 /**
- * Compacts a log shared by many Paxos groups, so that an idle or slow group cannot keep old
- * segments alive. When the full segments hold more dead (obsolete) bytes than the log has live
- * bytes, the oldest segment's live records are copied to the end of the log, and the segment is
- * reclaimed. Compaction at most doubles the bytes written, and bounds the log to about twice its
- * live size. A crash leaves the original record, its copy or both, and each case is safe.
+ * Compacts a log shared by many Paxos groups, so that an idle or slow group cannot block the reuse
+ * of old segments (log files). When the full segments hold more dead (obsolete) bytes than the log
+ * has live bytes, the oldest segment's live records are copied to the end of the log, and the
+ * segment is reclaimed. Compaction at most doubles the bytes written, and bounds the log to about
+ * twice its live size. A crash leaves the original record, its copy or both, and each is safe.
  */
 import { requires } from '@rsl/contracts';
 import { CorruptionError, type Logger, type RslError } from '@rsl/core';
@@ -47,7 +47,7 @@ interface RecordCopy {
   readonly from: SourceLocation | undefined;
 }
 
-/** Includes the ballot, because an empty value has the same offset as the value after it. */
+/** Includes the ballot, since the offset is not unique: an empty value shares it with the next. */
 interface SourceLocation {
   readonly segment: number;
   readonly offset: number;
@@ -58,10 +58,10 @@ export class Compactor {
   readonly #context: CompactorContext;
   #copies: RecordCopy[] = [];
   #copyBytes = 0;
-  /** True if a record in the segment being compacted could not be copied yet. */
+  /** True if a pending write has prevented the copying of a record in the compacted segment. */
   #hasSkippedRecord = false;
   #running: Promise<void> | undefined;
-  /** Compaction starts only if this is set, so that an idle log does not recopy data forever. */
+  /** Set on each use of the log. An idle log is not compacted, or it could recopy data forever. */
   #hasActivity = false;
   #isStopped = false;
 
@@ -69,7 +69,6 @@ export class Compactor {
     this.#context = context;
   }
 
-  /** Called on each append, truncation and free-space query. */
   noteActivity(): void {
     this.#hasActivity = true;
   }
@@ -114,7 +113,7 @@ export class Compactor {
       await this.#copyLiveRecords(segment);
       await this.#appendCopies();
       if (!this.#hasSkippedRecord) state.segmentsWithLostValues.delete(segment.sequence);
-      // Schedule a write, because only the next write records that the segment can be reclaimed.
+      // Trigger a write, because the segment is reclaimed only once a write marks it as unneeded.
       appender.onTruncate();
     } catch (error) {
       const { code } = error as RslError;
@@ -138,9 +137,9 @@ export class Compactor {
       const { end, offset, problem } = await reader.scan(
         blockBytes,
         firstGroupNumber,
-        (memory, at, header, lost) => {
-          forEachRecord(memory, at, header, (record) => {
-            this.#collect(segment, record, memory, at, header, lost.has(record.at));
+        (memory, groupAt, header, corrupt) => {
+          forEachRecord(memory, groupAt, header, (record) => {
+            this.#collectIfLive(segment, record, memory, groupAt, header, corrupt.has(record.at));
             return true;
           });
           return this.#copyBytes < bytesMax ? undefined : this.#appendCopies();
@@ -153,18 +152,18 @@ export class Compactor {
     }
   }
 
-  #collect(
+  #collectIfLive(
     { sequence, file }: Segment,
     stored: StoredRecord,
     memory: ByteView,
-    at: number,
+    groupAt: number,
     header: WriteGroupHeader,
     isCorrupt: boolean,
   ): void {
     const { kind, slot, valueAt, length, checksum } = stored;
     const owner = this.#context.state.owners.get(stored.ownerId);
     if (owner === undefined) return;
-    const offset = header.offset + valueAt - at;
+    const offset = header.offset + valueAt - groupAt;
     const ballot = ballotOf(stored, memory);
     const from = { segment: sequence, offset, ballot };
     if (isSlotRecord(stored) && !isCorrupt) {
@@ -176,7 +175,7 @@ export class Compactor {
           : { kind: 'vote', slot, vote: { ballot, value } };
       this.#addCopy({ owner, record, from }, recordBytesOf(stored));
     } else if (isSlotRecord(stored) && isLiveAt(owner, slot, from)) {
-      // The value was intact when the log was opened. The next recovery will report it as lost.
+      // The value was intact when the log was opened. The next startup will report the corruption.
       throw new CorruptionError(file, offset, `the value of slot ${slot} has become unreadable`);
     } else if (isSlotRecord(stored) || kind === lostVoteKind || kind === lostDecidedKind) {
       if (!owner.isDamaged(slot)) return;
@@ -194,8 +193,8 @@ export class Compactor {
   }
 
   /**
-   * Appends the collected copies that are still valid. A copy must never be stored after a newer
-   * record of its slot, or after a change of store ID that discards the original vote.
+   * Appends the collected copies that are still valid. A copy must not follow a newer record of its
+   * slot, or a change of store ID (which makes the owner a new acceptor and discards its votes).
    */
   async #appendCopies(): Promise<void> {
     const collected = this.#copies;

@@ -35,23 +35,23 @@ export interface GroupLogContext {
   readonly owner: RecordOwner;
   readonly created: boolean;
   readonly context: OpenContext;
-  /** Drops this log's reference to the shared storage. */
+  /** Releases this log's reference to the shared storage. */
   readonly release: () => Promise<void>;
 }
 
 export class GroupLog implements LogStore {
-  readonly #context: GroupLogContext;
+  readonly #deps: GroupLogContext;
   readonly #storage: SharedStorage;
   readonly #owner: RecordOwner;
   readonly #positionAtOpen: number;
-  /** Set while a rejected append waits for its callback. Later appends fail with the same error. */
+  /** Set until the callback of a rejected append runs. Appends fail with this error meanwhile. */
   #rejection: RslError | undefined;
   /** True if the log was truncated since the last append. */
   #isTruncationPending = false;
   #closing: Promise<void> | undefined;
 
   constructor(context: GroupLogContext) {
-    this.#context = context;
+    this.#deps = context;
     this.#storage = context.storage;
     this.#owner = context.owner;
     this.#positionAtOpen = context.owner.position;
@@ -86,8 +86,8 @@ export class GroupLog implements LogStore {
   }
 
   /**
-   * Stores a pending truncation atomically with `records`, because a `decided-through` record among
-   * them may cover gaps in the log, and is valid only once those slots are truncated.
+   * Stores a pending truncation atomically with `records`. They may include a `decided-through`
+   * record that covers slots without values. Such a record is valid only with the truncation.
    */
   #buildAppend(records: readonly LogRecord[]): WriteGroup {
     const { requestedFirstSlot: slot, id } = this.#owner;
@@ -108,15 +108,15 @@ export class GroupLog implements LogStore {
 
   #locateValues(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {
     const { state, directory } = this.#storage;
-    const { index, lost } = this.#owner;
+    const { index, lost: corruptValues } = this.#owner;
     const located: LocatedValue[] = [];
     let bytes = 0;
     for (let slot = from; slot <= to; slot++) {
       const location = index.find(slot);
       // If the slot's value is corrupt, fail rather than fall back to an older vote.
-      if (lost.isDamaged(slot)) {
+      if (corruptValues.isDamaged(slot)) {
         const file = location === undefined ? directory : state.segmentAt(location.segment).file;
-        throw new CorruptionError(file, location?.offset ?? 0, `the value of slot ${slot} is lost`);
+        throw new CorruptionError(file, location?.offset ?? 0, `slot ${slot} has a corrupt value`);
       }
       if (location === undefined) break;
       bytes += location.length;
@@ -133,11 +133,11 @@ export class GroupLog implements LogStore {
     this.#storage.truncate(this.#owner, before);
   }
 
-  /** Durably switches this replica to a new store ID, which applies to all later appends. */
+  /** Durably assigns a new random store ID, so that this replica counts as a new acceptor. */
   async changeStoreId(): Promise<StoreId> {
     if (this.#closing !== undefined) throw closedError();
     const owner = this.#owner;
-    const store = generateStoreId(this.#context.context.random);
+    const store = generateStoreId(this.#deps.context.random);
     const entry = { ...owner.entry, store, copied: false };
     owner.isChangingStoreId = true;
     try {
@@ -149,7 +149,7 @@ export class GroupLog implements LogStore {
   }
 
   info(): LogInfo {
-    const { created } = this.#context;
+    const { created } = this.#deps;
     const { store, requestedFirstSlot, lastSlot, liveBytes, position, copied, lost } = this.#owner;
     const { bytesFree, options, isOnOtherDevice } = this.#storage;
     return {
@@ -181,9 +181,9 @@ export class GroupLog implements LogStore {
         await this.#storage.appendAsync(buildWriteGroup([{ kind: 'first-slot', slot }], owner.id));
       }
     } catch {
-      // A failed or full log is reported through `append`, not through `close`.
+      // Ignore the error: only `append` reports a failed or full log.
     }
     this.#storage.releaseOwner(owner);
-    await this.#context.release();
+    await this.#deps.release();
   }
 }

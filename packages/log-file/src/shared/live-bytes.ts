@@ -1,4 +1,4 @@
-/** Counts each segment's live (still needed) bytes, which compaction must copy before reuse. */
+/** Counts the live (still needed) bytes in each segment file, which compaction must copy out. */
 
 export class LiveBytes {
   readonly #bytes = new Map<number, number>();

@@ -1,6 +1,7 @@
 /**
- * The in-memory state of one replica in a log that several replicas share. The replica is called
- * the owner of its records. For a log that is not shared, see LogState.
+ * The in-memory state of one replica in a log that several replicas share (for other logs, see
+ * LogState). The replica is the "owner" of its records. Its store ID identifies it as an acceptor:
+ * when that ID changes, the replica becomes a new acceptor without promises or undecided votes.
  */
 import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
@@ -29,13 +30,13 @@ export class RecordOwner {
   firstSlot: Slot;
   requestedFirstSlot: Slot;
   readonly metadata = new MetadataRecords();
-  /** The slots with a lost value, that is, one that fails its checksum. */
+  /** The slots with a "lost" value, meaning a corrupt one that fails its checksum. */
   readonly lost = new LostValues();
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
-  /** Votes cast under an earlier store ID stay valid up to this slot, as they are decided. */
+  /** Votes from an earlier store ID stay valid up to this slot, because those slots are decided. */
   oldVotesThrough: Slot = 0;
-  /** The segment of the first append: Infinity before that append, 0 if the segment is unknown. */
+  /** The segment file of the first append: Infinity before any append, 0 if it is unknown. */
   #firstSegment: number;
   /** The space that the values in `index` take in the log. */
   liveBytes = 0;
@@ -43,7 +44,6 @@ export class RecordOwner {
   readonly pendingAppends: (readonly LogRecord[])[] = [];
   /** True while a change of store ID is being written. */
   isChangingStoreId = false;
-
   readonly #bytesBySegment: LiveBytes;
   /** Records before this location were written under an earlier store ID. */
   #storeIdChangedAt: LogLocation = { segment: 0, offset: 0 };
@@ -70,8 +70,8 @@ export class RecordOwner {
   }
 
   get lastSlot(): Slot {
-    const max = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
-    return max >= this.requestedFirstSlot ? max : 0;
+    const highestSlot = Math.max(this.#lastVoteSlot, this.#lastDecidedSlot);
+    return highestSlot >= this.requestedFirstSlot ? highestSlot : 0;
   }
 
   /** True if some of the replica's appends were in segments numbered below `oldest`. */
@@ -130,7 +130,7 @@ export class RecordOwner {
     this.#bytesBySegment.add(value.segment, recordBytesOf(value));
   }
 
-  /** Records a corrupt value. The slot counts as damaged unless `index` holds a replacement. */
+  /** Records a corrupt value. The slot counts as damaged unless `index` holds an intact value. */
   applyLostValue(slot: Slot, ballot: Ballot | undefined, relocated: boolean): void {
     this.#trackSlotAndBallot(slot, ballot, relocated);
     this.lost.markLost(slot, ballot);
@@ -184,6 +184,6 @@ export class RecordOwner {
 const isValue = (record: LogRecord): record is Extract<LogRecord, { kind: 'vote' | 'decided' }> =>
   record.kind === 'vote' || record.kind === 'decided';
 
-/** When compaction copies a value forward, a vote may replace only its own original. */
+/** A vote that compaction has copied may replace only a vote of the same ballot: its original. */
 const mayRelocateOver = (previous: Ballot | undefined, next: Ballot | undefined): boolean =>
   next === undefined || (previous !== undefined && sameBallot(previous, next));

@@ -1,4 +1,4 @@
-/** Replays one replica's (the owner's) records from a shared log, reading only its own appends. */
+/** Replays the records of one replica (the owner) from a log that many replicas share. */
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
 import { type LogRecordVisitor, type SlotIndexEntry, trackBallots } from '@rsl/storage';
@@ -11,7 +11,7 @@ import type { RecordOwner } from './record-owner.ts';
 import type { LogLocation } from './append-locations.ts';
 import type { SharedLogState } from './shared-log-state.ts';
 
-/** The maximum number of synchronous reads between yields to the event loop. */
+/** The most synchronous reads before yielding, so that other replicas in the process can run. */
 const readsPerYieldMax = 16;
 
 export async function replayOwnerRecords(
@@ -28,7 +28,7 @@ export async function replayOwnerRecords(
     ({ relocated, slot }) => relocated && slot >= owner.requestedFirstSlot,
   );
   await withPinnedSegments(segments, async () => {
-    // Metadata from deleted segments is replayed first, so that records still on disk override it.
+    // Replay the metadata of deleted segment files first, so that newer records override it.
     if (owner.hasAppendsBefore(oldestSequence))
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
@@ -54,7 +54,6 @@ async function replayRelocated(
   }
 }
 
-/** Yields to the event loop regularly, so that the other replicas in the process do not stall. */
 async function replayAppends(
   segments: readonly Segment[],
   owner: RecordOwner,
@@ -87,6 +86,7 @@ function replayAppend(
   { memory, at, header, lost }: LoadedWriteGroup,
   visit: LogRecordVisitor,
 ): void {
+  // A new store ID makes the owner a new acceptor, without its old promises and undecided votes.
   const isFromOldStoreId = owner.hadOldStoreIdAt({ segment: sequence, offset });
   forEachRecord(memory, at, header, (stored) => {
     if (stored.ownerId !== owner.id || stored.kind > logRecordKindMax) return true;

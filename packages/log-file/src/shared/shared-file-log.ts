@@ -1,4 +1,4 @@
-/** A log shared by many Paxos groups. Its files stay open while any group's log is open. */
+/** A log shared by many Paxos groups. Its files stay open while at least one group uses them. */
 import type { LogStore, Factory, OpenContext } from '@rsl/core/protocol';
 import type { FileLogOptions, ResolvedOptions } from '../options.ts';
 import { checkSegmentsFit, resolveOptions } from '../options.ts';
@@ -6,7 +6,7 @@ import type { TestOverrides } from '../write/log-components.ts';
 import { GroupLog } from './group-log.ts';
 import { SharedStorage } from './shared-storage.ts';
 
-/** A shared log needs one more segment than an unshared log, for compaction to copy into. */
+/** An unshared log needs three segment files. Compaction needs a fourth to copy records into. */
 const segmentsMin = 4;
 
 /** A log directory shared by the replica groups of one process. */

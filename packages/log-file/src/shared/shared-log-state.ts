@@ -1,6 +1,6 @@
 /**
- * The in-memory state of a log shared by several replicas, called owners. Recovery builds it, and
- * each write group (the records of one atomic append) updates it on becoming durable.
+ * The in-memory state of a log shared by several replicas, called owners. The log is a series of
+ * segment files. Each write group (the records of one atomic append) is applied once it is durable.
  */
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
@@ -34,7 +34,7 @@ export class SharedLogState extends SegmentCatalog {
   readonly firstSlot: Slot = 1;
   readonly owners = new Map<number, RecordOwner>();
   readonly live = new LiveBytes();
-  /** Segments with corrupt values, kept until compaction records the loss in a newer segment. */
+  /** Segments with lost (corrupt) values, retained until compaction records the loss elsewhere. */
   readonly segmentsWithLostValues = new Set<number>();
   /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
   carryOverBytes = 0;
@@ -50,7 +50,7 @@ export class SharedLogState extends SegmentCatalog {
     return Math.max(0, ...this.owners.keys()) + 1;
   }
 
-  /** The segment must exist. A segment is never deleted while it holds values that are needed. */
+  /** The segment must exist. That is guaranteed for any segment that holds a value still needed. */
   segmentAt(sequence: number): Segment {
     const [oldest] = this.segments;
     return this.segments[sequence - (oldest as Segment).sequence] as Segment;
@@ -98,7 +98,7 @@ export class SharedLogState extends SegmentCatalog {
   applyWriteGroup(
     segment: Segment,
     memory: ByteView,
-    at: number,
+    writeGroupAt: number,
     header: WriteGroupHeader,
     lostOffsets?: ReadonlySet<number>,
   ): boolean {
@@ -106,9 +106,9 @@ export class SharedLogState extends SegmentCatalog {
     const isRedundant = header.isCarryOver && segment !== this.segments[0];
     const isValid =
       isRedundant ||
-      forEachRecord(memory, at, header, (record) => {
+      forEachRecord(memory, writeGroupAt, header, (record) => {
         const isLost = lostOffsets?.has(record.at) ?? false;
-        return this.#applyRecord(segment, record, memory, at, header, isLost);
+        return this.#applyRecord(segment, record, memory, writeGroupAt, header, isLost);
       });
     if (header.isCarryOver) this.carryOverBytes = header.length;
     this.nextGroupNumber = header.number + 1;
@@ -120,7 +120,7 @@ export class SharedLogState extends SegmentCatalog {
     segment: Segment,
     record: StoredRecord,
     memory: ByteView,
-    at: number,
+    writeGroupAt: number,
     header: WriteGroupHeader,
     isLost: boolean,
   ): boolean {
@@ -136,7 +136,7 @@ export class SharedLogState extends SegmentCatalog {
       if (isLost) this.#applyLostValue(segment, owner, slot, ballot, relocated);
       else {
         const { length, checksum } = record;
-        const offset = header.offset + record.valueAt - at;
+        const offset = header.offset + record.valueAt - writeGroupAt;
         const { sequence } = segment;
         owner.applyValue({ slot, ballot, segment: sequence, offset, length, checksum, relocated });
       }

@@ -1,6 +1,6 @@
 /**
- * Manages the files of a log shared by many Paxos groups, and rejects appends when space runs out.
- * Each record in the log has an *owner*: the local replica of one group.
+ * Manages the segments (fixed-size files) of a log shared by many Paxos groups, and rejects appends
+ * when space runs out. Each record has an *owner*: the local replica of one group.
  */
 import { ensures } from '@rsl/contracts';
 import { OverloadedError, type RslError, StorageError } from '@rsl/core';
@@ -17,7 +17,7 @@ import type { RecordOwner } from './record-owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
 import { SharedLogState } from './shared-log-state.ts';
 
-/** The limit exists because each segment starts with about 1 KiB of metadata per group. */
+/** Groups are limited because each segment starts with about 1 KiB of metadata per group. */
 export const groupsMax = 4096;
 
 export class SharedStorage {
@@ -56,7 +56,7 @@ export class SharedStorage {
       let storage: SharedStorage | undefined = undefined;
       const components = await openLogComponents({
         ...locked,
-        // The appender would stop the whole log at this limit, so `checkCapacity` enforces it.
+        // At this limit the appender would stop all groups, so `checkCapacity` enforces it instead.
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
         createState: (store: StoreId) => new SharedLogState(store),
@@ -73,7 +73,7 @@ export class SharedStorage {
     });
   }
 
-  /** True if the files are the originals, but their device number has changed. */
+  /** True if the log files were not copied, but the device number of their disk has changed. */
   get isOnOtherDevice(): boolean {
     return this.#components.copied === 'device';
   }
@@ -109,7 +109,7 @@ export class SharedStorage {
     });
   }
 
-  /** Returns an error if an append of this size must be rejected. Reserves space for compaction. */
+  /** Returns an error if an append must be rejected. One segment is reserved for compaction. */
   checkCapacity(bytes: number): RslError | undefined {
     const { segmentBytes, waitingBytesMax } = this.options;
     const { appender, pool } = this.#components;
@@ -140,8 +140,8 @@ export class SharedStorage {
     this.#components.diskMonitor.pollIfDue();
     this.#compactor.noteActivity();
     this.#compactor.startIfDue();
-    // A rejected append stops a replica, and each replica limits only its own pending bytes. So
-    // report no free space early, to make all replicas back off before their total hits the limit.
+    // A rejected append stops its replica, and replicas do not see each other's pending bytes. So
+    // report a full disk at half of `waitingBytesMax`, to make them all back off before the limit.
     if (this.#components.appender.waitingBytes > this.options.waitingBytesMax / 2) return 0;
     return Math.max(0, this.#totalFreeBytes() - this.options.segmentBytes);
   }
@@ -156,7 +156,7 @@ export class SharedStorage {
     }
   }
 
-  /** Unused preallocated space, plus the new segments that the disk and `storeBytesMax` allow. */
+  /** Unused preallocated space, plus as many new segments as the disk and `storeBytesMax` allow. */
   #totalFreeBytes(): number {
     const { options, pool, diskMonitor, appender } = this.#components;
     const available = Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
@@ -189,8 +189,9 @@ export class SharedStorage {
 
   /**
    * If the files were copied, sets a durable `copied` flag on every owner, which stays set until
-   * that replica changes its store ID. Then changes the store ID of the shared log itself, so that
-   * the same copy is not detected again. With the `moved` option, clears the flags instead.
+   * that replica takes a new store ID (the random ID of one incarnation of a log). Then gives the
+   * shared log itself a new store ID, so that the next open does not detect the same copy again.
+   * With the `moved` option, clears the flags instead.
    */
   async #recordCopyStatus(): Promise<void> {
     const { copied, options, appender, directory, context, state } = this.#components;

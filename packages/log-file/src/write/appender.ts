@@ -3,8 +3,8 @@
  * the other buffer, which becomes the next write. Appends that do not fit wait in a queue.
  *
  * Each append is stored as one *write group*: a header and its records. The log also adds its own
- * write groups. A *carry-over* starts each segment and repeats the metadata of older segments. A
- * *sync marker* has no records, and proves to recovery that the previous write was synced.
+ * write groups. A *carry-over* starts each segment file and repeats the metadata of older segments.
+ * A *sync marker* has no records, and proves to recovery that the previous write was synced.
  */
 import { requires } from '@rsl/contracts';
 import type { Clock, RslError } from '@rsl/core';
@@ -31,7 +31,7 @@ import { type AppendCallback, WriteBuffer } from './write-buffer.ts';
 import type { Writer } from './writer.ts';
 
 export interface AppenderOptions extends SegmentRotatorOptions {
-  readonly waitingBytesMax: number;
+  readonly waitingBytesMax: number; // The limit on bytes that are appended but not yet durable.
   readonly syncMarkerDelayMs: number;
   /** If false, writing waits for a microtask, so that appends made together share a write. */
   readonly writeImmediately: boolean;
@@ -40,11 +40,11 @@ export interface AppenderOptions extends SegmentRotatorOptions {
 export interface AppenderContext extends SegmentRotatorContext {
   readonly writer: Writer;
   readonly clock: Clock;
-  /** Called after each durable write and each rotation. */
+  /** Called after each durable write, and after each rotation to a new segment. */
   onProgress(this: void, hasRotated: boolean): void;
 }
 
-/** An append, a sync marker (no `done`), a store ID change, or a barrier (only `done`). */
+/** An append, a sync marker (no `done`), a store ID change, or an empty append (only `done`). */
 interface QueueEntry {
   readonly writeGroup?: WriteGroup | undefined;
   readonly done?: AppendCallback | undefined;
@@ -58,10 +58,8 @@ export class Appender {
   #filling: WriteBuffer;
   #standby: WriteBuffer;
   #inFlight: WriteBuffer | undefined;
-  /** True during a segment rotation or a change of store ID. */
-  #isSwitching = false;
-  /** True while a microtask that rejects the whole queue is pending. */
-  #isRejecting = false;
+  #isSwitching = false; // True during a segment rotation or a change of store ID.
+  #isRejecting = false; // True while a microtask that rejects the whole queue is pending.
   #isAdvanceScheduled = false;
   readonly #queue: QueueEntry[] = [];
   #waitingBytes = 0;
@@ -110,12 +108,12 @@ export class Appender {
     return this.#rotator.activeFile;
   }
 
-  /** Bytes appended but not yet durable. */
+  /** The number of bytes that are appended but not yet durable. */
   get waitingBytes(): number {
     return this.#waitingBytes;
   }
 
-  /** The space left in the active segment after all pending appends. Negative if they overflow. */
+  /** The space left in the active segment after all pending appends; negative if they overflow. */
   get segmentFreeBytes(): number {
     const { waitingBytes } = this.#filling;
     const queuedBytes = this.#waitingBytes - waitingBytes - (this.#inFlight?.waitingBytes ?? 0);
@@ -125,7 +123,7 @@ export class Appender {
   append(group: WriteGroup, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) queueMicrotask(() => done(failure));
-    else if (group.records.length === 0) this.#afterEarlierAppends(done);
+    else if (group.records.length === 0) this.#callAfterEarlierAppends(done);
     else this.#enqueue(group, done);
   }
 
@@ -135,12 +133,12 @@ export class Appender {
     this.#scheduleMarker();
   }
 
-  /** Queues a change of store ID, in order with appends. Later appends use the new ID. */
+  /** Queues a change of the store ID (the log's identity). Only later appends use the new ID. */
   changeStoreId(planIdChange: () => StoreIdChange, done: AppendCallback): void {
     const failure = this.#failure;
     if (failure !== undefined) return queueMicrotask(() => done(failure));
     this.#queue.push({ planIdChange, done });
-    this.#schedule();
+    this.#scheduleAdvance();
   }
 
   /** Retries work that may have failed for lack of disk space. */
@@ -153,7 +151,7 @@ export class Appender {
   /** Resolves once everything is durable and confirmed by a sync marker, or after a failure. */
   async drain(): Promise<void> {
     await this.#waitUntilIdle();
-    // Loop, because a marker that starts a new segment writes a carry-over, which needs a marker.
+    // If the marker starts a new segment, that segment's carry-over needs another marker, so loop.
     while (this.#markers.isNeeded && this.#failure === undefined && this.#canWriteMarker()) {
       this.#enqueue(buildWriteGroup([]), undefined);
       await this.#waitUntilIdle();
@@ -167,12 +165,12 @@ export class Appender {
     this.#rotator.close();
   }
 
-  #afterEarlierAppends(done: AppendCallback): void {
+  #callAfterEarlierAppends(done: AppendCallback): void {
     if (this.#queue.length > 0) this.#queue.push({ done });
     else if (this.#filling.usedBytes > 0) {
       this.#filling.callbacks.push(done);
       // The buffer may hold only a new segment's carry-over, for which no write is scheduled.
-      this.#schedule();
+      this.#scheduleAdvance();
     } else if (this.#inFlight !== undefined) this.#inFlight.callbacks.push(done);
     else queueMicrotask(() => done());
   }
@@ -190,10 +188,10 @@ export class Appender {
     const isNext = this.#queue.length === 0 && !this.#isSwitching;
     if (isNext && this.#space.fits(this.#filling, bytes, isMarker)) this.#fill(writeGroup, done);
     else this.#queue.push({ writeGroup, done });
-    this.#schedule();
+    this.#scheduleAdvance();
   }
 
-  #schedule(): void {
+  #scheduleAdvance(): void {
     if (this.#options.writeImmediately) this.#advance();
     else if (!this.#isAdvanceScheduled) {
       this.#isAdvanceScheduled = true;
@@ -204,7 +202,7 @@ export class Appender {
     }
   }
 
-  /** Every write and every rotation starts here. */
+  /** Starts the next write, rotation or store ID change, unless one is already in progress. */
   #advance(): void {
     if (this.#inFlight !== undefined || this.#isSwitching || this.#isRejecting) return;
     if (this.#failure !== undefined) return;
@@ -324,11 +322,12 @@ export class Appender {
     const isIdle = () => this.#inFlight === undefined && this.#filling.usedBytes === 0;
     requires(isIdle, 'file-1 a segment is fully durable before rotation');
     if (!this.#context.pool.hasSpare) {
-      // With no spare file, recycle an obsolete segment: allocating one may fail on a full disk.
+      // No preallocated file is ready, and the disk may be full, so try to recycle an old segment.
       this.#reclaimer.reclaimNext();
       if (this.#reclaimer.hasWork) return;
       const canFreeSegments = this.#space.wouldFreeSegments();
       if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
+        // Write a sync marker first: its header records that those segments are no longer needed.
         this.#addToBuffer(buildWriteGroup([]), false);
         return;
       }
@@ -363,7 +362,7 @@ export class Appender {
 
   /**
    * Rejects every queued append, and also any append made before the first callback runs. Such a
-   * late append may depend on an earlier one, whose failure the caller has not seen yet.
+   * late append may depend on a rejected one, because the caller has not seen the rejection yet.
    */
   #rejectQueue(error: RslError): void {
     this.#isSwitching = false;
@@ -412,7 +411,7 @@ export class Appender {
     if (this.#failure !== undefined) return Promise.resolve();
     return new Promise((resolve) => {
       this.#idleWaiters.push(resolve);
-      this.#schedule();
+      this.#scheduleAdvance();
     });
   }
 }

@@ -1,4 +1,4 @@
-/** Creates a new log in an empty directory, and cleans up after an interrupted creation. */
+/** Creates a log (a store) in an empty directory, and cleans up after an interrupted creation. */
 import fs from 'node:fs';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { CorruptionError } from '@rsl/core';
@@ -24,8 +24,9 @@ export interface SegmentSizes {
 }
 
 /**
- * Writes the identity file last, so a log without that file was never completed and stored nothing.
- * Conversely, if the identity file exists, a missing segment means that data was lost.
+ * Creates the first segment (log file), then the identity file, and returns the log's random ID.
+ * A log without an identity file was therefore never completed, and holds no data. Conversely, if
+ * the identity file exists, a missing segment means that data was lost.
  */
 export async function createStore(
   directory: string,

@@ -1,4 +1,4 @@
-/** Polls the free disk space and checks that the active segment still exists, off the hot path. */
+/** Polls in the background for free disk space, and checks that the active log file exists. */
 import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
 
@@ -12,8 +12,9 @@ export interface ActiveFile {
 export interface DiskMonitorOptions {
   readonly directory: string;
   readonly clock: Clock;
+  /** Returns the file that the log is currently appending to. */
   activeFile(this: void): ActiveFile;
-  /** The files being preallocated. Their space counts as free until `recordAllocation`. */
+  /** Files being preallocated. Their space counts as free until `recordAllocation` is called. */
   tempFiles(this: void): readonly string[];
   onPolled(this: void): void;
   /** Called if the active file was deleted or replaced, so that further appends would be lost. */
@@ -62,10 +63,10 @@ export class DiskMonitor {
     const bytesToDeductBefore = this.#bytesToDeduct;
     try {
       const tempFiles = this.#options.tempFiles();
-      // Temp files count as free space. They grow, so measure them first to avoid overestimating.
+      // Temp files count as free space. Measure them before statfs, or growth would count twice.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
       const freeBytes = freeBytesOf(await fs.promises.statfs(this.#options.directory));
-      // If a preallocation failed meanwhile, its file was deleted, so do not count it twice.
+      // A failed preallocation deletes its temp file, and statfs may already count that as free.
       const tempFilesExist = tempFiles.every((file) => this.#options.tempFiles().includes(file));
       // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
       if (this.#bytesToDeduct === bytesToDeductBefore) {
@@ -73,7 +74,7 @@ export class DiskMonitor {
         this.#bytesToDeduct = 0;
       }
     } catch {
-      // A missing directory is detected below. The next write reports any other problem.
+      // `#checkActiveFile` detects a missing directory. The next write reports any other problem.
     }
     await this.#checkActiveFile();
   }
@@ -89,7 +90,7 @@ export class DiskMonitor {
       const { code } = error as NodeJS.ErrnoException;
       if (code === 'ENOENT' || code === 'ENOTDIR') problem = error as Error;
     }
-    // The segment may have been rotated out and reclaimed in the meantime.
+    // During the `stat`, the log may have switched to a new file and reclaimed the old one.
     const isStillActive = problem !== undefined && activeFile().file === file;
     if (problem && isStillActive && !this.#closed) onFileMissing(problem);
   }

@@ -23,7 +23,7 @@ export const fileMissingError = (file: string, cause: Error): RslError =>
 
 /** Does not stop the log: no part of the append was written, and later appends may succeed. */
 export function diskFullError(directory: string, cause: Error): RslError {
-  const problem = `${directory}: no space for the next segment (${cause.message})`;
+  const problem = `${directory}: no space for the next segment file (${cause.message})`;
   return new StorageError('RSL_STORAGE_FULL', `${problem}; ${diskFullAdvice}`, { cause });
 }
 
@@ -33,7 +33,7 @@ export function appendLimitError(bytes: number, waiting: number, waitingMax: num
     ? `an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`
     : `${waiting} pending bytes plus ${bytes} new bytes exceed waitingBytesMax, ${waitingMax}`;
   const cause = new OverloadedError(isTooLarge ? 'appendBytesMax' : 'waitingBytesMax', problem);
-  const advice = 'append less at a time or raise the limit, then restart';
+  const advice = 'use smaller or fewer appends, or raise the limit, then restart';
   return new StorageError('RSL_STORAGE_FAILED', `${problem}; ${advice}`, { cause });
 }
 

@@ -54,7 +54,7 @@ function readUnsharedIdentity(directory: string): StoreIdentity {
   const identity = parseIdentity(fs.readFileSync(identityFile(directory), 'utf8'));
   if (identity === undefined || identity.format !== formatVersion) throw noLogError(directory);
   if (identity.group === sharedIdentity.group && identity.replica === sharedIdentity.self) {
-    const problem = `${directory} is a shared log, which cannot be abandoned as a whole`;
+    const problem = `${directory} is a shared log; only the log of one group can be locked`;
     throw new InvalidOptionError('directory', problem);
   }
   return identity;

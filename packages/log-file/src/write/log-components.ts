@@ -1,4 +1,4 @@
-/** Opens and closes the components that single-replica logs and shared logs have in common. */
+/** Opens and closes the parts that a single-group log and a multi-group log have in common. */
 import fs from 'node:fs';
 import type { OpenContext, StoreId } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
@@ -39,15 +39,16 @@ interface LockedDirectory extends TestOverrides {
 
 export interface LogSetup<S extends SegmentCatalog> extends LockedDirectory {
   readonly context: OpenContext;
-  /** Creates the log's empty in-memory state, which recovery fills from the segment files. */
+  /** Creates the empty in-memory state, which recovery fills. `store` is the log's random ID. */
   createState(this: void, store: StoreId): S;
-  /** Called after all segments are read, before the first append. */
+  /** Called after all segments (log files) are read, and before the first append. */
   afterRecovery?(this: void, state: S): Promise<void>;
   /** Called after each durable write and each switch to a new segment. */
   onWritten?(this: void): void;
 }
 
 export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
+  /** Whether this open created the log, and whether the log's files appear to be a copy. */
   readonly created: boolean;
   readonly copied: CopyStatus;
   readonly state: S;
@@ -82,14 +83,14 @@ export async function openLogComponents<S extends SegmentCatalog>(
   const listing = listDirectory(directory);
   for (const file of listing.tempFiles) files.remove(file);
   const created = !listing.hasIdentity;
-  // Check the identity file before opening the log, which may belong to another replica.
-  const existing = created ? undefined : readIdentity(directory, context);
+  // Verify the identity file before changing the log, which might belong to another replica.
+  const existingIdentity = created ? undefined : readIdentity(directory, context);
   await prepareUnsyncedFlag(directory, options);
   if (created) {
     removeUnfinishedStore(directory, listing, files);
     await createStore(directory, context, options, files);
   }
-  const identity = existing ?? readIdentity(directory, context);
+  const identity = existingIdentity ?? readIdentity(directory, context);
   const state = setup.createState(identity.store);
   const { recovered, spares } = await recoverFiles(setup, identity, state);
   await setup.afterRecovery?.(state);
@@ -97,7 +98,7 @@ export async function openLogComponents<S extends SegmentCatalog>(
   return { ...createComponents(setup, state, recovered, spares), created, copied };
 }
 
-/** The caller must drain `appender` first, and release the lock afterwards. */
+/** The caller must first wait for all pending appends, and must release the lock afterwards. */
 export async function closeLogComponents<S extends SegmentCatalog>(
   components: LogComponents<S>,
 ): Promise<void> {
@@ -118,11 +119,13 @@ async function recoverFiles<S extends SegmentCatalog>(
   const recovered = await recoverSegments(directory, segments, identity, files, state);
   // The previous process may have crashed between a rename and the directory sync.
   files.syncDirectory(directory);
+  // Spares are preallocated files for future segments, so they must have the configured size.
   const usable = spares.filter((file) => fs.statSync(file).size === options.segmentBytes);
   for (const file of spares) if (!usable.includes(file)) files.remove(file);
   return { recovered, spares: usable };
 }
 
+/** The `moved` option declares that the files were moved on purpose, so they are not a copy. */
 function resolveCopyStatus(
   { copiedSegments }: SegmentRecoveryResult,
   { moved }: ResolvedOptions,
@@ -152,10 +155,10 @@ function createComponents<S extends SegmentCatalog>(
     onPolled: () => appender.onSpaceAvailable(),
     onFileMissing: (cause) => appender.fail(fileMissingError(appender.activeFile.file, cause)),
   });
-  const isThread = options.sync === 'thread';
+  const usesThread = options.sync === 'thread';
   const writer =
     setup.writer ??
-    (isThread ? new ThreadWriter('durable') : new InlineWriter(files, (run) => clock.defer(run)));
+    (usesThread ? new ThreadWriter('durable') : new InlineWriter(files, (run) => clock.defer(run)));
   const isDirect = options.direct && supportsDirectIo(state.current.file);
   if (options.direct && !isDirect) {
     logger.warn({ directory }, 'direct I/O is not supported here; using the page cache');
@@ -177,7 +180,7 @@ function createComponents<S extends SegmentCatalog>(
     setup.onWritten?.();
   };
   const appender: Appender = new Appender(
-    { ...options, directory, isDirect, writeImmediately: isThread },
+    { ...options, directory, isDirect, writeImmediately: usesThread },
     { state, files, writer, pool, clock, random, onProgress },
     isSyncMarkerNeeded,
   );

@@ -1,6 +1,6 @@
 /**
- * Manages spares: preallocated or recycled files that are ready to become segments. Because space
- * is allocated up front, a full disk is detected before any part of an append is written.
+ * Manages *spares*: preallocated or recycled files that are ready to become log segments. Because
+ * space is allocated up front, a full disk is detected before any part of an append is written.
  */
 import type { Logger } from '@rsl/core';
 import { tempFile, spareFile } from '../format/directory.ts';
@@ -9,9 +9,9 @@ import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-heade
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
- * One spare is enough to make progress, but each recycled file avoids zero-filling a new one, and
- * under load a snapshot frees about as many segments as are filled before the next. The limit keeps
- * most of `storeBytesMax` free, because an oversized append needs a larger file than any spare.
+ * One spare is enough to make progress, but more are useful: truncation releases many segments at
+ * once, and each recycled file saves zero-filling a new one. Spares are limited to leave most of
+ * `storeBytesMax` free, because an append larger than a segment needs a new, larger file.
  */
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
@@ -23,7 +23,6 @@ export interface SegmentPoolOptions {
   /** Whether zero-filling bypasses the page cache. */
   readonly isDirect: boolean;
   readonly logger: Logger;
-  /** The spares that already exist. */
   readonly spares: readonly string[];
   /** Returns the total size of the segments in use. */
   bytesInSegments(this: void): number;
@@ -44,7 +43,7 @@ export class SegmentPool {
   /** An `acquire` call that is waiting for the preallocation in progress. */
   #waiter: IoCallback | undefined;
   #hasWarned = false;
-  #hasFailed = false;
+  #hasAllocationFailed = false;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
     this.#options = options;
@@ -67,9 +66,9 @@ export class SegmentPool {
     return this.#spares.length > 0;
   }
 
-  /** True if the last preallocation failed. The file system may report free space regardless. */
+  /** True if the last preallocation failed, even if the file system still reports free space. */
   get hasAllocationFailed(): boolean {
-    return this.#hasFailed;
+    return this.#hasAllocationFailed;
   }
 
   /** The part of `storeBytesMax` that segments and spares do not use. */
@@ -78,7 +77,7 @@ export class SegmentPool {
     return Math.max(0, storeBytesMax - bytesInSegments() - this.bytesUsed);
   }
 
-  /** Starts preallocating a spare unless one exists or is in progress. */
+  /** Starts preallocating a spare, unless one already exists or is being preallocated. */
   preallocate(): void {
     if (this.hasSpare || this.#isPreallocating) return;
     this.#isPreallocating = true;
@@ -88,7 +87,7 @@ export class SegmentPool {
       if (file !== undefined) this.#spares.push(file);
       else if (!this.#hasWarned)
         logger.warn({ err: error, directory }, 'failed to preallocate a segment');
-      this.#hasWarned = this.#hasFailed = file === undefined;
+      this.#hasWarned = this.#hasAllocationFailed = file === undefined;
       const waiter = this.#waiter;
       this.#waiter = undefined;
       waiter?.(error);
@@ -127,15 +126,15 @@ export class SegmentPool {
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
     this.#writer.run({ kind: 'retire', file: segment.file, spare }, (error) => {
       if (error === undefined && spare !== undefined) this.#spares.push(spare);
-      // Space was freed. Reset the flag here, because no preallocation runs while a spare exists.
-      this.#hasFailed = false;
+      // Space was freed. Reset the flag now: no preallocation would reset it while a spare exists.
+      this.#hasAllocationFailed = false;
       done(error);
     });
   }
 
   #allocate(bytes: number, done: AcquireCallback): void {
     if (bytes > this.remainingQuotaBytes - this.#allocatingBytes) {
-      const message = `another ${bytes} bytes exceed storeBytesMax, ${this.#options.storeBytesMax}`;
+      const message = `${bytes} more bytes exceed storeBytesMax (${this.#options.storeBytesMax})`;
       queueMicrotask(() => done(Object.assign(new Error(message), { code: 'ENOSPC' })));
       return;
     }

@@ -1,5 +1,5 @@
 /**
- * Recycles or deletes log segments once a durable write has recorded that they are obsolete.
+ * Recycles or deletes log files (*segments*) once a durable write has recorded them as obsolete.
  * Segments are removed oldest first and one at a time, so that a crash cannot leave a gap.
  */
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
@@ -26,7 +26,6 @@ export class SegmentReclaimer {
     return this.#isBusy;
   }
 
-  /** True if a segment is being reclaimed or is ready to be. */
   get hasWork(): boolean {
     return this.#isBusy || this.#findReclaimable() !== undefined;
   }

@@ -1,4 +1,4 @@
-/** Holds the active segment's file descriptor, and rotates to the next segment. */
+/** Holds the descriptor of the log file (*segment*) being written, and rotates to the next file. */
 import fs from 'node:fs';
 import type { RslError } from '@rsl/core';
 import type { Random } from '@rsl/core/protocol';
@@ -31,7 +31,7 @@ export interface SegmentRotatorContext {
 /** `rotate` calls exactly one of these callbacks, possibly synchronously. */
 export interface RotationCallbacks {
   onRotated(this: void, segment: Segment, carryOver: WriteGroup): void;
-  /** The log is unchanged, and remains usable. */
+  /** No new segment could be allocated. The log is unchanged, and remains usable. */
   onDiskFull(this: void, error: RslError): void;
   onFailed(this: void, error: RslError): void;
 }
@@ -59,8 +59,8 @@ export class SegmentRotator {
   }
 
   /**
-   * Starts a segment large enough for `bytes`, `reservedBytes` and the carry-over, which is the
-   * metadata that the log repeats at the start of each segment.
+   * Starts a segment with space for an append of `bytes`, a further `reservedBytes`, and the
+   * *carry-over*, which is the metadata that the log repeats at the start of each segment.
    */
   rotate(bytes: number, reservedBytes: number, callbacks: RotationCallbacks): void {
     const { state, pool, random } = this.#context;

@@ -1,4 +1,4 @@
-/** Decides whether a write still fits into the active log segment. */
+/** Decides whether a write fits into the active segment, the log file that is being appended to. */
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { blockBytes } from '../format/record.ts';
 import type { SegmentReclaimer } from './segment-reclaimer.ts';
@@ -24,30 +24,32 @@ export class SegmentSpace {
   }
 
   fits(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
+    // A segment is closed to writes once the log takes a new store ID, as it does after a rollback.
     if (this.#catalog.hasOldStoreId(buffer.segment)) return false;
     return buffer.fits(bytes, this.reservedBytes(isMarker));
   }
 
-  /** Like `fits`, but checks only the segment, ignoring the buffer's contents and capacity. */
+  /** Like `fits`, but ignores how full the write buffer is and checks only the segment's space. */
   fitsInSegment(buffer: WriteBuffer, bytes: number, isMarker: boolean): boolean {
     if (this.#catalog.hasOldStoreId(buffer.segment)) return false;
     return buffer.start + bytes + this.reservedBytes(isMarker) <= buffer.segment.size;
   }
 
+  /** The space that a write must leave free. Only a marker that frees segments may use it all. */
   reservedBytes(isMarker: boolean): number {
     if (this.#pool.hasSpare) return 0;
     if (!isMarker) return syncMarkerReserveBytes;
     return this.wouldFreeSegments() ? 0 : blockBytes;
   }
 
-  /** True if more segments are obsolete than is recorded on disk, so a write would free them. */
+  /** True if some segments are obsolete, but cannot be freed until a write records that on disk. */
   wouldFreeSegments(): boolean {
     const oldestNeeded = this.#catalog.oldestNeededSegment();
     const oldest = this.#catalog.segments[0]?.sequence ?? oldestNeeded;
     return oldest < oldestNeeded && this.#reclaimer.oldestNeededSegment < oldestNeeded;
   }
 
-  /** The bytes left in the segment after all pending appends. Negative if they do not all fit. */
+  /** The bytes left in the segment after all pending appends. Negative if those do not all fit. */
   remainingBytes({ segment, start, usedBytes }: WriteBuffer, queuedBytes: number): number {
     if (this.#catalog.hasOldStoreId(segment)) return -queuedBytes;
     return segment.size - this.reservedBytes(false) - start - usedBytes - queuedBytes;

@@ -1,6 +1,6 @@
 /**
- * Changes a log's store ID without rewriting records, by atomically replacing the identity file.
- * Existing segments keep the old ID in their headers, and the next append starts a new segment.
+ * Changes a log's store ID (a new ID makes the replica a new acceptor) by atomically replacing the
+ * identity file. Existing segment files keep the old ID, so the next append starts a new segment.
  */
 import type { RslError } from '@rsl/core';
 import type { OpenContext, StoreId } from '@rsl/core/protocol';

@@ -1,12 +1,12 @@
 /**
- * Schedules a sync marker (an append without records) when the log is idle. The marker proves that
- * the previous write was synced, so that recovery does not mistake corruption in that write for a
- * torn write. The marker's header also records the latest truncation.
+ * Schedules a sync marker (an append without records) when the log is idle. An append starts only
+ * after the previous one is synced, so if a marker follows an invalid write, recovery knows that
+ * the write is corrupt rather than torn by a crash. The marker also records the latest truncation.
  */
 import type { Clock } from '@rsl/core';
 
 export class SyncMarkerScheduler {
-  /** True until the log records both the latest truncation and that the last write was synced. */
+  /** True if the last write has no marker after it, or the latest truncation is not on disk. */
   isNeeded: boolean;
   readonly #clock: Clock;
   readonly #delayMs: number;

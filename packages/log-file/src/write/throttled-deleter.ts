@@ -1,6 +1,6 @@
 /**
- * Frees the space of deleted segments gradually, like RocksDB's DeleteScheduler. A snapshot makes
- * many segments obsolete, and freeing them at once can stall a file system mounted with `discard`.
+ * Frees the space of deleted log files gradually, like RocksDB's DeleteScheduler. A snapshot makes
+ * many files obsolete, and freeing them all at once can stall a file system mounted with `discard`.
  * Each file is unlinked first, then shrunk through an open descriptor, so a crash leaks no space.
  */
 import fs from 'node:fs';
@@ -12,7 +12,7 @@ export const freeStepMs = 16;
 /** Once this many files are pending, further ones are deleted without throttling. */
 export const pendingDeletesMax = 64;
 /** Below this fraction of free disk space, throttling is disabled. */
-const freeRatioMin = 0.1;
+const freeSpaceRatioMin = 0.1;
 
 interface PendingDelete {
   readonly fd: number;
@@ -29,7 +29,7 @@ export class ThrottledDeleter {
     this.#nowMs = nowMs;
   }
 
-  /** `remove` must unlink durably, so that a truncated segment cannot reappear after a crash. */
+  /** `remove` must unlink durably, or the shrunken file could reappear after a crash. */
   deleteFile(file: string, remove: () => void): void {
     const fd = this.#pending.length < pendingDeletesMax ? tryOpen(file) : undefined;
     if (fd === undefined) return remove();
@@ -57,7 +57,6 @@ export class ThrottledDeleter {
     return this.#pending.length > 0 ? freeStepMs : Infinity;
   }
 
-  /** Frees up to `bytes` without throttling. */
   freeNow(bytes: number): void {
     for (let remaining = bytes; remaining > 0; ) {
       const [oldest] = this.#pending;
@@ -73,7 +72,7 @@ export class ThrottledDeleter {
 function isLowOnSpace(directory: string): boolean {
   try {
     const { bavail, blocks } = fs.statfsSync(directory);
-    return bavail < freeRatioMin * blocks;
+    return bavail < freeSpaceRatioMin * blocks;
   } catch {
     return true;
   }

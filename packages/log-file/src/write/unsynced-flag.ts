@@ -1,7 +1,7 @@
 /**
  * Detects writes that `sync: 'none'` may have lost. Unsynced writes survive a process crash but not
- * a power failure, and a replica that forgets a vote can undo a decision. So a flag file records
- * the boot ID before the first write. If the flag remains after a reboot, opening the log fails.
+ * a power failure, and a replica that forgets a vote can undo a decision. Before the first write, a
+ * flag file records the kernel's boot ID. If the flag survives a reboot, the log fails to open.
  */
 import fs from 'node:fs';
 import path from 'node:path';
@@ -80,6 +80,6 @@ async function syncFile(file: string): Promise<void> {
 
 function lostWritesError(directory: string): StorageError {
   const problem = `${directory} was not synced before a reboot, so promises and votes may be lost`;
-  const advice = 'restart with an empty directory, and renew the member as after a disk loss';
+  const advice = 'restart with an empty directory, then renew the member to make it a voter again';
   return new StorageError('RSL_LOG_UNSYNCED', `${problem}; ${advice}`);
 }

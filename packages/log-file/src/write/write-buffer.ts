@@ -1,4 +1,4 @@
-/** Collects consecutive write groups into one disk write. A write group holds one append. */
+/** Collects several write groups (each the records of one append) into one write to a log file. */
 import { requires } from '@rsl/contracts';
 import type { RslError, Slot } from '@rsl/core';
 import { allocateAlignedBuffer } from '@rsl/storage/direct-io';
@@ -15,18 +15,18 @@ import type { Segment } from '../read/segment.ts';
 export type AppendCallback = (error?: RslError) => void;
 
 export class WriteBuffer {
+  /** Which of the log's two write buffers this is. */
   readonly index: 0 | 1;
   sharedBuffer: SharedArrayBuffer;
   memory: ByteView;
   segment: Segment;
-  /** The offset in the segment at which the write starts. */
+  /** The offset in `segment`, the log file being written, at which the write starts. */
   start: number;
   usedBytes = 0;
-  /** Called once this write is durable. */
   callbacks: AppendCallback[] = [];
   /** The part of `Appender.waitingBytes` (appended but not yet durable) that is in this buffer. */
   waitingBytes = 0;
-  /** True if this write holds data, in which case a later write must record that it was synced. */
+  /** True if this write holds data. A later write must then record that this one was synced. */
   needsSyncMarker = false;
   /** `oldestNeededSegment` and `firstSlot` are copied from the last write group's header. */
   oldestNeededSegment = 0;
@@ -60,8 +60,8 @@ export class WriteBuffer {
   fits(bytes: number, reservedBytes = 0): boolean {
     const end = roundUp(this.usedBytes + bytes, blockBytes);
     if (end > this.size || this.start + end > this.segment.size - reservedBytes) return false;
-    // Recovery erases only the first `writeBytesMax` bytes of a torn write, so all headers must lie
-    // within them. A lone write group may be longer: erasing its header invalidates all of it.
+    // After a torn write, recovery erases only `writeBytesMax` bytes, which must include every
+    // header. A single write group may be longer, because erasing its header invalidates it all.
     return this.usedBytes === 0 || end <= this.segment.header.writeBytesMax;
   }
 
@@ -88,7 +88,7 @@ export class WriteBuffer {
     this.usedBytes += writeGroup.bytes;
     this.oldestNeededSegment = fields.oldestNeededSegment;
     this.firstSlot = fields.firstSlot;
-    // A carry-over (metadata repeated in a new segment) counts as data: it outlives the original.
+    // A carry-over repeats metadata in a new segment. It is data, as it will be the only copy.
     this.needsSyncMarker ||= writeGroup.records.length > 0 || fields.isCarryOver;
   }
 
@@ -110,7 +110,7 @@ export class WriteBuffer {
     );
   }
 
-  /** Parses the write groups in a sealed buffer, as recovery would. */
+  /** Parses the write groups in the buffer, as recovery would. Call `seal` first. */
   *writeGroups(): Generator<{ readonly at: number; readonly header: WriteGroupHeader }> {
     for (let at = 0; at < this.usedBytes; ) {
       const { checksumSeed } = this.segment;

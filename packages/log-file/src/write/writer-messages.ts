@@ -3,8 +3,9 @@ import type { MessagePort } from 'node:worker_threads';
 import type { Durability, FileTask } from '../format/file-system.ts';
 
 /**
- * Indexes into the shared control array. The thread waits on `wake`, a count of all requests.
- * `writes` counts only writes. `buffer` (0 or 1), `length`, `fd` and `position` describe a write.
+ * Indexes into the control array that both threads share. The writer thread waits on `wake`, which
+ * counts all requests; `writes` counts only writes. The other entries describe the current write,
+ * where `buffer` (0 or 1) selects which of the two shared buffers holds the data.
  */
 export const controlIndex = {
   wake: 0,
@@ -27,7 +28,7 @@ export interface WriterFailure {
   readonly code: string | undefined;
 }
 
-/** Reports that the current write, or the oldest task, has finished. */
+/** Reports that the current write, or the oldest queued `FileTask`, has finished. */
 export interface WriterResponse {
   readonly kind: 'write' | 'task';
   readonly failure: WriterFailure | undefined;

@@ -1,4 +1,4 @@
-/** The file log's writer thread. It runs a blocking loop and yields to Node only when it exits. */
+/** The file log's writer thread. Its blocking loop never returns to the event loop until exit. */
 import { receiveMessageOnPort, workerData } from 'node:worker_threads';
 import type { FileTask } from '../format/file-system.ts';
 import { createFileSystem, runTask, taskSteps, zeroFillStepBytes } from '../format/file-system.ts';
@@ -15,15 +15,15 @@ const tasks: FileTask[] = [];
 let activeTaskSteps: Generator<void> | undefined;
 let writesDone = 0;
 
-/** The thread is idle, and preallocates at full speed, after this long without a request. */
+/** After this long without a request, the thread preallocates the next log file at full speed. */
 const idleThresholdMs = 2;
 let isIdle = false;
-/** Under load, the thread preallocates two bytes per byte appended. These bytes are still due. */
+/** Under load, the thread preallocates two bytes per byte appended. This counts the backlog. */
 let preallocationDueBytes = 0;
 
 for (;;) {
   const wakeCount = Atomics.load(control, controlIndex.wake);
-  // Load the count before receiving messages, so that a write never precedes its `set-buffer`.
+  // Read the count before the messages, so that a counted write's `set-buffer` has been received.
   const writeCount = Atomics.load(control, controlIndex.writes);
   if (!receiveRequests()) break;
   const writtenBytes = writeIfRequested(writeCount);
@@ -85,13 +85,13 @@ function stepTask(): void {
 }
 
 function* stepsOf(task: FileTask): Generator<void> {
-  // Finish any throttled deletions of this size first, so that they do not add to the disk usage.
+  // First free as much space from deleted files as this task needs, so disk usage does not grow.
   if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
   if (task.kind !== 'retire' || task.spare !== undefined) yield* taskSteps(files, task);
   else deleter.deleteFile(task.file, () => runTask(files, task));
 }
 
-/** Runs `work`. If it finishes (returns true) or throws, sends the response and returns true. */
+/** Runs `work`. Unless it returns false (unfinished), sends the response and returns true. */
 function runAndRespond(kind: WriterResponse['kind'], work: () => boolean): boolean {
   let failure: WriterFailure | undefined;
   try {

@@ -10,7 +10,7 @@ import { controlBytes, controlIndex } from './writer-messages.ts';
 
 export type IoCallback = (error?: NodeJS.ErrnoException) => void;
 
-/** Accepts one write at a time. Any number of tasks (other file operations) queue in order. */
+/** Accepts one `write` at a time, and any number of other file operations (tasks) via `run`. */
 export interface Writer {
   /** Registers the memory behind one of the log's two write buffers. */
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void;
@@ -23,7 +23,7 @@ export interface Writer {
 export class InlineWriter implements Writer {
   readonly #files: FileSystem;
   readonly #defer: (run: () => void) => void;
-  readonly #memory: Uint8Array[] = [];
+  readonly #buffers: Uint8Array[] = [];
   #preallocation: { readonly steps: Generator<void>; readonly finished: IoCallback } | undefined;
   #isClosed = false;
 
@@ -33,11 +33,11 @@ export class InlineWriter implements Writer {
   }
 
   setBuffer(buffer: 0 | 1, memory: SharedArrayBuffer): void {
-    this.#memory[buffer] = new Uint8Array(memory, 0, memory.byteLength);
+    this.#buffers[buffer] = new Uint8Array(memory, 0, memory.byteLength);
   }
 
   write(buffer: 0 | 1, length: number, fd: number, position: number, done: IoCallback): void {
-    const bytes = (this.#memory[buffer] as Uint8Array).subarray(0, length);
+    const bytes = (this.#buffers[buffer] as Uint8Array).subarray(0, length);
     tryIo(() => this.#files.write(fd, bytes, position), deferCallback(done));
   }
 
@@ -104,7 +104,7 @@ const threadFile = new URL(
  * The writer thread sleeps in `Atomics.wait` on the `wake` counter, which each request increments.
  * It sleeps only if the counter has not changed since it checked for work, so no wake-up is lost.
  * Responses use a message port, which is as fast as `Atomics.waitAsync` (16 µs vs. 15 µs per round
- * trip) and can keep the process alive while a request is outstanding.
+ * trip) and, unlike `waitAsync`, keeps the process alive while a request is outstanding.
  */
 export class ThreadWriter implements Writer {
   readonly #worker: Worker;
@@ -115,7 +115,7 @@ export class ThreadWriter implements Writer {
   #exitError: Error | undefined;
   #isClosing = false;
 
-  /** Tests pass `file` to run an instrumented thread. */
+  /** `file` is the thread's script. Tests pass an instrumented one. */
   constructor(durability: Durability, file: URL = threadFile) {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;

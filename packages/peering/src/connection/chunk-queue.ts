@@ -1,4 +1,4 @@
-/** The byte queue behind a connection's writes, and the pool of buffers (slabs) it fills. */
+/** Queues the frames (messages) that a connection will write, in pooled buffers called slabs. */
 import { invariant } from '@rsl/contracts';
 import { envelopeBytes, envelopeTypes, pingBytes, writeEnvelope, writeU32 } from './framing.ts';
 
@@ -6,7 +6,7 @@ import { envelopeBytes, envelopeTypes, pingBytes, writeEnvelope, writeU32 } from
 export const slabBytes = 64 * 1024;
 /** Most queues start with a small slab, since a connection may have queues for 1,000 groups. */
 export const firstSlabBytes = 4 * 1024;
-/** Buffers of at least this size go to the socket uncopied, since a copy would cost more. */
+/** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;
 const pooledSlabsMax = 64;
 
@@ -29,7 +29,7 @@ export class SlabPool {
 /** A contiguous run of bytes to write. */
 export interface Chunk {
   readonly bytes: Uint8Array;
-  /** How many of the bytes count toward the send queue limit. Control messages are not counted. */
+  /** The bytes that count toward the send queue's limit: those of frames, not control messages. */
   readonly frameBytes: number;
   /** Set on the last chunk of a slab. The slab can be reused once this chunk is written. */
   readonly slab: Buffer | undefined;
@@ -37,17 +37,16 @@ export interface Chunk {
   readonly endsFrame: boolean;
 }
 
-/** A FIFO of encoded messages. New data extends the *open chunk* at the end of the current slab. */
+/** A FIFO of chunks. New data is added to the *open chunk*, at the end of the current slab. */
 export class ChunkQueue {
   readonly #slabs: SlabPool;
   readonly #firstSlabBytes: number;
   #chunks: Chunk[] = [];
   #slab: Buffer | undefined;
-  /** Offsets in the current slab: the end of its data, and the start of the open chunk. */
+  /** Offsets in the current slab: where its data ends, and where the open chunk starts. */
   #dataEnd = 0;
   #chunkStart = 0;
-  /** `frameBytes` of the open chunk. */
-  #frameBytes = 0;
+  #openChunkFrameBytes = 0;
   /** The open chunk starts mid-frame, because the frame exceeds a slab or has zero-copy parts. */
   #startsMidFrame = false;
   #bytes = 0;
@@ -61,18 +60,18 @@ export class ChunkQueue {
     return this.#bytes;
   }
 
-  /** Appends `parts` as one frame. Large parts are not copied, so they must not be modified. */
+  /** Appends a frame of `bytes` bytes. Large `parts` are not copied, so they must not change. */
   pushFrame(channel: number, parts: readonly Uint8Array[], bytes: number): void {
     let copiedBytes = envelopeBytes + bytes;
     if (bytes >= zeroCopyBytesMin) {
       for (const { length } of parts) if (length >= zeroCopyBytesMin) copiedBytes -= length;
     }
-    // If the open chunk holds the rest of a split frame, close it so `takeFrames` can stop there.
+    // If the open chunk holds the end of an earlier frame, close it so `takeFrames` can stop there.
     if (this.#startsMidFrame) this.#closeChunk('keep-slab', 'frame-end');
     const slab = this.#reserve(Math.min(copiedBytes, slabBytes));
     writeEnvelope(slab, this.#dataEnd, envelopeTypes.frame, channel, bytes);
     this.#dataEnd += envelopeBytes;
-    this.#frameBytes += envelopeBytes;
+    this.#openChunkFrameBytes += envelopeBytes;
     this.#bytes += envelopeBytes + bytes;
     for (const part of parts) {
       if (part.length >= zeroCopyBytesMin) this.#pushZeroCopy(part);
@@ -126,7 +125,6 @@ export class ChunkQueue {
     return this.#chunks.splice(0, count);
   }
 
-  /** Appends chunks taken from another queue. */
   pushChunks(chunks: readonly Chunk[]): void {
     this.#closeChunk('keep-slab', 'frame-end');
     for (const chunk of chunks) {
@@ -139,7 +137,7 @@ export class ChunkQueue {
   clear(): void {
     this.#chunks = [];
     this.#slab = undefined;
-    this.#dataEnd = this.#chunkStart = this.#frameBytes = this.#bytes = 0;
+    this.#dataEnd = this.#chunkStart = this.#openChunkFrameBytes = this.#bytes = 0;
     this.#startsMidFrame = false;
   }
 
@@ -147,7 +145,7 @@ export class ChunkQueue {
     const slab = this.#reserve(part.length, 'mid-frame');
     slab.set(part, this.#dataEnd);
     this.#dataEnd += part.length;
-    this.#frameBytes += part.length;
+    this.#openChunkFrameBytes += part.length;
   }
 
   #pushZeroCopy(part: Uint8Array): void {
@@ -156,6 +154,7 @@ export class ChunkQueue {
     this.#chunks.push({ bytes: part, frameBytes, slab: undefined, endsFrame: false });
   }
 
+  /** Returns a slab with `bytes` free. `position` is 'mid-frame' if a frame is partly queued. */
   #reserve(bytes: number, position: 'mid-frame' | 'frame-end' = 'frame-end'): Buffer {
     if (this.#slab !== undefined) {
       if (this.#slab.length - this.#dataEnd >= bytes) return this.#slab;
@@ -167,7 +166,7 @@ export class ChunkQueue {
     return this.#slab;
   }
 
-  /** Closes the open chunk. With `retire-slab`, later data goes into a new slab. */
+  /** Moves the open chunk to the queue. With 'retire-slab', later data goes into a new slab. */
   #closeChunk(slabAction: 'keep-slab' | 'retire-slab', position: 'mid-frame' | 'frame-end'): void {
     const slab = this.#slab;
     if (slab === undefined) return;
@@ -176,13 +175,13 @@ export class ChunkQueue {
     if (this.#dataEnd > this.#chunkStart) {
       const bytes = slab.subarray(this.#chunkStart, this.#dataEnd);
       const endsFrame = position === 'frame-end';
-      this.#chunks.push({ bytes, frameBytes: this.#frameBytes, slab: retired, endsFrame });
+      this.#chunks.push({ bytes, frameBytes: this.#openChunkFrameBytes, slab: retired, endsFrame });
     } else if (retired !== undefined && last !== undefined && last.slab === undefined) {
-      // The open chunk is empty, so release the slab after the last chunk, which is zero-copy.
+      // The open chunk is empty, so the previous chunk becomes the one that releases the slab.
       this.#chunks[this.#chunks.length - 1] = { ...last, slab: retired };
     }
     this.#chunkStart = this.#dataEnd;
-    this.#frameBytes = 0;
+    this.#openChunkFrameBytes = 0;
     this.#startsMidFrame = position === 'mid-frame';
     if (retired !== undefined) this.#slab = undefined;
   }

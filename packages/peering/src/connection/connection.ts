@@ -95,8 +95,8 @@ export class Connection<Hello = Handshake> {
   }
 
   /**
-   * Ends the handshake and starts framing. `peerFrameBytesMax` is the peer's frame size limit. With
-   * `onControl`, the connection carries one channel per group; without it, there is only channel 0.
+   * Ends the handshake and starts framing. With `onControl`, the connection carries control
+   * messages and one numbered channel per Paxos group. Without it, all frames use channel 0.
    */
   startFrames(
     peerFrameBytesMax: number,
@@ -118,7 +118,6 @@ export class Connection<Hello = Handshake> {
     });
   }
 
-  /** Calls `listener` when the socket has closed, for any reason. */
   onceClosed(listener: () => void): void {
     this.#socket.once('close', listener);
   }
@@ -127,7 +126,7 @@ export class Connection<Hello = Handshake> {
     if (!this.#closed) this.#socket.write(bytes);
   }
 
-  /** Creates a channel's send queue. After a rejected `send`, `onDrain` signals free space. */
+  /** Creates a channel's send queue. After rejecting a frame, it calls `onDrain` when not full. */
   createQueue(channel: number, onDrain: () => void): SendQueue {
     return this.#scheduler.createQueue(channel, onDrain);
   }
@@ -142,7 +141,7 @@ export class Connection<Hello = Handshake> {
     return this.#scheduler.controlBytes;
   }
 
-  /** Stops reading and suspends the dead-peer timeout. Bytes already read are still delivered. */
+  /** Stops reading, and stops timing out the peer. Bytes already read are still delivered. */
   pause(): void {
     if (this.#closed) return;
     this.#paused = true;
@@ -168,7 +167,7 @@ export class Connection<Hello = Handshake> {
   tick(): void {
     if (this.#closed || this.#splitter === undefined) return;
     const { nowMs } = this.#context.time;
-    // A slow write can delay our ping past the timeout, so write progress counts as activity.
+    // Our ping may be stuck behind a slow write, so write progress also shows that the peer is up.
     const unsentBytes = this.#socket.writableLength;
     if (unsentBytes < this.#unsentBytes) this.#liveness.recordActivity(nowMs);
     this.#unsentBytes = unsentBytes;
@@ -191,7 +190,7 @@ export class Connection<Hello = Handshake> {
     this.#socket.destroy();
   }
 
-  /** Sends any `refusalHandshake` and the queued data, then closes. The owner is not notified. */
+  /** Sends `refusalHandshake`, if given, and queued data, then closes. Does not call the owner. */
   closeGracefully(refusalHandshake?: Uint8Array): void {
     if (this.#closed) return;
     if (refusalHandshake !== undefined) this.sendHandshake(refusalHandshake);
@@ -240,13 +239,13 @@ export class Connection<Hello = Handshake> {
 
   #receiveHandshake(bytes: Uint8Array): void {
     if (this.#hasHandshake)
-      throw new WireViolation('early', 'data received before the handshake reply');
+      throw new WireViolation('early', 'the peer sent data before its handshake was accepted');
     const result = this.#helloReader.push(bytes);
     if (result === undefined) return;
     this.#hasHandshake = true;
     this.owner.onHandshake(this, result.handshake);
     if (result.rest.length > 0 && !this.#closed) {
-      if (this.#splitter === undefined) throw new WireViolation('early', 'data after a handshake');
+      if (this.#splitter === undefined) throw new WireViolation('early', 'peer sent data too soon');
       this.#splitter.push(result.rest);
     }
   }
@@ -291,7 +290,7 @@ export class Connection<Hello = Handshake> {
     this.#context.flusher.add(this);
   }
 
-  /** Called by the Flusher: sends the data queued during this event loop iteration in one write. */
+  /** Called by `context.flusher` to send this event loop iteration's data in a single write. */
   flush(): void {
     this.#flushScheduled = false;
     if (this.#closed) return;

@@ -37,8 +37,8 @@ export function createConnectionContext<Settings extends LivenessSettings>(
 }
 
 /**
- * Creates a context for client connections, which flushes sooner, in `process.nextTick`, so that
- * results do not wait for replication traffic to be handled. Both ends already batch messages.
+ * Creates a context for client connections. It flushes sooner, in `process.nextTick`, so results do
+ * not wait behind replication traffic. Clients and replicas batch their messages themselves.
  */
 export function createClientConnectionContext<Settings extends LivenessSettings>(
   settings: Settings,
@@ -58,9 +58,9 @@ export interface HandshakeContext extends ConnectionContext {
 export interface TransportContext extends ConnectionContext {
   readonly settings: PeeringSettings;
   readonly random: Random;
-  /** Identifies this run of the transport: 16 hex digits, chosen when it is opened. */
+  /** Returns 16 hex digits that identify this transport until it closes. Chosen when it opens. */
   readonly processId: () => string;
-  /** Numbers the next link (a pair of connections to a peer) that this process dials, from 1. */
+  /** Returns 1, 2, 3 … for successive links (connection pairs) that this process dials. */
   nextLinkNumber(): number;
 }
 
@@ -84,7 +84,7 @@ export class OpenSockets {
     if (this.#open.size === 0) this.#onEmpty?.();
   }
 
-  /** Destroys the socket at `untilMs` if it has not closed by then. */
+  /** Destroys the socket at `deadlineMs` if it has not closed by then. */
   destroyAt(socket: SocketLike, deadlineMs: number): void {
     if (this.#open.has(socket)) this.#closeDeadlines.set(socket, deadlineMs);
   }

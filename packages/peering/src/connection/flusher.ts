@@ -5,7 +5,7 @@ export interface Flushable {
   flush(): void;
 }
 
-/** Caps consecutive early flushes, so that a busy sender cannot starve the event loop. */
+/** Limits consecutive uses of `deferEarly`, so that a busy sender cannot starve the event loop. */
 const earlyFlushesMax = 64;
 
 export class Flusher {
@@ -14,7 +14,7 @@ export class Flusher {
   #pending: Flushable[] = [];
   #earlyFlushes = 0;
 
-  /** `deferEarly`, such as `process.nextTick`, schedules a flush before the iteration ends. */
+  /** `deferEarly`, such as `process.nextTick`, runs a flush sooner than `clock.defer` would. */
   constructor(clock: Clock, deferEarly?: Clock['defer']) {
     this.#clock = clock;
     this.#deferEarly = deferEarly;

@@ -2,7 +2,7 @@
 import { FrameError } from '@rsl/core';
 import { invariant, requires } from '@rsl/contracts';
 
-/** Counted as `invalid.<reason>`. `early` means that a message arrived before it was allowed. */
+/** Each reason has a counter, `invalid.<reason>`. `early` means that a message came too soon. */
 export type ViolationReason = 'length' | 'type' | 'channel' | 'early' | 'join';
 
 export class WireViolation extends FrameError {
@@ -16,6 +16,7 @@ export class WireViolation extends FrameError {
 /** The header: length u32, type u8, channel u24, all little-endian. `length` bytes follow. */
 export const envelopeBytes = 8;
 export const envelopeTypes = {
+  /** A message of the Paxos protocol or of a client, which is opaque to the transport. */
   frame: 1,
   ping: 2,
   pong: 3,
@@ -83,18 +84,18 @@ export interface SplitterEvents {
   frame(bytes: Uint8Array, channel: number): void;
   ping(number: number): void;
   pong(number: number): void;
-  /** Client connections use only channel 0 and omit this. `body` is valid only during the call. */
+  /** Omitted for client connections, which have no channels. `body` is valid only in the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
 }
 
 const assemblyBytesMin = 64 * 1024;
-/** Assembly buffers up to this size are reused. The size fits a snapshot chunk or a batch. */
+/** Larger assembly buffers are freed after use. This size holds a snapshot chunk or a batch. */
 const reusedBufferBytesMax = 1280 * 1024;
 
 /**
  * Splits a byte stream into frames. A frame that lies within one chunk of input is not copied. A
- * frame that spans chunks is assembled in a buffer that grows as bytes arrive, regardless of the
- * declared length, so a header alone cannot force a large allocation.
+ * frame that spans chunks is assembled in a buffer. That buffer grows only as bytes arrive, so a
+ * header that declares a large length cannot force a large allocation.
  */
 export class FrameSplitter {
   readonly #frameBytesMax: number;
@@ -112,7 +113,7 @@ export class FrameSplitter {
   push(chunk: Uint8Array): void {
     let offset = this.#assembledBytes === 0 ? 0 : this.#continueFrame(chunk);
     while (!this.#stopped && chunk.length - offset >= envelopeBytes) {
-      const end = offset + envelopeBytes + this.#checkHeader(chunk, offset);
+      const end = offset + envelopeBytes + this.#readBodyLength(chunk, offset);
       if (end > chunk.length) break;
       this.#deliver(chunk, offset, end);
       offset = end;
@@ -139,7 +140,7 @@ export class FrameSplitter {
       this.#append(chunk.subarray(0, consumed));
       if (this.#assembledBytes < envelopeBytes) return consumed;
     }
-    const totalBytes = envelopeBytes + this.#checkHeader(this.#assembly, 0);
+    const totalBytes = envelopeBytes + this.#readBodyLength(this.#assembly, 0);
     const copiedBytes = Math.min(totalBytes - this.#assembledBytes, chunk.length - consumed);
     this.#append(chunk.subarray(consumed, consumed + copiedBytes), totalBytes);
     invariant(
@@ -169,8 +170,7 @@ export class FrameSplitter {
     this.#assembledBytes = needed;
   }
 
-  /** Validates the header at `offset` and returns the body length. */
-  #checkHeader(bytes: Uint8Array, offset: number): number {
+  #readBodyLength(bytes: Uint8Array, offset: number): number {
     const length = readU32(bytes, offset);
     const type = bytes[offset + 4] ?? 0;
     const channel = readChannel(bytes, offset);
@@ -183,7 +183,7 @@ export class FrameSplitter {
         );
       }
       if (hasChannels !== channel > 0)
-        throw new WireViolation('channel', `frame on channel ${channel}`);
+        throw new WireViolation('channel', `frame on invalid channel ${channel}`);
       return length;
     }
     if (type === envelopeTypes.ping || type === envelopeTypes.pong) {

@@ -14,16 +14,16 @@ export interface Handshake {
   /** The supported protocol versions. In a welcome, both fields hold the chosen version. */
   readonly versionMin: number;
   readonly versionMax: number;
-  /** A *link* between two processes has two connections (lanes): for votes and for bulk data. */
+  /** Two processes share a *link* of two connections (lanes): one for votes, one for bulk data. */
   readonly lane: Lane;
-  /** The receiver must refuse an unknown flag in bits 16 to 31, and may ignore bits 0 to 15. */
+  /** An unknown flag in bits 16 to 31 must cause a refusal. One in bits 0 to 15 may be ignored. */
   readonly flags: number;
-  readonly frameBytesMax: number;
+  readonly frameBytesMax: number; // The largest frame that the sender accepts.
   /** The link's number, assigned by the dialer. It is the same on both connections. */
   readonly link: number;
   /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
-  /** Identifies the current run of the sender's transport: 16 hex digits. */
+  /** 16 hex digits that identify the sender's transport. They change when it restarts. */
   readonly processId: string;
 }
 
@@ -32,7 +32,7 @@ export type HandshakeKind = 'hello' | 'welcome' | 'refusal';
 export const protocolVersion = 1;
 export const flagsMustUnderstand = 0xffff_0000;
 
-/** The reasons for refusing a hello or a join (a group's request to use a link). */
+/** The reasons for refusing a hello, or a join (a Paxos group's request to use an open link). */
 export const refusalReasons = {
   version: { code: 1, description: 'no protocol version in common' },
   'no-such-group': { code: 2, description: 'this process does not serve that group' },
@@ -112,7 +112,7 @@ export function decodeHandshake(bytes: Buffer): Handshake {
 export class HandshakeReader {
   #bytes = Buffer.alloc(0);
 
-  /** Returns the handshake and any bytes after it, once it is complete. Throws FrameError. */
+  /** Once the handshake is complete, returns it and any bytes after it. Throws FrameError. */
   push(chunk: Uint8Array): { handshake: Handshake; rest: Uint8Array } | undefined {
     const previousLength = this.#bytes.length;
     this.#bytes = Buffer.concat([

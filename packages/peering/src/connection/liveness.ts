@@ -18,12 +18,12 @@ export class LivenessMonitor {
     this.#lastActivityMs = this.#lastPingMs = nowMs;
   }
 
-  /** Called when the peer has sent bytes or consumed some of ours. */
+  /** Called when bytes have arrived from the peer, or when our send queue has become shorter. */
   recordActivity(nowMs: number): void {
     this.#lastActivityMs = nowMs;
   }
 
-  /** Returns `dead` with a reason if the peer timed out, else `ping` if one is due, or `alive`. */
+  /** Returns `{ dead: reason }` if the peer timed out, 'ping' if a ping is due, or else 'alive'. */
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
     if (this.#probe !== undefined && nowMs >= this.#probe.deadlineMs) {
@@ -40,7 +40,7 @@ export class LivenessMonitor {
     );
   }
 
-  /** Records an unsolicited pong. Returns the number to send in it: 0, which no ping uses. */
+  /** Records that we send a pong without having read a ping. Returns 0, a number no ping uses. */
   recordKeepalive(nowMs: number): number {
     this.#lastPingMs = nowMs;
     return 0;
@@ -53,7 +53,7 @@ export class LivenessMonitor {
     return this.#pingNumber;
   }
 
-  /** Starts a probe: a ping with a deadline. Returns undefined if one is already pending. */
+  /** Starts a probe (a ping with a deadline) and returns its number, unless a probe is pending. */
   startProbe(nowMs: number, timeoutMs: number): number | undefined {
     if (this.#probe !== undefined) return undefined;
     const number = this.startPing(nowMs);

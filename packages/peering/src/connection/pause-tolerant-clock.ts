@@ -1,6 +1,6 @@
 /**
  * A clock for timeouts that advances by at most `stepMsMax` per tick. While the local event loop is
- * stalled, messages from peers go unread, so the stall must not count toward the peers' timeouts.
+ * stalled, messages from peers go unread, so the stall must not make healthy peers time out.
  */
 import type { Clock } from '@rsl/core';
 

@@ -14,7 +14,7 @@ export class RateLimitedLog {
     this.#nowMs = nowMs;
   }
 
-  /** Returns true, and counts a suppressed message, if `key` was logged recently. */
+  /** If a message with `key` was logged recently, counts one more repeat and returns true. */
   shouldSuppress(key: string): boolean {
     const entry = this.#recent.get(key);
     if (entry === undefined || this.#nowMs() >= entry.untilMs) return false;
@@ -22,7 +22,7 @@ export class RateLimitedLog {
     return true;
   }
 
-  /** Logs `message` unless `key` (the peer and the kind of failure) was logged recently. */
+  /** Logs `message` unless one with the same `key` (peer and kind of failure) was just logged. */
   writeLimited(level: 'info' | 'warn', key: string, fields: object, message: string): void {
     if (this.shouldSuppress(key)) return;
     const previous = this.#recent.get(key);

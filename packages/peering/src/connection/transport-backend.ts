@@ -6,7 +6,7 @@ import type { ConnectionContext, TransportContext } from './context.ts';
 
 /** Takes over inbound connections once their first message, the hello, has arrived. */
 export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
-  /** Returns a reason to refuse a new connection, if any. `pendingCount` counts open handshakes. */
+  /** Returns a reason to refuse a new connection, if any, given how many still await a hello. */
   refusalReason(pendingCount: number): string | undefined;
   onHandshake(connection: Connection<Hello>, hello: Hello): void;
 }
@@ -15,7 +15,7 @@ export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
 export interface PeerListener {
   /** Resolves with the bound address, or rejects with RSL_LISTEN_FAILED. */
   listen(address: HostPort): Promise<HostPort>;
-  tick(): void;
+  tick(): void; // Called periodically, to enforce timeouts.
   /** Stops accepting. Connections already passed to the handler stay open. */
   close(): Promise<void>;
 }

@@ -4,9 +4,9 @@ import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
 import { firstSlabBytes, type Chunk, ChunkQueue, type SlabPool } from './chunk-queue.ts';
 
-/** A soft limit on one write, so that blocked senders resume before the whole backlog is sent. */
+/** A soft limit on one write, so that blocked senders can resume before the backlog is all sent. */
 export const writeBytesMax = 1024 * 1024;
-/** How much a channel may send per round-robin turn. A larger frame is still sent whole. */
+/** How much one channel adds to a write before the next channel's turn. Frames are never split. */
 export const channelQuantumBytes = 64 * 1024;
 
 export interface WriteBatch {
@@ -21,7 +21,7 @@ export interface WriteLimits {
   readonly sendQueueBytesMax: number;
 }
 
-/** One channel's frames that the kernel has not accepted yet. */
+/** Holds one channel's frames (messages) until the kernel has accepted them. */
 export class SendQueue {
   readonly channel: number;
   readonly #scheduler: WriteScheduler;
@@ -31,7 +31,7 @@ export class SendQueue {
   #waitingBytes = 0;
   /** Frame bytes moved into the current or next write. */
   #writingBytes = 0;
-  /** The space that rejected sends need before `onDrain` is called. 0 if no send was rejected. */
+  /** The size of the largest rejected frame, which must fit before `onDrain` is called, or 0. */
   #neededBytes = 0;
 
   constructor(channel: number, scheduler: WriteScheduler, slabs: SlabPool, onDrain: () => void) {
@@ -116,7 +116,7 @@ export class SendQueue {
     this.#writingBytes = 0;
   }
 
-  /** Calls `onDrain` if it is due. Returns false if a sender must keep waiting. */
+  /** Calls `onDrain` if a rejected frame now fits. Returns false if a sender must keep waiting. */
   tryEmitDrain(): boolean {
     if (this.#neededBytes === 0) return true;
     // Wait until the rejected frame fits. Also wait for a half-empty queue, to keep drains rare.
@@ -131,15 +131,14 @@ export class SendQueue {
 }
 
 /**
- * While the kernel keeps up, frames go straight into the next write. Under backpressure they wait
- * in their channel's queue, and the queues are served round-robin. The first frame in a queue thus
- * waits only for the current write and one turn per other channel, regardless of their backlogs.
+ * While no write is in progress, frames go straight into the next write. Otherwise they wait in
+ * their channel's queue, and the queues are served round-robin. The first frame in a queue thus
+ * waits only for the current write and one turn of each other channel, whatever their backlogs.
  */
 export class WriteScheduler {
   readonly limits: WriteLimits;
   readonly counters: Counters;
   readonly scheduleFlush: () => void;
-  /** The write being assembled. */
   readonly nextWrite: ChunkQueue;
   readonly #slabs: SlabPool;
   /** Control messages queued while a write is in progress. They go ahead of the queued frames. */
@@ -148,6 +147,7 @@ export class WriteScheduler {
   readonly #waiting = new Set<SendQueue>();
   /** Queues with frames in the current or next write. */
   #inWrite: SendQueue[] = [];
+  /** Queues that have rejected a send, and have not called `onDrain` yet. */
   readonly #needDrain = new Set<SendQueue>();
   /** The total frame bytes in the channels' queues. */
   waitingBytes = 0;
@@ -200,7 +200,7 @@ export class WriteScheduler {
     this.scheduleFlush();
   }
 
-  /** Returns the next batch, if any. Once it is written, the caller must call `completeWrite`. */
+  /** Returns the next batch, if any. It includes a pong or ping if the caller gives its number. */
   startWrite(pong: number | undefined, ping: number | undefined): WriteBatch | undefined {
     requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
     const { nextWrite } = this;
@@ -220,7 +220,7 @@ export class WriteScheduler {
     return { chunks: nextWrite.takeAll(), bytes };
   }
 
-  /** Called once the kernel has accepted the batch, so that its buffers can be reused. */
+  /** Must be called once the kernel has accepted the batch, so that its buffers can be reused. */
   completeWrite(batch: WriteBatch): void {
     this.isWriting = false;
     const queues = this.#inWrite;

@@ -1,6 +1,6 @@
 /**
- * Validates the `hello` and `welcome` messages, which open a connection, and the `join` message,
- * which attaches a replica group to an open connection. Counts and logs refusals.
+ * Validates `hello` and `welcome`, which set up a link (two connections, or lanes, between two
+ * processes), and `join`, which attaches a replica group to a link. Counts and logs refusals.
  */
 import { type Limits, PeerRefusedError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
@@ -39,7 +39,7 @@ export function createHandshake(
   };
 }
 
-/** Returns the reason to refuse a hello, if any. Ignores conflicts with existing connections. */
+/** Returns the reason to refuse a hello, if any. The caller checks for duplicate connections. */
 export function checkHello(hello: Handshake, ownProcessId: string): RefusalReason | undefined {
   if (hello.versionMin > protocolVersion || hello.versionMax < protocolVersion) return 'version';
   if ((hello.flags & flagsMustUnderstand) !== 0) return 'flags';
@@ -60,13 +60,13 @@ export function checkWelcome(
   return undefined;
 }
 
-/** Returns the reason to refuse a join, if any. Ignores conflicts with earlier joins. */
+/** Returns the reason to refuse a join, if any. The caller checks for duplicate joins. */
 export function checkJoin(join: JoinIdentity, local: LocalIdentity): RefusalReason | undefined {
   if (join.id === 0 || (join.targetId !== 0 && join.targetId !== local.id)) return 'wrong-id';
   return join.id === local.id ? 'own-id' : undefined;
 }
 
-/** Refusals that are normal when both sides dial or join at once. They are logged as debug. */
+/** Refusals that are normal when both sides dial or join at once. Logged at the debug level. */
 const benignReasons: ReadonlySet<string> = new Set<RefusalReason>(['connected', 'busy']);
 
 /** Sends a refusal and closes the connection. */
@@ -106,7 +106,7 @@ export function reportJoinRefused(
   else context.log.writeLimited('warn', key, fields, error.message);
 }
 
-/** Counts and logs a peer's refusal or invalid reply. Omit `join` if it answered our hello. */
+/** Counts and logs a peer's refusal of, or invalid reply to, our hello or (if given) `join`. */
 export function reportRefusedByPeer(
   remote: string,
   reason: string,

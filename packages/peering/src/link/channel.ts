@@ -1,6 +1,6 @@
 /**
- * A channel carries one group's frames over a link, which is a pair of connections ("lanes") to a
- * process. The messages `join`, `joined` and `opened` open a channel, and `leave` closes it.
+ * A channel carries one group's frames over a link: a pair of connections ("lanes") to a process.
+ * The handshake `join`, `joined`, `opened` opens a channel, and the message `leave` closes it.
  */
 import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
@@ -21,7 +21,7 @@ export interface ChannelLink {
   /** Accepts a join. The channel comes up when the peer confirms it. */
   accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel;
   refuse(join: IncomingJoin, reason: RefusalReason): void;
-  /** Postpones the answer to a join. `owner` is notified if the join is withdrawn meanwhile. */
+  /** Postpones the answer to a join. `owner` is notified if the peer cancels it meanwhile. */
   defer(join: IncomingJoin, owner: ChannelOwner): void;
   removeChannel(channel: Channel): void;
   /** Checks that the peer is alive. If so, calls `owner.onAlive`; if not, the link closes. */
@@ -44,7 +44,7 @@ export class Channel {
   readonly deadlineMs: number;
   readonly #votes: SendQueue;
   readonly #bulk: SendQueue;
-  /** Undefined until our join is answered. */
+  /** For an outbound channel, undefined until the peer accepts our join. */
   #peer: JoinIdentity | undefined;
   #phase: 'joining' | 'accepted' | 'up' | 'closed';
   #upSinceMs: number | undefined;
@@ -113,7 +113,7 @@ export class Channel {
   /** Queues `leave` on the votes lane and drops queued bulk data. The owner is not notified. */
   leave(): void {
     if (this.#phase === 'closed') return;
-    // `leave` must not overtake earlier messages of this channel, so it goes in the same queue.
+    // On an open channel, `leave` goes in the channel's queue, so as not to overtake its frames.
     if (this.#phase === 'up') this.#votes.sendControl('leave');
     else this.link.votes.sendControl('leave', this.number, new Uint8Array(0));
     this.#bulk.discardPending();
@@ -149,6 +149,6 @@ export interface IncomingJoin {
   readonly number: number;
   readonly group: string;
   readonly peer: JoinIdentity;
-  /** Set by `defer`. */
+  /** Set by `ChannelLink.defer`: the owner to notify if this join is withdrawn. */
   owner?: ChannelOwner;
 }

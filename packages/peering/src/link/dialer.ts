@@ -12,7 +12,7 @@ import {
 import { createHandshake, type LinkDeps, reportRefusedByPeer, checkWelcome } from './admission.ts';
 import type { Link } from './link.ts';
 
-/** An attempt to open a link. It ends when the peer answers the hello on the first connection. */
+/** An attempt to open a link. It ends when the peer answers our first handshake message (hello). */
 interface Attempt {
   readonly number: number;
   readonly connection: Connection;
@@ -26,7 +26,7 @@ export interface DialerSubscriber {
 
 export interface DialerOwner {
   readonly linkDeps: LinkDeps;
-  /** Called when the peer accepts our hello. Returns the link to use for this address. */
+  /** The peer accepted our hello on `votes`, a link's first connection. Returns the link to use. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;
   linkTo(processId: string): Link | undefined;
 }
@@ -37,8 +37,8 @@ export class Dialer implements ConnectionOwner {
   readonly #owner: DialerOwner;
   readonly #backoff: Backoff;
   readonly #subscribers = new Set<DialerSubscriber>();
-  /** Subscribers waiting for `onLinkReady`. */
-  readonly #waiting = new Set<DialerSubscriber>();
+  /** The subscribers that are waiting for `onLinkReady`. */
+  readonly #waiters = new Set<DialerSubscriber>();
   #attempt: Attempt | undefined;
   #link: Link | undefined;
   #nextDialMs: number;
@@ -58,7 +58,7 @@ export class Dialer implements ConnectionOwner {
 
   release(subscriber: DialerSubscriber): void {
     this.#subscribers.delete(subscriber);
-    this.#waiting.delete(subscriber);
+    this.#waiters.delete(subscriber);
     if (this.#subscribers.size === 0) this.close();
   }
 
@@ -68,7 +68,7 @@ export class Dialer implements ConnectionOwner {
 
   /** Calls `onLinkReady` as soon as a link is up, possibly synchronously. */
   requestLink(subscriber: DialerSubscriber): void {
-    this.#waiting.add(subscriber);
+    this.#waiters.add(subscriber);
     if (this.#link?.isUp === true) this.#notifyWaiting();
     else this.#dialIfDue();
   }
@@ -83,6 +83,7 @@ export class Dialer implements ConnectionOwner {
     if (link === this.#link) this.#notifyWaiting();
   }
 
+  /** The outcome is 'stable' if the link stayed up long enough for the backoff to be reset. */
   onLinkClosed(link: Link, outcome: 'stable' | 'failed'): void {
     if (link !== this.#link) return;
     this.#link = undefined;
@@ -125,7 +126,7 @@ export class Dialer implements ConnectionOwner {
 
   #dialIfDue(): void {
     const { context } = this.#owner.linkDeps;
-    if (this.#waiting.size === 0 || this.#attempt !== undefined || this.#link !== undefined) return;
+    if (this.#waiters.size === 0 || this.#attempt !== undefined || this.#link !== undefined) return;
     if (this.#nowMs < this.#nextDialMs) return;
     const linkNumber = context.nextLinkNumber();
     const deadlineMs = this.#nowMs + context.settings.handshakeTimeoutMs;
@@ -144,7 +145,7 @@ export class Dialer implements ConnectionOwner {
       this.#failAttempt(`refused: ${reasonName}`);
       return;
     }
-    // A link to this process exists: it dialed us, or we dialed another of its addresses. Reuse it.
+    // We already have a link to that process, which dialed us or has a second address. Reuse it.
     this.close();
     this.#setLink(link);
   }
@@ -157,8 +158,8 @@ export class Dialer implements ConnectionOwner {
   #notifyWaiting(): void {
     const link = this.#link;
     if (link === undefined) return;
-    const waiting = [...this.#waiting];
-    this.#waiting.clear();
+    const waiting = [...this.#waiters];
+    this.#waiters.clear();
     for (const subscriber of waiting) subscriber.onLinkReady(link);
   }
 

@@ -1,4 +1,4 @@
-/** Encodes `join`, which attaches a group to a connection, and the replies `joined`/`refused`. */
+/** Encodes `join` (a request to use a connection for a group) and its two possible replies. */
 import type { LocalIdentity, PeerIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import { groupBytesMax, joinIdentityBytes, WireViolation } from '../connection/framing.ts';
@@ -7,7 +7,7 @@ import { groupBytesMax, joinIdentityBytes, WireViolation } from '../connection/f
 export interface JoinIdentity extends PeerIdentity {
   /** Identifies one run of the replica. It is chosen at random each time the replica starts. */
   readonly instance: number;
-  /** The intended recipient. In a `join`, 0 means any replica. */
+  /** The intended recipient. In a `join`, 0 means that any replica may accept it. */
   readonly targetId: ReplicaId;
 }
 
@@ -15,21 +15,22 @@ export interface JoinRequest extends JoinIdentity {
   readonly group: string;
 }
 
-const storePattern = /^[0-9a-f]{16}$/;
+const storeIdPattern = /^[0-9a-f]{16}$/;
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
+/** A store ID is the random ID of one incarnation of a replica's log. */
 export function isStoreId(text: string): boolean {
-  return storePattern.test(text);
+  return storeIdPattern.test(text);
 }
 
-/** A `join` consists of a `JoinIdentity` followed by the group name. */
+/** The `join` request consists of a `JoinIdentity` followed by the group name. */
 export function encodeJoin(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   const group = Buffer.from(local.group);
   requires(() => 0 < group.length && group.length <= groupBytesMax, 'peering-16 a group name fits');
   return Buffer.concat([encodeJoined(local, targetId), group]);
 }
 
-/** A `joined` consists of a `JoinIdentity` only. */
+/** The `joined` reply consists of a `JoinIdentity` only. */
 export function encodeJoined(local: LocalIdentity, targetId: ReplicaId): Uint8Array {
   requires(() => isStoreId(local.store), 'peering-17 a store ID has 16 hex digits');
   const bytes = Buffer.alloc(joinIdentityBytes);
@@ -63,12 +64,11 @@ export function decodeJoined(body: Uint8Array): JoinIdentity {
   };
 }
 
-/** A `refused` consists of the reason code, as a little-endian u16. */
+/** The `refused` reply consists of the reason code, as a little-endian u16. */
 export function encodeRefused(code: number): Uint8Array {
   return Uint8Array.of(code, code >>> 8);
 }
 
-/** Returns the reason code. */
 export function decodeRefused(body: Uint8Array): number {
   return (body[0] ?? 0) | ((body[1] ?? 0) << 8);
 }

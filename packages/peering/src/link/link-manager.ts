@@ -1,6 +1,6 @@
 /**
- * Manages a transport's links, each a pair of connections to another process. It owns one Dialer
- * per address and one RemoteProcess per process ID.
+ * Manages a transport's links. A link is a pair of connections (lanes) to another process, one for
+ * votes and one for bulk data. There is one Dialer per address and one RemoteProcess per process.
  */
 import { formatAddress, type HostPort } from '../address.ts';
 import type { IncomingJoin } from './channel.ts';
@@ -15,7 +15,7 @@ export interface Tickable {
   tick(): 'idle' | 'active';
 }
 
-/** The reconnect backoff is reset if a link, or a group's channel on it, stays up for this long. */
+/** A link (or a group's use of it) that lasts this long resets the reconnect backoff. */
 export const stableAfterMs = 1_000;
 
 export class LinkManager implements RemoteProcessOwner, DialerOwner {
@@ -23,14 +23,14 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
   readonly onIncomingJoin: (join: IncomingJoin) => void;
   readonly #processes = new Map<string, RemoteProcess>();
   readonly #dialers = new Map<string, Dialer>();
-  readonly #ticking = new Set<Tickable>();
+  readonly #ticking = new Set<Tickable>(); // The targets of `scheduleTicks`.
 
   constructor(linkDeps: LinkDeps, onIncomingJoin: (join: IncomingJoin) => void) {
     this.linkDeps = linkDeps;
     this.onIncomingJoin = onIncomingJoin;
   }
 
-  /** Returns the shared dialer for an address. The subscriber must `release` it. */
+  /** Returns the shared dialer for an address. The subscriber must later `release` the dialer. */
   acquireDialer(address: HostPort, subscriber: DialerSubscriber): Dialer {
     const key = formatAddress(address);
     const dialer = this.#dialers.get(key) ?? new Dialer(address, this);
@@ -69,8 +69,9 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     this.#processes.clear();
   }
 
-  // The following methods implement `DialerOwner` and `RemoteProcessOwner`.
+  // The methods below implement `DialerOwner` and `RemoteProcessOwner`.
 
+  /** Takes over an outbound connection whose `hello` was answered with a valid `welcome`. */
   onWelcome(voteLane: Connection, welcome: Handshake, address: HostPort): Link {
     return this.#getOrAddProcess(welcome.processId).onWelcome(voteLane, welcome, address);
   }

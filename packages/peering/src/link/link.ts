@@ -1,8 +1,9 @@
 /**
  * A link is a pair of connections, called lanes, to one process: one for votes and one for bulk
- * data. Each group that uses it gets a numbered channel, opened by a `join` message. The side that
- * dialed assigns odd numbers and the other side even ones. Numbers are never reused, so a late
- * message for a closed channel can be recognized and dropped.
+ * data. Each group that uses the link gets a numbered channel. One side requests the channel with
+ * `join`, the other answers `joined` or `refused`, and the first side confirms with `opened`.
+ * The side that dialed assigns odd numbers and the other side even ones. Numbers are never reused,
+ * so a late message for a closed channel can be recognized and dropped.
  */
 import { FrameError } from '@rsl/core';
 import type { LocalIdentity, ReplicaId } from '@rsl/core/protocol';
@@ -28,7 +29,7 @@ import {
 } from './join-codec.ts';
 import type { TransportContext } from '../connection/context.ts';
 
-/** Limits the backlog of replies for a peer that keeps sending joins but does not read. */
+/** Limits the replies that are queued for a peer that keeps sending joins but does not read. */
 export const controlBytesMax = 1024 * 1024;
 
 export interface LinkOwner {
@@ -36,26 +37,25 @@ export interface LinkOwner {
   onLinkUp(link: Link): void;
   /** Called once, before the channels' owners are notified. */
   onLinkClosed(link: Link, reason: string): void;
-  /** Checks the reply to our hello on the bulk lane. Returns the reason to abort, if any. */
+  /** Checks the peer's handshake reply on the bulk lane. Returns the reason to abort, if any. */
   checkBulkHandshake(link: Link, bulk: Connection, reply: Handshake): string | undefined;
   /** The owner must accept, refuse or defer the join. */
   onIncomingJoin(join: IncomingJoin): void;
 }
 
 export class Link implements ConnectionOwner, ChannelLink {
-  /** Pairs the two connections during their handshakes. Assigned by the side that dialed. */
+  /** Both handshakes carry this number, which pairs the two lanes. The dialing side assigns it. */
   readonly number: number;
   readonly isOutbound: boolean;
   readonly votes: Connection;
   readonly #owner: LinkOwner;
-  /** The deadline for the bulk lane's handshake. */
-  readonly #bulkDeadlineMs: number;
+  readonly #bulkHandshakeDeadlineMs: number;
   #bulk: Connection | undefined;
   #upSinceMs: number | undefined;
   #closed = false;
   readonly #channels = new Map<number, Channel>();
   readonly #pendingJoins = new Map<number, IncomingJoin>();
-  /** The peer's pending and accepted joins, by group. A link carries one replica of each group. */
+  /** The peer's pending and accepted joins. Only one of its replicas per group may use the link. */
   readonly #inboundByGroup = new Map<string, IncomingJoin | Channel>();
   #nextChannelNumber: number;
   #highestInboundChannel = 0;
@@ -73,7 +73,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.isOutbound = direction === 'outbound';
     this.votes = votes;
     this.#owner = owner;
-    this.#bulkDeadlineMs = deadlineMs;
+    this.#bulkHandshakeDeadlineMs = deadlineMs;
     this.#nextChannelNumber = this.isOutbound ? 1 : 2;
     votes.owner = this;
   }
@@ -116,8 +116,6 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.#upSinceMs = this.#idleSinceMs = this.#owner.context.time.nowMs;
     this.#owner.onLinkUp(this);
   }
-
-  // Implementation of ChannelLink.
 
   join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined {
     if (!this.isUp) return undefined;
@@ -169,8 +167,6 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (this.#probeOwners.size === 0) this.votes.cancelProbe();
   }
 
-  // Callbacks for ConnectionOwner.
-
   onHandshake(bulk: Connection, reply: Handshake): void {
     if (this.#closed || bulk !== this.#bulk) return;
     const problem = this.#owner.checkBulkHandshake(this, bulk, reply);
@@ -191,6 +187,7 @@ export class Link implements ConnectionOwner, ChannelLink {
       return;
     }
     if (channel.phase === 'joining') throw new WireViolation('early', 'frame before join reply');
+    // A frame on the bulk lane can overtake `opened`, so the frame also counts as confirmation.
     if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
     try {
       if (channel.phase === 'up') channel.owner.onFrame(channel, frame);
@@ -212,7 +209,7 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   tick(nowMs: number): void {
     if (!this.isUp) {
-      if (nowMs >= this.#bulkDeadlineMs) this.abort('timed out waiting for the bulk lane');
+      if (nowMs >= this.#bulkHandshakeDeadlineMs) this.abort('timed out waiting for the bulk lane');
       return;
     }
     this.votes.tick();
@@ -246,8 +243,6 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.votes.closeGracefully();
     this.#bulk?.closeGracefully();
   }
-
-  // Incoming control messages.
 
   #onJoin(number: number, body: Uint8Array): void {
     if (number % 2 === this.#nextChannelNumber % 2 || number <= this.#highestInboundChannel) {
@@ -310,7 +305,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (this.#inboundByGroup.get(join.group) === join) this.#inboundByGroup.delete(join.group);
   }
 
-  /** A message for a closed channel is harmless. Throws if the channel never existed. */
+  /** Throws if the channel never existed. A message for a channel that has closed is harmless. */
   #checkChannelExisted(number: number): void {
     const isOutbound = number % 2 === this.#nextChannelNumber % 2;
     if (isOutbound ? number < this.#nextChannelNumber : number <= this.#highestInboundChannel)

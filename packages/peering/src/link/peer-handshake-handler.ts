@@ -1,6 +1,6 @@
 /**
- * Validates each inbound connection's hello (first message) and hands it to the `LinkManager`. At
- * most `handshakesMax` connections may await their hello, each for up to `handshakeTimeoutMs`.
+ * Validates each inbound connection's hello (first message), then passes the connection to the
+ * `LinkManager`. At most `handshakesMax` connections may be waiting for a hello at the same time.
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';

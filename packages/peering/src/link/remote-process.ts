@@ -9,7 +9,7 @@ import { Link, type LinkOwner } from './link.ts';
 import type { TransportContext } from '../connection/context.ts';
 import { dialLane } from './dialer.ts';
 
-/** An inbound hello that is not answered until we know whether the existing link is alive. */
+/** A hello (handshake request) whose reply waits until the existing link proves alive or dead. */
 interface HeldHello {
   readonly connection: Connection;
   readonly hello: Handshake;
@@ -24,18 +24,19 @@ export interface RemoteProcessOwner {
 }
 
 /**
- * The link carries frames in both directions for all groups that the two processes share.
+ * The link carries frames in both directions for all groups that the two processes share. Its two
+ * connections are called *lanes*: `votes` for small messages and `bulk` for large ones.
  *
  * 1. Each side dials, with backoff, every address that a group needs and that has no known link.
- * 2. A link's two connections are its `votes` and `bulk` lanes. The dialer sends a hello on the
- *    votes lane, and opens the bulk lane if the reply is a welcome. Only votes lanes can conflict.
+ * 2. The dialer sends a *hello* on the votes lane, and opens the bulk lane if the reply is a
+ *    *welcome* rather than a refusal. The votes lane alone therefore decides which link survives.
  * 3. A hello is welcomed if there is no link to its sender. A dialer learns the remote process ID
  *    only from the reply, so two processes that dial simultaneously may welcome each other. Both
  *    sides then keep the link that the process with the higher ID dialed, and drop the other link.
- * 4. A hello that arrives while a link exists means that the peer dialed a second address of ours,
- *    or lost the link without our noticing. We hold the hello and probe the link. If the link
- *    responds, we refuse the hello with `connected`, and the peer maps the address to that link. If
- *    the link closes or stays silent for `probeTimeoutMs`, we welcome the hello.
+ * 4. If a hello arrives while a link exists, the peer either dialed a second address of ours, or
+ *    lost the link without our noticing. We *hold* the hello and probe the link. If the peer
+ *    answers, we refuse the hello as `connected`, and the peer uses the link for that address too.
+ *    If the link closes or stays silent for `probeTimeoutMs`, we welcome the hello.
  */
 export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   readonly processId: string;
@@ -67,7 +68,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     else this.#holdHello(connection, hello);
   }
 
-  /** Called when the peer welcomes our hello. Returns the new link, or the old one if that wins. */
+  /** Called when the peer welcomes our hello. Returns the link to keep, new or existing. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
     const existing = this.#link;
     if (existing?.isOutbound === false && this.context.processId() < this.processId) {
@@ -75,14 +76,14 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
       if (existing.isUp) existing.probe(this);
       return existing;
     }
-    // Hide the held hello, or `abort` would welcome it. Its fate then depends on the new link.
+    // Closing the old link would welcome the held hello, so unset it while `abort` runs.
     const held = this.#heldHello;
     this.#heldHello = undefined;
     existing?.abort('replaced by a new link');
     this.#heldHello = held;
     const link = this.#createLink('outbound', votes, welcome.link);
     votes.startFrames(welcome.frameBytesMax, link.onControl);
-    // The peer may send frames before our bulk lane is welcomed, so stop reading until then.
+    // The peer may send frames before it welcomes our bulk lane, so do not read them until then.
     votes.pause();
     link.bulk = dialLane(address, 'bulk', link.number, this.#owner.linkDeps, link);
     return link;

@@ -24,8 +24,8 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly #events: TransportEvents;
   readonly #onClose: () => void;
   readonly #peers = new Map<ReplicaId, Peer>();
-  /** Peers for which `send` returned false. Each gets a `drain` on connecting or having space. */
-  readonly #needDrain = new Set<ReplicaId>();
+  /** Peers for which `send` returned false. `drain` fires when one connects or has queue space. */
+  readonly #peersAwaitingDrain = new Set<ReplicaId>();
   readonly #tickingPeers = new Set<Peer>();
   #closed = false;
 
@@ -54,7 +54,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
       const addressText = addresses[name];
       const address = addressText === undefined ? undefined : parseAddress(addressText);
       if (address !== undefined && address.port !== 0) {
-        this.#peerOf(id).setAddress(address);
+        this.#getOrCreatePeer(id).setAddress(address);
         continue;
       }
       // Do not throw: the address comes from the membership, and the peer can still dial us.
@@ -70,7 +70,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     if (this.#peers.get(to)?.send(lane, parts) === true) return true;
-    if (!this.#closed) this.#needDrain.add(to);
+    if (!this.#closed) this.#peersAwaitingDrain.add(to);
     return false;
   }
 
@@ -84,12 +84,13 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     for (const peer of this.#peers.values()) peer.close();
     this.#peers.clear();
     this.#tickingPeers.clear();
-    this.#needDrain.clear();
+    this.#peersAwaitingDrain.clear();
     this.#onClose();
   }
 
+  /** Handles a peer's request to open a channel for this group on an existing connection. */
   onIncomingJoin(join: IncomingJoin): void {
-    this.#peerOf(join.peer.id).onIncomingJoin(join);
+    this.#getOrCreatePeer(join.peer.id).onIncomingJoin(join);
   }
 
   tick(): 'idle' | 'active' {
@@ -116,7 +117,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   onPeerUp(peer: ConnectedPeer): void {
     if (this.#closed) return;
     this.#events.peer(peer, true);
-    if (this.#needDrain.has(peer.id)) this.onDrain(peer.id);
+    if (this.#peersAwaitingDrain.has(peer.id)) this.onDrain(peer.id);
   }
 
   onPeerDown(peer: ConnectedPeer): void {
@@ -124,11 +125,11 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   }
 
   onDrain(to: ReplicaId): void {
-    this.#needDrain.delete(to);
+    this.#peersAwaitingDrain.delete(to);
     if (!this.#closed) this.#events.drain(to);
   }
 
-  #peerOf(id: ReplicaId): Peer {
+  #getOrCreatePeer(id: ReplicaId): Peer {
     const existing = this.#peers.get(id);
     if (existing !== undefined) return existing;
     const peer = new Peer(id, this);

@@ -100,7 +100,7 @@ export class PeerTransport implements Transport {
   }
 
   async #close(): Promise<void> {
-    // Close the links first, to flush their queued data and stop all groups' traffic together.
+    // Close the links first, so that they flush their queued data before the endpoints discard it.
     this.#links.close();
     for (const endpoint of this.#endpoints.values()) endpoint.close();
     await Promise.all([this.#listener.close(), this.#context.sockets.waitUntilEmpty()]);

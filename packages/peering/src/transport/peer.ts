@@ -27,25 +27,26 @@ export interface PeerOwner {
   onPeerUp(peer: ConnectedPeer): void;
   onPeerDown(peer: ConnectedPeer): void;
   onDrain(to: ReplicaId): void;
-  /** Ticks the peer until its `needsTick` is false. */
+  /** Calls the peer's `tick` periodically, until its `needsTick` is false. */
   scheduleTicks(peer: Peer): void;
 }
 
 /**
- * A link is the pair of connections between two processes. A channel is one group's share of a
- * link, and a join is the request to open a channel. There is at most one channel per peer:
+ * A *link* is the pair of connections between two processes, and many groups can share it. A
+ * *channel* is one group's share of a link, and a *join* is the request to open a channel. These
+ * rules ensure that there is at most one channel per peer:
  *
  * 1. Each side sends a join if it has a link to the peer but no channel, and retries with backoff
  *    if refused. A refusal leaves the link open, because other groups share it.
  * 2. A join is accepted if there is no channel. If both sides join at once, the replica with the
  *    lower ID withdraws its join. The other replica holds the incoming join, and accepts it only if
- *    its own join fails. The two replicas thus connect even if one has the wrong address.
+ *    its own join fails. They thus connect even if one has a wrong address for the other.
  * 3. A join on the same link as the existing channel replaces that channel, because a process runs
- *    only one replica per group. The exception: if we opened the channel and the peer has not
- *    restarted since, the two joins crossed in flight, so the incoming one is refused.
+ *    only one replica per group. However, if we opened the channel and the peer has not restarted
+ *    since, the two joins must have crossed in flight, so we refuse the incoming join.
  * 4. A join on a different link comes from a different process: either the replica restarted before
- *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. If
- *    the link responds, we refuse; if it closes or is silent for `probeTimeoutMs`, we accept.
+ *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. We
+ *    refuse the join if that link responds, and accept if the link closes or the probe times out.
  */
 export class Peer implements ChannelOwner, DialerSubscriber {
   readonly id: ReplicaId;
@@ -88,7 +89,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#joinIfDue();
   }
 
-  /** Stops dialing. An outbound channel closes once it has drained; an inbound one stays open. */
+  /** Stops dialing. If we opened the channel, it closes once drained; otherwise it stays open. */
   clearAddress(): void {
     this.#dialer?.release(this);
     this.#dialer = undefined;
@@ -120,7 +121,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     return this.#channel?.queuedBytes ?? 0;
   }
 
-  /** Handles a join that has passed `checkJoin`. */
+  /** Handles a join that the caller has already validated with `checkJoin`. */
   onIncomingJoin(join: IncomingJoin): void {
     const channel = this.#channel;
     if (channel === undefined) {
@@ -161,7 +162,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#joinIfDue();
   }
 
-  /** Closes the channel after its votes lane has drained. The owner gets no further events. */
+  /** Closes the channel once its queued votes are sent. The owner gets no further events. */
   close(): void {
     this.#closed = true;
     this.#dialer?.release(this);
@@ -249,8 +250,6 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#owner.onDrain(this.id);
   }
 
-  // Outbound joins.
-
   /** Asks the dialer for a link to send our join on, unless the backoff delay is still running. */
   #joinIfDue(): void {
     if (this.#closed || this.#dialer === undefined || this.#awaitingLink) return;
@@ -279,13 +278,11 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
     context.log.debug(
       { group: local.group, peer: this.id, reason },
-      'could not join; trying again',
+      'failed to join the peer; trying again',
     );
     this.#owner.scheduleTicks(this);
     this.#acceptHeldJoin();
   }
-
-  // Inbound joins.
 
   #holdJoin(join: IncomingJoin): void {
     const held = this.#heldJoin?.join;
@@ -330,8 +327,6 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#heldJoin = undefined;
     this.#channel?.link.cancelProbe(this);
   }
-
-  // Channel lifecycle.
 
   #markUp(channel: Channel, peer: JoinIdentity): void {
     const identity = { id: peer.id, store: peer.store, instance: peer.instance };

@@ -23,9 +23,9 @@ import type {
 import { countValidBytes, verifyContent } from './verify.ts';
 
 /**
- * Lists the snapshots, partial copies of peers' snapshots and drafts (unfinished saves) in a
- * directory, and reports any corruption. Holds one chunk in memory at a time. If a replica is using
- * the directory, snapshots may be added or deleted during the scan.
+ * Lists a directory's snapshots, partial downloads from peers (`copies`) and unfinished saves
+ * (`drafts`), and reports any corruption. Holds only one chunk of a file in memory at a time. If a
+ * replica is using the directory, snapshots may be added or deleted during the scan.
  *
  * Rejects with `RSL_INVALID_OPTION` if the path is not a snapshot directory, and with
  * `RSL_STORAGE_UNUSABLE` if the process lacks permission to read it.
@@ -119,7 +119,7 @@ class Inspector {
     return snapshot;
   };
 
-  /** A quarantined file is known to be bad, so its corruption is not reported. */
+  /** A quarantined snapshot was already set aside as bad, so its damage is not reported again. */
   readonly inspectQuarantined = (file: string, handle: OpenFile): Promise<InspectedSnapshot> =>
     this.#inspect(file, handle, new DamageList());
 
@@ -151,7 +151,7 @@ class Inspector {
     return { file, fileBytes: await handle.length() };
   };
 
-  /** Reports a mix of groups as damage, since a snapshot store would refuse to open with it. */
+  /** Reports snapshots of different groups as damage, as a replica would refuse the directory. */
   checkSameGroup(snapshots: readonly InspectedSnapshot[]): void {
     const readable = snapshots.filter(({ group }) => group !== undefined);
     for (const { file, group } of readable) {

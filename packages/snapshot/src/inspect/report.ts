@@ -9,7 +9,7 @@ export interface Damage {
   readonly problem: string;
 }
 
-/** A complete snapshot file, either in use or quarantined (set aside as bad). */
+/** A complete snapshot file, either in use or quarantined (set aside as corrupt). */
 export interface InspectedSnapshot {
   readonly file: string;
   readonly fileBytes: number;
@@ -18,7 +18,7 @@ export interface InspectedSnapshot {
   readonly chunkBytes: number | undefined;
   /** Undefined if the header or footer is corrupt. */
   readonly meta: SnapshotMeta | undefined;
-  /** Whether the content matches its checksums and digest. Undefined without `verify`. */
+  /** Whether the content matches its checksums and digest. Set only with the `verify` option. */
   readonly verified: boolean | undefined;
 }
 
@@ -29,19 +29,19 @@ export interface InspectedCopy {
   /** The slot and digest of the snapshot being downloaded. */
   readonly slot: number;
   readonly digest: string;
-  /** The number of valid content bytes, after which a download resumes. Requires `verify`. */
+  /** The number of valid content bytes downloaded so far. Set only with the `verify` option. */
   readonly bytes: number | undefined;
 }
 
 /** The files in a snapshot directory, and any corruption found in them. */
 export interface SnapshotsReport {
   readonly directory: string;
-  /** Describes the process that holds the lock, if any. Files may then change during the scan. */
+  /** The process that has locked the directory, if any. It may change files during the scan. */
   readonly usedBy: string | undefined;
   /** Newest first. */
   readonly snapshots: readonly InspectedSnapshot[];
   readonly copies: readonly InspectedCopy[];
-  /** The files of saves in progress or interrupted by a crash. Opening the store deletes them. */
+  /** Unfinished saves: in progress, or cut short by a crash. Opening the store deletes them. */
   readonly drafts: readonly { readonly file: string; readonly fileBytes: number }[];
   /** The last snapshot that was quarantined, retained for diagnosis. Not counted in `damage`. */
   readonly quarantined: InspectedSnapshot | undefined;

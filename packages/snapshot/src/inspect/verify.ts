@@ -6,7 +6,7 @@ import type { OpenFile } from '../store/file-system.ts';
 import type { SnapshotFileInfo } from '../store/read-metadata.ts';
 import type { ChunkOffsets } from '../store/file-format.ts';
 
-/** Returns true if the content is intact. Adds every corrupt chunk to `damage`, not just one. */
+/** Returns true if the content is intact. Otherwise adds all the problems found to `damage`. */
 export async function verifyContent(
   fileName: string,
   file: OpenFile,

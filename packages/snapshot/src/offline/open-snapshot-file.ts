@@ -1,4 +1,4 @@
-/** Opens a single snapshot file for reading, outside any store. */
+/** Opens a single snapshot file for reading, without opening the directory as a snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
 import type { SnapshotReader } from '@rsl/core/protocol';
 import { withStorageErrors } from '../errors.ts';

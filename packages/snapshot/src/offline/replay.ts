@@ -29,7 +29,7 @@ export interface ReplayOptions {
   readonly stateMachine: StateMachine;
   /** The result of `openDecidedLog(directory)` from `@rsl/log-file/inspect`. */
   readonly log: DecidedLog;
-  /** The replica's snapshot directory. If omitted, the log must start at slot 1. */
+  /** The replica's snapshot directory. Without it, the log must still contain slot 1. */
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
@@ -52,7 +52,7 @@ export interface ReplayResult {
   /** The snapshot written to `to`, and the path of its file. */
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
-   * Writes the replayed state as the initial snapshot for a replica of a new group, as
+   * Writes the replayed state as the snapshot from which a replica of a new group starts, as
    * `restoreBackup` does. The state machine must not have been modified since the replay.
    */
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
@@ -70,14 +70,14 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const { log, skip = [], stateMachine, to } = options;
   const files = await listSnapshots(options);
   const through = options.through ?? Math.max(log.decidedThrough, files[0]?.meta.slot ?? 0);
-  checkThrough(through, log, files);
+  validateLastSlot(through, log, files);
   const offline = await OfflineState.open(stateMachine, new Set(skip));
-  const baseSnapshot = await loadNewest(offline, files, through, options);
+  const baseSnapshot = await loadNewestSnapshot(offline, files, through, options);
   const next = offline.state.executedThrough + 1;
   if (next < log.firstSlot && next <= through) throw new LogTruncatedError(next, log.firstSlot);
   if (next <= through) await log.read(next, through, (slot, value) => offline.execute(slot, value));
   const { executedThrough: slot, timeMs } = offline.state;
-  const saved = to === undefined ? undefined : await save(offline, to, baseSnapshot, log);
+  const saved = to === undefined ? undefined : await saveState(offline, to, baseSnapshot, log);
   const state = { from: log.group, slot, image: () => offline.state.save() };
   return {
     slot,
@@ -103,28 +103,28 @@ async function listSnapshots({ log, snapshots }: ReplayOptions): Promise<readonl
   for (const { file, group, meta } of files) {
     if (group === log.name && belongsToGroup(log, meta)) continue;
     const problem = `${file} belongs to a different group than the log in ${log.location}`;
-    throw new StorageError('RSL_WRONG_STORE', `${problem}; use one replica's directories`);
+    throw new StorageError('RSL_WRONG_STORE', `${problem}; both must come from the same replica`);
   }
   return files;
 }
 
-/** A restored backup has no membership, so it is compared with the group's initial state. */
+/** A snapshot restored from a backup has no membership. It must be the group's initial state. */
 const belongsToGroup = ({ group, membership }: DecidedLog, meta: SnapshotMeta): boolean =>
   meta.membership.number === emptyMembership.number
     ? sameInitialState(membership?.initialState, meta)
     : meta.membership.group === group;
 
-function checkThrough(through: Slot, log: DecidedLog, files: readonly SnapshotFile[]): void {
+function validateLastSlot(through: Slot, log: DecidedLog, files: readonly SnapshotFile[]): void {
   if (!Number.isSafeInteger(through) || through < 0) {
     throw new InvalidOptionError('through', `expected a slot number, got ${through}`);
   }
   const lastDecided = Math.max(log.decidedThrough, ...files.map(({ meta }) => meta.slot));
   if (through <= lastDecided) return;
   const problem = `${log.location} has decided slots only through ${lastDecided}`;
-  throw new InvalidOptionError('through', `${problem}; another member may have more`);
+  throw new InvalidOptionError('through', `${problem}; another member may have later slots`);
 }
 
-async function loadNewest(
+async function loadNewestSnapshot(
   { state }: OfflineState,
   files: readonly SnapshotFile[],
   through: Slot,
@@ -152,7 +152,7 @@ async function loadNewest(
   return undefined;
 }
 
-async function save(
+async function saveState(
   { state }: OfflineState,
   directory: string,
   baseSnapshot: SnapshotMeta | undefined,

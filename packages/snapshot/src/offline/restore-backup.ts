@@ -20,8 +20,8 @@ export interface RestoreBackupOptions extends RestoreTarget {
 
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
- * Replicas that were given the same backup can then bootstrap a group, which starts at the slot
- * after the backup's. Client sessions and replicated time are preserved, but ballots are reset.
+ * Replicas restored from the same backup can then bootstrap a group, which starts at the next slot.
+ * Client sessions and the state machine's clock (replicated time) carry over, but ballots restart.
  *
  * Rejects without writing anything if the backup is corrupt (RSL_SNAPSHOT_CORRUPT), or if it is
  * missing or the directory `to` is not empty (RSL_INVALID_OPTION). Also rejects on disk errors.

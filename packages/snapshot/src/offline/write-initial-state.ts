@@ -35,11 +35,11 @@ export interface SourceState {
   /** The group that the state came from, if known. */
   readonly from: GroupId | undefined;
   readonly slot: Slot;
-  /** Returns the serialized state. */
+  /** Returns the serialized state, which is called an image. */
   readonly image: () => AsyncIterable<Uint8Array>;
 }
 
-/** The snapshot has no members. It names only the source group, so the new group can record it. */
+/** The snapshot's membership holds only the old group's ID, so that the new group can record it. */
 export async function writeInitialState(
   { group, self, to }: RestoreTarget,
   { from = noGroup, image, slot }: SourceState,

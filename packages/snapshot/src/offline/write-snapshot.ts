@@ -14,7 +14,7 @@ export interface WriteSnapshotOptions {
   /** Ignored, because a snapshot file is not tied to a replica. */
   readonly self: ReplicaId;
   readonly descriptor: SnapshotDescriptor;
-  /** Returns the serialized state. */
+  /** Returns the snapshot's content (its *image*): the serialized state, in chunks. */
   readonly image: () => AsyncIterableIterator<Uint8Array, undefined, undefined>;
 }
 

@@ -6,8 +6,9 @@
  *
  * Until the real protocol starts, the replica appears to be down: it does not promise, vote or
  * reply. The real protocol starts as after any restart, with the promises and votes in the log.
- * Starting it earlier is unsafe: it would assume that every decided slot was dispatched (handed to
- * the state machine), and would therefore omit the votes for those slots from its 1b messages.
+ * Starting it before the replay is unsafe. A 1b assumes that the log's decided slots have been
+ * dispatched (handed to the state machine), and omits their votes. A new leader could then miss
+ * those slots and overwrite a decision.
  */
 import { ensures, requires } from '@rsl/contracts';
 import {
@@ -136,7 +137,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     ];
   }
 
-  /** Reads the next slots of the local log, one read at a time, as if serving a peer. */
+  /** Reads the next slots of the local log by serving them to itself, as it would to a peer. */
   #readLog(nowMs: number): readonly Effect[] {
     const { decidedThrough: through } = this.#context.restored;
     const { self } = this.#context;
@@ -159,7 +160,7 @@ export class AwaitingSnapshotProtocol implements Protocol {
     return [...effects, ...this.#readLog(nowMs)];
   }
 
-  /** Every slot that the log records as decided has been executed. */
+  /** True once every slot that the log records as decided has been executed. */
   get #isReplayed(): boolean {
     const { decidedThrough } = this.#context.restored;
     if (this.#installed === undefined || this.#dispatchedThrough < decidedThrough) return false;
@@ -176,8 +177,8 @@ export class AwaitingSnapshotProtocol implements Protocol {
       () => inner.view.dispatchedThrough === this.#dispatchedThrough,
       'awaiting-snapshot-3 the protocol starts after the last executed slot (P7)',
     );
-    // The snapshot may be from a later configuration than the log. Report the snapshot before any
-    // other input, so that the protocol never votes in the earlier configuration again.
+    // The snapshot may be from a later configuration than the log. Deliver `snapshot-installed`
+    // first, so that the protocol never votes in the earlier configuration again.
     const installed = this.#installed === undefined ? [] : [this.#installed];
     const inputs = [...installed, ...this.#bufferedInputs.drain()];
     return inputs.flatMap((input) => inner.step(input, nowMs));

@@ -3,7 +3,7 @@
  *
  *   0 …… written …… drained …… requested …… totalBytes      requested − written ≤ windowBytes
  *
- * Bytes before `written` are in the file, and bytes before `drained` were handed to the writer.
+ * Bytes before `written` are in the file. Bytes before `drained` were passed on to be written.
  * Chunks between `drained` and `requested` are either in flight or were received out of order.
  */
 import { ensures, invariant, old, requires } from '@rsl/contracts';
@@ -24,8 +24,8 @@ export class ChunkWindow {
   readonly totalBytes: number;
   readonly #chunkBytes: number;
   readonly #windowBytes: number;
-  readonly #pending = new Map<number, PendingRequest>();
-  readonly #received = new Map<number, Uint8Array>();
+  readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
+  readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
   #requested: number;
   #drained: number;
   #written: number;
@@ -83,8 +83,8 @@ export class ChunkWindow {
   }
 
   /**
-   * Retries each request that is at least `timeoutMs` old if a later request was answered. Replies
-   * arrive in order, so its reply was lost. Retrying a request that is only slow would add load.
+   * Retries each request that is at least `timeoutMs` old, but only if a later one was answered.
+   * Replies arrive in order, so that proves a loss. Retrying a merely slow request would add load.
    */
   retryOverdue(timeoutMs: number, nowMs: number): ChunkRange[] {
     const isOverdue = ({ atMs, sequence }: PendingRequest): boolean =>

@@ -1,7 +1,7 @@
 /**
- * Detects replicas whose states differ. Members save a snapshot at each multiple of
- * `compareEverySlots` and broadcast its digest. A member skips that save if it is already saving,
- * has paused saving, or leads with `followersOnly` set. Downloaded snapshots are not compared.
+ * Detects replicas whose states differ. Every `compareEverySlots` slots, each member saves a
+ * snapshot and broadcasts its digest, unless the member is already saving, has paused saving, or is
+ * the leader and `followersOnly` is set. Snapshots downloaded from a peer are not compared.
  */
 import { type Membership, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
 import type { DivergenceVerdict, StateDigest } from '../messages.ts';
@@ -69,7 +69,7 @@ export class DivergenceDetector {
     out.request({ kind: 'diverged', slot, verdict, others });
   }
 
-  /** Splits replicas by whether their digest equals `local`. Skips other snapshot formats. */
+  /** Splits replicas by whether their digest equals `local`, ignoring digests of other layouts. */
   #partition(local: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
     const agreeing = new Set<ReplicaId>();
     const differing: [ReplicaId, string][] = [];

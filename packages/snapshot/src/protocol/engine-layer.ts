@@ -1,4 +1,4 @@
-/** Adds snapshot transfer to a replica by wrapping the Paxos protocol that its engine runs. */
+/** The half of the snapshot plug-in (layer) that wraps the Paxos protocol to transfer snapshots. */
 import type { EngineLayer } from '@rsl/core/protocol';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import { snapshotCodec } from './snapshot-codec.ts';

@@ -5,12 +5,12 @@ import type { Offer, SourceSelector } from './source-selector.ts';
 export interface FetchGoal {
   /** The snapshot must be at or after this slot. */
   readonly neededSlot: Slot;
-  /** `state`: load the snapshot into the state machine. `store`: only keep it on disk. */
+  /** `state`: load the snapshot into the state machine. `store`: only save it to disk. */
   readonly purpose: 'state' | 'store';
 }
 
 export interface FetchTargetContext {
-  readonly giveUpMs: number;
+  readonly giveUpMs: number; // How long to wait for a peer to offer the partial snapshot.
   /** The last slot handed to the state machine. Only a later snapshot is worth installing. */
   readonly dispatchedThrough: () => Slot;
 }
@@ -18,7 +18,7 @@ export interface FetchTargetContext {
 export class FetchTarget {
   readonly #context: FetchTargetContext;
   goal: FetchGoal | undefined;
-  /** The partial download, if any. Since `sinceMs`, it has been waiting for a peer's offer. */
+  /** The partial download (copy), if any. `sinceMs` is when the wait for an offer of it began. */
   #partial: { readonly key: SnapshotKey; readonly sinceMs: number | undefined } | undefined;
 
   constructor(context: FetchTargetContext) {
@@ -56,7 +56,7 @@ export class FetchTarget {
 
   /**
    * Prefers the partially downloaded snapshot. Falls back to the best other offer after `giveUpMs`,
-   * or as soon as all peers have responded without it, because a waiting leader stalls the group.
+   * or sooner if all peers have responded without it, since a leader that waits stalls the group.
    */
   chooseOffer(
     sources: SourceSelector,

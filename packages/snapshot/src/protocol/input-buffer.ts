@@ -1,7 +1,8 @@
 /**
- * Buffers protocol inputs during a snapshot install. A status input, such as a peer's connection
- * state, replaces its predecessor. Reads beyond the limit are dropped, and time out. Responses for
- * other layers (plug-ins) are never dropped, as each layer limits its own outstanding requests.
+ * Buffers protocol inputs while a snapshot is being installed. For a status input, such as a peer's
+ * connection state, only the latest is retained. A read is dropped if the buffer is full, and times
+ * out. A response for another layer (protocol plug-in) is never dropped: each layer limits its own
+ * outstanding requests, so these responses cannot pile up.
  */
 import type { Input } from '@rsl/core/protocol';
 
@@ -22,7 +23,7 @@ export class InputBuffer {
     if (input.kind === 'cancel-read' && this.#inputs.delete(`read ${input.read}`)) return;
     const key = this.#keyOf(input);
     if (input.kind === 'read' && this.#inputs.size >= this.#inputsMax) return;
-    // Delete first, so that the input moves to the end of the order.
+    // A Map iterates in insertion order, so delete the key first to move the input to the end.
     this.#inputs.delete(key);
     this.#inputs.set(key, input);
   }

@@ -1,7 +1,7 @@
 /**
  * Estimates the size of the log between two slots. It keeps a running total of the value bytes
- * executed or replayed since startup, and samples that total once per interval of bytes. The error
- * is at most one interval. The interval doubles whenever there are too many samples.
+ * executed or replayed since startup, and samples that total every `intervalBytes`. The estimate is
+ * off by at most one interval. The interval doubles whenever there are too many samples.
  */
 import { requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -23,7 +23,6 @@ export class LogSizeIndex {
     this.#intervalBytes = intervalBytes;
   }
 
-  /** The slot of the latest sample. */
   get lastSampledSlot(): Slot {
     return this.#samples.at(-1)?.slot ?? 0;
   }
@@ -43,7 +42,7 @@ export class LogSizeIndex {
     this.#samples = this.#samples.filter((_, i) => i % 2 === 0);
   }
 
-  /** Where a range that ends at `through` must start to fit in `bytesMax`. 0 if all slots fit. */
+  /** The first slot to retain so that the log up to `through` fits `bytesMax`; 0 if all fit. */
   firstSlotWithin(bytesMax: number, through: Slot): Slot {
     const endBytes = this.#samples.find(({ slot }) => slot >= through)?.bytes ?? this.#totalBytes;
     if (endBytes <= bytesMax) return 0;

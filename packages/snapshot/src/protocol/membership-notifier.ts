@@ -1,6 +1,6 @@
 /**
- * Turns the protocol's effects into membership and leadership notifications, in slot order. Order
- * matters: a snapshot of slot n must store the membership of slot n + 1, not the latest known one.
+ * Turns the protocol's effects into membership and leadership notifications. These follow slot
+ * order, since a snapshot of slot n must store the membership of slot n + 1, not the latest one.
  */
 import { type Effect, valueKindOf, type Membership } from '@rsl/core/protocol';
 import type { SnapshotRequest } from '../messages.ts';
@@ -28,7 +28,7 @@ export class MembershipNotifier {
     // A replica that joined late also executes slots from before the first membership it knows.
     if (slot < membership.firstSlot) return undefined;
     const wasSent = membership === this.#notifiedMembership;
-    // A stop value ends a configuration, so always notify for the slot after it.
+    // A stop value is the last value of a configuration, so always notify for the slot after it.
     this.#notifiedMembership = valueKindOf(value) === 'stop' ? undefined : membership;
     return wasSent ? undefined : { kind: 'membership-changed', fromSlot: slot, membership };
   }

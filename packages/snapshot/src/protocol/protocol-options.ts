@@ -17,11 +17,11 @@ export const defaultProtocolOptions = {
   retainSlots: 10_000,
   /** Like `retainSlots`, but in bytes of values. Whichever limit is reached first applies. */
   retainBytes: 64 * MiB,
-  /** How many older snapshots the log must still reach back to, in case the newest is corrupt. */
+  /** The log stays replayable from this many older snapshots, in case the newest is corrupt. */
   spareSnapshots: 1,
   /**
-   * The most slots retained below the newest snapshot, even if spare snapshots or downloading peers
-   * need more. A peer that falls further behind during its download must fetch another snapshot.
+   * The most slots retained below the newest snapshot, even if `spareSnapshots` or a download needs
+   * more. A peer that falls further behind during its download must fetch another snapshot.
    */
   keepSlotsMax: 10_000_000,
   /** Like `keepSlotsMax`, but in bytes of values. */
@@ -36,21 +36,21 @@ export const defaultProtocolOptions = {
    * `windowChunks * chunkBytes`, which is itself capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
-  /** How often all peers are queried for their snapshots. */
+  /** How often a replica that needs a snapshot asks all its peers which snapshots they have. */
   queryIntervalMs: 1_000,
-  /** The delay before choosing a source peer. Meanwhile, a peer's log may supply the slots. */
+  /** How long to collect those replies before choosing the source: the peer to download from. */
   offerWaitMs: 250,
   /** A chunk is requested again if it is missing for this long while later chunks arrive. */
   chunkRetryMs: 1_000,
-  /** A source that sends nothing for this long is replaced. */
+  /** If the source sends nothing for this long, the download switches to another peer. */
   stallMs: 5_000,
   /** If no peer serves the chosen snapshot for this long, another snapshot is chosen. */
   giveUpMs: 60_000,
   /** The delay before retrying after a failed write, for example on a full disk. */
   writeRetryMs: 5_000,
   /**
-   * A leader whose newest snapshot is this many slots old downloads a newer one from a follower, so
-   * that the leader does not have to save snapshots itself. 0 disables this trigger.
+   * When the leader's newest snapshot is this many slots old, the leader downloads a newer one from
+   * a follower instead of saving one itself. 0 disables this trigger.
    */
   copyAfterSlots: 0,
   /** Like `copyAfterSlots`, but in bytes of executed values. 0 disables this trigger. */
@@ -62,16 +62,16 @@ export const defaultProtocolOptions = {
   requestsPerPeerMax: 64,
   /** Concurrent chunk reads across all peers. Each takes up to 1 MiB of memory. */
   readsMax: 16,
-  /** The rate limit across all peers. 0 means unlimited. */
+  /** The limit on the total rate of sending chunks to all peers. 0 means unlimited. */
   bytesPerSecondMax: 0,
-  /** How long a snapshot and the log after it are retained once a download stalls or finishes. */
+  /** How long a snapshot and the log after it stay pinned (retained) after a download stops. */
   pinMs: 600_000,
   /** How many snapshots can be pinned for peers. */
   pinsMax: 4,
 
-  // ---- installing
+  // ---- installing (loading) a downloaded snapshot
 
-  /** The most protocol inputs buffered during an install. Further read requests time out. */
+  /** The most protocol events queued during an install. Beyond that, reads are dropped. */
   bufferedInputsMax: 65_536,
 } as const;
 
@@ -114,8 +114,8 @@ export function resolveProtocolOptions(
 }
 
 /**
- * Limits requests to what a peer with the same limits can send. A chunk that exceeds a frame never
- * arrives. A chunk is also dropped if the send queue is full, and log values need that queue too.
+ * Reduces the chunk size and window to what a peer with the same limits can send. The peer drops a
+ * chunk that is larger than a frame or does not fit in its send queue, which log values also use.
  */
 export function clampToLimits(
   options: SnapshotProtocolOptions,

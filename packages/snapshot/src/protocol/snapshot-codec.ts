@@ -13,7 +13,7 @@ import type { SnapshotMessage } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
-/** The limit on a membership's JSON size. 31 current and 31 previous members use a tenth of it. */
+/** The limit on a membership's JSON size. A group of 31 members needs about a tenth of this. */
 const membershipBytesMax = 256 * 1024;
 
 /** Part of the wire format: never renumber. */
@@ -132,7 +132,7 @@ function readMeta(frame: Frame): SnapshotMeta {
   const membership = readMembership(values.nextBytes(fields));
   if (layout === 0) throw new FrameError('invalid snapshot layout 0');
   if (membership.firstSlot > slot + 1) {
-    throw new FrameError(`snapshot of slot ${slot} has a membership that starts too late`);
+    throw new FrameError(`snapshot of slot ${slot} has a membership that starts after ${slot + 1}`);
   }
   return { slot, membership, layout, bytes, digest };
 }

@@ -19,7 +19,7 @@ export class SnapshotDownload {
   /** Undefined until the store has reported how many bytes it already has. */
   #window: ChunkWindow | undefined;
   #source: ReplicaId | undefined;
-  /** All sources so far. At the end, they are sent `done`, or penalized if the copy is corrupt. */
+  /** The sources used so far. All are notified at the end, and penalized if the copy is corrupt. */
   readonly usedSources = new Set<ReplicaId>();
   /** When the current source last sent a chunk, or when this replica began to wait for one. */
   #sourceActiveAtMs = 0;
@@ -66,7 +66,7 @@ export class SnapshotDownload {
     return this.#window?.inFlightBytes ?? 0;
   }
 
-  /** Called once the store has opened the file. An earlier attempt wrote `resumeOffset` bytes. */
+  /** Called once the store has opened the file, which holds `resumeOffset` bytes from earlier. */
   onCopyStarted(resumeOffset: number, nowMs: number, out: SnapshotOutbox): void {
     if (this.#window !== undefined) return;
     this.#window = new ChunkWindow(this.meta.bytes, resumeOffset, this.#options);

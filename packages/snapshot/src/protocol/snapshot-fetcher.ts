@@ -1,6 +1,6 @@
 /**
- * Fetches a snapshot from peers, and installs it if the replica has fallen behind their logs. The
- * goal's `purpose` is then `state`. With the purpose `store`, the snapshot is only copied to disk.
+ * Downloads (copies) a snapshot from peers. A fetch with the purpose `state` then installs it, for
+ * a replica that has fallen behind its peers' logs. A `store` fetch only keeps it on disk.
  *
  *   idle ── needed ─▶ discovering ── source chosen ─▶ copying ── committed ─▶ installing ─▶ idle
  *                          ▲                             │                        │
@@ -30,7 +30,7 @@ export interface SnapshotFetcherContext {
 
 type State =
   | { readonly kind: 'idle' }
-  /** Collects peers' offers and picks the best at `chooseMs`, or else the first to arrive later. */
+  /** Collects offers until `chooseMs`, then picks the best, or else waits for a suitable one. */
   | { readonly kind: 'discovering'; readonly chooseMs: number }
   | { readonly kind: 'copying'; readonly copy: SnapshotDownload }
   /** The protocol is paused until the `install` request is answered. */
@@ -49,7 +49,7 @@ export class SnapshotFetcher {
   #failureCount = 0;
   #requestId = 0;
   #lastQueryAtMs = -Infinity;
-  /** When the fetch last had a responsive source, or last reported `no-source`. */
+  /** When the fetch last had a responsive source (a peer to copy from), or last warned of none. */
   #noSourceSinceMs = Infinity;
   #lastOfferMs = -Infinity;
 
@@ -79,13 +79,13 @@ export class SnapshotFetcher {
     return this.#state.kind === 'copying' ? this.#state.copy.inFlightBytes : 0;
   }
 
-  /** Called when this replica still needs `neededSlot` but a peer has truncated that slot. */
+  /** Called when this replica needs `neededSlot`, but a peer has truncated it from its log. */
   onSnapshotNeeded(neededSlot: Slot, nowMs: number, out: SnapshotOutbox): void {
     if (this.isInstalling || neededSlot <= this.#context.dispatchedThrough()) return;
     this.#setGoal({ neededSlot, purpose: 'state' }, nowMs, out);
   }
 
-  /** Copies a snapshot that covers `neededSlot` to disk. Passing undefined cancels such a fetch. */
+  /** Starts a `store` fetch of a snapshot that covers `neededSlot`, or cancels it if undefined. */
   fetchWithoutInstalling(neededSlot: Slot | undefined, nowMs: number, out: SnapshotOutbox): void {
     if (neededSlot !== undefined) {
       if (this.#state.kind === 'idle') this.#setGoal({ neededSlot, purpose: 'store' }, nowMs, out);
@@ -181,8 +181,8 @@ export class SnapshotFetcher {
   }
 
   /**
-   * Switches to another snapshot if no peer serves this one. To protect a partial copy, waits for
-   * `giveUpMs` first. An empty copy has nothing to lose, and peers may have deleted its snapshot.
+   * Switches to another snapshot if no peer serves the current one. If part of it has been copied,
+   * waits `giveUpMs` first, in case a source returns. Otherwise there is nothing to lose.
    */
   #trySwitchSnapshot(copy: SnapshotDownload, nowMs: number, out: SnapshotOutbox): boolean {
     const timeoutMs = copy.isEmpty ? 0 : this.#options.giveUpMs;
@@ -217,7 +217,7 @@ export class SnapshotFetcher {
     state.copy.onSourceLost(from, nowMs, out);
   }
 
-  /** Restarts the timeouts after a long gap between offers, which suggests a network partition. */
+  /** A long gap between offers suggests a partition, so restart the timeouts when it ends. */
   #recordOfferTime(nowMs: number): void {
     const { queryIntervalMs, stallMs } = this.#options;
     const wasIsolated = nowMs - this.#lastOfferMs >= queryIntervalMs + stallMs;
@@ -244,7 +244,7 @@ export class SnapshotFetcher {
     if (state.kind === 'installing' && response.kind === 'install-failed') {
       return this.#onInstallFailed(state.meta, nowMs, out);
     }
-    // Ignore responses for an abandoned copy: the store has suspended or committed it by now.
+    // Ignore responses for an abandoned copy, which is already suspended or committed.
     if (state.kind !== 'copying' || !('requestId' in response)) return;
     if (response.kind === 'read' || response.kind === 'read-failed') return;
     if (response.requestId !== state.copy.requestId) return;

@@ -1,7 +1,7 @@
 /**
  * Wraps the Paxos protocol to fetch a snapshot when the replica falls behind, serve snapshots to
- * peers, and truncate the log. Other inputs pass through. While a fetched snapshot is being loaded
- * (installed), the protocol is paused, so that it sees the install as one atomic step.
+ * peers, and truncate the log. While a fetched snapshot is being installed (loaded into the state
+ * machine), the protocol is paused, so that the install is one atomic step for the protocol.
  */
 import { ensures, invariant, old } from '@rsl/contracts';
 import type {
@@ -27,7 +27,7 @@ import { computeTruncationPoint } from './truncation.ts';
 
 type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
 
-/** How often to check whether the log can be truncated. A change of snapshots also checks. */
+/** How often to try to truncate the log, in addition to whenever the list of snapshots changes. */
 const truncateIntervalMs = 1_000;
 
 export class SnapshotLayer implements Protocol {
@@ -73,7 +73,6 @@ export class SnapshotLayer implements Protocol {
     return this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle;
   }
 
-  /** For tests and diagnostics. */
   get fetchState(): SnapshotFetcher['state'] {
     return this.#fetcher.state;
   }
@@ -143,6 +142,7 @@ export class SnapshotLayer implements Protocol {
       const effect = effects[i] as Effect;
       if (effect.kind === 'execute') this.#logSizes.add(effect.slot, effect.value.bytes.length);
       else if (effect.kind === 'snapshot-needed') neededSlot = effect.neededSlot;
+      // The state machine's side must get a notification before the effect that it concerns.
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
@@ -153,7 +153,7 @@ export class SnapshotLayer implements Protocol {
     if (neededSlot !== undefined) this.#fetcher.onSnapshotNeeded(neededSlot, nowMs, this.#out);
   }
 
-  /** Outputs the protocol's effects, except `snapshot-needed`, which this class handles. */
+  /** Emits the protocol's effects, except `snapshot-needed`, which this class handles itself. */
   #forward(effects: readonly Effect[]): void {
     const needsSnapshot = effects.some(({ kind }) => kind === 'snapshot-needed');
     this.#out.addAll(
@@ -216,7 +216,7 @@ export class SnapshotLayer implements Protocol {
     if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);
   }
 
-  /** Counts log bytes replayed at startup, unless this slot or a later one is already counted. */
+  /** Adds the bytes replayed at startup to the log's size, unless they are already included. */
   #onReplayed({ bytes, slot }: Extract<SnapshotResponse, { readonly kind: 'replayed' }>): void {
     if (slot > this.#logSizes.lastSampledSlot) this.#logSizes.add(slot, bytes);
   }
@@ -238,7 +238,6 @@ export class SnapshotLayer implements Protocol {
     for (const input of this.#bufferedInputs.drain()) this.#deliver(input, nowMs);
   }
 
-  /** Truncates the log. A `followersOnly` leader also fetches a snapshot if its own is too old. */
   #truncateLog(nowMs: number): void {
     this.#lastTruncateAtMs = nowMs;
     if (this.#fetcher.isInstalling) return;
@@ -254,6 +253,7 @@ export class SnapshotLayer implements Protocol {
     this.#fetchIfSnapshotIsStale(snapshots[0] ?? 0, nowMs);
   }
 
+  /** Under `followersOnly`, the leader saves no snapshots, so it copies one if its own is old. */
   #fetchIfSnapshotIsStale(newestSlot: Slot, nowMs: number): void {
     const { copyAfterBytes, copyAfterSlots } = this.#options;
     const { executedThrough: through, role } = this.#inner.view;

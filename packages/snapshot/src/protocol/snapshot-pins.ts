@@ -1,15 +1,15 @@
 /**
- * Pins (keeps available) each snapshot that peers are downloading, and the log after it. There is
- * at most one pin per peer and `pinsMax` in total. A pin expires after `pinMs` without progress.
- * The log stays pinned after a peer has finished, because the peer needs those slots next.
+ * Pins (prevents the deletion of) each snapshot that peers are downloading, and the log after it.
+ * A peer holds at most one pin, which expires after `pinMs` without progress. When a download has
+ * finished, the log stays pinned, because the peer needs the slots after the snapshot next.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 
 interface Reader {
-  /** The highest offset that the peer has requested. */
-  through: number;
-  /** When the pin expires, unless the peer makes progress. */
+  /** The end offset of the furthest range that the peer has requested. */
+  endOffset: number;
+  /** When this peer's pin expires, unless the peer requests a further range. */
   untilMs: number;
   isDone: boolean;
 }
@@ -31,7 +31,6 @@ export class SnapshotPins {
     this.#pinsMax = pinsMax;
   }
 
-  /** Looks up a pinned snapshot by its digest. Returns undefined unless the snapshot is open. */
   metaOf(digest: string): SnapshotMeta | undefined {
     const pin = this.#pins.get(digest);
     return pin?.isOpen === true ? pin.meta : undefined;
@@ -46,17 +45,17 @@ export class SnapshotPins {
     return [...this.#pins.values()].map(({ meta }) => meta.slot);
   }
 
-  /** Records a read up to offset `through`. Returns false if too many snapshots are open. */
-  tryPin(peer: ReplicaId, meta: SnapshotMeta, through: number, nowMs: number): boolean {
+  /** Pins `meta` for a read that ends at `endOffset`. Returns false if `pinsMax` is reached. */
+  tryPin(peer: ReplicaId, meta: SnapshotMeta, endOffset: number, nowMs: number): boolean {
     const pin = this.#pins.get(meta.digest) ?? this.#add(meta);
     if (pin === undefined) return false;
     for (const other of this.#pins.values()) if (other !== pin) other.readers.delete(peer);
     const reader = pin.readers.get(peer);
     if (reader === undefined || reader.isDone) {
-      pin.readers.set(peer, { through, untilMs: nowMs + this.#pinMs, isDone: false });
-    } else if (through > reader.through) {
+      pin.readers.set(peer, { endOffset, untilMs: nowMs + this.#pinMs, isDone: false });
+    } else if (endOffset > reader.endOffset) {
       // Only progress extends the pin, so repeating one request cannot hold it forever.
-      reader.through = through;
+      reader.endOffset = endOffset;
       reader.untilMs = nowMs + this.#pinMs;
     }
     pin.isOpen = true;
@@ -90,7 +89,7 @@ export class SnapshotPins {
     return isOpen;
   }
 
-  /** Removes expired readers. Returns the digests of the snapshots that have just become unused. */
+  /** Removes expired readers. Returns the digests of the snapshots that the caller should close. */
   sweep(nowMs: number): string[] {
     const released: string[] = [];
     for (const [digest, pin] of this.#pins) {

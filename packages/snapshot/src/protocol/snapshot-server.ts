@@ -38,12 +38,12 @@ export class SnapshotServer {
   #snapshots: readonly SnapshotMeta[] = [];
   /** Chunk requests whose reads have not started, in arrival order. */
   #queue: ChunkRequest[] = [];
-  readonly #reads = new Map<number, ChunkRequest>();
-  /** Reads in progress that the peer does not need any more. Their results are discarded. */
+  readonly #reads = new Map<number, ChunkRequest>(); // Reads in progress, by request ID.
+  /** The IDs of reads in progress that the peer does not need any more. Results are discarded. */
   readonly #cancelled = new Set<number>();
-  #requestId = 0;
-  /** When this server last requested that a snapshot be saved. */
-  #saveRequestedMs = -Infinity;
+  #lastRequestId = 0;
+  /** When this server last asked the local replica to save a snapshot. */
+  #saveRequestedAtMs = -Infinity;
 
   constructor(options: Options) {
     this.#options = options;
@@ -55,7 +55,7 @@ export class SnapshotServer {
     return this.#snapshots;
   }
 
-  /** The slots of the pinned snapshots. The log after each of them must be retained. */
+  /** The slots of the snapshots pinned by peers' downloads. The log after them must be retained. */
   get pinnedSlots(): readonly Slot[] {
     return this.#pins.slots;
   }
@@ -76,7 +76,7 @@ export class SnapshotServer {
     else if (message.kind === 'done') this.#onDone(from, message.digest, nowMs, out);
   }
 
-  /** Offers snapshots. May request a save if the peer must load a newer one than any offered. */
+  /** Offers snapshots. If the peer needs to load a newer one, asks this replica to save it. */
   #onQuery(
     from: ReplicaId,
     request: Query,
@@ -89,8 +89,8 @@ export class SnapshotServer {
     out.send(from, { kind: 'offer', snapshots: this.#offeredSnapshots, isLeader });
     if (request.purpose === 'store' || executedThrough < neededSlot) return;
     if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
-    if (nowMs - this.#saveRequestedMs < this.#options.giveUpMs) return;
-    this.#saveRequestedMs = nowMs;
+    if (nowMs - this.#saveRequestedAtMs < this.#options.giveUpMs) return;
+    this.#saveRequestedAtMs = nowMs;
     out.request({ kind: 'save-needed', neededSlot });
   }
 
@@ -157,7 +157,7 @@ export class SnapshotServer {
     this.#startReads(nowMs, out);
   }
 
-  /** Notifies all peers that are waiting for this snapshot, so that they can switch sources. */
+  /** Notifies all peers that are waiting for this snapshot, so that they can download elsewhere. */
   #onReadFailed({ digest, peer }: ChunkRequest, isCancelled: boolean, out: SnapshotOutbox): void {
     const peers = new Set(isCancelled ? [] : [peer]);
     for (const request of this.#queue) if (request.digest === digest) peers.add(request.peer);
@@ -174,10 +174,10 @@ export class SnapshotServer {
       const [request] = this.#queue;
       if (request === undefined || !this.#tokenBucket.tryConsume(request.bytesMax, nowMs)) break;
       this.#queue.shift();
-      this.#requestId += 1;
-      this.#reads.set(this.#requestId, request);
+      this.#lastRequestId += 1;
+      this.#reads.set(this.#lastRequestId, request);
       const { bytesMax, digest, offset } = request;
-      out.request({ kind: 'read', digest, offset, bytesMax, requestId: this.#requestId });
+      out.request({ kind: 'read', digest, offset, bytesMax, requestId: this.#lastRequestId });
     }
     ensures(
       () => this.#reads.size <= this.#options.readsMax,

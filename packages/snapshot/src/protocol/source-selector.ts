@@ -1,7 +1,7 @@
-/** Tracks which peers offer which snapshots, and picks the best source. */
+/** Tracks which peers offer which snapshots, and picks the best source (peer to download from). */
 import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
 
-/** A leader is busy, so it is ranked as if it had already failed this many times. */
+/** To spare the busy leader, it is ranked as if this many downloads from it had failed. */
 const leaderPenalty = 3;
 /** Bounds the number of tracked peers. No group has this many members. */
 const sourcesMax = 256;
@@ -22,7 +22,7 @@ export class SourceSelector {
   readonly #sources = new Map<ReplicaId, Source>();
   readonly #failures = new Map<ReplicaId, number>();
 
-  /** Ties are broken at random, so that replicas do not all pick the same source. */
+  /** `randomBelow` breaks ties between sources, so that replicas do not all pick the same one. */
   constructor(randomBelow: (limit: number) => number) {
     this.#randomBelow = randomBelow;
   }
@@ -63,7 +63,7 @@ export class SourceSelector {
     return this.bestOffer((meta) => meta.digest === digest)?.from;
   }
 
-  /** Picks the newest match among the peers with the lowest penalty (roughly, fewest failures). */
+  /** Returns the newest matching snapshot from the peers with the lowest penalty for failures. */
   bestOffer(matches: (meta: SnapshotMeta) => boolean): Offer | undefined {
     const offers: Offer[] = [];
     let lowestPenalty = Infinity;

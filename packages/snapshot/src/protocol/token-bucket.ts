@@ -1,6 +1,6 @@
 /**
- * Limits a byte rate. The bucket holds 100 ms worth of bytes. A request of any size succeeds if the
- * bucket is not empty. The balance may then go negative, which delays later requests.
+ * Limits a rate in bytes per second, with bursts of up to 100 ms worth of bytes. A request of any
+ * size succeeds while tokens remain. The token count may go negative, which delays later requests.
  */
 export class TokenBucket {
   readonly #bytesPerMs: number;

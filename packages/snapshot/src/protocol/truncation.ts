@@ -7,7 +7,7 @@ import type { LogSizeIndex } from './log-size-index.ts';
 export interface RetentionState {
   /** The slots of the durable local snapshots, newest first. */
   readonly snapshots: readonly Slot[];
-  /** The slots of snapshots that peers are copying or have just copied. */
+  /** The slots of the snapshots that peers are copying from this replica, or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
@@ -20,15 +20,14 @@ type Options = Pick<
 
 /**
  * Returns the first slot to retain, or 0 if there is no snapshot. Slots after the newest snapshot
- * are always retained. Earlier slots are retained:
- *
- *   - for slightly lagging followers, so that they catch up from the log instead of a snapshot;
- *   - back to the oldest of the `spareSnapshots` older snapshots, in case the newest is corrupt;
- *   - back to any snapshot that a peer is copying or has just copied. Otherwise the peer would
+ * are always retained. Earlier slots are retained for three reasons:
+ *   - Up to `retainSlots` or `retainBytes`, so that slightly lagging followers need no snapshot.
+ *   - Back to the `spareSnapshots` previous snapshots, in case the newest snapshot is corrupt.
+ *   - Back to any snapshot that a peer is copying or has just copied. Otherwise the peer would
  *     install it, find that the next slot is already truncated, and start over, forever.
  *
- * `retainSlots` and `retainBytes` set how much is retained for followers. `keepSlotsMax` and
- * `keepBytesMax` cap all three cases. Byte counts include only values executed since startup.
+ * `keepSlotsMax` and `keepBytesMax` limit how much is retained for any of these reasons. The
+ * byte limits count only the values that were executed since startup.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
   const { logSizes, executedThrough, pinned, snapshots } = retention;

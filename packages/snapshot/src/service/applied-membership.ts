@@ -1,11 +1,10 @@
 /**
- * Tracks the membership that a snapshot must store: the one for the next slot to be executed. Each
- * membership notification carries a slot, because it can arrive before or after that slot executes.
+ * Tracks the membership that a snapshot must store, which is that of the next slot to be executed.
+ * A membership notification can arrive early or late, so it names the slot from which it applies.
  */
 import { requires } from '@rsl/contracts';
 import { valueKindOf, type Membership, type Slot, type Value } from '@rsl/core/protocol';
 
-/** `membership` applies from `fromSlot` on. */
 interface Notification {
   readonly fromSlot: Slot;
   readonly membership: Membership;
@@ -30,7 +29,7 @@ export class AppliedMembership {
       () => notification.fromSlot >= (this.#pending.at(-1)?.fromSlot ?? 0),
       'applied-membership-1 notifications arrive in slot order (R8)',
     );
-    // Ignore a notification that the loaded snapshot covers, or whose configuration has ended.
+    // Ignore a notification that is older than the loaded snapshot or the last executed stop.
     if (notification.fromSlot <= Math.max(this.#loadedSlot, this.#stopSlot)) return;
     this.#pending.push(notification);
     this.#applyPending();
@@ -38,7 +37,7 @@ export class AppliedMembership {
 
   onExecuted(slot: Slot, value: Value): void {
     this.#executedThrough = slot;
-    // The slot after a stop always gets a new notification, which sets the membership again.
+    // The membership is unknown after a stop, until the next configuration's notification arrives.
     if (valueKindOf(value) === 'stop') {
       this.#stopSlot = slot;
       this.#membership = undefined;
@@ -46,7 +45,7 @@ export class AppliedMembership {
     this.#applyPending();
   }
 
-  /** Called after a snapshot of `slot` is loaded. A restored backup has no `membership`. */
+  /** Called after a snapshot of `slot` is loaded. `membership` is undefined for a backup. */
   onLoaded(slot: Slot, membership: Membership | undefined): void {
     this.#executedThrough = slot;
     this.#loadedSlot = slot;

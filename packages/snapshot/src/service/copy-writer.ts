@@ -1,4 +1,4 @@
-/** Writes copies of peers' snapshots to the store, one at a time. */
+/** Writes the snapshots that this replica downloads (copies) from peers, one at a time. */
 import type { SnapshotMeta, SnapshotWriter } from '@rsl/core/protocol';
 import { errorCodeOf } from '../errors.ts';
 import type { SnapshotResponse } from '../messages.ts';
@@ -9,7 +9,7 @@ export class CopyWriter {
   readonly #catalog: SnapshotCatalog;
   readonly #reporter: ProgressReporter;
   #copy: { readonly meta: SnapshotMeta; readonly writer: SnapshotWriter } | undefined;
-  /** The ID of the latest `copy` request. */
+  /** The ID passed to the latest `begin` call. Every response includes it. */
   #requestId = 0;
 
   constructor(catalog: SnapshotCatalog, reporter: ProgressReporter) {
@@ -52,6 +52,7 @@ export class CopyWriter {
     });
   }
 
+  /** Closes the copy, but retains its data so that a later `begin` can resume it. */
   async suspend(): Promise<void> {
     const copy = this.#copy;
     this.#copy = undefined;

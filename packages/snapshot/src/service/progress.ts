@@ -12,7 +12,7 @@ export type SnapshotProgress =
       readonly location: string;
       readonly ms: number;
     }
-  /** The incomplete snapshot was deleted. Earlier snapshots are intact. */
+  /** A save failed, and its incomplete snapshot was deleted. Earlier snapshots are intact. */
   | { readonly kind: 'save-failed'; readonly slot: Slot; readonly error: Error }
   /** A peer's snapshot is being copied. `bytes` is the total so far. */
   | { readonly kind: 'copying'; readonly meta: SnapshotMeta; readonly bytes: number }
@@ -29,8 +29,8 @@ export type SnapshotProgress =
   | { readonly kind: 'awaiting-snapshot'; readonly neededSlot: Slot; readonly error: Error }
   /**
    * The state after executing `slot` differs between this replica and `others`: the state machine
-   * is not deterministic, or hardware is faulty. `verdict` names the side that differs from a
-   * quorum (see `onDiverged`), and is `unknown` if no quorum is known to agree on one state.
+   * is not deterministic, or hardware is faulty. `verdict` names the replica whose state differs
+   * from a quorum's (see `onDiverged`). It is `unknown` if no quorum is known to agree on a state.
    */
   | {
       readonly kind: 'diverged';
@@ -39,7 +39,7 @@ export type SnapshotProgress =
       readonly others: readonly ReplicaId[];
       readonly error: Error;
     }
-  /** For `giveUpMs`, no peer has served a snapshot that covers `neededSlot`. Fetching continues. */
+  /** No peer has served a snapshot covering `neededSlot` within `giveUpMs`. Fetching continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
 const reportIntervalBytes = 16 * 1024 * 1024;

@@ -11,7 +11,7 @@ const readBytesMax = 16 * 1024 * 1024;
 export class ReaderPool {
   readonly #catalog: SnapshotCatalog;
   readonly #readersMax: number;
-  readonly #readers = new Map<string, SnapshotReader>();
+  readonly #readers = new Map<string, SnapshotReader>(); // Keyed by the snapshot's digest.
 
   constructor(catalog: SnapshotCatalog, readersMax: number) {
     this.#catalog = catalog;

@@ -9,13 +9,13 @@ import { withFreezeCheck } from '../late-freeze.ts';
 
 export const saveAbortedError = new Error('the save was aborted');
 
-/** A save yields to the event loop each time it has written a slice of this many bytes. */
-const sliceBytes = 256 * 1024;
+/** A save calls `throttle`, which yields to the event loop, after at least this many bytes. */
+const throttleIntervalBytes = 256 * 1024;
 
 export interface SaveImageHooks {
   readonly isAborted: () => boolean;
-  readonly onWritten: (bytes: number) => void;
-  /** Called after each slice, with the slice's size. Resolves when the save may continue. */
+  readonly onWritten: (totalBytes: number) => void;
+  /** Receives the bytes written since the previous call. Resolves when the save may continue. */
   readonly throttle: (bytes: number) => Promise<void>;
 }
 
@@ -51,7 +51,7 @@ async function writeAll(
     await writer.write(chunk);
     onWritten(writer.bytes);
     unthrottledBytes += chunk.length;
-    if (unthrottledBytes < sliceBytes) continue;
+    if (unthrottledBytes < throttleIntervalBytes) continue;
     await throttle(unthrottledBytes);
     unthrottledBytes = 0;
   }

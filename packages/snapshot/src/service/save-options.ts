@@ -9,13 +9,13 @@ const MiB = 1024 * 1024;
 export const defaultSaveOptions = {
   /** Saves after this many executed slots. 0 disables this trigger. */
   everySlots: 1_000_000,
-  /** Saves after the log has grown by this many bytes of executed values. 0 disables it. */
+  /** Saves after this many bytes of log values have been executed. 0 disables this trigger. */
   everyBytes: 512 * MiB,
-  /** Saves after this much replicated time, which advances as slots execute. 0 disables it. */
+  /** Saves after this much time, by the timestamps of executed slots. 0 disables this trigger. */
   everyMs: 0,
   /**
-   * Members save at every multiple of this slot number and compare digests. 0 disables it. A member
-   * skips the slot if it is already saving, has paused saving, or is a `followersOnly` leader.
+   * Members save at each slot that is a multiple of this number, and compare digests (0 disables).
+   * A member skips the slot if it is saving, has paused saving, or is a `followersOnly` leader.
    */
   compareEverySlots: 10_000_000,
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
@@ -24,7 +24,7 @@ export const defaultSaveOptions = {
   saveRetryMs: 30_000,
   /**
    * Limits the disk and CPU load of a save. 0 means unlimited. A slower save uses more memory,
-   * because the old value of anything that changes is retained until it has been written.
+   * because if data changes during the save, its old value stays in memory until it is written.
    */
   saveBytesPerSecondMax: 32 * MiB,
   /** How many snapshots can be open at once for peers to copy. */
@@ -41,9 +41,9 @@ export interface SaveOptions extends NumericOptions {
    */
   readonly followersOnly: boolean;
   /**
-   * What to do when this replica's state differs from a quorum's. `stop`, the default, quarantines
-   * the replica's snapshots and stops the replica with RSL_DIVERGED. `warn` only logs, which suits
-   * state machines that may serialize equal states to different bytes.
+   * What to do when this replica's state differs from a quorum's. `stop`, the default, sets the
+   * replica's snapshots aside and stops the replica with RSL_DIVERGED. `warn` only logs, which
+   * suits state machines that may serialize equal states to different bytes.
    */
   readonly onDiverged: 'stop' | 'warn';
   /** Receives events about saves, copies and loads. Exceptions that it throws are logged. */

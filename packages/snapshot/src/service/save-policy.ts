@@ -1,6 +1,6 @@
 /**
- * Decides when a snapshot is due. Slots and replicated time (the clock recorded in the log) advance
- * identically on all members, so members stagger their intervals to avoid all saving at once.
+ * Decides when a snapshot is due. Slots and replicated time (the clock recorded in the log) are the
+ * same on all members, so each member offsets its intervals. Otherwise all would save at once.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -81,7 +81,7 @@ export class SavePolicy {
     this.#slotTrigger.stagger(index, memberCount);
     this.#timeTrigger.stagger(index, memberCount);
     if (this.#hasSaved) return;
-    // The byte count grows equally on all members, so only its first threshold needs staggering.
+    // Members count the same bytes, so staggering the first threshold staggers all later saves.
     this.#bytesThreshold = Math.ceil((this.#options.everyBytes * (index + 1)) / memberCount);
   }
 
@@ -101,15 +101,15 @@ export class SavePolicy {
   }
 
   /**
-   * Whether members save at this slot in order to compare their states. A member skips the slot if
-   * it is already saving, has paused saving, or is a `followersOnly` leader.
+   * Whether members save at this slot in order to compare their states. A member does not save if
+   * it is already saving, has paused saving, or is the leader and `followersOnly` is set.
    */
   isStateComparisonSlot(slot: Slot): boolean {
     const { compareEverySlots: interval } = this.#options;
     return interval > 0 && slot % interval === 0;
   }
 
-  /** Restarts the intervals. Called when a save starts, and when a snapshot is loaded. */
+  /** Called when a save starts, and when a snapshot is loaded. */
   restartIntervals(slot: Slot, timeMs: number): void {
     this.#slotTrigger.onSaved(slot);
     this.#timeTrigger.onSaved(timeMs);
@@ -128,7 +128,7 @@ export class SavePolicy {
     this.#isSnapshotMissing = true;
   }
 
-  /** Forces a save, even on a `followersOnly` leader, which may hold the only copy of the state. */
+  /** Forces a save even if `followersOnly` applies, as the followers may all lack the state. */
   markNeededByPeer(): void {
     this.#isNeededByPeer = true;
   }

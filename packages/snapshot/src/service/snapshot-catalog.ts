@@ -40,7 +40,7 @@ export class SnapshotCatalog {
     return this.snapshots.find((meta) => meta.digest === digest);
   }
 
-  /** Skips a snapshot restored from a backup: it has no membership, so peers cannot use it. */
+  /** Ignores a snapshot restored from a backup, which lacks the member list that peers need. */
   findBySlot(slot: Slot): SnapshotMeta | undefined {
     const hasMembership = ({ membership }: SnapshotMeta): boolean =>
       membership.number > emptyMembership.number;

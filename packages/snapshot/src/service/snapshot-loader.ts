@@ -27,9 +27,9 @@ type LogIdentity = Pick<ApplicationLayerContext, 'initialState' | 'group'>;
 
 export type LoadResult =
   | { readonly kind: 'loaded'; readonly meta: SnapshotMeta }
-  /** There is no usable snapshot, but the log starts at slot 1. */
+  /** There is no usable snapshot, but the log starts at slot 1, so replaying it is enough. */
   | { readonly kind: 'none' }
-  /** The local state is lost. The error is RSL_SNAPSHOT_CORRUPT or RSL_LOG_TRUNCATED. */
+  /** The state must come from a peer. The error is RSL_SNAPSHOT_CORRUPT or RSL_LOG_TRUNCATED. */
   | { readonly kind: 'awaiting-snapshot'; readonly error: Error };
 
 export class SnapshotLoader {
@@ -40,10 +40,10 @@ export class SnapshotLoader {
   }
 
   /**
-   * Loads the newest snapshot that passes verification, falling back to older ones. Rejects with
-   * RSL_WRONG_STORE if a snapshot belongs to a different group than the log, even a group of the
-   * same name. If no snapshot loads, the log is truncated, and the last attempt failed with an I/O
-   * error, rejects with that error, because the snapshot may be readable after a restart.
+   * Loads the newest snapshot that passes verification. `firstSlot` is the log's first slot.
+   * Rejects with RSL_WRONG_STORE if a snapshot and the log belong to different groups. If the log
+   * has been truncated, no snapshot loads, and the last attempt failed with an I/O error, rejects
+   * with that error, because the snapshot may be readable after a restart.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
     const { catalog, logger } = this.#context;
@@ -56,8 +56,8 @@ export class SnapshotLoader {
       } catch (error) {
         if (errorCodeOf(error) === 'RSL_LOAD_FAILED') throw error;
         lastError = toError(error);
-        // Without a group, the snapshot is a restored backup. Do not quarantine it (set it aside),
-        // or the next start would silently begin with an empty state.
+        // If the log has no group yet, the snapshot is a restored backup. Do not quarantine it (set
+        // it aside), or the next start would silently begin with an empty state.
         if (log.group === undefined) throw lastError;
         const { slot } = meta;
         if (isCorrupt(error)) await catalog.quarantine(meta, lastError);
@@ -81,7 +81,7 @@ export class SnapshotLoader {
     return { kind: 'awaiting-snapshot', error };
   }
 
-  /** Mode `verified` skips verification. Use it if this process checked the content on receipt. */
+  /** Loads a snapshot into the state machine. Pass 'verified' if it was checked when it arrived. */
   async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
     const { catalog, logger, state, reporter } = this.#context;
     if (meta.layout !== imageLayout) throw layoutError(meta);
@@ -106,7 +106,7 @@ const layoutError = ({ layout, slot }: SnapshotMeta): FrameError =>
     `the snapshot of slot ${slot} has layout ${layout}; this version supports only ${imageLayout}`,
   );
 
-/** Compares group IDs, because bootstrapping again creates a new group even under the same name. */
+/** Compares group IDs rather than names, because a newly created group may reuse an old name. */
 function checkSameGroup(
   metas: readonly SnapshotMeta[],
   { initialState, group }: LogIdentity,

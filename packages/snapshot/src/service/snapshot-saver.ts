@@ -22,11 +22,10 @@ interface Waiter {
   readonly reject: (error: Error) => void;
 }
 
-/** The limit on pending `saveNow` calls. */
 export const saveCallersMax = 1_024;
 
 export interface SnapshotSaverContext {
-  /** Tracks the membership in effect for the next slot to execute. */
+  /** Its `membership` is the one in effect for the next slot that the state machine executes. */
   readonly appliedMembership: { readonly membership: Membership | undefined };
   readonly catalog: SnapshotCatalog;
   readonly policy: SavePolicy;
@@ -47,11 +46,12 @@ const sleepMsMax = 50;
 
 export class SnapshotSaver {
   readonly #context: SnapshotSaverContext;
+  /** The `saveNow` calls for which no save has started yet. */
   #waiters: Waiter[] = [];
-  /** Pending `saveNow` calls, including those that the running save will answer. */
+  /** The number of pending `saveNow` calls, including those that the running save will answer. */
   #callerCount = 0;
   #runningSave: Promise<void> | undefined;
-  #hasWaitingCaller = false;
+  #runningSaveHasWaiters = false;
   #isAborted = false;
   #isSuspended = false;
   #retryAtMs = -Infinity;
@@ -74,7 +74,6 @@ export class SnapshotSaver {
     });
   }
 
-  /** Starts a save of the current state if one is due or requested. */
   saveIfDue(): void {
     const { appliedMembership, state } = this.#context;
     const { membership } = appliedMembership;
@@ -92,7 +91,7 @@ export class SnapshotSaver {
 
   /** Aborts the running save, unless a `saveNow` caller is waiting for it. */
   abortScheduledSave(): void {
-    if (!this.#hasWaitingCaller) this.#isAborted = true;
+    if (!this.#runningSaveHasWaiters) this.#isAborted = true;
   }
 
   /** Aborts the running save, and starts no other until `resume`. */
@@ -126,14 +125,14 @@ export class SnapshotSaver {
     const shouldCompare = policy.isStateComparisonSlot(slot) && state.isComparable;
     policy.restartIntervals(slot, timeMs);
     this.#isAborted = false;
-    this.#hasWaitingCaller = waiters.length > 0;
+    this.#runningSaveHasWaiters = waiters.length > 0;
     try {
       const startMs = clock.nowMs();
       const meta = existing ?? (await this.#write({ slot, membership, layout: imageLayout }));
       const location = catalog.store.locationOf(meta);
       if (existing === undefined) {
         this.#reportSaved(meta, location, clock.nowMs() - startMs);
-        // Only a new save is compared: an existing snapshot may have been downloaded from a peer.
+        // Compare only a new save with peers. An existing snapshot may have come from a peer.
         if (shouldCompare) this.#context.onSavedForComparison(meta);
       }
       for (const { resolve } of waiters) resolve({ meta, location });

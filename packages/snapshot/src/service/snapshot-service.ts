@@ -1,6 +1,6 @@
 /**
- * Owns the snapshot store, on the state machine's thread. Loads a snapshot at startup and saves one
- * when due. Also performs, in order, the snapshot I/O that the engine (which runs Paxos) requests.
+ * Owns the snapshot store and runs on the state machine's thread. Loads a snapshot at startup and
+ * saves one when due. Also serves, in order, the I/O requests of the engine (which runs Paxos).
  */
 import { invariant } from '@rsl/contracts';
 import { DivergedError } from '@rsl/core';
@@ -30,7 +30,7 @@ import { ReaderPool } from './reader-pool.ts';
 import { SavePolicy } from './save-policy.ts';
 import { SnapshotSaver, type SavedSnapshot } from './snapshot-saver.ts';
 
-/** The engine never has this many requests outstanding. */
+/** An upper bound on the engine's outstanding requests. Only an assertion checks it. */
 const queuedRequestsMax = 4_096;
 
 /** Requests that need no disk I/O, and so bypass the queue. */
@@ -46,7 +46,7 @@ type ImmediateRequest = Extract<SnapshotRequest, { kind: (typeof immediateKinds)
 const isImmediate = (request: SnapshotRequest): request is ImmediateRequest =>
   (immediateKinds as readonly string[]).includes(request.kind);
 
-/** The log bytes replayed at startup are reported to the engine in batches of this size. */
+/** During the log replay at startup, progress is reported to the engine after this many bytes. */
 const replayReportBytes = 1024 * 1024;
 
 interface Components {
@@ -68,9 +68,9 @@ export class SnapshotService implements ApplicationLayer {
   #components: Components | undefined;
   #queue: Promise<void> = Promise.resolve();
   #queueLength = 0;
-  /** No snapshot was loaded at startup, and the log is truncated. */
+  /** True while the replica needs a snapshot because it loaded none and its log is truncated. */
   #isAwaitingSnapshot = false;
-  /** Startup has finished choosing a snapshot, and has quarantined those found to be corrupt. */
+  /** True once startup has chosen a snapshot and quarantined (set aside) any corrupt ones. */
   #isStartupLoadDone = false;
   #closing: Promise<void> | undefined;
   /** Log bytes replayed at startup but not yet reported. Undefined once the engine is running. */
@@ -272,7 +272,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#replayedBytes = 0;
   }
 
-  /** If the replica must stop, quarantines all snapshots so that a restart cannot load them. */
+  /** Handles a state that differs between replicas. A restart must not load a diverged snapshot. */
   async #onDiverged(request: SnapshotRequest & { kind: 'diverged' }): Promise<void> {
     const { others, slot, verdict } = request;
     const { replica, catalog, saver, reporter } = this.#startedComponents;
@@ -284,8 +284,8 @@ export class SnapshotService implements ApplicationLayer {
     reporter.report({ kind: 'diverged', slot, verdict, others, error });
     if (!shouldStop) return;
     await saver.suspend();
-    // The store retains only the file quarantined last. Go from oldest to newest, because the
-    // newest snapshot is the most useful for diagnosis.
+    // The store retains only the file that was quarantined last. Quarantine the newest snapshot
+    // last, because it is the most useful for diagnosis.
     for (const meta of catalog.snapshots.toReversed()) await catalog.quarantine(meta, error);
     replica.fail(error);
   }
@@ -333,13 +333,13 @@ export class SnapshotService implements ApplicationLayer {
     await saver.suspend();
     try {
       // A snapshot copied from a peer was verified on commit. But a replica that is awaiting a
-      // snapshot may be retrying the local file that failed to load at startup, so verify again.
+      // snapshot may be retrying a local file that failed to load at startup, so verify that one.
       await loader.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'verified');
     } catch (cause) {
       const error = toError(cause);
       // The state machine may be partially loaded, so nothing more may be executed on it.
       if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return replica.fail(error);
-      // Do not quarantine for an I/O error, which may be transient: there may be no other snapshot.
+      // An I/O error may be transient and this may be the only snapshot, so do not quarantine it.
       if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
       this.#respond({ kind: 'install-failed', code: errorCodeOf(error) });
       return saver.resume();

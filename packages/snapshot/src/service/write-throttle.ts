@@ -1,11 +1,11 @@
 /** Limits the rate at which a snapshot is written to disk. */
 
-/** A writer that was delayed may make up for this much lost time. The cap prevents large bursts. */
-const creditMsMax = 20;
+/** A delayed writer may catch up on at most this much time, which prevents large bursts. */
+const catchUpMsMax = 20;
 
 export class WriteThrottle {
   readonly #bytesPerMs: number;
-  /** The time at which the bytes written so far no longer exceed the rate limit. */
+  /** The earliest time at which another write stays within the rate limit. */
   #nextWriteAtMs = -Infinity;
 
   /** A rate of 0 means unlimited. */
@@ -15,10 +15,9 @@ export class WriteThrottle {
 
   recordWrite(bytes: number, nowMs: number): void {
     this.#nextWriteAtMs =
-      Math.max(this.#nextWriteAtMs, nowMs - creditMsMax) + bytes / this.#bytesPerMs;
+      Math.max(this.#nextWriteAtMs, nowMs - catchUpMsMax) + bytes / this.#bytesPerMs;
   }
 
-  /** How long the next write must wait. */
   waitMs(nowMs: number): number {
     return Math.max(0, this.#nextWriteAtMs - nowMs);
   }

@@ -9,12 +9,12 @@ import {
   type ChunkOffsets,
 } from './file-format.ts';
 
-/** The fastest deflate level, because a save competes with commands for CPU time. */
+/** The fastest deflate level, because saving a snapshot competes with commands for CPU time. */
 const deflateLevel = 1;
 
 /**
  * Writes consecutive chunks, starting at number `first`. Each chunk in `chunks` has a length and
- * checksum prefix. A deflated chunk keeps its file offset, and the bytes saved become a hole.
+ * checksum prefix. Compression does not move a chunk: the unused space becomes a hole in the file.
  */
 export async function writeChunks(
   file: OpenFile,
@@ -41,8 +41,8 @@ async function compress(content: Uint8Array): Promise<Uint8Array> {
 }
 
 /**
- * Reads and verifies chunk `number` of a snapshot whose content is `bytes` long. Returns undefined
- * if the chunk is corrupt. Reads into `reusableBuffer` if it has the right length.
+ * Reads and verifies chunk `number`. `bytes` is the uncompressed length of the whole snapshot.
+ * Returns undefined if the chunk is corrupt. Uses `reusableBuffer` if it has the right length.
  */
 export async function readChunk(
   file: OpenFile,
@@ -61,7 +61,7 @@ export async function readChunk(
   return offsets.compression === 'deflate' ? decompress(stored, contentBytes) : undefined;
 }
 
-/** Callers never see the uninitialized bytes. Avoids `Buffer`, whose `slice` would not copy. */
+/** Skips zero-filling. Returns a plain Uint8Array, because a Buffer's `slice` does not copy. */
 const allocateUninitialized = (bytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(bytes).buffer, 0, bytes);
 

@@ -11,16 +11,17 @@ export interface CopySnapshotOptions {
   readonly directory: string;
   /** The group name that the replica was started with. */
   readonly group: string;
+  /** The metadata of the snapshot to copy. */
   readonly meta: SnapshotMeta;
-  /** Reads at least one byte of the snapshot at `offset`, for example using `Snapshots.open`. */
+  /** Returns at least one byte from `offset` on, for example from a `Snapshots.open` reader. */
   readonly read: (offset: number) => Promise<Uint8Array>;
   /** Called with the number of bytes copied so far, out of `meta.bytes`. */
   readonly onBytes?: (bytes: number) => void;
 }
 
 /**
- * Copies a snapshot from any byte source, and resolves with the file's path once it is durable and
- * matches `meta.digest`. Resumes an interrupted copy. Streams the content one read at a time.
+ * Copies a snapshot, one `read` at a time, and resolves with the new file's path once the file is
+ * durable and matches `meta.digest`. If an earlier copy was interrupted, this call resumes it.
  *
  * Rejects with RSL_SNAPSHOT_CORRUPT if the bytes do not match `meta`, RSL_STORAGE_LOCKED if a
  * replica is using the directory, RSL_WRONG_STORE if the directory has another group's snapshots,
@@ -41,13 +42,11 @@ export async function copySnapshot(options: CopySnapshotOptions): Promise<string
   }
 }
 
-/**
- * A group that is bootstrapped again may reuse its name, but its slot numbers may be lower. If both
- * groups shared a directory, the old group's snapshot would look newest and would be restored.
- */
+// A newly created group may reuse an old group's name while having lower slot numbers. If both
+// groups shared a directory, the old group's snapshot would look newest and would be restored.
 function checkSameGroup(directory: string, existing: SnapshotMeta, incoming: SnapshotMeta): void {
   const [a, b] = [existing.membership, incoming.membership];
-  // A snapshot restored from a backup has no membership, so it is compatible with any group.
+  // A snapshot that was restored from a backup has no members, so it is compatible with any group.
   if (Math.min(a.number, b.number) <= emptyMembership.number || a.group === b.group) return;
   const problem = `${directory} has snapshots of group ${a.group}, not ${b.group}`;
   throw new StorageError('RSL_WRONG_STORE', `${problem}; give each group its own directory`);

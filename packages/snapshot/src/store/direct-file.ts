@@ -1,6 +1,6 @@
 /**
- * Writes aligned blocks with direct I/O, and the unaligned ends through the page cache. A new
- * snapshot is unlikely to be read soon, and caching a large one would evict more useful pages.
+ * Writes a snapshot file with direct I/O, except for the unaligned start and end of each write. A
+ * new snapshot is unlikely to be read soon, and caching a large one would evict more useful pages.
  */
 import type { FileHandle } from 'node:fs/promises';
 import { allocateAlignedBytes, directBlockBytes } from '@rsl/storage/direct-io';
@@ -18,7 +18,7 @@ interface WriteResult {
   readonly bytesWritten: number;
 }
 
-/** One file with a buffered and a direct handle. Writes may be short and must not be concurrent. */
+/** Wraps two handles to one file. A write may be partial, and writes must not be concurrent. */
 export class DirectFile implements WritableHandle {
   readonly #buffered: WritableHandle;
   readonly #direct: WritableHandle;
@@ -39,8 +39,9 @@ export class DirectFile implements WritableHandle {
     if (this.#isDirectUnsupported || length < directBytesMin) {
       return this.#buffered.write(bytes, offset, length, position);
     }
-    const excess = position % directBlockBytes;
-    if (excess > 0) return this.#buffered.write(bytes, offset, directBlockBytes - excess, position);
+    const misalignment = position % directBlockBytes;
+    if (misalignment > 0)
+      return this.#buffered.write(bytes, offset, directBlockBytes - misalignment, position);
     const alignedBytes = Math.min(directBytesMax, length - (length % directBlockBytes));
     this.#alignedBuffer ??= allocateAlignedBytes(directBytesMax);
     this.#alignedBuffer.set(bytes.subarray(offset, offset + alignedBytes));

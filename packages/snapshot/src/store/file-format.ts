@@ -6,12 +6,12 @@
  *        8      4  length of the header JSON, at most 1 MiB
  *       12      4  CRC-32 of the header JSON
  *       16      …  header: { version, group, slot, layout, chunkBytes, membership } as UTF-8 JSON,
- *                  zero-padded to end at a multiple of 4,096. Version 2 adds { compression }.
- *                  `layout` is the format version of the content, which is the saved state
+ *                  zero-padded to end at a multiple of 4,096. Version 2 adds { compression }. The
+ *                  saved state is called the content, and `layout` is the version of its format.
  *        …      …  chunks, each: data length (4), CRC-32 of the 4-byte chunk number and data (4),
  *                  data. All but the last hold `chunkBytes` of content, and none is empty. In
- *                  version 2, a length below the content's length means that the data is deflated.
- *                  A sparse-file hole fills the difference, so compression does not change offsets
+ *                  version 2, data that is shorter than the chunk's content is deflated. A sparse
+ *                  hole follows such data, so that compression does not change any offsets.
  *    end−56      8  'RSLSNEND'
  *    end−48      8  content length in bytes
  *    end−40     32  SHA-256 of the content
@@ -51,6 +51,7 @@ export interface SnapshotHeader {
 }
 
 export interface SnapshotFooter {
+  /** The length of the content. `digest` is the content's SHA-256, in hex. */
   readonly bytes: number;
   readonly digest: string;
 }
@@ -63,7 +64,7 @@ export function encodeHeader(header: SnapshotHeader): Uint8Array {
     compression === 'none' ? { version: 1, ...base } : { version: 2, ...base, compression };
   const text = Buffer.from(JSON.stringify(json), 'utf8');
   requires(() => text.length <= headerJsonBytesMax, 'snapshot-file-1 a header fits the size limit');
-  const bytes = Buffer.alloc(dataStart(text.length));
+  const bytes = Buffer.alloc(paddedHeaderLength(text.length));
   headerMagic.copy(bytes, 0);
   bytes.writeUInt32LE(text.length, 8);
   bytes.writeUInt32LE(crc32(text), 12);
@@ -71,16 +72,16 @@ export function encodeHeader(header: SnapshotHeader): Uint8Array {
   return bytes;
 }
 
-const dataStart = (textBytes: number): number =>
-  Math.ceil((headerPrefixBytes + textBytes) / alignment) * alignment;
+const paddedHeaderLength = (jsonBytes: number): number =>
+  Math.ceil((headerPrefixBytes + jsonBytes) / alignment) * alignment;
 
 /** Returns the padded header length, given the first 16 bytes, or undefined if they are invalid. */
 export function decodeHeaderLength(prefix: Uint8Array): number | undefined {
   const bytes = Buffer.from(prefix.buffer, prefix.byteOffset, prefix.byteLength);
   if (bytes.length < headerPrefixBytes) return undefined;
   if (!bytes.subarray(0, 8).equals(headerMagic)) return undefined;
-  const textBytes = bytes.readUInt32LE(8);
-  return textBytes <= headerJsonBytesMax ? dataStart(textBytes) : undefined;
+  const jsonBytes = bytes.readUInt32LE(8);
+  return jsonBytes <= headerJsonBytesMax ? paddedHeaderLength(jsonBytes) : undefined;
 }
 
 /** Undefined if the header is corrupt, incomplete or of an unknown version. */
@@ -93,14 +94,13 @@ export function decodeHeader(header: Uint8Array): SnapshotHeader | undefined {
 export const isNewerFormatVersion = (header: Uint8Array): boolean =>
   Number(parseHeaderJson(header)?.['version']) > 2;
 
-/** Parses the JSON of an intact header, without validating its fields. */
 function parseHeaderJson(header: Uint8Array): Record<string, unknown> | undefined {
   if (decodeHeaderLength(header) !== header.length) return undefined;
   const bytes = Buffer.from(header.buffer, header.byteOffset, header.byteLength);
-  const textEnd = headerPrefixBytes + bytes.readUInt32LE(8);
-  const text = bytes.subarray(headerPrefixBytes, textEnd);
+  const jsonEnd = headerPrefixBytes + bytes.readUInt32LE(8);
+  const text = bytes.subarray(headerPrefixBytes, jsonEnd);
   if (crc32(text) !== bytes.readUInt32LE(12)) return undefined;
-  if (bytes.subarray(textEnd).some((byte) => byte !== 0)) return undefined;
+  if (bytes.subarray(jsonEnd).some((byte) => byte !== 0)) return undefined;
   try {
     return JSON.parse(text.toString('utf8')) as Record<string, unknown>;
   } catch {
@@ -136,7 +136,7 @@ export function encodeChunkPrefix(chunkNumber: number, stored: Uint8Array): Uint
   return prefix;
 }
 
-/** Returns the chunk's stored data, or undefined if it is corrupt. `afterPrefix` may be longer. */
+/** Returns the data at the start of `afterPrefix`, as stored, or undefined if it is corrupt. */
 export function decodeChunk(
   chunkNumber: number,
   prefix: Uint8Array,
@@ -188,7 +188,6 @@ export class ChunkOffsets {
     this.compression = compression;
   }
 
-  /** The number of the chunk that contains this content offset. */
   chunkNumberAt(contentOffset: number): number {
     return Math.floor(contentOffset / this.chunkBytes);
   }
@@ -198,14 +197,14 @@ export class ChunkOffsets {
     return this.#start + chunkNumber * (chunkPrefixBytes + this.chunkBytes);
   }
 
-  /** The chunk's size in the file, with its prefix. `totalBytes` is the content length. */
-  chunkLength(number: number, totalBytes: number): number {
-    return chunkPrefixBytes + Math.min(this.chunkBytes, totalBytes - number * this.chunkBytes);
+  /** The chunk's size in the file, with its prefix. `contentBytes` is the total of all chunks. */
+  chunkLength(number: number, contentBytes: number): number {
+    return chunkPrefixBytes + Math.min(this.chunkBytes, contentBytes - number * this.chunkBytes);
   }
 
-  footerOffset(totalBytes: number): number {
-    const fullChunks = this.chunkNumberAt(totalBytes);
-    const tailBytes = totalBytes - fullChunks * this.chunkBytes;
+  footerOffset(contentBytes: number): number {
+    const fullChunks = this.chunkNumberAt(contentBytes);
+    const tailBytes = contentBytes - fullChunks * this.chunkBytes;
     return this.chunkOffset(fullChunks) + (tailBytes === 0 ? 0 : chunkPrefixBytes + tailBytes);
   }
 }

@@ -4,7 +4,7 @@
  *   <slot>.snapshot         a committed snapshot; the slot is padded to 16 digits
  *   draft-<n>               a save in progress; deleted when the store opens
  *   copy-<slot>-<digest>    a partial download of a snapshot, in progress or resumable
- *   condemned               the snapshot most recently quarantined as corrupt or diverged
+ *   condemned               the last snapshot set aside as corrupt or as holding a diverged state
  *   lock.<n>                see @rsl/storage/directory-lock
  */
 import path from 'node:path';

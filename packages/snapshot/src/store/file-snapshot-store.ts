@@ -60,11 +60,10 @@ export class FileSnapshotStore implements SnapshotStore {
   readonly #committed = new Map<Slot, SnapshotMeta>();
   readonly #readers = new Set<SnapshotReader>();
   readonly #deleter: ThrottledDeleter;
-  /** The number of readers that are being opened, and so are not in `#readers` yet. */
-  #pendingOpens = 0;
+  #pendingOpens = 0; // The number of readers that are being opened, and so are not in `#readers`.
   #saveWriter: SnapshotWriter | 'opening' | undefined;
-  #copyWriter: SnapshotWriter | 'opening' | undefined;
-  #draftCount = 0;
+  #copyWriter: SnapshotWriter | 'opening' | undefined; // Writes a copy of a peer's snapshot.
+  #draftCount = 0; // Numbers the drafts: the temporary files of saves in progress.
   #lock: DirectoryLock | undefined;
   #isClosed = false;
 
@@ -99,7 +98,7 @@ export class FileSnapshotStore implements SnapshotStore {
     } catch (cause) {
       await store.#lock?.release();
       if ((cause as { code?: string }).code?.startsWith('RSL_')) throw cause;
-      const problem = `${directory} cannot be used; check the path, its owner and its mode`;
+      const problem = `${directory} cannot be used; check the path, its owner and its permissions`;
       throw new StorageError('RSL_STORAGE_UNUSABLE', problem, { cause });
     }
     return store;
@@ -187,7 +186,7 @@ export class FileSnapshotStore implements SnapshotStore {
     return reader;
   }
 
-  /** Open readers are unaffected, because an open file stays readable after it is unlinked. */
+  /** Deletes the snapshots below `before`. Open readers can still read the unlinked files. */
   async discard(before: Slot): Promise<void> {
     this.#assertOpen();
     const slots = [...this.#committed.keys()].filter((slot) => slot < before);
@@ -244,7 +243,7 @@ export class FileSnapshotStore implements SnapshotStore {
     const files = this.#files;
     await files.makeDirectory(this.#directory);
     this.#lock = await files.lock(this.#directory);
-    // Log truncation relies on durable snapshots, and a crash may have left a rename unsynced.
+    // A crash may have left a snapshot's rename unsynced. Sync it before the log is truncated.
     await files.syncDirectory(this.#directory);
     const names = await files.list(this.#directory);
     for (const name of names.filter(isDraftFileName)) await files.remove(this.#pathOf(name));

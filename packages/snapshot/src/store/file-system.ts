@@ -23,8 +23,8 @@ export interface OpenFile {
 
 export interface FileSystem {
   /**
-   * `create` fails if the file exists; `write` and `read` fail if it does not. `isDirect` bypasses
-   * the page cache where possible, and allows only one `write` at a time.
+   * Mode `create` fails if the file exists; `write` and `read` fail if it does not. If `isDirect`,
+   * writes bypass the page cache where possible, and only one write may be in progress at a time.
    */
   open(file: string, mode: 'create' | 'write' | 'read', isDirect?: boolean): Promise<OpenFile>;
   /** Replaces `to` if it exists. */
@@ -50,11 +50,11 @@ export async function readBytesAt(
   return bytes.subarray(0, await file.read([bytes], position));
 }
 
-const flags = { create: 'wx+', write: 'r+', read: 'r' } as const;
+const flagsByMode = { create: 'wx+', write: 'r+', read: 'r' } as const;
 
 export const nodeFileSystem: FileSystem = {
   async open(file, mode, isDirect = false) {
-    const handle = await fs.open(file, flags[mode], 0o600);
+    const handle = await fs.open(file, flagsByMode[mode], 0o600);
     const direct = isDirect ? await openDirect(file) : undefined;
     return new NodeFile(handle, direct === undefined ? handle : new DirectFile(handle, direct));
   },
@@ -82,7 +82,7 @@ export const nodeFileSystem: FileSystem = {
   },
 };
 
-/** Returns undefined on any failure, in which case writes use the page cache. */
+/** Opens the file for direct I/O. Returns undefined on failure; writes then use the page cache. */
 async function openDirect(file: string): Promise<fs.FileHandle | undefined> {
   if (directFlag === 0) return undefined;
   return fs.open(file, fs.constants.O_WRONLY | directFlag).catch(() => undefined);
@@ -111,24 +111,24 @@ class NodeFile implements OpenFile {
     let offset = position;
     for (const part of parts) {
       // A short write is not an error. If a full disk caused it, the next write reports that.
-      for (let done = 0; done < part.length; ) {
-        const remaining = part.length - done;
-        const { bytesWritten } = await this.#writable.write(part, done, remaining, offset);
-        if (bytesWritten === 0) throw Object.assign(new Error('nothing was written'), eio);
-        done += bytesWritten;
+      for (let bytesDone = 0; bytesDone < part.length; ) {
+        const remaining = part.length - bytesDone;
+        const { bytesWritten } = await this.#writable.write(part, bytesDone, remaining, offset);
+        if (bytesWritten === 0) throw Object.assign(new Error('nothing was written'), ioErrorCode);
+        bytesDone += bytesWritten;
         offset += bytesWritten;
       }
     }
   }
 
   async read(parts: readonly Uint8Array[], position: number): Promise<number> {
-    let done = 0;
-    for (let rest = skipBytes(parts, 0); rest.length > 0; rest = skipBytes(parts, done)) {
-      const { bytesRead } = await this.#handle.readv(rest, position + done);
+    let bytesDone = 0;
+    for (let rest = skipBytes(parts, 0); rest.length > 0; rest = skipBytes(parts, bytesDone)) {
+      const { bytesRead } = await this.#handle.readv(rest, position + bytesDone);
       if (bytesRead === 0) break;
-      done += bytesRead;
+      bytesDone += bytesRead;
     }
-    return done;
+    return bytesDone;
   }
 
   async length(): Promise<number> {
@@ -163,4 +163,4 @@ export function skipBytes(parts: readonly Uint8Array[], bytes: number): Uint8Arr
   return remaining;
 }
 
-const eio = { code: 'EIO' };
+const ioErrorCode = { code: 'EIO' };

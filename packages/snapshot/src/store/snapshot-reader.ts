@@ -7,7 +7,7 @@ import { withStorageErrors } from '../errors.ts';
 import type { OpenFile } from './file-system.ts';
 import type { ChunkOffsets } from './file-format.ts';
 
-/** Read-ahead is always at least one chunk, and uses at most three of Node's four I/O threads. */
+/** Read-ahead uses at most three of Node's four I/O threads. It always reads at least one chunk. */
 const aheadChunksMax = 3;
 const aheadBytesMax = 4 * 1024 * 1024;
 
@@ -19,12 +19,12 @@ export class FileSnapshotReader implements SnapshotReader {
   readonly #offsets: ChunkOffsets;
   readonly #onClosed: () => void;
   #file: OpenFile | undefined;
-  /** The number and content of the last chunk read. The content is unset once a caller owns it. */
+  /** The last chunk read. `#lastContent` is cleared if `read` hands that buffer to its caller. */
   #lastNumber = -1;
   #lastContent: Uint8Array | undefined;
   /** Reads in progress for the following chunks, since most access is sequential. */
   readonly #readAheads: Promise<Uint8Array>[] = [];
-  /** A buffer that no caller has seen, reused for the next chunk to avoid garbage. */
+  /** A buffer that was never handed to a caller, and so can be reused for the next chunk. */
   #spareBuffer: Uint8Array | undefined;
   #queue: Promise<void> = Promise.resolve();
 
@@ -114,13 +114,12 @@ export class FileSnapshotReader implements SnapshotReader {
       const number = this.#lastNumber + 1 + this.#readAheads.length;
       if (number * chunkBytes >= this.meta.bytes) return;
       const chunk = this.#fetchChunk(number);
-      // A failure is reported when the chunk is requested.
+      // Avoid an unhandled rejection. `#getChunk` throws the error if the chunk is ever requested.
       chunk.catch(noop);
       this.#readAheads.push(chunk);
     }
   }
 
-  /** Waits for the read-ahead to finish, and discards its results and errors. */
   async #dropReadAhead(): Promise<void> {
     await Promise.allSettled(this.#readAheads.splice(0));
   }

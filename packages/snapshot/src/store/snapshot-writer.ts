@@ -17,21 +17,19 @@ import {
 } from './file-format.ts';
 
 const MiB = 1024 * 1024;
-/** A batch is a run of one or more chunks that is written while the next batch is being filled. */
+/** Chunks are written in batches. One batch is filled while the previous one is being written. */
 const batchChunksMax = 4;
 const batchBytesMax = MiB;
 /**
- * The bytes between fsyncs. One interval is synced while the next is written, so at most two can
- * delay a Paxos log on the same disk. A copy from a peer syncs less often, to finish sooner.
+ * The bytes written between fsyncs. Writing continues during an fsync, so at most twice this much
+ * can delay the log's fsyncs on the same disk. A copy from a peer syncs less often, for speed.
  */
 const syncIntervalBytes = { save: 2 * MiB, copy: 8 * MiB };
 
 export interface SnapshotWriterOptions {
   readonly files: FileSystem;
-  /** The temporary path. */
-  readonly file: string;
-  /** The path after the commit. */
-  readonly target: string;
+  readonly file: string; // The temporary path.
+  readonly target: string; // The path after the commit.
   readonly directory: string;
   readonly header: SnapshotHeader;
   /** When copying an existing snapshot, the size and digest that the result must match. */
@@ -48,7 +46,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   readonly #hash: Hash = createHash('sha256');
   readonly #headerBytes: Uint8Array;
   #file: OpenFile | undefined;
-  /** Chunks in their on-disk form. This buffer and the spare alternate, to avoid allocations. */
+  /** The batch being filled, in its on-disk form. It is swapped with `#spareBatch` when written. */
   #batch: Buffer;
   #spareBatch: Buffer | undefined;
   /** The number of the batch's first chunk. */
@@ -60,7 +58,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   #chunkCount = 0;
   /** The write of the previous batch. */
   #writing: Promise<void> = Promise.resolve();
-  /** The latest fsync. If two overlapped, the kernel might report a failure to only one. */
+  /** The latest fsync. Fsyncs never overlap, as the kernel might report a failure to only one. */
   #syncing: Promise<void> = Promise.resolve();
   #hasSyncFailed = false;
   /** Bytes written since the latest fsync started. */
@@ -91,7 +89,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     return this.#chunkCount * this.#offsets.chunkBytes + this.#tailBytes;
   }
 
-  /** A disk error for these bytes may be thrown by a later call. */
+  /** Writes in the background, so a disk error may be thrown only by a later call. */
   async write(bytes: Uint8Array): Promise<void> {
     const { chunkBytes } = this.#offsets;
     for (let offset = 0; offset < bytes.length; ) {
@@ -100,7 +98,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
       this.#batch.set(bytes.subarray(offset, end), batchOffset);
       this.#tailBytes += end - offset;
       offset = end;
-      if (this.#tailBytes === chunkBytes) this.#sealChunk();
+      if (this.#tailBytes === chunkBytes) this.#finishChunk();
       if (this.#batchBytes === this.#batch.length) await this.#flushBatch();
     }
   }
@@ -108,7 +106,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
   async commit(): Promise<SnapshotMeta> {
     const { directory, file: tempFile, files, header, target, expected } = this.#options;
     const { bytes } = this;
-    if (this.#tailBytes > 0) this.#sealChunk();
+    if (this.#tailBytes > 0) this.#finishChunk();
     await this.#flushBatch();
     await this.#writing;
     await this.#syncing;
@@ -180,8 +178,8 @@ export class FileSnapshotWriter implements SnapshotWriter {
   }
 
   /**
-   * Keeps the valid full chunks at the start of the file, and truncates the rest. The last two sync
-   * intervals are rewritten, because their fsync may have failed just before a crash. Such data
+   * Keeps the valid full chunks at the start of the file, and truncates the rest. Rewrites the last
+   * two `syncIntervalBytes` of data, whose fsync may have failed just before a crash. Such data
    * reads back correctly from the page cache, but no later fsync would write it to disk.
    */
   async #resume(file: OpenFile): Promise<void> {
@@ -214,7 +212,7 @@ export class FileSnapshotWriter implements SnapshotWriter {
     return Buffer.allocUnsafeSlow(chunks * (chunkPrefixBytes + chunkBytes));
   }
 
-  #sealChunk(): void {
+  #finishChunk(): void {
     const strideBytes = chunkPrefixBytes + this.#offsets.chunkBytes;
     requires(
       () => this.#tailBytes > 0 && this.#batchBytes % strideBytes === 0,

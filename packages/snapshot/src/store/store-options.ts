@@ -6,9 +6,9 @@ import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts
 /** Options for `fileSnapshots`. */
 export interface FileSnapshotsOptions {
   /**
-   * The unit of checksumming and reading, from 512 bytes to 16 MiB. Defaults to 1 MiB. Existing
-   * snapshots stay readable if it changes. Up to four chunks, totaling at most 1 MiB, are
-   * compressed in parallel.
+   * The size of a chunk, the unit in which a file is checksummed and read: 512 bytes to 16 MiB.
+   * Defaults to 1 MiB. Existing snapshots stay readable if the size changes. With compression, up
+   * to four chunks, totaling at most 1 MiB, are compressed in parallel.
    */
   readonly chunkBytes?: number;
   /**
@@ -23,9 +23,9 @@ export interface FileSnapshotsOptions {
    */
   readonly direct?: boolean;
   /**
-   * Limits how fast a deleted snapshot's disk space is freed. On a file system mounted with
-   * `discard`, freeing a large file at once can stall the log. Defaults to 0 (unlimited). With a
-   * limit, another process that is reading the file sees it shrink, unless the file is hard-linked.
+   * Limits how fast a deleted snapshot's disk space is freed. Defaults to 0 (unlimited). On a file
+   * system mounted with `discard`, freeing a large file at once can stall the log. With a limit,
+   * the file is truncated in steps (unless it has another hard link), even if it is open elsewhere.
    */
   readonly freeBytesPerSecondMax?: number;
 }
@@ -51,9 +51,9 @@ export function resolveStoreOptions(
       throw new InvalidOptionError(name, `unknown option; expected one of ${known}`);
     }
   }
-  const integer = (name: 'chunkBytes' | 'freeBytesPerSecondMax', min: number, max: number) =>
+  const readInteger = (name: 'chunkBytes' | 'freeBytesPerSecondMax', min: number, max: number) =>
     checkInteger(name, options[name] ?? defaultStoreOptions[name], [min, max]);
-  const chunkBytes = integer('chunkBytes', chunkBytesMin, chunkBytesMax);
+  const chunkBytes = readInteger('chunkBytes', chunkBytesMin, chunkBytesMax);
   const compression = options.compression ?? defaultStoreOptions.compression;
   if (compression !== 'none' && compression !== 'deflate') {
     const reason = `expected 'none' or 'deflate', got ${JSON.stringify(compression)}`;
@@ -63,6 +63,6 @@ export function resolveStoreOptions(
   if (typeof direct !== 'boolean') {
     throw new InvalidOptionError('direct', `expected true or false, got ${JSON.stringify(direct)}`);
   }
-  const freeBytesPerSecondMax = integer('freeBytesPerSecondMax', 0, 2 ** 53 - 1);
+  const freeBytesPerSecondMax = readInteger('freeBytesPerSecondMax', 0, 2 ** 53 - 1);
   return { chunkBytes, compression, direct, freeBytesPerSecondMax };
 }

@@ -10,7 +10,7 @@ const stepMs = 25;
 export class ThrottledDeleter {
   readonly #stepBytes: number;
   readonly #onError: (error: unknown) => void;
-  /** The last file enqueued. Only this file is freed gradually; earlier ones are freed at once. */
+  /** The last file enqueued. If a newer file is enqueued, the older one is freed at once. */
   #latest: OpenFile | undefined;
   #allFreed: Promise<unknown> = Promise.resolve();
 
@@ -33,7 +33,7 @@ export class ThrottledDeleter {
 
   async #free(file: OpenFile): Promise<void> {
     try {
-      // The file is already unlinked, so any remaining link is another name, such as a backup.
+      // Do not truncate a file that still has a hard link, because the link may be a backup.
       if ((await file.linkCount()) > 0) return;
       for (let length = await file.length(); length > this.#stepBytes && this.#latest === file; ) {
         length -= this.#stepBytes;

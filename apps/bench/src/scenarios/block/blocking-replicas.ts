@@ -20,7 +20,7 @@ export interface BlockingReplicaStatus {
   readonly executedThrough: number;
 }
 
-const neverNotified = new Int32Array(new SharedArrayBuffer(4));
+const sleepCell = new Int32Array(new SharedArrayBuffer(4));
 
 function createCounter(id: number) {
   let total = 0;
@@ -28,7 +28,7 @@ function createCounter(id: number) {
     execute: (command: BlockCommand) => {
       if (command.kind === 'add') return (total += 1);
       // Blocks like a long system call, without taking CPU time from the other processes.
-      if (command.id === id) Atomics.wait(neverNotified, 0, 0, command.ms);
+      if (command.id === id) Atomics.wait(sleepCell, 0, 0, command.ms);
       return total;
     },
     snapshot: () => total,
@@ -62,8 +62,8 @@ export class BlockingReplicas {
       isolation,
       stateMachine,
       log: fileLog(join(folder, String(id))),
-      transport: tcp(String(members.find((m) => m.id === id)?.addresses['tcp'])),
-      peers: members.filter((m) => m.id !== id),
+      transport: tcp(String(members.find((member) => member.id === id)?.addresses['tcp'])),
+      peers: members.filter((member) => member.id !== id),
     });
     const encodedAdd = stateMachine.codec.encodeCommand({ kind: 'add' });
     this.#groups.set(group, { replica, encodedAdd });

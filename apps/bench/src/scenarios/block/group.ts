@@ -18,7 +18,6 @@ export class MultiProcessGroup {
     this.#processes = processes;
   }
 
-  /** Opens a replica in each process and bootstraps the group on replica `bootstrapId`. */
   static async create(
     name: string,
     folder: string,
@@ -47,7 +46,6 @@ export class MultiProcessGroup {
     return this.rpc(id).status(this.name);
   }
 
-  /** Waits until all replicas agree on a leader, and returns the leader's ID. */
   waitForLeader(): Promise<number> {
     const agreedLeader = async () => {
       const statuses = await Promise.all(this.ids.map((id) => this.status(id)));

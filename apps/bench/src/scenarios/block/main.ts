@@ -1,7 +1,7 @@
 /**
- * `rsl-bench block`: one process leads two groups, and one group's state machine blocks its main
- * thread. With consensus on worker threads (`isolation: 'thread'`), both groups must keep their
- * leader, and the replicas in the other processes must keep serving commands.
+ * `rsl-bench block`: one process leads two groups, and one group's state machine blocks the main
+ * thread of that process. With consensus on worker threads (`isolation: 'thread'`), both groups
+ * must keep their leader, and the replicas in the other processes must keep serving commands.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -52,7 +52,7 @@ async function measure(isolation: BlockingReplicasOptions['isolation'], seconds:
   }
 }
 
-/** Creates the second (bystander) group, retrying until one process leads both groups. */
+/** Creates a second group that never blocks. Retries until one process leads both groups. */
 async function startBystander(first: MultiProcessGroup, folder: string, processes: ProcessesById) {
   for (let attempt = 1; attempt <= bootstrapAttemptsMax; attempt += 1) {
     const leaderId = await first.waitForLeader();
@@ -76,7 +76,7 @@ async function blockLeader(
   const blockEnded = first.rpc(leaderId).block(first.name, 1_000 * seconds);
   // Avoid an unhandled rejection. `observe` awaits this promise later and throws any error.
   blockEnded.catch(() => {});
-  // Let the block begin before the probes start.
+  // Wait until the leader is blocked before the other replicas start to send probe commands.
   await sleep(100);
 
   async function observe(group: MultiProcessGroup, before: (typeof initial)[number]) {
@@ -115,7 +115,7 @@ async function waitForSlot(group: MultiProcessGroup, id: number, slot: number): 
   );
 }
 
-/** Whether the blocked process remained the leader, kept voting, and served the other replicas. */
+/** Whether the blocked process stayed leader and kept committing the other replicas' commands. */
 function stayedAvailable(group: GroupResult, seconds: number): boolean {
   const isStable = group.leaderChanges === 0 && group.errors === 0;
   const madeProgress = group.acknowledged >= commandsPerSecondMin * seconds && group.logAppends > 0;

@@ -34,7 +34,7 @@ export type BackendKind = 'memory' | 'shared';
 
 const ids = [1, 2, 3];
 
-/** These limits are per replica, so they are lowered when one process hosts many replicas. */
+/** These memory limits apply per replica. They are low because the process hosts many replicas. */
 const limits = { cacheBytesMax: 256 * 1024, streamBytesMax: 64 * 1024 };
 
 export const openBackend = (kind: BackendKind): Promise<GroupBackend> =>
@@ -58,7 +58,7 @@ async function openMemoryBackend(): Promise<GroupBackend> {
   };
 }
 
-/** Opens three runtimes connected by TCP. A runtime's replicas share its transport and file log. */
+/** Opens three runtimes, one per replica ID. All replicas in a runtime share its TCP and log. */
 async function openSharedBackend(): Promise<GroupBackend> {
   const folder = mkdtempSync(join(tmpdir(), 'rsl-groups-'));
   const runtimes = await Promise.all(

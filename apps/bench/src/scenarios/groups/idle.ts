@@ -10,35 +10,33 @@ import { closeGroups, type InProcessGroup, startGroups } from './group.ts';
 
 export interface IdleReport {
   readonly groups: number;
-  /** The time until all groups had started and quiesced. */
-  readonly startupSeconds: number;
-  /** How long the idle CPU usage was measured. */
-  readonly seconds: number;
+  readonly startupSeconds: number; // The time until all groups had started and quiesced.
+  readonly seconds: number; // The duration of the CPU measurement.
   /** The CPU usage of all idle groups together, as a percentage of one core. */
   readonly cpuPercent: number;
-  /** Both sizes are per group: three replicas with their state, logs and transports. */
+  /** This and `heapBytes` are per group: three replicas with their state, logs and transports. */
   readonly residentBytes: number;
   readonly heapBytes: number;
   readonly wakeMs: { readonly p50: number; readonly max: number };
 }
 
 const quiesceAfterMs = 1_000;
-const wakesMeasured = 50;
+const wakeSampleCount = 50;
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
 export async function measureIdle(
   backend: GroupBackend,
-  count: number,
+  groupCount: number,
   seconds: number,
 ): Promise<IdleReport> {
   // A warm-up keeps one-time allocations out of the cost per group.
   await closeGroups(await startGroups(backend, 10, {}));
   const before = measureMemory();
   const startMs = performance.now();
-  // Each batch quiesces before the next starts, so only a few groups are active at a time.
-  const groups = await startGroups(backend, count, { quiesceAfterMs }, waitForQuiescence);
+  // The groups start in batches. Each batch quiesces before the next starts, to limit the load.
+  const groups = await startGroups(backend, groupCount, { quiesceAfterMs }, waitForQuiescence);
   const startupSeconds = Math.round((performance.now() - startMs) / 1_000);
   const after = measureMemory();
   const cpu = sampleCpu();
@@ -47,9 +45,9 @@ export async function measureIdle(
   const wakeMs = await measureWakeLatency(groups);
   await closeGroups(groups);
   const perGroup = (kind: 'rss' | 'heap'): number =>
-    Math.round((after[kind] - before[kind]) / count);
+    Math.round((after[kind] - before[kind]) / groupCount);
   const bytes = { residentBytes: perGroup('rss'), heapBytes: perGroup('heap') };
-  return { groups: count, startupSeconds, seconds, cpuPercent, ...bytes, wakeMs };
+  return { groups: groupCount, startupSeconds, seconds, cpuPercent, ...bytes, wakeMs };
 }
 
 function measureMemory(): { readonly rss: number; readonly heap: number } {
@@ -69,12 +67,12 @@ async function waitForQuiescence(groups: readonly InProcessGroup[]): Promise<voi
   await waitFor(() => `${active.length} groups to quiesce`, areQuiescent, { intervalMs: 100 });
 }
 
-/** Times a command proposed on a follower of each idle group. The follower must wake the leader. */
+/** In some of the idle groups, times a command proposed on a follower, which wakes the leader. */
 async function measureWakeLatency(
   groups: readonly InProcessGroup[],
 ): Promise<{ p50: number; max: number }> {
   const latenciesMs: number[] = [];
-  for (const group of groups.slice(0, wakesMeasured)) {
+  for (const group of groups.slice(0, wakeSampleCount)) {
     const leader = group.leader();
     const follower = group.replicas.find((replica) => replica !== leader);
     const startMs = performance.now();

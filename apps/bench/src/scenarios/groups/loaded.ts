@@ -13,16 +13,16 @@ export interface LoadedReport {
   readonly rounds: number;
   readonly singleGroupPerSecond: number;
   readonly manyGroupsPerSecond: number;
-  /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. */
+  /** `manyGroupsPerSecond` divided by `singleGroupPerSecond`. Both count commands. */
   readonly ratio: number;
   /** Like `ratio`, but for commands per second of CPU time, which background load affects less. */
   readonly cpuRatio: number;
 }
 
-/** Commands in flight per group. More would not help one group, and barely helps many groups. */
+/** Commands in flight per group. Higher values raise the throughput little or not at all. */
 const singleGroupInFlight = 64_000;
 const perGroupInFlight = 4_000;
-/** Slow ticks limit the timer cost of many groups. A long timeout avoids elections under load. */
+/** Infrequent ticks save CPU time with many groups. A long timeout avoids elections under load. */
 const timings = { tickMs: 25, heartbeatMs: 100, electionTimeoutMsMin: 2_000 };
 const warmUpMs = 1_000;
 const measureMs = 3_000;
@@ -87,18 +87,18 @@ function startLoad(
   inFlight: number,
   state: { commands: number; isOver: boolean },
 ): void {
-  let freeCount = inFlight;
+  let refillCount = inFlight;
   let isScheduled = false;
   const send = (): void => {
     isScheduled = false;
     if (state.isOver) return;
-    const commands = Array.from({ length: freeCount }, () => command);
-    freeCount = 0;
+    const commands = Array.from({ length: refillCount }, () => command);
+    refillCount = 0;
     leader.proposeMany(commands, { result: onResult, error: onError }, { timeoutMs: 60_000 });
   };
   const onResult = (): void => {
     state.commands += 1;
-    freeCount += 1;
+    refillCount += 1;
     if (isScheduled) return;
     isScheduled = true;
     setImmediate(send);

@@ -6,11 +6,10 @@ import { measureIdle } from './idle.ts';
 import { measureLoaded } from './loaded.ts';
 
 interface Options {
-  readonly groups: number;
-  readonly seconds: number;
-  /** The number of groups in the measurement under load. The idle measurement uses `groups`. */
-  readonly loaded: number;
-  readonly rounds: number;
+  readonly groups: number; // The number of idle groups.
+  readonly seconds: number; // How long the idle groups are observed.
+  readonly loaded: number; // The number of groups under load.
+  readonly rounds: number; // How often the measurement under load is repeated.
   readonly backend: BackendKind;
 }
 

@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib';
 import type { LogRecord, LogStore, Factory } from '@rsl/core/protocol';
 import { portContext } from '../shared/port-context.ts';
 
-/** In nanoseconds. */
+/** Percentiles of the time from an append until it is durable, in nanoseconds. */
 export interface AppendLatency {
   readonly p50: number;
   readonly p99: number;

@@ -1,7 +1,6 @@
 /**
  * `rsl-bench nvm`: compares the commit latency of the persistent-memory (NVM) log, called from C++
- * and from TypeScript, with that of the file log. A file in tmpfs substitutes for persistent
- * memory, so cache lines are flushed to DRAM.
+ * and from TypeScript, with that of the file log. A file in tmpfs substitutes for the NVM device.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
@@ -17,9 +16,9 @@ import type { Verdict } from '../../verdict.ts';
 import { type AppendLatency, measureAppendLatency } from './latency.ts';
 
 const MiB = 1024 * 1024;
-const sizes = [64, 1024, 16 * 1024];
+const valueSizes = [64, 1024, 16 * 1024];
 const commitCount = 20_000;
-const diskCommitCount = 300;
+const fileCommitCount = 300;
 /** Targets for the median latency of a 1 KiB commit. */
 const targetsNs = { native: 2_000, typescript: 5_000 };
 
@@ -46,18 +45,18 @@ async function measure(folders: Folders, withoutGroups: boolean): Promise<Verdic
   compile({ sources: [source], output: program, flags: [`-I${fileURLToPath(headers)}`] });
   const rows: Record<string, Record<'native' | 'typescript' | 'file', AppendLatency>> = {};
   console.log('commit latency in nanoseconds:');
-  for (const bytes of sizes) {
+  for (const bytes of valueSizes) {
     const nvm = nvmLog(join(inMemory, `${bytes}`), { bytes: 64 * MiB, assumePmem: true });
     const row = {
       native: measureNative(program, inMemory, bytes),
       typescript: await measureAppendLatency(nvm, bytes, commitCount),
-      file: await measureAppendLatency(fileLog(join(onDisk, `${bytes}`)), bytes, diskCommitCount),
+      file: await measureAppendLatency(fileLog(join(onDisk, `${bytes}`)), bytes, fileCommitCount),
     };
     console.log(`${bytes} B`, JSON.stringify(row));
     rows[`${bytes} B`] = row;
   }
 
-  const groups = withoutGroups ? undefined : measureGroups(folders);
+  const groups = withoutGroups ? undefined : measureReplicaGroups(folders);
   const oneKiBRow = rows['1024 B'];
   const targetsMet = {
     native: oneKiBRow !== undefined && oneKiBRow.native.p50 < targetsNs.native,
@@ -76,8 +75,8 @@ function measureNative(program: string, inMemory: string, bytes: number): Append
   return JSON.parse(output) as AppendLatency;
 }
 
-/** For each kind of log, returns a replica group's p50 latency in µs with one command in flight. */
-function measureGroups({ inMemory, onDisk }: Folders): Record<string, number> {
+/** Runs a full replica group on each kind of log. Returns p50 in µs with one command in flight. */
+function measureReplicaGroups({ inMemory, onDisk }: Folders): Record<string, number> {
   const bench = [...process.execArgv, programPath()];
   const logs = {
     nvm: ['--log', `nvm:${inMemory}`, '--assume-pmem'],

@@ -1,6 +1,6 @@
 /**
- * `rsl-bench set`: runs pipelined SET from redis-benchmark, alternately against three durable
- * rsl-server replicas and one redis-server that syncs every write.
+ * `rsl-bench set`: measures pipelined SETs with redis-benchmark. It alternates between a group of
+ * three durable rsl-server replicas and a single redis-server that syncs every write.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { median, roundTo } from '../../math.ts';
 import type { Verdict } from '../../verdict.ts';
 import { redisBenchmark, redisCli, ServerProcesses, waitForLeaderPort } from './servers.ts';
 
-/** The number of INCRs to send. A multiple of 64, as redis-benchmark sends only full pipelines. */
+/** The number of INCRs to send: a multiple of 64, as redis-benchmark sends only full pipelines. */
 const incrCount = 64_000;
 const perSecondMin = 200_000;
 /** The minimum throughput of rsl-server relative to redis-server. */
@@ -43,8 +43,7 @@ async function measure(
   for (let i = 0; i <= rounds; i += 1) {
     const rsl = await redisBenchmark(await waitForLeaderPort(ports), args, signal);
     const redis = await redisBenchmark(redisPort, args, signal);
-    // The first round is the warm-up.
-    if (i > 0) results.push({ rsl, redis });
+    if (i > 0) results.push({ rsl, redis }); // The first round is the warm-up.
   }
   console.table(results);
   const perSecond = median(results.map(({ rsl }) => rsl));
@@ -57,7 +56,7 @@ async function measure(
   return verdict;
 }
 
-/** A lost SET would go unnoticed, so this sends pipelined INCRs and checks each replica's sum. */
+/** A lost SET is hard to detect, so this sends INCRs and checks the counter on every replica. */
 async function checkNoLostWrites(ports: readonly number[], signal: AbortSignal): Promise<boolean> {
   const args = ['-t', 'incr', '-P', '64', '-n', String(incrCount)];
   await redisBenchmark(await waitForLeaderPort(ports), args, signal);

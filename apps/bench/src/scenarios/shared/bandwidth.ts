@@ -17,7 +17,7 @@ export interface LinkBandwidthOptions {
   readonly ms: number;
 }
 
-/** Sends bulk data between two replicas and returns bytes per second. Both ends must call it. */
+/** Measures bytes per second from replica `from` to replica `to`. Both must call this function. */
 export async function measureLinkBandwidth(
   options: LargeStateReplicaOptions,
   { from, ms, to }: LinkBandwidthOptions,

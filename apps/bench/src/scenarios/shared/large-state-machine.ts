@@ -7,7 +7,7 @@ import {
   valueStores,
 } from './value-stores.ts';
 
-const kinds = { fill: 1, patch: 2 } as const;
+const opcodes = { fill: 1, patch: 2 } as const;
 const keyBytes = 4;
 const chunkBytes = 64 * 1024;
 const emptyResult = new Uint8Array(0);
@@ -15,16 +15,16 @@ const emptyResult = new Uint8Array(0);
 /** Encodes a command that creates `count` values under consecutive keys, starting at `from`. */
 export function encodeFill(from: number, count: number): Uint8Array {
   const command = Buffer.alloc(9);
-  command.writeUInt8(kinds.fill, 0);
+  command.writeUInt8(opcodes.fill, 0);
   command.writeUInt32LE(from, 1);
   command.writeUInt32LE(count, 5);
   return new Uint8Array(command);
 }
 
-/** Encodes a command of `bytes` bytes (at least 5) that overwrites the start of one value. */
+/** Encodes a command that overwrites the start of one value. `bytes` (≥ 5) is its total size. */
 export function encodePatch(key: number, bytes: number): Uint8Array {
   const command = Buffer.alloc(bytes, key & 0xff);
-  command.writeUInt8(kinds.patch, 0);
+  command.writeUInt8(opcodes.patch, 0);
   command.writeUInt32LE(key, 1);
   return new Uint8Array(command);
 }
@@ -49,7 +49,8 @@ export class LargeStateMachine implements StateMachine {
     for (let i = 0; i < batch.count; i += 1) {
       const pos = batch.start(i);
       const key = bytes.readUInt32LE(pos + 1);
-      if (bytes[pos] === kinds.patch) this.#store.patch(key, bytes.subarray(pos + 5, batch.end(i)));
+      if (bytes[pos] === opcodes.patch)
+        this.#store.patch(key, bytes.subarray(pos + 5, batch.end(i)));
       else this.#fill(key, bytes.readUInt32LE(pos + 5));
       results.push(emptyResult);
     }
@@ -79,10 +80,10 @@ export class LargeStateMachine implements StateMachine {
     }
   }
 
-  *#encodeChunks(frozen: Iterable<[number, ValueWriter]>): Generator<Uint8Array> {
+  *#encodeChunks(entries: Iterable<[number, ValueWriter]>): Generator<Uint8Array> {
     const entryBytes = keyBytes + this.#valueBytes;
     let [chunk, pos] = [Buffer.allocUnsafeSlow(chunkBytes), 0];
-    for (const [key, write] of frozen) {
+    for (const [key, write] of entries) {
       if (pos + entryBytes > chunkBytes) {
         yield chunk.subarray(0, pos);
         [chunk, pos] = [Buffer.allocUnsafeSlow(chunkBytes), 0];

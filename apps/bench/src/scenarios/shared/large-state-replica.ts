@@ -78,7 +78,7 @@ export class LargeStateReplica {
     await this.#startedReplica.bootstrap(this.#options.members);
   }
 
-  /** Measures the transport alone, in bytes per second. Call it on both replicas before `open`. */
+  /** Measures the raw transport, in bytes per second. Call it on both replicas before `open`. */
   measureLinkBandwidth(link: LinkBandwidthOptions): Promise<number> {
     return measureLinkBandwidth(this.#options, link);
   }
@@ -96,6 +96,7 @@ export class LargeStateReplica {
     this.#load = new OpenLoopLoad(this.#startedReplica, load);
   }
 
+  /** Attributes the load's statistics from now on to the phase `name`. */
   startPhase(name: string): void {
     this.#runningLoad.startPhase(name);
   }

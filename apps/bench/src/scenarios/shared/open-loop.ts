@@ -1,4 +1,4 @@
-/** Generates load directly on a replica: at a fixed rate in named phases, or at saturation. */
+/** Proposes commands directly on a replica, either at a fixed rate or as fast as possible. */
 import { createHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Replica } from '@rsl/core';
@@ -10,6 +10,7 @@ const commandsPerCall = 1_000;
 const commandPoolSize = 16_384;
 const timeoutMs = 60_000;
 
+/** Records the statistics of one phase, a named period of the run. */
 class PhaseRecorder {
   readonly #startMs = performance.now();
   readonly latencyUs = createHistogram();
@@ -45,7 +46,6 @@ class PhaseRecorder {
   }
 }
 
-/** Generates commands that update pseudo-random keys. The seed is fixed. */
 function generateCommands({ commandBytes, keys }: LoadOptions): Uint8Array[] {
   let state = 1;
   return Array.from({ length: commandPoolSize }, () => {
@@ -81,7 +81,6 @@ export class OpenLoopLoad {
     this.#phases.set(name, this.#phase);
   }
 
-  /** Resolves once no command is in flight. */
   async stop(): Promise<Record<string, PhaseStats>> {
     clearInterval(this.#timer);
     this.#phase.end();
@@ -89,10 +88,9 @@ export class OpenLoopLoad {
     return Object.fromEntries([...this.#phases].map(([name, phase]) => [name, phase.stats]));
   }
 
-  /** Returns the p99 latency over the commands of all these phases. */
-  p99Ms(names: readonly string[]): number {
+  p99Ms(phases: readonly string[]): number {
     const latencyUs = createHistogram();
-    for (const name of names) latencyUs.add((this.#phases.get(name) as PhaseRecorder).latencyUs);
+    for (const name of phases) latencyUs.add((this.#phases.get(name) as PhaseRecorder).latencyUs);
     return roundTo(latencyUs.percentile(99) / 1_000, 1);
   }
 
@@ -135,7 +133,7 @@ export class OpenLoopLoad {
   }
 }
 
-/** Saturates the replica with a closed loop, and returns the throughput in commands per second. */
+/** Keeps a fixed, large number of commands in flight, and returns the commands per second. */
 export async function measureMaxThroughput(
   replica: Replica,
   load: LoadOptions,

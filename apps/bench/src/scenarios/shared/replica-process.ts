@@ -8,12 +8,12 @@ import type { LargeStateReplicaOptions } from './types.ts';
 const sampleEveryMs = 20;
 
 /** The malloc settings that docs/guide/operations.md recommends for large states. */
-const tunables = [
+const mallocTunables = [
   'glibc.malloc.hugetlb=1',
   'glibc.malloc.mmap_threshold=33554432',
   'glibc.malloc.trim_threshold=268435456',
 ];
-const env = { GLIBC_TUNABLES: tunables.join(':'), ...process.env };
+const env = { GLIBC_TUNABLES: mallocTunables.join(':'), ...process.env };
 
 export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
   readonly id: number;
@@ -25,7 +25,6 @@ export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
     this.id = setup.id;
   }
 
-  /** The resident set size. */
   get residentBytes(): number {
     const status = readFileSync(`/proc/${this.pid}/status`, 'utf8');
     return 1024 * Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1] ?? 0);
@@ -49,7 +48,6 @@ export class ReplicaProcess extends ChildRpc<LargeStateReplica> {
   }
 }
 
-/** Waits until all replicas agree on a leader, and returns it. */
 export function waitForLeader(replicas: readonly ReplicaProcess[]): Promise<ReplicaProcess> {
   return waitFor('the replicas to agree on a leader', async () => {
     const statuses = await Promise.all(replicas.map(({ rpc }) => rpc.status()));

@@ -12,7 +12,7 @@ export interface RoutedTcpOptions {
 /** The replica's worker thread imports this file by URL, so tsup.config.ts lists it as an entry. */
 const entryPoint = new URL(`routed-tcp${extname(import.meta.url)}`, import.meta.url).href;
 
-/** Returns a transport factory (`Factory`). `remote` lets a worker thread recreate the factory. */
+/** Returns a transport factory. A worker thread can recreate it from its `remote` field. */
 export function routedTcp(options: RoutedTcpOptions): Factory<TcpTransport, ProcessContext> {
   return {
     open: async (context) => addRoutes(await tcp(options.listen).open(context), options.routes),

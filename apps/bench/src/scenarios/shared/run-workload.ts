@@ -6,7 +6,7 @@ import type { WorkloadSummary } from '../../summary.ts';
 /** The flags that `--small` appends to each workload. */
 export const smallRunFlags = '--warm-up 0 --runs 1 --seconds 0.5';
 
-/** Runs `rsl-bench` and prints its output. Throws if the run fails, but not for failed commands. */
+/** Runs `rsl-bench` and prints its output. Throws only if the process prints no JSON summary. */
 export function runBenchProcess(flags: string): WorkloadSummary {
   console.log(`\nrsl-bench ${flags}`);
   const { signal, status, stdout } = spawnSync(

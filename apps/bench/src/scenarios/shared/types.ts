@@ -23,20 +23,19 @@ export interface LargeStateReplicaStatus {
   readonly isLeader: boolean;
   readonly leader: number | undefined;
   readonly executedThrough: number;
-  /** The lowest slot that is still in the log. */
   readonly firstSlot: number;
   readonly valueCount: number;
 }
 
-/** Statistics for the commands that were scheduled in one phase of a fixed-rate load. */
+/** Statistics for the commands that were sent in one phase (named period) of a fixed-rate load. */
 export interface PhaseStats {
   readonly ms: number;
   /** The number of commands sent. */
   readonly offered: number;
   readonly errors: number;
-  /** Counts all commands acknowledged during the phase, even those scheduled in an earlier one. */
+  /** Counts all commands acknowledged during the phase, even those sent in an earlier phase. */
   readonly acknowledgedPerSecond: number;
-  /** Latency is measured from when a command was due, not from when it was sent. */
+  /** Latency is measured from when a command should have been sent, according to the rate. */
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly p999Ms: number;

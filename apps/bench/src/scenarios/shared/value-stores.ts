@@ -1,18 +1,18 @@
 /** Two in-memory layouts for many fixed-size values. Both produce the same snapshot. */
 import { SnapshotMap } from '@rsl/snapshot';
 
-/** Copies one value, as it was at the call to `freeze`, into a buffer. */
+/** Copies one value, as it was when `freeze` was called, into a buffer. */
 export type ValueWriter = (into: Buffer, at: number) => void;
 
 export interface ValueStore {
   readonly size: number;
   /** Overwrites the start of a value. A new value is padded with zeros. */
   patch(key: number, bytes: Buffer): void;
-  /** Returns a point-in-time view. Iterate it once, calling each writer before the next entry. */
+  /** Returns a point-in-time view. Iterate it once, and call each `write` before advancing. */
   freeze(): Iterable<[key: number, write: ValueWriter]>;
 }
 
-/** Stores each value as a string. With 1 GiB of values, GC costs more than saving a snapshot. */
+/** Stores each value as a string. At 1 GiB, garbage collection costs more than a save. */
 class StringStore implements ValueStore {
   readonly #map = new SnapshotMap<number, string>();
   readonly #scratch: Buffer;
@@ -32,10 +32,10 @@ class StringStore implements ValueStore {
   }
 
   freeze(): Iterable<[number, ValueWriter]> {
-    return this.#walk(this.#map.freeze());
+    return this.#writersFor(this.#map.freeze());
   }
 
-  *#walk(frozen: Iterable<[number, string]>): Generator<[number, ValueWriter]> {
+  *#writersFor(frozen: Iterable<[number, string]>): Generator<[number, ValueWriter]> {
     for (const [key, value] of frozen) yield [key, (into, at) => into.write(value, at, 'latin1')];
   }
 
@@ -51,8 +51,8 @@ class StringStore implements ValueStore {
 const cellsPerPage = 65_536;
 
 /**
- * Stores values in cells of a few large buffers, which the GC does not scan. A value that a frozen
- * view may still read is moved to another cell before it changes (copy-on-write).
+ * Stores each value in a fixed-size cell of a large buffer (a page), which the GC does not scan. A
+ * value that a view from `freeze` may still read moves to a new cell on a write (copy-on-write).
  */
 class PagedStore implements ValueStore {
   readonly #valueBytes: number;
@@ -85,10 +85,10 @@ class PagedStore implements ValueStore {
   freeze(): Iterable<[number, ValueWriter]> {
     this.#viewCount += 1;
     for (const page of this.#unshared) page.fill(0);
-    return this.#walk(this.#map.freeze());
+    return this.#writersFor(this.#map.freeze());
   }
 
-  *#walk(frozen: Iterable<[number, number]>): Generator<[number, ValueWriter]> {
+  *#writersFor(frozen: Iterable<[number, number]>): Generator<[number, ValueWriter]> {
     try {
       for (const [key, cell] of frozen) yield [key, (into, at) => this.#copy(cell, into, at)];
     } finally {

@@ -13,7 +13,7 @@ export const valueBytes = 1_024;
 
 const ids = [...sourceIds, followerId];
 const cacheBytesMax = 64 * 1024;
-/** Replicas save snapshots only on request, and unthrottled, since saving is not being measured. */
+/** Saving is not being measured, so replicas save snapshots only on request, at full speed. */
 const manualSaves = { everySlots: 0, everyBytes: 0, saveBytesPerSecondMax: 0 };
 
 /** The proxies between the follower and one source. Either side may dial, so there are two. */
@@ -34,7 +34,6 @@ export class ProxiedCluster {
     this.#valueStoreKind = valueStoreKind;
   }
 
-  /** Opens the proxies and starts all processes. */
   async open(): Promise<void> {
     this.#addresses = await findFreeAddresses(ids.length);
     for (const id of sourceIds) {
@@ -61,7 +60,6 @@ export class ProxiedCluster {
     return toSource.bytes.downstream + toFollower.bytes.upstream;
   }
 
-  /** The bytes that the follower has received in total. */
   get bytesReceived(): number {
     return sourceIds.reduce((sum, id) => sum + this.bytesReceivedFrom(id), 0);
   }

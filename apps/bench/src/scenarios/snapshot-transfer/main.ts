@@ -20,12 +20,12 @@ interface Options {
   readonly small?: boolean;
   readonly values: ValueStoreKind;
   readonly stateMib?: number;
-  readonly perSecond: number;
+  readonly perSecond: number; // The load during the transfer, in commands per second.
 }
 
 const MiB = 1024 * 1024;
 const commandBytes = 100;
-/** Each fault is injected once this fraction of the snapshot has been transferred. */
+/** Connections are reset, or the source is killed, at these fractions of the transfer. */
 const resetPoints = [0.2, 0.5, 0.8];
 const killPoint = 0.35;
 /** The time allowed for detecting the lag, finding a source, reconnecting and switching sources. */
@@ -34,17 +34,17 @@ const overheadSeconds = 10;
 const slowdownMax = 3;
 /**
  * Limits on memory growth. A source needs memory for its send queues, the chunks being read, and
- * its two threads' garbage. The snapshot size is subtracted from the follower's growth, which
- * leaves the per-value overhead and the loaded chunks that are not yet garbage-collected.
+ * garbage. The follower's limit applies after the snapshot size has been subtracted, so it covers
+ * only the overhead per value and the loaded chunks that have not yet been garbage-collected.
  */
 const growthMiBMax = { source: 256, follower: 512 };
-const evictionLoadMs = 1_000;
+const cacheEvictionMs = 1_000;
 /** The follower has caught up once it is within this many slots of the surviving source. */
 const lagSlotsMax = 200;
 /** More frequent polling would slow down the follower. */
 const pollIntervalMs = 50;
 
-/** Runs in a child process, because the proxies need the larger V8 heap that `ChildRpc` sets. */
+/** Runs in a child process, whose larger V8 heap is needed by the TCP proxies between replicas. */
 export async function run(options: Options): Promise<Verdict> {
   const child = new ChildRpc<typeof childFunctions>('snapshot-transfer');
   try {
@@ -81,8 +81,8 @@ async function measureBandwidth(cluster: ProxiedCluster, stateMiB: number, ms: n
   return { link: link as number, disk };
 }
 
-/** Stops the follower until the sources truncate slots that it needs. Returns the snapshot size. */
-async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<number> {
+/** Stops the follower and has its peers truncate slots it needs. Returns the snapshot size. */
+async function makeFollowerLag(cluster: ProxiedCluster, load: LoadOptions): Promise<number> {
   const sources = sourceIds.map((id) => cluster.replica(id));
   const all = [...sources, cluster.replica(followerId)];
   await Promise.all(all.map((replica) => replica.rpc.open()));
@@ -94,9 +94,9 @@ async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<numb
   const leader = await waitForLeader(sources);
   await leader.rpc.fill(0, load.keys);
   // A leader can serve truncated slots from its cache, so run more commands to evict those slots.
-  await leader.rpc.measureMaxThroughput(load, evictionLoadMs);
+  await leader.rpc.measureMaxThroughput(load, cacheEvictionMs);
   await waitForCatchUp([leader, ...sources]);
-  const saved = await saveSameSlot(sources);
+  const saved = await saveUntilEqual(sources);
   await Promise.all(
     sources.map((replica) =>
       waitFor(`replica ${replica.id} to truncate its log`, async () => {
@@ -108,8 +108,8 @@ async function prepare(cluster: ProxiedCluster, load: LoadOptions): Promise<numb
   return saved[0]?.bytes ?? 0;
 }
 
-/** Retries until the snapshots are identical, so that a transfer can resume from either source. */
-async function saveSameSlot(sources: readonly ReplicaProcess[]): Promise<readonly SaveResult[]> {
+/** Saves until both sources have the same snapshot, so that a transfer can resume from either. */
+async function saveUntilEqual(sources: readonly ReplicaProcess[]): Promise<readonly SaveResult[]> {
   for (;;) {
     const saved = await Promise.all(sources.map((replica) => replica.rpc.save()));
     if (saved.every(({ digest }) => digest === saved[0]?.digest)) return saved;
@@ -140,7 +140,7 @@ async function killActiveSource(cluster: ProxiedCluster): Promise<number> {
   return id;
 }
 
-async function catchUp(cluster: ProxiedCluster, workload: LoadOptions, snapshotBytes: number) {
+async function runCatchUp(cluster: ProxiedCluster, workload: LoadOptions, snapshotBytes: number) {
   const { keys, perSecond } = workload;
   const survivor = (killed: number) =>
     cluster.replica(sourceIds.find((id) => id !== killed) as number);
@@ -184,8 +184,8 @@ async function measure(cluster: ProxiedCluster, options: Options): Promise<Verdi
   const workload = { perSecond, commandBytes, keys: (stateMiB * MiB) / valueBytes };
   const { disk, link } = await measureBandwidth(cluster, stateMiB, small ? 1_000 : 2_000);
   const emptyProcessMiB = Math.round(cluster.replica(followerId).residentBytes / MiB);
-  const snapshotBytes = await prepare(cluster, workload);
-  const result = await catchUp(cluster, workload, snapshotBytes);
+  const snapshotBytes = await makeFollowerLag(cluster, workload);
+  const result = await runCatchUp(cluster, workload, snapshotBytes);
   const secondsMax = roundTo((slowdownMax * snapshotBytes) / link + overheadSeconds, 1);
   const followerGrowthMiB = result.followerMiB - emptyProcessMiB - Math.round(snapshotBytes / MiB);
   const isMemoryBounded =

@@ -1,6 +1,6 @@
 /**
  * Performance targets for three replicas and a client on two cores; see docs/guide/performance.md.
- * Some are relative to the baseline, which does the same I/O without consensus.
+ * Some targets are relative to the baseline, a program that does the same I/O without consensus.
  */
 import { mean, median, roundTo } from '../../math.ts';
 import type { WorkloadSummary } from '../../summary.ts';
@@ -28,7 +28,7 @@ const atLeast = (metric: string, value: number, min: number): TargetResult =>
 const throughputAtLeast = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>
   atLeast('commands/s', commandsPerSecond, min);
 
-// Latency targets use the median latency over all runs, not the latency in the summary. That one
+// Latency targets use the median latency of all runs. The summary's own latency is unsuitable: it
 // comes from the run with the median throughput, which is an arbitrary run if the rate is fixed.
 
 function p99Below({ runs }: WorkloadSummary, ms: number): TargetResult {
@@ -75,7 +75,7 @@ export const standardWorkloads: Readonly<Record<string, StandardWorkload>> = {
   },
 };
 
-/** Failed commands are missing from the latencies, so a run with errors meets no target. */
+/** The latencies exclude failed commands, so a run with any errors misses every target. */
 export function checkTargets(workload: StandardWorkload, summary: WorkloadSummary): TargetResult[] {
   const results = workload.evaluate(summary);
   return results.map((result) => ({ ...result, isMet: result.isMet && summary.errors === 0 }));

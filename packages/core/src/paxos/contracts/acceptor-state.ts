@@ -12,7 +12,7 @@ export interface AcceptorState {
   readonly promised: Ballot;
   readonly firstSlot: Slot;
   readonly votes: ReadonlyMap<Slot, Vote>;
-  /** The ballots of votes whose values cannot be read from the log. */
+  /** The ballot of each vote whose value is corrupt in the log. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;

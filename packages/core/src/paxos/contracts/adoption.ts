@@ -1,7 +1,7 @@
 /**
- * Postconditions of phase 1. They restate naively how a new leader chooses (adopts) the values to
- * propose, starting at its first slot (the base). A vote is "lost" if its value is unreadable. IDs
- * such as (P4) name rules in docs/internals/protocol.md.
+ * Postconditions of phase 1, in which a new leader chooses (*adopts*) a value for each slot from
+ * its first slot (the *base*) on. They restate that choice in a simple, unoptimized form. A vote is
+ * *lost* if its value is corrupt. IDs such as (P4) name rules in docs/internals/protocol.md.
  */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -11,18 +11,18 @@ import type { Adoption } from '../election/adoption.ts';
 import type { Slot } from '../slot.ts';
 import { valueKindOf, sameValue, type Value } from '../value.ts';
 
-/** The promises that were received in full, and the adoption that was computed from them. */
+/** The inputs and the result of phase 1. `promises` holds each complete promise, by acceptor. */
 export interface AdoptionStep {
   readonly adoption: Adoption;
   readonly promises: ReadonlyMap<ReplicaId, readonly SlotReport[]>;
   readonly quorumSize: number;
   /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
   readonly knownDecidedThrough: Slot;
-  /** The last slot that the candidate has passed to its state machine. */
+  /** The last slot that the candidate has dispatched (passed to its state machine). */
   readonly dispatchedThrough: Slot;
 }
 
-type ReportIn<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
+type ReportInState<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
 
 const reportsOf = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] =>
   [...promises.values()].flat().filter(({ slot }) => slot >= adoption.base);
@@ -30,8 +30,8 @@ const reportsOf = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] 
 const reportsInState = <S extends SlotReport['state']>(
   step: AdoptionStep,
   state: S,
-): readonly ReportIn<S>[] =>
-  reportsOf(step).filter((report): report is ReportIn<S> => report.state === state);
+): readonly ReportInState<S>[] =>
+  reportsOf(step).filter((report): report is ReportInState<S> => report.state === state);
 
 const adoptedSlotsOf = ({ adoption }: AdoptionStep): readonly Slot[] =>
   adoption.values.map((_, i) => adoption.base + i);
@@ -42,14 +42,14 @@ const adoptedAt = ({ adoption }: AdoptionStep, slot: Slot): Value | undefined =>
 const isDecided = (step: AdoptionStep, slot: Slot): boolean =>
   reportsInState(step, 'decided').some((report) => report.slot === slot);
 
-/** A lost vote is covered if its slot is reported as decided or has a vote in `ballot` or later. */
+/** A lost vote in `ballot` is *covered* by a decided value or by a vote in `ballot` or later. */
 const isCovered = (step: AdoptionStep, slot: Slot, ballot: Ballot): boolean =>
   isDecided(step, slot) ||
   reportsInState(step, 'voted').some(
     (report) => report.slot === slot && compareBallots(report.ballot, ballot) >= 0,
   );
 
-/** Counts the promises that are valid for `slot`: any lost vote in that slot must be covered. */
+/** Counts the promises that are valid for `slot`: those with no uncovered lost vote in it. */
 const countPromisesFor = (step: AdoptionStep, slot: Slot): number =>
   [...step.promises.values()].filter((reports) =>
     reports.every((r) => r.slot !== slot || r.state !== 'lost' || isCovered(step, slot, r.ballot)),

@@ -1,8 +1,8 @@
 /**
  * The invariants of a replica's state and of each step (see docs/internals/invariants.md). With
  * assertions enabled, `MultiPaxos.step` checks all of them and prints the name of any that fails.
- * "Dispatched" means passed to the state machine, and a "stop" ends a configuration. A leader's
- * "base" is the first slot it proposes in; its "barrier" is the last slot it adopted in phase 1.
+ * *Dispatched* means passed to the state machine. A *stop* is a value that ends a configuration. A
+ * leader proposes from slot `base` on; `barrier` is the last slot that it re-proposes from phase 1.
  */
 import type { Clauses } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
@@ -33,11 +33,11 @@ export interface PaxosState {
   readonly firstSlot: Slot;
   readonly dispatchedThrough: Slot;
   readonly executedThrough: Slot;
-  readonly leading: Ballot | undefined;
+  readonly leading: Ballot | undefined; // The replica's ballot, if it is the leader.
   readonly proposedThrough: Slot;
   readonly barrier: Slot;
   readonly base: Slot;
-  readonly stoppedAt: Slot | undefined;
+  readonly stoppedAt: Slot | undefined; // The slot at which this configuration ended.
   readonly votes: ReadonlyMap<Slot, Vote>;
   readonly lease: GrantedLease;
 }

@@ -5,17 +5,17 @@ import type { Slot } from '../slot.ts';
 
 /** The state of a proposer that has just become leader. */
 export interface LeadStep {
-  /** The values that phase 1 requires the leader to propose, from slot `adoption.base` on. */
+  /** The adopted values, which phase 1 obliges the leader to propose, from slot `base` on. */
   readonly adoption: Adoption;
   /** The last slot passed to the state machine. */
   readonly dispatchedThrough: Slot;
   readonly nextSlot: Slot;
-  /** The last slot adopted in phase 1. Earlier leaders cannot have decided any later slot. */
+  /** The last adopted slot. Reads wait for it, as earlier leaders may have decided up to there. */
   readonly barrier: Slot;
   readonly inFlight: number;
   /** Whether one of the adopted values was a stop, the value that ends a configuration. */
   readonly stopProposed: boolean;
-  /** For each follower, the last slot that it has acknowledged. */
+  /** For each follower, the slot through which it has acknowledged this leader's proposals. */
   readonly followerWatermarks: readonly Slot[];
 }
 

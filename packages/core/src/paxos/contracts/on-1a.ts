@@ -35,7 +35,7 @@ function slotsToReport({ before, message }: Step1a): readonly number[] {
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;
 
-/** True if this step's 1b covers `slot`. A large promise is split into several 1b messages. */
+/** A large promise is split into several 1b messages. True if `slot` is not left to a later one. */
 const isCoveredBy1b = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
 
 /** True if the report matches the acceptor's state. A vote is *lost* if its value is unreadable. */

@@ -25,30 +25,32 @@ export interface Step2a extends AcceptorStep<Phase2a> {
 const isBelowPromise = ({ message, before }: Step2a): boolean =>
   compareBallots(message.ballot, before.promised) < 0;
 
-const isDecided = (step: Step2a): boolean =>
+const isForDecidedSlot = (step: Step2a): boolean =>
   !isBelowPromise(step) && isDecidedIn(step.before, step.message.slot);
 
 const conflictsWithDecision = ({ decided, message }: Step2a): boolean =>
   decided !== undefined && !sameValue(decided, message.value);
 
 const isTooFarAhead = (step: Step2a): boolean =>
-  !isBelowPromise(step) && !isDecided(step) && step.message.slot > step.slotMax;
+  !isBelowPromise(step) && !isForDecidedSlot(step) && step.message.slot > step.slotMax;
 
 const isVotable = (step: Step2a): boolean =>
-  !isBelowPromise(step) && !isDecided(step) && !isTooFarAhead(step);
+  !isBelowPromise(step) && !isForDecidedSlot(step) && !isTooFarAhead(step);
 
 const hadVotedInBallot = (step: Step2a): boolean => {
   const vote = step.before.votes.get(step.message.slot);
   return isVotable(step) && vote !== undefined && sameBallot(vote.ballot, step.message.ballot);
 };
 
-const isRepeated = (step: Step2a): boolean => hadVotedInBallot(step) && sameValueAsVoted(step);
+const repeatsVotedValue = (step: Step2a): boolean =>
+  hadVotedInBallot(step) && matchesVotedValue(step);
 
-const isSecondValue = (step: Step2a): boolean => hadVotedInBallot(step) && !sameValueAsVoted(step);
+const conflictsWithVote = (step: Step2a): boolean =>
+  hadVotedInBallot(step) && !matchesVotedValue(step);
 
 const isNewVote = (step: Step2a): boolean => isVotable(step) && !hadVotedInBallot(step);
 
-function sameValueAsVoted({ before, message }: Step2a): boolean {
+function matchesVotedValue({ before, message }: Step2a): boolean {
   const vote = before.votes.get(message.slot);
   return vote !== undefined && sameValue(vote.value, message.value);
 }
@@ -61,7 +63,7 @@ const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effe
 const isUnchanged = ({ before, after }: Step2a): boolean =>
   sameBallot(before.promised, after.promised) && sameVotes(before, after);
 
-/** Whether each slot from `base` to `through` (a watermark) is decided or voted on in `ballot`. */
+/** Whether a 2b may acknowledge all the slots from `base` up to `through`, the 2b's "watermark". */
 function coversSlots(state: AcceptorState, ballot: Ballot, base: Slot, through: Slot): boolean {
   for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
@@ -110,31 +112,31 @@ export const on2aClauses = {
   },
   '2a-7 a vote is acknowledged once': { when: isNewVote, holds: isAcknowledged },
   '2a-8 a repeated 2a writes nothing (P3)': {
-    when: isRepeated,
+    when: repeatsVotedValue,
     holds: (step) => isUnchanged(step) && writesNothing(step),
   },
   '2a-9 a repeated 2a is acknowledged again, after earlier writes (P2, P3)': {
-    when: isRepeated,
+    when: repeatsVotedValue,
     holds: (step) => isAcknowledged(step) && persistsOf(step.effects).length === 1,
   },
   '2a-10 a second value in the same ballot changes nothing and is not acknowledged (P3)': {
-    when: isSecondValue,
+    when: conflictsWithVote,
     holds: (step) => isUnchanged(step) && durableSendsOf(step.effects).length === 0,
   },
   '2a-11 a second value in the same ballot raises an alarm (P3)': {
-    when: isSecondValue,
+    when: conflictsWithVote,
     holds: ({ effects }) => effects.some(({ kind }) => kind === 'alarm'),
   },
   '2a-12 no vote is recorded in a decided slot (P1)': {
-    when: isDecided,
+    when: isForDecidedSlot,
     holds: (step) => sameVotes(step.before, step.after) && writesNothing(step),
   },
   '2a-13 a 2a with the decided value is acknowledged after earlier writes (P1, P6)': {
-    when: (step) => isDecided(step) && !conflictsWithDecision(step),
+    when: (step) => isForDecidedSlot(step) && !conflictsWithDecision(step),
     holds: isAcknowledged,
   },
   '2a-14 a 2a that conflicts with a decision gets only the decided value (P1)': {
-    when: (step) => isDecided(step) && conflictsWithDecision(step),
+    when: (step) => isForDecidedSlot(step) && conflictsWithDecision(step),
     holds: ({ decided, effects, message }) => {
       const [reply] = immediateSendsOf(effects);
       if (effects.length !== 1 || reply?.kind !== 'learn-reply') return false;
@@ -172,7 +174,7 @@ export const on2aClauses = {
         return through >= message.base - 1 && !coversSlots(after, ballot, next, next);
       }),
   },
-  // A lost vote is one whose value cannot be read from the log.
+  // A "lost" vote is one whose value is corrupt in the log, so that only its ballot is known.
   '2a-21 a new vote replaces a lost vote in its slot (S3)': {
     when: (step) => isNewVote(step) && step.before.lost.has(step.message.slot),
     holds: ({ after, message }) => !after.lost.has(message.slot),

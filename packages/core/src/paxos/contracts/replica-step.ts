@@ -55,7 +55,6 @@ const recorded = <K extends LogRecord['kind']>(
 const dispatchedBefore = (step: PaxosStep): number =>
   Math.max(step.before.dispatchedThrough, ...emitted(step, 'installed').map(({ slot }) => slot));
 
-/** Checks the step's postconditions and all invariants. */
 export function checkStep(
   after: PaxosComponents,
   before: PaxosState,

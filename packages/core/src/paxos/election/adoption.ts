@@ -1,4 +1,4 @@
-/** The result of phase 1: the values that a new leader must propose before any others. */
+/** The result of phase 1: the values that a new leader *adopts*, and must propose before others. */
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 

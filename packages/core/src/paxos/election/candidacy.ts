@@ -1,4 +1,4 @@
-/** Sends the 1a messages of one ballot. A large promise spans several 1bs, each needing a 1a. */
+/** Runs phase 1 for a ballot. A large promise arrives in parts, each a 1b requested by a 1a. */
 import { requires } from '@rsl/contracts';
 import type { Acceptor } from '../acceptor.ts';
 import type { Adoption } from './adoption.ts';
@@ -16,7 +16,7 @@ export interface CandidacyOptions {
   readonly others: readonly ReplicaId[];
   /** Opaque data to include in every 1a. */
   readonly cookie: Uint8Array;
-  /** The ballot whose leader released its lease. Acceptors need not wait for that lease to end. */
+  /** The ballot of a leader that gave up its lease, so acceptors need not wait for it to expire. */
   readonly releasedLeaseBallot: Ballot;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
@@ -26,7 +26,7 @@ export class Candidacy {
   readonly #options: CandidacyOptions;
   readonly #phase1: Phase1;
   #isPromiseDurable = false;
-  #hasNewPeerPart = false;
+  #hasPeerProgressed = false;
 
   constructor(options: CandidacyOptions, out: Outbox) {
     const { acceptor, ballot, fromSlot, others, quorum } = options;
@@ -45,7 +45,7 @@ export class Candidacy {
     const isOwn = from === this.#options.ballot.proposer;
     if (isOwn) this.#isPromiseDurable = true;
     if (!this.#phase1.on1b(from, message)) return false;
-    if (!isOwn) this.#hasNewPeerPart = true;
+    if (!isOwn) this.#hasPeerProgressed = true;
     this.#requestNextPart(from, out);
     return this.#phase1.nextSlotOf(from) === undefined;
   }
@@ -56,13 +56,13 @@ export class Candidacy {
    */
   resend1a(out: Outbox): boolean {
     requires(() => !this.isPersistingPromise, 'campaign-7 the promise is durable first (P2)');
-    if (!this.#hasNewPeerPart) return false;
-    this.#hasNewPeerPart = false;
+    if (!this.#hasPeerProgressed) return false;
+    this.#hasPeerProgressed = false;
     for (const to of this.#options.others) this.#requestNextPart(to, out);
     return true;
   }
 
-  /** The values to propose, or undefined until every slot is covered by a quorum of promises. */
+  /** Returns the values to propose, or undefined until every slot has a quorum of promises. */
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     return this.#phase1.tryAdopt(dispatchedThrough);
   }

@@ -12,7 +12,7 @@ export interface ElectionOptions {
   readonly nowMs: number;
 }
 
-/** The wait for promises doubles with each consecutive campaign, and stops growing at this one. */
+/** The wait for promises doubles with each consecutive campaign, up to this many campaigns. */
 const campaignsMax = 6;
 
 export class Election {
@@ -28,7 +28,7 @@ export class Election {
     this.#deadlineMs = options.nowMs + this.#randomTimeout(options.timings.electionTimeoutMsMin);
   }
 
-  /** Sending a 1b also counts as contact, so that a deposed leader does not campaign at once. */
+  /** A promise to a candidate also counts as contact, so this replica does not compete with it. */
   onLeaderContact(nowMs: number): void {
     requires(() => nowMs >= this.#leaderContactMs, 'elect-4 time is monotonic (L5)');
     this.#leaderContactMs = nowMs;
@@ -47,7 +47,7 @@ export class Election {
     this.#deadlineMs = nowMs + this.#randomTimeout(this.#options.timings.electionTimeoutMsMin);
   }
 
-  /** Schedules a prompt retry of a rejected campaign. Contact with a new leader postpones it. */
+  /** Retries a rejected campaign after 10 to 50 ms, unless a new leader makes contact first. */
   onNack(nowMs: number): void {
     this.#deadlineMs = nowMs + 10 + this.#options.random.nextInt(40);
     ensures(() => !this.isDue(nowMs), 'elect-7 a nack is not retried immediately (L6)');

@@ -1,7 +1,7 @@
 /**
  * Transfers leadership to a healthier member when the leader's log is stalled or full, or when the
- * leader cannot learn the decided slots below `base`, the first slot that it proposes. The leader
- * does not step down, because the transfer may fail, but it will not campaign against a successor.
+ * leader cannot learn the decided slots below `base`, the first slot that it proposes in. The
+ * leader keeps leading in case the transfer fails, but does not campaign against its successor.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '../membership.ts';
@@ -24,7 +24,7 @@ export class LeadershipTransfer {
     this.#backoffMs = stallMsMax;
   }
 
-  /** True shortly after an attempt, when a higher ballot probably belongs to the next leader. */
+  /** True for a while after an attempt. A higher ballot then probably belongs to the successor. */
   isInProgress(nowMs: number): boolean {
     return nowMs - this.#attemptedAtMs < this.#backoffMs;
   }
@@ -45,7 +45,7 @@ export class LeadershipTransfer {
     ensures(() => this.isInProgress(nowMs), 'transfer-1 one transfer runs at a time (L6)');
   }
 
-  /** Picks the most responsive voter that has disk space and has executed the given slot. */
+  /** Picks the most responsive voter that has disk space and has executed `executedThroughMin`. */
   #chooseNextLeader(executedThroughMin: Slot, nowMs: number): ReplicaId | undefined {
     const eligible = this.#proposer
       .transferCandidates(nowMs)

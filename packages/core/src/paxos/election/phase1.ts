@@ -9,7 +9,7 @@ import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 import { noOp, type Value } from '../value.ts';
 
-/** The parts of one acceptor's promise received so far. A large promise spans several 1bs. */
+/** The parts of one acceptor's promise received so far. A large one spans several 1b messages. */
 interface PartialPromise {
   readonly reports: SlotReport[];
   /** The first slot of the next part, or undefined if the promise is complete. */
@@ -25,7 +25,7 @@ export class Phase1 {
   readonly #promisers = new Set<ReplicaId>();
   /** The first slot to propose in. All earlier slots are known to be decided. */
   #base: Slot;
-  /** The highest slot that any acceptor has truncated or reported as `decidedThrough`. */
+  /** The highest slot that any acceptor has reported as decided, or has truncated from its log. */
   #knownDecidedThrough: Slot = 0;
 
   /** `fromSlot` is the first slot that the candidate does not know to be decided. */
@@ -36,16 +36,16 @@ export class Phase1 {
     this.#base = fromSlot;
   }
 
-  /** The first slot that `from` has yet to report, or undefined if its promise is complete. */
+  /** The first slot that acceptor `from` has yet to report; undefined if it has reported all. */
   nextSlotOf(from: ReplicaId): Slot | undefined {
     const promise = this.#promises.get(from);
     return promise === undefined ? this.#fromSlot : promise.nextSlot;
   }
 
   /**
-   * Returns true if `message` is the next expected part. The acceptor may build a later part after
-   * its state has changed. Earlier parts stay valid: the acceptor casts no more votes in lower
-   * ballots, and the later part's `decidedThrough` covers any slot dispatched in the meantime.
+   * Returns true if `message` is the next expected part. The acceptor's state may change between
+   * parts, but earlier parts stay valid because it casts no more votes in lower ballots. If a later
+   * part omits slots that were decided in the meantime, its `decidedThrough` includes them.
    */
   on1b(from: ReplicaId, message: Phase1b): boolean {
     requires(() => sameBallot(message.ballot, this.ballot), 'promise-1 the ballot matches (P4)');
@@ -53,11 +53,11 @@ export class Phase1 {
     if (message.fromSlot !== this.nextSlotOf(from)) return false;
     const promise = this.#promises.get(from) ?? { reports: [], nextSlot: undefined };
     this.#promises.set(from, promise);
-    // The candidate's own 1b is never split, so `push(...reports)` could overflow the stack.
+    // `push(...reports)` could overflow the stack, as the candidate's own 1b has no size limit.
     for (const report of message.reports) promise.reports.push(report);
     promise.nextSlot = message.nextSlot;
     // Slots below an acceptor's `firstSlot` or up to its `decidedThrough` are decided, and its 1b
-    // omits their votes. The leader must learn them, since a proposal could overwrite a decision.
+    // omits their votes. The leader must fetch those values, as proposing could overwrite them.
     const decidedThrough = Math.max(message.firstSlot - 1, message.decidedThrough);
     this.#knownDecidedThrough = Math.max(this.#knownDecidedThrough, decidedThrough);
     if (promise.nextSlot === undefined) this.#promisers.add(from);
@@ -74,7 +74,7 @@ export class Phase1 {
 
   /**
    * Returns the values to propose, or undefined until every slot has a quorum of promises. Skips
-   * the slots up to `dispatchedThrough`, which were already dispatched to the state machine.
+   * the slots up to `dispatchedThrough`, which are decided and were passed to the state machine.
    */
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     this.#base = Math.max(this.#base, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
@@ -82,15 +82,15 @@ export class Phase1 {
     const best = new Map<Slot, SlotReport>();
     for (const report of this.#relevantReports())
       if (outranks(report, best)) best.set(report.slot, report);
-    for (const voters of this.#votersForLostSlots(best)) {
-      if (!this.#quorum.isMetBy(voters)) return undefined;
+    for (const promisers of this.#promisersPerLostSlot(best)) {
+      if (!this.#quorum.isMetBy(promisers)) return undefined;
     }
     const adoption = this.#adopt(best);
-    ensuresAll(adoptionClauses, () => this.#captureStep(adoption, dispatchedThrough));
+    ensuresAll(adoptionClauses, () => this.#describeForContracts(adoption, dispatchedThrough));
     return adoption;
   }
 
-  #captureStep(adoption: Adoption, dispatchedThrough: Slot): AdoptionStep {
+  #describeForContracts(adoption: Adoption, dispatchedThrough: Slot): AdoptionStep {
     const promises = new Map([...this.#promisers].map((from) => [from, this.#reportsFrom(from)]));
     const { size: quorumSize } = this.#quorum;
     const knownDecidedThrough = this.#knownDecidedThrough;
@@ -123,22 +123,22 @@ export class Phase1 {
   }
 
   /**
-   * A vote is lost if its value is unreadable. In that slot, its promise counts toward the quorum
-   * only if the best report `covers` the vote. Returns the members that count in each such slot.
+   * A vote is `lost` if its value is corrupt on disk. In that slot, the acceptor counts toward the
+   * quorum only if the best report `covers` the vote. Returns the acceptors that count, per slot.
    */
-  #votersForLostSlots(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
-    const voters = new Map<Slot, Set<ReplicaId>>();
+  #promisersPerLostSlot(best: ReadonlyMap<Slot, SlotReport>): Iterable<ReadonlySet<ReplicaId>> {
+    const promisers = new Map<Slot, Set<ReplicaId>>();
     for (const from of this.#promisers) {
       for (const report of this.#reportsFrom(from)) {
         const winner = best.get(report.slot);
         if (report.state !== 'lost' || winner === undefined || covers(winner, report.ballot))
           continue;
-        const remaining = voters.get(report.slot) ?? new Set(this.#promisers);
+        const remaining = promisers.get(report.slot) ?? new Set(this.#promisers);
         remaining.delete(from);
-        voters.set(report.slot, remaining);
+        promisers.set(report.slot, remaining);
       }
     }
-    return voters.values();
+    return promisers.values();
   }
 }
 

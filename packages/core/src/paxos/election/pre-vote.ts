@@ -19,7 +19,7 @@ export class PreVote {
     return this.#isActive;
   }
 
-  /** Requests pre-votes for a ballot above `ballot`. Returns true if no other vote is needed. */
+  /** Requests pre-votes for a ballot above `ballot`. Returns true if no peer has to grant one. */
   start(ballot: Ballot, nowMs: number, out: Outbox): boolean {
     this.#isActive = true;
     this.#round = ballot.round;

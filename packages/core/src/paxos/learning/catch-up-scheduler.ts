@@ -9,7 +9,7 @@ export class CatchUpScheduler {
   #pending: { readonly to: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
   #nextSourceIndex = 0;
   #missing: { readonly slot: Slot; readonly sinceMs: number } | undefined;
-  /** The last source (replica) that returned values, and so probably has more. */
+  /** The last replica that returned values. It is asked again, because it probably has more. */
   #preferred: ReplicaId | undefined;
 
   constructor(retryMs: number) {
@@ -17,8 +17,8 @@ export class CatchUpScheduler {
   }
 
   /**
-   * Returns the replica to ask for `slot` now, if any, and records the request as sent. Reordered
-   * 2a messages leave brief gaps, so a slot is requested only after it is missing for `graceMs`.
+   * Returns the replica to ask for `slot` now, if any, and records the request as sent. Waits until
+   * the slot has been missing for `graceMs`, because its 2a message may only have been reordered.
    */
   nextSource(
     slot: Slot,
@@ -47,7 +47,7 @@ export class CatchUpScheduler {
     return next;
   }
 
-  /** Returns true if the pending request was answered with values, so the next can be sent. */
+  /** True if `reply` answers the pending request with values. The next request can then be sent. */
   onReply(from: ReplicaId, reply: LearnReply): boolean {
     if (this.#pending?.to !== from || this.#pending.fromSlot !== reply.fromSlot) return false;
     this.#pending = undefined;

@@ -1,8 +1,8 @@
 /**
- * Periodically writes a `decided-through` record, which marks the slots dispatched to the state
- * machine as decided. This limits how many slots a restarted replica must learn again, hold in
- * memory and report in a 1b. The record needs no values, because the log already has each slot's
- * value: in a `decided` record, or in a vote that the leader announced as decided.
+ * Periodically logs a `decided-through` record, which marks every slot sent to the state machine so
+ * far as decided. This limits how many slots a restarted replica must learn again, hold in memory
+ * and report in a 1b. The record needs no values, because the log already has each slot's value,
+ * either in a `decided` record or in a vote that the leader announced as decided.
  */
 import { ensures, old } from '@rsl/contracts';
 import type { Executor } from '../executor.ts';
@@ -13,13 +13,13 @@ import type { Slot } from '../slot.ts';
 const intervalMs = 500;
 
 export class DecidedThroughWriter {
-  readonly #slotsMax: number;
+  readonly #intervalSlots: number;
   readonly #executor: Executor;
   #writtenThrough: Slot;
   #writtenAtMs: number;
 
   constructor(settings: PaxosSettings, executor: Executor, nowMs: number) {
-    this.#slotsMax = settings.limits.slotsInFlightMax;
+    this.#intervalSlots = settings.limits.slotsInFlightMax;
     this.#executor = executor;
     this.#writtenThrough = executor.dispatchedThrough;
     this.#writtenAtMs = nowMs;
@@ -34,7 +34,7 @@ export class DecidedThroughWriter {
   writeIfDue(nowMs: number, out: Outbox): void {
     const slot = this.#lastRecordable();
     const isDue =
-      slot - this.#writtenThrough >= this.#slotsMax || nowMs - this.#writtenAtMs >= intervalMs;
+      slot - this.#writtenThrough >= this.#intervalSlots || nowMs - this.#writtenAtMs >= intervalMs;
     if (slot <= this.#writtenThrough || !isDue) return;
     const before = old(() => this.#writtenThrough);
     this.#writtenThrough = slot;
@@ -44,8 +44,8 @@ export class DecidedThroughWriter {
   }
 
   /**
-   * A *stop* (the value that ends a configuration) is recorded only with the next configuration. If
-   * it were recorded here, a restart could resume after the stop, but in the old configuration.
+   * Excludes a *stop* (the value that ends a configuration), which is recorded atomically with the
+   * next configuration. Otherwise a restart could resume after the stop in the old configuration.
    */
   #lastRecordable(): Slot {
     const { dispatchedThrough, stoppedAt } = this.#executor;

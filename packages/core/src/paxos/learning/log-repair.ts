@@ -19,7 +19,7 @@ export interface LogRepairContext extends Omit<Roles, 'election' | 'leaseGrantor
   readonly membership: Membership;
 }
 
-/** The number of sources to remember in addition to the current and previous members. */
+/** How many non-members to remember as sources, that is, as replicas to request values from. */
 const extraSourcesMax = 8;
 
 export class LogRepair {
@@ -28,7 +28,7 @@ export class LogRepair {
   readonly #catchUp: CatchUpScheduler;
   /** The replicas to ask: current and previous members, then those added by `onDecidedHint`. */
   readonly #sources: Set<ReplicaId>;
-  /** The number of leading entries in `#sources` that are current or previous members. */
+  /** How many entries at the start of `#sources` are current or previous members. */
   readonly #memberCount: number;
 
   constructor(settings: PaxosSettings, context: LogRepairContext) {
@@ -90,12 +90,12 @@ export class LogRepair {
     out.send(from, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
   }
 
-  /** True if the reply proves that this replica was deposed as leader (`Proposer.contradicts`). */
+  /** True if the reply contradicts this leader's proposals, which proves that it was deposed. */
   contradictsProposals({ fromSlot, values }: LearnReply): boolean {
     return values.some((value, i) => this.#context.proposer.contradicts(fromSlot + i, value));
   }
 
-  /** Persists the new values. If they answer the pending request, requests more immediately. */
+  /** Persists the new values. If the reply answers the pending request, requests more at once. */
   onReply(
     from: ReplicaId,
     reply: LearnReply,
@@ -149,7 +149,7 @@ export class LogRepair {
     const { executor, learner, proposer } = this.#context;
     const fromSlot = learner.dispatchedThrough + 1;
     if (learner.knownThrough < fromSlot || executor.stoppedAt !== undefined) return;
-    // A leader decides the slots from `base` (its first slot) on by counting votes.
+    // A leader proposes in the slots from `base` on, so it learns them by counting votes instead.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));
     const source = this.#catchUp.nextSource(fromSlot, sources, graceMs, nowMs);

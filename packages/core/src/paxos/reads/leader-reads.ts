@@ -1,6 +1,6 @@
 /**
- * The leader's side of linearizable reads in one ballot. A quorum of replies to a heartbeat round
- * confirms that it is still the leader, so it may answer the reads that arrived before that round.
+ * The leader's side of linearizable reads in one ballot. Each heartbeat has a round number. Replies
+ * from a quorum confirm leadership, so the leader may answer reads that arrived before that round.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { Lease, type LeaseTerms } from './lease.ts';
@@ -8,14 +8,16 @@ import type { ReplicaId } from '../membership.ts';
 import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 
+/** A replica's request for a read index. `number` matches the reply to the request. */
 export interface ReadIndexRequest {
   readonly from: ReplicaId;
   readonly number: number;
 }
 
-/** The number of send times retained. A reply to an older round does not count as contact. */
+/** How many heartbeats' send times are retained. A reply to an older one is no proof of contact. */
 const roundsRetained = 1_024;
 
+/** The reads that are waiting for a quorum to reply to the heartbeat with round `number`. */
 interface Round {
   readonly number: number;
   readonly requests: readonly ReadIndexRequest[];
@@ -28,11 +30,11 @@ export class LeaderReads {
   readonly #self: ReplicaId;
   readonly #quorum: Quorum;
   readonly #lastRepliedRound = new Map<ReplicaId, number>();
-  /** The send time of the newest heartbeat that each member has replied to. */
+  /** When each member was last in contact: the send time of the newest heartbeat it replied to. */
   readonly #contactMs = new Map<ReplicaId, number>();
-  readonly #sentAtMs = new Map<number, number>();
+  readonly #sentAtMsByRound = new Map<number, number>();
   #round = 0;
-  #waiting: ReadIndexRequest[] = [];
+  #waitingReads: ReadIndexRequest[] = [];
   #runningRound: Round | undefined;
 
   constructor(self: ReplicaId, quorum: Quorum, nowMs: number, terms?: LeaseTerms) {
@@ -50,28 +52,26 @@ export class LeaderReads {
   /** Allocates the round number for a heartbeat that is sent now. */
   nextRound(nowMs: number): number {
     this.#round += 1;
-    this.#sentAtMs.set(this.#round, nowMs);
-    this.#sentAtMs.delete(this.#round - roundsRetained);
+    this.#sentAtMsByRound.set(this.#round, nowMs);
+    this.#sentAtMsByRound.delete(this.#round - roundsRetained);
     return this.#round;
   }
 
   get isIdle(): boolean {
-    return this.#runningRound === undefined && this.#waiting.length === 0;
+    return this.#runningRound === undefined && this.#waitingReads.length === 0;
   }
 
-  /**
-   * No heartbeats were sent while the group was idle, so assume contact with every voter as of now.
-   * This does not extend the lease, which is measured from the heartbeats that requested it.
-   */
+  /** Assumes contact with every voter as of now, because an idle group sends no heartbeats. */
   onWoken(nowMs: number): void {
     const wasHeld = old(() => this.lease.isHeld(nowMs));
+    // This does not extend the lease, which is measured from the heartbeats that requested it.
     for (const voter of this.#quorum.voters) this.#contactMs.set(voter, nowMs);
     ensures(() => this.quorumContactMs() >= nowMs, 'woken-1 the quorum timer restarts (L2)');
     ensures(() => this.lease.isHeld(nowMs) === wasHeld, 'woken-2 waking renews no lease (Q2)');
   }
 
   enqueue(read: ReadIndexRequest): void {
-    this.#waiting.push(read);
+    this.#waitingReads.push(read);
   }
 
   /**
@@ -79,14 +79,14 @@ export class LeaderReads {
    * must send a heartbeat. `target` must be at or above every decided or adopted (phase 1) slot.
    */
   startRound(target: Slot): boolean {
-    if (this.#runningRound !== undefined || this.#waiting.length === 0) return false;
-    const waiting = old(() => this.#waiting);
-    this.#runningRound = { number: this.#round + 1, requests: this.#waiting, target };
-    this.#waiting = [];
+    if (this.#runningRound !== undefined || this.#waitingReads.length === 0) return false;
+    const waiting = old(() => this.#waitingReads);
+    this.#runningRound = { number: this.#round + 1, requests: this.#waitingReads, target };
+    this.#waitingReads = [];
     const { number } = this.#runningRound;
     ensures(() => number > this.#round, 'read-2 a round needs a new heartbeat (Q1)');
     ensures(
-      () => this.#waiting.length === 0 && this.#runningRound?.requests === waiting,
+      () => this.#waitingReads.length === 0 && this.#runningRound?.requests === waiting,
       'read-5 a round covers exactly the reads that were waiting when it started (Q1)',
     );
     return true;
@@ -97,7 +97,7 @@ export class LeaderReads {
     requires(() => round <= this.#round, 'read-1 a reply is for a round that was sent (Q1)');
     requires(() => from !== this.#self, 'read-6 the leader does not reply to itself (P5)');
     const before = old(() => this.#lastRepliedRound.get(from) ?? 0);
-    const sentAtMs = this.#sentAtMs.get(round) ?? -Infinity;
+    const sentAtMs = this.#sentAtMsByRound.get(round) ?? -Infinity;
     this.#contactMs.set(from, Math.max(this.#contactMs.get(from) ?? -Infinity, sentAtMs));
     this.#lastRepliedRound.set(from, Math.max(this.#lastRepliedRound.get(from) ?? 0, round));
     ensures(
@@ -106,10 +106,10 @@ export class LeaderReads {
     );
   }
 
-  /** Records a lease grant, which runs from the send time of the heartbeat that requested it. */
+  /** Records a lease grant, which counts from the time at which heartbeat `round` was sent. */
   onGrant(from: ReplicaId, round: number): void {
     requires(() => round <= this.#round, 'lease-1 a grant is for a round that was sent (Q2)');
-    this.lease.onGrant(from, this.#sentAtMs.get(round) ?? -Infinity);
+    this.lease.onGrant(from, this.#sentAtMsByRound.get(round) ?? -Infinity);
   }
 
   /** Ends and returns the running round if a quorum has replied to it. */
@@ -133,23 +133,22 @@ export class LeaderReads {
     return selfCount + others.filter((m) => (this.#lastRepliedRound.get(m) ?? -1) >= round).length;
   }
 
-  /** The send time of the newest heartbeat that this member has replied to. */
   lastContactMs(id: ReplicaId): number {
     return this.#contactMs.get(id) ?? -Infinity;
   }
 
-  /** When this leader last had contact with a quorum, itself included. Infinity if sole voter. */
+  /** When this leader last had contact with a quorum, or Infinity if it is the only voter. */
   quorumContactMs(): number {
     const contactOf = (m: ReplicaId): number =>
       m === this.#self ? Infinity : this.lastContactMs(m);
     return this.#quorum.highestReached(contactOf);
   }
 
-  /** Removes and returns all unanswered requests, to be answered under the lease or rejected. */
+  /** Removes all unanswered requests. The caller answers them under its lease, or rejects them. */
   drain(): readonly ReadIndexRequest[] {
-    const requests = [...(this.#runningRound?.requests ?? []), ...this.#waiting];
+    const requests = [...(this.#runningRound?.requests ?? []), ...this.#waitingReads];
     this.#runningRound = undefined;
-    this.#waiting = [];
+    this.#waitingReads = [];
     return requests;
   }
 }

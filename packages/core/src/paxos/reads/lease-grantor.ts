@@ -13,7 +13,7 @@ export interface LeaseGrantorOptions {
   readonly self: ReplicaId;
   /** Only leases shorter than this are granted, so that they cannot delay an election for long. */
   readonly electionTimeoutMsMin: number;
-  /** The longest lease recorded in the log, in milliseconds; 0 if none. */
+  /** The duration of the longest lease that the log records as granted, or 0 if there is none. */
   readonly leaseMs: number;
   readonly nowMs: number;
 }
@@ -42,13 +42,13 @@ export class LeaseGrantor {
     return this.#untilMs;
   }
 
-  /** The longest lease recorded in the log, including writes that are not durable yet. */
+  /** The longest lease duration written to the log. The write may not be durable yet. */
   get persistedLeaseMs(): number {
     return this.#persistedLeaseMs;
   }
 
   /**
-   * Grants the lease that a heartbeat requests. Requires a ballot no lower than the promised one.
+   * Grants the lease that a heartbeat requests. The caller rejects ballots below the promise.
    * The lease's duration is made durable first, so that a restarted replica knows how long to wait.
    */
   onHeartbeat({ ballot, leaseMs, round }: Heartbeat, nowMs: number, out: Outbox): void {
@@ -65,7 +65,7 @@ export class LeaseGrantor {
     ]);
   }
 
-  /** Ends the grant early, but only if it was made to exactly this ballot. */
+  /** Ends the current grant early, but only if the grant was made to exactly this ballot. */
   release(ballot: Ballot): void {
     if (sameBallot(ballot, this.#ballot)) this.#untilMs = -Infinity;
   }

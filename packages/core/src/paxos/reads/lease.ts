@@ -12,7 +12,7 @@ export interface LeaseTerms {
   readonly drift: number;
 }
 
-/** A margin for system suspends that are too short to detect at the wall clock's resolution. */
+/** Allows for a system suspend that is too short to be detected by checking the wall clock. */
 export const suspendMarginMs = 10;
 
 export const leaseMsMax = 4_000;
@@ -32,8 +32,8 @@ export const leaseUsableMs = ({ durationMs, drift }: LeaseTerms): number =>
 
 /**
  * While the lease is held, no quorum can have promised another leader, so nothing is decided
- * without this leader. A heartbeat requests the lease. The leader counts from the send time, before
- * any follower starts its timer, and shortens the lease in case the follower's clock runs faster.
+ * without this leader. Each heartbeat requests the lease. The leader's timer starts on sending,
+ * before any follower's timer does, and is shorter in case a follower's clock runs fast.
  */
 export class Lease {
   readonly #self: ReplicaId;
@@ -55,7 +55,6 @@ export class Lease {
     return this.#isRelinquished ? 0 : (this.#terms?.durationMs ?? 0);
   }
 
-  /** Records a grant for the heartbeat that was sent at `sentAtMs`. */
   onGrant(from: ReplicaId, sentAtMs: number): void {
     const before = old(() => this.#grantedAtMs.get(from) ?? -Infinity);
     this.#grantedAtMs.set(from, Math.max(this.#grantedAtMs.get(from) ?? -Infinity, sentAtMs));
@@ -65,7 +64,7 @@ export class Lease {
     );
   }
 
-  /** Gives up the lease for the rest of the ballot: on reconfiguration, transfer or suspend. */
+  /** Ends the lease for this ballot, on reconfiguration, leadership transfer or system suspend. */
   relinquish(): void {
     this.#isRelinquished = true;
   }
@@ -75,11 +74,11 @@ export class Lease {
     return nowMs < this.#untilMs;
   }
 
-  /** When the lease expires, based on the newest grants of a quorum that includes the leader. */
+  /** When the lease expires: a fixed time after the newest lease request that a quorum granted. */
   get #untilMs(): number {
     if (this.#terms === undefined || this.#isRelinquished) return -Infinity;
-    const grantedAt = (m: ReplicaId): number =>
-      m === this.#self ? Infinity : (this.#grantedAtMs.get(m) ?? -Infinity);
+    const grantedAt = (member: ReplicaId): number =>
+      member === this.#self ? Infinity : (this.#grantedAtMs.get(member) ?? -Infinity);
     return this.#quorum.highestReached(grantedAt) + leaseUsableMs(this.#terms);
   }
 }

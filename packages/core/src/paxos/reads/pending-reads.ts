@@ -1,5 +1,5 @@
 /**
- * Tracks local callers' linearizable reads. One request to the leader covers all waiting reads.
+ * Tracks the linearizable reads made on this replica. One request to the leader covers many reads.
  * The leader replies with a slot, and the reads are ready once this replica has executed that slot.
  */
 import { ensures, old } from '@rsl/contracts';
@@ -8,14 +8,14 @@ import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../ballot.
 import type { Outbox } from '../outbox.ts';
 import type { Slot } from '../slot.ts';
 
-/** The wait before retrying a rejected request. Without it, a deposed leader causes a busy loop. */
+/** The delay before resending a rejected request, so that a deposed leader causes no busy loop. */
 const rejectionDelayMs = 10;
 
 export class PendingReads {
-  readonly #retryMs: number;
+  readonly #replyTimeoutMs: number;
   #unsent: ReadId[] = [];
   #inFlight: { number: number; reads: ReadId[]; atMs: number } | undefined;
-  /** The ballot of the leader that `#inFlight` and `#granted` refer to. */
+  /** The ballot of the leader that `#inFlight` and `#answered` refer to. */
   #ballot: Ballot = zeroBallot;
   /** The earliest time to retry after that leader rejected a request. */
   #retryAtMs = -Infinity;
@@ -23,9 +23,9 @@ export class PendingReads {
   #answered: { readonly target: Slot; readonly reads: readonly ReadId[] }[] = [];
   #lastRequestNumber: number;
 
-  /** `initialNumber` is random, so that a reply from before a restart matches no new request. */
-  constructor(retryMs: number, initialNumber: number) {
-    this.#retryMs = retryMs;
+  /** `initialNumber` is random, so that a reply to a request from before a restart is ignored. */
+  constructor(replyTimeoutMs: number, initialNumber: number) {
+    this.#replyTimeoutMs = replyTimeoutMs;
     this.#lastRequestNumber = initialNumber;
   }
 
@@ -47,12 +47,12 @@ export class PendingReads {
     }));
   }
 
-  /** Returns the number of the request to send to the leader, if one is due. */
+  /** If a request to the leader is due, marks it as in flight and returns its request number. */
   nextRequest({ ballot }: LeaderView, nowMs: number): number | undefined {
     if (!sameBallot(ballot, this.#ballot)) this.#onNewLeader(ballot);
     if (this.#inFlight !== undefined) {
-      if (nowMs - this.#inFlight.atMs < this.#retryMs) return undefined;
-      this.#requeue();
+      if (nowMs - this.#inFlight.atMs < this.#replyTimeoutMs) return undefined;
+      this.#requeueInFlight();
     }
     if (this.#unsent.length === 0 || nowMs < this.#retryAtMs) return undefined;
     this.#lastRequestNumber += 1;
@@ -68,7 +68,7 @@ export class PendingReads {
     if (this.#inFlight?.number !== number) return;
     if (slot === undefined) {
       this.#retryAtMs = this.#inFlight.atMs + rejectionDelayMs;
-      return this.#requeue();
+      return this.#requeueInFlight();
     }
     const pending = old(() => this.#allReads());
     this.#answered.push({ target: slot, reads: this.#inFlight.reads });
@@ -76,12 +76,11 @@ export class PendingReads {
     ensures(() => sameReads(pending, this.#allReads()), 'pending-2 a reply preserves all reads');
   }
 
-  /** Emits `read-ready` for the reads whose target slot has been executed. */
   emitReady(executedThrough: Slot, out: Outbox): void {
     if (this.#answered.length === 0) return;
-    const ready = this.#answered.filter((g) => g.target <= executedThrough);
+    const ready = this.#answered.filter((answer) => answer.target <= executedThrough);
     if (ready.length === 0) return;
-    this.#answered = this.#answered.filter((g) => g.target > executedThrough);
+    this.#answered = this.#answered.filter((answer) => answer.target > executedThrough);
     for (const { reads } of ready) for (const read of reads) out.add({ kind: 'read-ready', read });
     ensures(
       () => ready.every(({ target }) => target <= executedThrough),
@@ -94,7 +93,7 @@ export class PendingReads {
     const pending = old(() => this.#allReads());
     this.#ballot = ballot;
     this.#retryAtMs = -Infinity;
-    this.#requeue();
+    this.#requeueInFlight();
     this.#unsent = [...this.#answered.flatMap(({ reads }) => reads), ...this.#unsent];
     this.#answered = [];
     ensures(
@@ -108,7 +107,7 @@ export class PendingReads {
     return [...answered, ...(this.#inFlight?.reads ?? []), ...this.#unsent];
   }
 
-  #requeue(): void {
+  #requeueInFlight(): void {
     this.#unsent = [...(this.#inFlight?.reads ?? []), ...this.#unsent];
     this.#inFlight = undefined;
   }

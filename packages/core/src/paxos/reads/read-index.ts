@@ -1,4 +1,7 @@
-/** Linearizable reads: sends this replica's read requests and, on the leader, answers them. */
+/**
+ * Linearizable reads. A replica asks the leader for a target slot, and runs its reads once it has
+ * executed that slot. This class sends those requests and, on the leader, answers them.
+ */
 import { ensures } from '@rsl/contracts';
 import type { LeaderView } from '../ballot.ts';
 import type { Executor } from '../executor.ts';
@@ -38,7 +41,7 @@ export class ReadIndex {
     this.#localReads.cancel(read);
   }
 
-  /** A replica that is not the leader rejects the request, and the sender retries. */
+  /** A replica that is not the leader replies without a slot, which makes the sender retry. */
   onRequest(from: ReplicaId, number: number, out: Outbox): void {
     const { reads } = this.#proposer;
     if (reads === undefined) this.#reply(from, number, undefined, out);
@@ -72,11 +75,11 @@ export class ReadIndex {
   }
 
   /**
-   * Answers all requests if the lease is held. Otherwise starts a heartbeat round, unless one is
-   * running, and answers the requests that a round has confirmed. Returns true if it answered any.
+   * Answers all requests if the lease is held. Otherwise answers those for which a later round of
+   * heartbeats has confirmed the leadership, starting a round if needed. True if it answered any.
    */
   #serveRequests(nowMs: number, out: Outbox): boolean {
-    // `barrier` is the last slot adopted in phase 1, which an earlier leader may have decided.
+    // Earlier leaders may have decided slots up to `barrier`, the last slot adopted in phase 1.
     const { barrier, reads } = this.#proposer;
     if (reads?.isIdle === true) return false;
     const target = Math.max(this.#executor.dispatchedThrough, barrier);

@@ -33,7 +33,7 @@ export class AgreementChecker {
       });
       return false;
     }
-    // Gaps are allowed, since slots without a batch are not reported, but no gap is filled later.
+    // Slots without a batch are not reported, so gaps are allowed, but slots must come in order.
     const { lastSlot } = this;
     check(slot > lastSlot, () => `agreement: slot ${slot} was executed after slot ${lastSlot}`);
     check(

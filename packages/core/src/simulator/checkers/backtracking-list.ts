@@ -9,7 +9,7 @@ export class BacktrackingList<T> {
   readonly #previous: Int32Array;
   /** One bit per item, set while the item is taken (removed from the list). */
   readonly #takenBits: Uint32Array;
-  /** A stack with one entry per `take`: the highest index among all items taken so far. */
+  /** A stack with one entry per `take`: the highest index that was taken as of that call. */
   readonly #highestTaken: number[] = [];
 
   constructor(all: readonly T[]) {
@@ -54,7 +54,7 @@ export class BacktrackingList<T> {
     this.#highestTaken.pop();
   }
 
-  /** A memoization key for the set of taken items. Omits leading full and trailing empty words. */
+  /** A memoization key: `#takenBits` without its leading all-ones and trailing all-zeros words. */
   takenKey(): string {
     const first = this.#after(this.all.length) >>> 5;
     const last = (this.#highestTaken.at(-1) ?? -1) >> 5;

@@ -17,7 +17,7 @@ export function checkBounds(usage: ResourceUsage): void {
   const bounds: readonly (readonly [string, number, number])[] = [
     ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
     ['pendingBytesMax', status.pendingBytes, limits.pendingBytesMax],
-    // A peer has two send queues (lanes), and the limit applies to each.
+    // Each peer has two send queues (lanes), for votes and for bulk data. The limit is per queue.
     ['sendQueueBytesMax, both lanes', longestQueueBytes, 2 * limits.sendQueueBytesMax],
     // The engine checks this limit once per event loop pass, so one pass may overshoot it.
     ['logQueueBytesMax', unwrittenBytes, limits.logQueueBytesMax + 2 * limits.frameBytesMax],

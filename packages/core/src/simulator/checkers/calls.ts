@@ -6,20 +6,20 @@ export interface OpenCall {
 }
 
 export class CallChecker {
-  readonly #openCalls = new Set<OpenCall>();
+  readonly #pendingCalls = new Set<OpenCall>();
 
   begin(call: OpenCall): OpenCall {
-    this.#openCalls.add(call);
+    this.#pendingCalls.add(call);
     return call;
   }
 
   end(call: OpenCall): void {
-    this.#openCalls.delete(call);
+    this.#pendingCalls.delete(call);
   }
 
   /** Returns true if every call with a deadline before `timeMs` has ended. */
   hasNoneDueBefore(timeMs: number): boolean {
-    for (const { deadlineMs } of this.#openCalls) if (deadlineMs < timeMs) return false;
+    for (const { deadlineMs } of this.#pendingCalls) if (deadlineMs < timeMs) return false;
     return true;
   }
 }

@@ -1,4 +1,4 @@
-/** The assertion and the error type that all checkers share. */
+/** The assertion function and the error type that all of the simulator's checkers share. */
 
 /** `safety`: wrong behavior. `liveness`: no progress. `contract`: an internal assertion failed. */
 export type FailureKind = 'safety' | 'liveness' | 'contract';

@@ -38,6 +38,7 @@ export class CheckerSet {
   onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
     this.runGuarded(() => {
       this.decisions.onExecuted(id, executed.slot, executed.checksum);
+      // Record the commands only for the first replica that executes the slot.
       if (!this.agreement.onExecuted(id, executed)) return;
       for (const [offset, command] of commands.entries()) {
         this.outcomes.onExecuted(command, { slot: executed.slot, offset });
@@ -49,7 +50,7 @@ export class CheckerSet {
     this.runGuarded(() => this.#durability.onFrame(process.id, process, frame));
   }
 
-  /** Reports a failed check instead of throwing it into the code under test. */
+  /** Runs a check. A failure goes to `onFailure`, and is not thrown into the code under test. */
   runGuarded(run: () => void): void {
     try {
       run();

@@ -1,7 +1,9 @@
 /**
- * Checks the Paxos safety rules from outside the replicas. Proposals on the wire and durable votes
- * determine what is decided, even before any replica has learned it. A "stop" is the value that
- * ends a configuration and lists the members of the next one.
+ * Checks the Paxos safety rules from outside the replicas: a ballot has one value per slot, no
+ * member votes below its promise, and once a quorum has voted for a value, no higher ballot
+ * proposes a different one. The checker observes proposals and durable votes, so it detects a
+ * decision before any replica learns of it. A "stop" is the value that ends a configuration and
+ * lists the members of the next one.
  */
 import { encodeMembership, readStop } from '../../codec/membership-codec.ts';
 import {
@@ -19,8 +21,7 @@ import type { Vote } from '../../paxos/vote.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import { check } from './check.ts';
 
-/** A canonical encoding, for comparing memberships. */
-const keyOf = (membership: Membership): string =>
+const canonicalFormOf = (membership: Membership): string =>
   Buffer.from(encodeMembership(membership)).toString('latin1');
 
 /** One ballot's proposal for one slot, and every member whose vote for it was ever durable. */
@@ -35,10 +36,6 @@ interface Decision {
   readonly checksum: number;
 }
 
-/**
- * Checks that a ballot has one value per slot, that no member votes below its promise, and that
- * once a quorum has voted for a value, no higher ballot proposes a different one.
- */
 export class DecisionChecker {
   readonly #memberships = new Map<number, Membership>();
   readonly #quorums = new Map<number, Quorum>();
@@ -55,7 +52,7 @@ export class DecisionChecker {
     return [...this.#memberships.values()];
   }
 
-  /** The member list of each stop that may still be decided because a later leader can adopt it. */
+  /** The member list of each stop that has a vote, and so could be adopted by a later leader. */
   get possibleNextMembers(): readonly (readonly Member[])[] {
     return this.#votedStops
       .filter(
@@ -113,11 +110,12 @@ export class DecisionChecker {
     this.#checkDecided(slot, checksum, `replica ${replica} executed`);
   }
 
-  /** Checks that configurations are consecutive, follow a decided slot and match everywhere. */
+  /** Configurations must be numbered in order, follow a decided slot, and match on all replicas. */
   #onConfiguration(member: number, membership: Membership): void {
     const { firstSlot, number } = membership;
     const existing = this.#memberships.get(number);
-    const isSame = existing === undefined || keyOf(existing) === keyOf(membership);
+    const isSame =
+      existing === undefined || canonicalFormOf(existing) === canonicalFormOf(membership);
     check(isSame, () => `replica ${member} has a different configuration ${number} (R2)`);
     if (existing !== undefined) return;
     check(this.#memberships.size === number - 1, () => `configuration ${number} is out of order`);
@@ -129,7 +127,7 @@ export class DecisionChecker {
     this.#votedStops = [];
   }
 
-  /** A snapshot must contain the configuration of the slot that follows it. */
+  /** A snapshot of `slot` must contain the configuration that is in effect at `slot + 1`. */
   checkSnapshotMembership(replica: number, slot: Slot, { number }: Membership): void {
     const expected = 1 + [...this.#stopSlots.values()].filter((end) => end <= slot).length;
     check(number === expected, () => {
@@ -137,7 +135,7 @@ export class DecisionChecker {
     });
   }
 
-  /** A replica may promise or vote only if the configuration lists its ID and store as a voter. */
+  /** A replica may promise or vote only if it is a voter under `store`, the ID of its log. */
   checkVoter(member: number, store: string | undefined, { configuration }: Ballot): void {
     const membership = this.#memberships.get(configuration);
     const entry = membership && memberOf(membership, member, store ?? '');
@@ -176,10 +174,7 @@ export class DecisionChecker {
     }
   }
 
-  /**
-   * Forgets the configuration's decisions in slots after its stop. A quorum may have voted in those
-   * slots before the stop was decided, but such votes have no effect.
-   */
+  /** A configuration's votes in slots after its stop have no effect, so forget those decisions. */
   #onStop(slot: Slot, configuration: number): void {
     this.#stopSlots.set(configuration, slot);
     for (const [laterSlot, { ballot }] of this.#decided) {

@@ -45,7 +45,6 @@ export class DurabilityChecker {
     this.#decisions = decisions;
   }
 
-  /** Called as a frame is sent. */
   onFrame(from: number, disks: ProcessDisks, frame: Uint8Array): void {
     if (frame[channelOffset] !== 0 || !checkedKinds.has(frame[kindOffset] ?? 0)) return;
     const message = readMessage(readFrame(frame));
@@ -61,7 +60,7 @@ export class DurabilityChecker {
         this.#checkPromise(from, message.ballot, '1b');
         return this.#checkReports(from, disk, message);
       case '2a':
-        this.#firstProposedSlots.set(this.#keyOf(message.ballot), message.base);
+        this.#firstProposedSlots.set(this.#ballotKey(message.ballot), message.base);
         return this.#decisions.onProposed(message.ballot, message.slot, message.value.checksum);
       case '2b':
         return this.#check2b(from, disks, message);
@@ -69,23 +68,23 @@ export class DurabilityChecker {
         return this.#checkGrant(from, disk, message.ballot);
       case 'heartbeat':
         if (message.leaseMs > 0)
-          this.#leaseDurationsMs.set(this.#keyOf(message.ballot), message.leaseMs);
-        this.#firstProposedSlots.set(this.#keyOf(message.ballot), message.base);
+          this.#leaseDurationsMs.set(this.#ballotKey(message.ballot), message.leaseMs);
+        this.#firstProposedSlots.set(this.#ballotKey(message.ballot), message.base);
         return;
       default:
     }
   }
 
   /** Caches the last key, because consecutive frames usually have the same ballot. */
-  #keyOf(ballot: Ballot): string {
+  #ballotKey(ballot: Ballot): string {
     if (!sameBallot(ballot, this.#cachedKey.ballot))
       this.#cachedKey = { ballot, key: formatBallot(ballot) };
     return this.#cachedKey.key;
   }
 
-  /** The lease duration must be durable, so that the sender still honors it after a restart. */
+  /** The lease duration must be durable, so that the sender honors its grant after a restart. */
   #checkGrant(from: number, disk: MemoryDisk, ballot: Ballot): void {
-    const leaseMs = this.#leaseDurationsMs.get(this.#keyOf(ballot)) ?? Infinity;
+    const leaseMs = this.#leaseDurationsMs.get(this.#ballotKey(ballot)) ?? Infinity;
     check(disk.leaseMs >= leaseMs, () => {
       return `member ${from} granted ${leaseMs} ms, but only ${disk.leaseMs} is durable (Q2, P2)`;
     });
@@ -104,26 +103,26 @@ export class DurabilityChecker {
     for (const report of reports) {
       if (report.state !== 'voted' || this.#wasTruncated(from, disk, report)) continue;
       const stored = disk.values.get(report.slot);
-      // If a decided value replaced the vote and was then corrupted, look for the vote's record.
+      // `stored` is missing if a decided value replaced the vote and that value was then corrupted.
       const durable =
         stored === undefined
           ? hasVoteRecord(disk, report.slot, report.ballot)
-          : isAtLeast(stored.ballot, report.ballot);
+          : isSameOrNewer(stored.ballot, report.ballot);
       check(durable, () => {
         return `member ${from} reported a vote for slot ${report.slot} that is not durable (P2)`;
       });
     }
   }
 
-  /** A reported vote may be truncated from the log while the 1b waits for its promise's fsync. */
+  /** The log may be truncated past a reported vote while the 1b waits for the promise's fsync. */
   #wasTruncated(from: number, { firstSlot }: MemoryDisk, { ballot, slot }: ReportedVote): boolean {
     return slot < firstSlot && this.#decisions.hasVoted(from, slot, ballot);
   }
 
-  /** A slot that a 2b covers must have a vote in that ballot, be decided, or be in a snapshot. */
+  /** Each slot that a 2b covers needs a vote in that ballot, a decided value or a snapshot. */
   #check2b(from: number, disks: ProcessDisks, { ballot, through }: Phase2b): void {
     const { disk, snapshotDisk } = disks;
-    const base = this.#firstProposedSlots.get(this.#keyOf(ballot));
+    const base = this.#firstProposedSlots.get(this.#ballotKey(ballot));
     if (base === undefined) return;
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
     if (!sameBallot(highest.ballot, ballot)) Object.assign(highest, { ballot, through: base - 1 });
@@ -149,5 +148,5 @@ const hasVoteRecord = (disk: MemoryDisk, slot: Slot, ballot: Ballot): boolean =>
   );
 
 /** `stored` is undefined for a decided value, which has no ballot and supersedes any vote. */
-const isAtLeast = (stored: Ballot | undefined, ballot: Ballot): boolean =>
+const isSameOrNewer = (stored: Ballot | undefined, ballot: Ballot): boolean =>
   stored === undefined || compareBallots(stored, ballot) >= 0;

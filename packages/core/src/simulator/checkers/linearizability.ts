@@ -26,7 +26,7 @@ export interface SequentialModel<State, Input, Output> {
   ): { readonly ok: boolean; readonly state: State };
   /** Optimization: true if the operation never changes the state. False is always a safe answer. */
   isRead?(input: Input, output: Output): boolean;
-  /** Optimization: true if the operation is valid in any state and always yields the same state. */
+  /** Optimization: true if the operation is valid in any state, and fully replaces that state. */
   overwrites?(input: Input): boolean;
   /**
    * Optimization: true if no order of the remaining operations (sorted by start time) is valid from
@@ -49,7 +49,7 @@ export interface RemainingOperations<Input, Output> {
 
 /** Options for `checkLinearizability`. */
 export interface LinearizabilityOptions<Input> {
-  /** Partitions the history into independent objects, which are checked separately. */
+  /** Names the object, such as a key, that an input acts on. Objects are checked separately. */
   readonly objectOf?: (input: Input) => string;
   /** The verdict is `unknown` after this many `step` calls on one object. Default: 2,000,000. */
   readonly stepsMax?: number;
@@ -143,7 +143,7 @@ interface Move<State> {
   readonly list: 'known' | 'unknown';
   readonly index: number;
   readonly state: State;
-  /** True for a valid read, which is the only move that needs to be tried from its node. */
+  /** True for a valid read. If such a move exists, no other move from its node needs trying. */
   readonly isRead?: boolean;
 }
 
@@ -214,8 +214,8 @@ class Search<State, Input, Output> {
   }
 
   /**
-   * Yields the valid moves. Directly after an operation of unknown outcome, overwrites are skipped:
-   * the overwrite alone gives the same state, and leaves the unknown operation available for later.
+   * Yields the valid moves. An overwrite is not tried directly after an operation of unknown
+   * outcome, because leaving out that operation gives the same state and saves it for later.
    */
   *#movesFrom(state: State, isAfterUnknown: boolean): Generator<Move<State>> {
     const possible: Move<State>[] = [];
@@ -223,7 +223,7 @@ class Search<State, Input, Output> {
       if (isAfterUnknown && this.#overwrites(operation)) continue;
       const { ok, state: after } = this.#step(state, operation);
       if (!ok) continue;
-      // A read that is valid now can be linearized now, because it constrains nothing else.
+      // A read that is valid now can safely go next, because it does not change the state.
       if (this.#isRead(operation)) return yield { list: 'known', index, state, isRead: true };
       possible.push({ list: 'known', index, state: after });
     }
@@ -231,7 +231,7 @@ class Search<State, Input, Output> {
     yield* this.#unknownMovesFrom(state, isAfterUnknown);
   }
 
-  /** Yields the known operations that may come next: no other one ended before they started. */
+  /** Yields each known operation that may be next: no remaining one ended before it started. */
   *#nextKnown(): Generator<readonly [number, Operation<Input, Output>]> {
     let endMs = Number.POSITIVE_INFINITY;
     for (const [index, operation] of this.#known.entries()) {
@@ -250,7 +250,7 @@ class Search<State, Input, Output> {
     const others: Move<State>[] = [];
     for (const [index, operation] of this.#unknown.entries()) {
       if (operation.startMs > endMs) break;
-      // Unknown operations never end, so of those with equal inputs, only the earliest is tried.
+      // Unknown operations have no end time, so trying one of those with equal inputs is enough.
       if (triedInputs.has(this.#inputKeys[index])) continue;
       triedInputs.add(this.#inputKeys[index]);
       if (isAfterUnknown && this.#overwrites(operation)) continue;

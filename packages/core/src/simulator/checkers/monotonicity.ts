@@ -23,7 +23,7 @@ export class MonotonicityChecker {
   onStatus(status: ReplicaStatus): void {
     const { self } = status;
     const previous = this.#previous;
-    // A replica that lost its snapshots is exempt: its log is truncated, yet it executed nothing.
+    // A replica that lost its snapshots is exempt: it restarts at slot 0 with a truncated log.
     const isInactive = ['non-voter', 'waiting', 'stopped'].includes(status.state);
     const isAwaitingSnapshot = status.executedThrough === 0 && isInactive;
     check(isAwaitingSnapshot || status.firstSlot <= status.executedThrough + 1, () => {

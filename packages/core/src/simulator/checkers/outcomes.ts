@@ -1,14 +1,15 @@
-/** Checks the outcomes reported to callers against what was actually executed. */
+/**
+ * Checks the outcomes reported to callers. No command may execute twice, an acknowledged command
+ * must have executed, and a command that failed with the outcome `not-executed` must never execute.
+ */
 import type { Outcome } from '../../errors/errors.ts';
 import { check } from './check.ts';
 
-/** Where a command was executed. */
 export interface CommandPosition {
   readonly slot: number;
   readonly offset: number;
 }
 
-/** No command executes twice, an acknowledged one has executed, and a `not-executed` never does. */
 export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
@@ -28,7 +29,7 @@ export class OutcomeChecker {
     return this.#executed.size;
   }
 
-  /** Called only for the first replica that executes the slot of the command. */
+  /** Called once per slot that holds the command, when the first replica executes that slot. */
   onExecuted(commandId: number, position: CommandPosition): void {
     const previous = this.#executed.get(commandId);
     check(previous === undefined, () => {

@@ -5,7 +5,7 @@ import { check } from './check.ts';
 export class ReadChecker {
   /** The highest slot that any client has seen, in an acknowledgement or a read. */
   highestObservedSlot: Slot = 0;
-  /** Unlike `highestObservedSlot`, this slot always holds commands, never a no-op. */
+  /** The highest slot in which a command was acknowledged. Unlike a read's slot, never a no-op. */
   highestAcknowledgedSlot: Slot = 0;
   count = 0;
 
@@ -14,11 +14,11 @@ export class ReadChecker {
     this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
   }
 
-  /** Checks a read that returned the state at `slot` and had to reflect at least `minSlot`. */
+  /** Checks a read of the state as of `slot`. A linearizable result requires `slot >= minSlot`. */
   onRead(replica: number, minSlot: Slot, slot: Slot, executedThrough: Slot): void {
     check(slot >= minSlot, () => `stale read at ${replica}: slot ${slot}, expected ${minSlot}`);
     check(executedThrough >= slot, () => {
-      return `a read at ${replica} returned slot ${slot}, but only ${executedThrough} is executed`;
+      return `replica ${replica} read slot ${slot}, past last executed slot ${executedThrough}`;
     });
     this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
     this.count += 1;

@@ -21,7 +21,7 @@ export interface SnapshotCounts {
   readonly loads: number;
   readonly truncations: number;
   readonly quarantined: number;
-  /** How often each fault hit each operation. Keys have the form `<fault> in a <operation>`. */
+  /** Counts the injected disk faults that took effect, keyed by `<fault> in a <operation>`. */
   readonly faultHits: Readonly<Record<string, number>>;
 }
 
@@ -37,7 +37,7 @@ export class SnapshotChecker {
     quarantined: 0,
     faultHits: {} as Record<string, number>,
   };
-  /** The checksum of every saved state, keyed by its slot and the digest of its history. */
+  /** The checksum of every saved state, keyed by its slot and a hash of all that was executed. */
   readonly #savedChecksums = new Map<string, number>();
   readonly #checkMeta: CheckMeta;
 
@@ -122,8 +122,8 @@ export class SnapshotChecker {
 }
 
 /**
- * Repairs the latest snapshot if no intact snapshot would cover the truncated slots. Only the
- * `snapshotLoss` fault may leave them uncovered, as it first checks that the group can recover.
+ * Undoes the injected corruption of the latest snapshot if no intact one covers the truncated
+ * slots. Only the `snapshotLoss` fault is exempt, as it first checks that the group can recover.
  */
 function ensureIntactSnapshot(
   { snapshotDisk }: SimProcess,
@@ -134,7 +134,7 @@ function ensureIntactSnapshot(
   snapshotDisk.repair(Math.max(0, ...snapshotDisk.snapshots.keys()));
 }
 
-/** Allows for a save and a fetch that both commit before older snapshots are discarded. */
+/** A save and a fetch may both commit before older snapshots are discarded, adding two. */
 const extraSnapshotsMax = 2;
 
 const keyOf = ({ digest, slot }: StateSummary): string => `${slot} ${digest}`;

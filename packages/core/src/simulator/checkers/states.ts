@@ -1,4 +1,4 @@
-/** Checks that replicas with the same history end up in the same state. */
+/** Checks that replicas that have executed the same commands end up in the same state. */
 import { crc32 } from 'node:zlib';
 import type { SimProcess } from '../process.ts';
 import { check } from './check.ts';

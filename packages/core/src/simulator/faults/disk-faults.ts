@@ -1,4 +1,4 @@
-/** Injects faults into the disks that hold the replicas' logs. */
+/** Injects faults into the replicas' log disks. `lossBudget` limits how many may lose data. */
 import { StorageError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import { MemoryDisk } from '../../testing/memory-disk.ts';
@@ -8,8 +8,8 @@ import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 import { SnapshotDiskFaults } from './snapshot-disk-faults.ts';
 
-/** The chance, in percent, that a write is slow. Indexed by the level of the `slowDisk` fault. */
-const slowPercent = [0, 1, 4, 12] as const;
+/** The chance, in percent, that a write is slow, for each intensity of the `slowDisk` fault. */
+const slowWritePercent = [0, 1, 4, 12] as const;
 
 export class DiskFaults {
   readonly #context: FaultContext;
@@ -31,7 +31,7 @@ export class DiskFaults {
     if (!isFaultPhase) return process.blockedMs + 0.2;
     const stalledMs = (this.#stalledUntilMs.get(process.id) ?? 0) - world.nowMs;
     if (stalledMs > 0) return stalledMs;
-    if (random.chance(slowPercent[faultProfile.slowDisk])) {
+    if (random.chance(slowWritePercent[faultProfile.slowDisk])) {
       this.#context.recordFault('slowDisk', process.id);
       return process.blockedMs + random.nextInt(800);
     }
@@ -75,7 +75,7 @@ export class DiskFaults {
     });
   }
 
-  /** Fills the disk for a while. Until then, a replica cannot start, because startup appends. */
+  /** Fills the disk for a while. Meanwhile the replica cannot start, as startup writes the log. */
   #fillDisk(victim: SimProcess): void {
     const { random, world } = this.#context;
     const { disk } = victim;
@@ -139,14 +139,14 @@ export class DiskFaults {
     this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));
   }
 
-  /** Backs up the disks, for `rollBackStore` to restore later. */
+  /** Backs up the log and snapshot disks, so that `rollBackStore` can restore them later. */
   #backUp({ disk, id, snapshotDisk }: SimProcess): void {
     const { lossBudget } = this.#context;
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id)) return;
     this.#backups.set(id, { disk: disk.copy(), snapshotDisk: snapshotDisk.copy() });
   }
 
-  /** Returns a function that reports whether the writes that are pending now have completed. */
+  /** Returns a function that checks whether all writes pending at this call have completed. */
   trackPendingWrites(): () => boolean {
     const { processes } = this.#context;
     const lastAppends = processes.map(({ disk }) => ({ disk, last: disk.pending.at(-1) }));
@@ -155,7 +155,7 @@ export class DiskFaults {
 
   /**
    * Restores one replica's disks from a backup. Call this only after a fault-free period, because
-   * peers detect the rollback only if they have recorded the replica's latest log position.
+   * peers detect the rollback only if they have recorded a log position later than the backup's.
    */
   rollBackStore(): SimProcess | undefined {
     const { lossBudget, processes, random } = this.#context;

@@ -19,6 +19,7 @@ export interface FaultContextOptions {
   readonly random: SeededRandom;
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
+  /** Limits the faults that destroy durable data to a minority of the replicas. */
   readonly lossBudget: LossBudget;
   /** The processes that currently take part in the simulation, whether up or down. */
   readonly processes: readonly SimProcess[];
@@ -40,7 +41,7 @@ export class FaultContext {
   readonly #recordTrace: (line: string) => void;
   /** A separate random stream that decides which unfinished snapshot writes survive a crash. */
   readonly #nextSnapshotRandomInt: (limit: number) => number;
-  /** New faults start only while this is true. */
+  /** True during the part of a run in which new faults may start. */
   isFaultPhase = false;
 
   constructor(options: FaultContextOptions) {

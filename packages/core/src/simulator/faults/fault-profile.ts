@@ -54,7 +54,7 @@ export type FaultLevel = 0 | 1 | 2 | 3;
 /** The level of every kind of fault in one simulation. */
 export type FaultProfile = Readonly<Record<FaultKind, FaultLevel>>;
 
-/** These destroy durable data, so `LossBudget` limits how many replicas they affect. */
+/** These faults destroy durable data, so `LossBudget` limits how many replicas they affect. */
 const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRollback'];
 
 /** These need spare replicas and a protocol extension (layer) that changes membership. */
@@ -84,13 +84,13 @@ export const faultFreeProfile: FaultProfile = Object.fromEntries(
   kinds.map((kind) => [kind, 0]),
 ) as FaultProfile;
 
-/** Swarm testing (Groce et al.): each seed enables only some faults, which explores them better. */
+/** Enables a random subset of faults, which reaches rarer states (swarm testing, Groce et al.). */
 export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const enabledPercent = random.pick([15, 30, 30, 60]);
   const randomLevel = (): FaultLevel =>
     random.chance(enabledPercent) ? random.pick([1, 1, 2, 3]) : 0;
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
-  // Every seed needs frequent fault events, and the kinds below may not provide any.
+  // Every seed needs frequent faults, but the excluded kinds may never cause one. So add crashes.
   const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
   const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));
   return hasEvents ? profile : { ...profile, crash: 2 };

@@ -1,6 +1,6 @@
 /**
  * Blocks a leader's outbound traffic, then its inbound traffic too. Soon after a successor is
- * elected, crashes the successor and reconnects the old leader, with votes that its peers lack.
+ * elected, crashes the successor and reconnects the old leader, which has votes that no peer has.
  */
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { FaultContext } from './fault-context.ts';
@@ -13,7 +13,7 @@ interface IsolatedLeader {
 }
 
 const isolationMs = 3_000;
-/** The chance per tick of isolating the leader, by fault level. */
+/** The percent chance per tick of isolating the leader, indexed by `faultProfile.leaderChurn`. */
 const churnPercent = [0, 5, 10, 30] as const;
 
 export class LeaderChurnFaults {
@@ -27,7 +27,7 @@ export class LeaderChurnFaults {
     this.#network = network;
   }
 
-  /** Called more often than other injectors' ticks, so that the successor's term is short. */
+  /** Runs more often than the other fault injectors, so that it can crash a successor early. */
   tick(): void {
     const { isFaultPhase, faultProfile, random, world } = this.#context;
     if (!isFaultPhase || faultProfile.leaderChurn === 0) return;
@@ -51,10 +51,11 @@ export class LeaderChurnFaults {
 
   #advance({ id, atMs, blockInboundAfterMs }: IsolatedLeader, nowMs: number): void {
     const { random } = this.#context;
-    const leftMs = atMs + isolationMs - nowMs;
-    if (nowMs - atMs > blockInboundAfterMs && leftMs > 0) this.#network.isolate(id, leftMs, 'in');
+    const remainingMs = atMs + isolationMs - nowMs;
+    if (nowMs - atMs > blockInboundAfterMs && remainingMs > 0)
+      this.#network.isolate(id, remainingMs, 'in');
     const successor = this.#context.leaders().find((process) => process.id !== id);
-    if (successor === undefined ? leftMs > 0 : random.chance(70)) return;
+    if (successor === undefined ? remainingMs > 0 : random.chance(70)) return;
     if (successor) this.#context.crash(successor, 300 + random.nextInt(1_000), random.nextInt(3));
     this.#network.healPartitions();
     this.#isolated = undefined;

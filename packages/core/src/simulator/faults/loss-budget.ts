@@ -1,6 +1,6 @@
 /**
- * Limits the faults that destroy durable data. Only a minority of each configuration that is still
- * needed may lose data, so the simulator can require the group to keep making progress.
+ * Limits the faults that destroy durable data. In each configuration that is still needed, only a
+ * minority may lose data, so that the simulator can require the group to keep making progress.
  */
 import {
   type Member,
@@ -13,16 +13,15 @@ import {
 export interface LossBudgetOptions {
   /** Returns the ID of the replica's current store (its durable data). A wipe changes the ID. */
   readonly storeOf: (id: ReplicaId) => StoreId;
-  /** Every configuration so far. */
   readonly configurations: () => Iterable<Membership>;
-  /** The members of every configuration that may still be decided. */
+  /** The member list of each proposed configuration that may still be decided. */
   readonly possibleNextMembers: () => readonly (readonly Member[])[];
   readonly nowMs: () => number;
   /** Lets a majority lose data, for simulations that check only safety. */
   readonly isUnlimited: boolean;
 }
 
-/** How long the leader may take to notice that a replica is lost. */
+/** How long the leader may take to notice that a replica has lost its data. */
 const detectionMs = 2_500;
 
 const storeKeyOf = ({ id, store }: Pick<Member, 'id' | 'store'>): string => `${id} ${store}`;
@@ -32,7 +31,6 @@ export class LossBudget {
   readonly #lostStores = new Set<string>();
   readonly #wiped = new Set<ReplicaId>();
   #isEnabled = false;
-  /** Configurations below this number are no longer needed. */
   #oldestNeededConfiguration = 0;
   #lastLossMs = -Infinity;
   #pendingChange = { untilMs: -Infinity, configurationCount: 0 };
@@ -58,7 +56,7 @@ export class LossBudget {
     return true;
   }
 
-  /** Given a proposed configuration's voters, returns true if at most a minority lost data. */
+  /** Returns true if at most a minority of a proposed configuration's voters have lost data. */
   canTolerate(retained: readonly Member[], added: readonly ReplicaId[]): boolean {
     const keys = [...retained.map(storeKeyOf), ...added.map((id) => this.#currentKeyOf(id))];
     const lost = keys.filter((key) => this.#lostStores.has(key));

@@ -1,6 +1,6 @@
 /**
- * Changes the membership at random, and destroys replicas permanently. A removed replica "retires"
- * (stops with a `RetiredError`) once no member needs its log.
+ * Changes the membership at random, and destroys replicas permanently. A removed replica *retires*
+ * (stops with a `RetiredError`) once no member needs its *store* (its log, which has a random ID).
  */
 import type { RetiredError } from '../../errors/errors.ts';
 import {
@@ -20,7 +20,7 @@ import type { FaultContext } from './fault-context.ts';
 
 export interface MembershipFaultsOptions {
   readonly faultContext: FaultContext;
-  /** Modified in place as processes join and leave. */
+  /** The processes that are not spares, retired or destroyed. This class modifies the array. */
   readonly activeProcesses: SimProcess[];
   readonly allProcesses: readonly SimProcess[];
   /** Every configuration so far, oldest first. */
@@ -33,7 +33,7 @@ export interface MembershipFaultsOptions {
 const changeGapMs = 400;
 /** How long after its timeout a change may still take effect. */
 const graceMs = 2_500;
-/** The chance, per unit of `replicaLoss`, that `onNewConfiguration` destroys a replica. */
+/** `onNewConfiguration` destroys a replica with this chance times the `replicaLoss` rate. */
 const immediateLossPercent = 20;
 /** Just long enough for a replica to announce a new configuration before it is lost. */
 const announceMs = 0.15;
@@ -62,7 +62,7 @@ export class MembershipFaults {
     // Bring back any retired replica that has been added again.
     for (const process of this.#retired) if (this.isMember(process)) this.#activate(process.id);
     if (faultContext.shouldInject('replicaLoss', this.#random))
-      this.#loseReplica(this.#random.pick(activeProcesses));
+      this.#destroyReplica(this.#random.pick(activeProcesses));
     if (nowMs < this.#nextChangeMs || !faultContext.shouldInject('membershipChange', this.#random))
       return;
     this.#nextChangeMs = nowMs + this.#random.pick([0, changeGapMs, 5 * changeGapMs]);
@@ -80,7 +80,7 @@ export class MembershipFaults {
 
   /**
    * Sometimes destroys the first replica that persists a configuration, right after it announces
-   * the configuration. The decision then survives only in the votes of the other replicas.
+   * that configuration. The decision then survives only in the votes of the other replicas.
    */
   onNewConfiguration(process: SimProcess): void {
     const { faultContext, activeProcesses } = this.#options;
@@ -88,13 +88,13 @@ export class MembershipFaults {
     if (!faultContext.isFaultPhase || !this.#lossRandom.chance(percent)) return;
     faultContext.world.schedule(announceMs, () => {
       if (faultContext.isFaultPhase && activeProcesses.includes(process))
-        this.#loseReplica(process);
+        this.#destroyReplica(process);
     });
   }
 
   /**
-   * Returns false if the retirement is a bug, because the configuration named in the error did not
-   * remove the replica. A replica that has since been added again stays active and is restarted.
+   * Returns false if the retirement is a bug: the configuration named in the error did not remove
+   * the replica. A replica that has since been added again stays active and is restarted.
    */
   handleRetirement(process: SimProcess, { configuration }: RetiredError): boolean {
     const { disk, id } = process;
@@ -108,7 +108,6 @@ export class MembershipFaults {
     return true;
   }
 
-  /** A retired process may rejoin later, with its old store or a new one. */
   #retire(process: SimProcess): void {
     this.#deactivate(process);
     this.#retired.add(process);
@@ -121,7 +120,7 @@ export class MembershipFaults {
   }
 
   /**
-   * Kills stranded replicas, as an operator would. A non-member is stranded if it cannot find the
+   * Kills stranded replicas, as an operator would. A non-member is *stranded* if it cannot find the
    * group, because every peer that it knew was replaced while it was down.
    */
   #retireStranded(): void {
@@ -165,7 +164,7 @@ export class MembershipFaults {
     const lost = members.filter((id) => !activeProcesses.some((process) => process.id === id));
     const spares = allProcesses.map(({ id }) => id).filter((id) => !members.includes(id));
     const voters = votersOf(membership).map(({ id }) => id);
-    // Bring back some destroyed members with empty disks, and add them under their new store IDs.
+    // Restart some destroyed members with empty disks, and `renew` them with their new store IDs.
     const revived = lost.filter(() => random.chance(30));
     for (const id of revived) this.#activate(id);
     if (revived.length > 0) return { renew: revived };
@@ -198,8 +197,7 @@ export class MembershipFaults {
     if (!process.isUp) process.start();
   }
 
-  /** Kills a replica without restarting it, and erases its data. */
-  #loseReplica(victim: SimProcess): void {
+  #destroyReplica(victim: SimProcess): void {
     const { faultContext } = this.#options;
     const { lossBudget } = faultContext;
     if (this.#options.activeProcesses.length < 2 || !lossBudget.canLose(victim.id)) return;

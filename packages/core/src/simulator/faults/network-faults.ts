@@ -9,7 +9,7 @@ const frameFaultPercent = {
   delay: [0, 1, 4, 20],
 } as const;
 
-/** The wire codes of 1a, 1b, 2b and lease-grant, which may be sent only after a durable write. */
+/** The wire codes of 1a, 1b, 2b and lease-grant. Each must wait for a durable write. */
 const kindsNeedingDurability = new Set([1, 2, 4, 12]);
 
 /** Returns a key for one direction between two replicas. */
@@ -57,7 +57,7 @@ export class NetworkFaults {
       if (direction !== 'in') this.#block(id, other, forMs);
       if (direction !== 'out') this.#block(other, id, forMs);
     }
-    this.#applyBlocks(forMs);
+    this.#updateConnections(forMs);
   }
 
   healPartitions(): void {
@@ -122,7 +122,7 @@ export class NetworkFaults {
       if (direction !== 'out') this.#block(other, id, forMs);
     }
     this.#context.recordFault(direction === 'both' ? 'isolate' : 'oneWayPartition', id);
-    this.#applyBlocks(forMs);
+    this.#updateConnections(forMs);
   }
 
   #partition(): void {
@@ -133,7 +133,7 @@ export class NetworkFaults {
       for (const { id: b } of processes) if (side.has(a) !== side.has(b)) this.#block(a, b, forMs);
     }
     this.#context.recordFault('partition', side.size);
-    this.#applyBlocks(forMs);
+    this.#updateConnections(forMs);
   }
 
   #flap(times: number): void {
@@ -155,7 +155,7 @@ export class NetworkFaults {
     if (other === id) return;
     this.#context.recordFault('connectionReset', id);
     network.disconnect(id, other);
-    this.#applyBlocks(random.nextInt(300));
+    this.#updateConnections(random.nextInt(300));
   }
 
   #slowDownLinks(): void {
@@ -175,8 +175,8 @@ export class NetworkFaults {
     this.#blockedUntilMs.set(directionKey(from, to), this.#context.world.nowMs + forMs);
   }
 
-  /** Drops the connections that are blocked in both directions, and reconnects after `forMs`. */
-  #applyBlocks(forMs: number): void {
+  /** Drops connections that are blocked both ways, and restores unblocked ones after `forMs`. */
+  #updateConnections(forMs: number): void {
     const { network, world } = this.#context;
     network.updateConnections();
     world.schedule(forMs, () => network.updateConnections());

@@ -31,7 +31,7 @@ export class ProcessFaults {
     if (context.shouldInject('clockJump')) this.#jumpClock(context.pickVictim());
   }
 
-  /** Called before a process appends, sends or executes. May crash or block the process there. */
+  /** Called before a process appends, sends or executes, to crash or block it at that moment. */
   beforeEffect(process: SimProcess, effect: CrashPoint): void {
     const { random, faultProfile, isFaultPhase } = this.#context;
     if (!isFaultPhase || !process.isUp) return;
@@ -63,9 +63,9 @@ export class ProcessFaults {
   }
 
   /**
-   * Leases assume that the monotonic clock never jumps, so with leases this suspends the machine
-   * instead. A suspension is detected through the wall clock, and setting that clock back could
-   * hide it. With leases, no fault is therefore injected while the victim is paused or suspended.
+   * Makes a clock jump. Leases assume that the monotonic clock never jumps, so with leases the
+   * machine is suspended instead. A replica detects a suspension from its wall clock. Setting that
+   * clock back could hide the suspension, so with leases a paused or suspended victim is skipped.
    */
   #jumpClock(victim: SimProcess): void {
     const { clocks, random } = this.#context;

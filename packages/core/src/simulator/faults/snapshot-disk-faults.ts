@@ -10,7 +10,7 @@ import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
 
-/** The chances of a slow operation, and of a crash during a commit, indexed by fault level. */
+/** The chances of a slow operation and of a crash during a commit, by fault intensity (0 to 3). */
 const slowOperationPercent = [0, 2, 8, 25] as const;
 const crashPercent = [0, 1, 2, 5] as const;
 
@@ -76,7 +76,7 @@ export class SnapshotDiskFaults {
     });
   }
 
-  /** Corrupts one snapshot, unless it is the only one that covers the log's truncated prefix. */
+  /** Corrupts one snapshot, unless the replica could then not rebuild its state locally. */
   #corruptOne(victim: SimProcess): void {
     const random = this.#random;
     const { disk, id, snapshotDisk } = victim;
@@ -132,7 +132,7 @@ export class SnapshotDiskFaults {
     this.#context.recordFault('snapshotReadError', id);
     expectedErrorCodes.add('RSL_STORAGE_FAILED').add('RSL_LOAD_FAILED');
     // If a replica crashes after installing a snapshot but before truncating its log, some decided
-    // slots exist only in the snapshot. The log then looks corrupt until the snapshot is readable.
+    // slots exist only in the snapshot. While that is unreadable, startup reports a corrupt log.
     expectedErrorCodes.add('RSL_LOG_CORRUPT');
     snapshotDisk.readFailure = new StorageError('RSL_STORAGE_FAILED', 'simulated read failure');
     this.#schedule(50 + this.#random.nextInt(3_000), () => {
