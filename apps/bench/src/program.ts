@@ -117,7 +117,7 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
 /** An explicit `--in-flight` overrides the preset. */
 const presets = {
   /** The load at which three replicas reach their maximum durable throughput. */
-  headline: { inFlight: 8_192 },
+  peak: { inFlight: 8_192 },
 } as const;
 
 function addWorkloadOptions(command: Command): Command {

@@ -91,7 +91,7 @@ test('closes a connection that stalls in the middle of a command', async () => {
   await client.waitForClose();
   // An idle connection stays open.
   expect(await idle?.call('PING')).toBe('PONG');
-  expect(server?.server.counters.closed).toBe(1);
+  expect(server?.server.counters.closedByServer).toBe(1);
   await expectServing();
 });
 
@@ -113,7 +113,7 @@ test('pauses and eventually closes a client that never reads its replies', async
   const request = encodeRequest('GET', 'a');
   client.send(Buffer.concat(new Array<Buffer>(5_000).fill(request)));
   await expect.poll(() => server?.server.counters.commands).toBeGreaterThan(10);
-  await expect.poll(() => server?.server.counters.closed).toBe(1);
+  await expect.poll(() => server?.server.counters.closedByServer).toBe(1);
   client.close();
   await expectServing();
 });

@@ -44,14 +44,14 @@ export interface CommandSource {
     scratch?: ScratchBuffer,
   ): Uint8Array[];
   /** Requeues commands sent in lower ballots. Safe once a batch created in `ballot` executes. */
-  requeueBelow(ballot: Ballot): void;
+  requeueFromOlderBallots(ballot: Ballot): void;
 }
 
 /** Is notified when this replica becomes the leader and when it stops leading. */
 export interface LeadershipListener {
   begin(ballot: Ballot): void;
   /** Called once the state machine has executed every slot inherited from earlier leaders. */
-  recover(ballot: Ballot): void;
+  markRecovered(ballot: Ballot): void;
   /** Does nothing if the replica is not leading. */
   end(): void;
 }

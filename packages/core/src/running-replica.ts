@@ -71,7 +71,7 @@ export class RunningReplica<C, R> implements Replica<C, R> {
       codec,
       clock: this.#clock,
       logger: options.logger ?? silentLogger,
-      sample: (count) => application.metrics.sample(count),
+      startSample: (count) => application.metrics.sample(count),
     });
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
     // A replica that stops on an error must still release its directory lock and listening port.

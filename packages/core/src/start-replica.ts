@@ -102,7 +102,7 @@ async function startInline<C, R>(
       group: recovered.membership?.group,
       initialState: recovered.membership?.initialState,
       setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),
-      setMembership: (membership) => engine.bootstrapper.setMembership(membership),
+      setMembership: (membership) => engine.bootstrapper.setSnapshotMembership(membership),
       respond: (channel, response) => engine.handleLayerResponse(channel, response),
       fail: (error) => engine.fail(asRslError(error)),
     });

@@ -51,14 +51,14 @@ class ManualNetwork {
       const probe = new ConnectionProbe();
       probe.connection = connection;
       this.accepted.push(probe);
-      return probe.on;
+      return probe.handlers;
     });
   }
 
   connect(address: string, limits: Partial<ClientTransportLimits> = {}): ConnectionProbe {
     const client = new ConnectionProbe();
     const connector = this.network.connector(undefined, { ...defaultLimits, ...limits });
-    client.connection = connector.connect(address, client.on);
+    client.connection = connector.connect(address, client.handlers);
     return client;
   }
 
@@ -164,9 +164,9 @@ test('delays drain until the refused frame fits, even if the queue is half empty
   for (let i = 0; i < 3; i++) expect(client.connection.send([new Uint8Array(20)])).toBe(true);
   expect(client.connection.send([new Uint8Array(100)])).toBe(false);
   world.runUntil(115);
-  expect([client.connection.queuedBytes, client.drains]).toEqual([40, 0]);
+  expect([client.connection.queuedBytes, client.drainCount]).toEqual([40, 0]);
   world.runUntil(125);
   expect(client.connection.queuedBytes).toBe(20);
-  expect(client.drains).toBe(1);
+  expect(client.drainCount).toBe(1);
   expect(client.connection.send([new Uint8Array(100)])).toBe(true);
 });

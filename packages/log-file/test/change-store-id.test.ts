@@ -1,4 +1,4 @@
-/** Tests `changeStoreId`, which gives a store a new ID and discards its promise and undecided votes. */
+/** Tests `changeStoreId`, which assigns a new ID and discards the promise and undecided votes. */
 import fs from 'node:fs';
 import path from 'node:path';
 import type { Ballot, LogRecord } from '@rsl/core/protocol';

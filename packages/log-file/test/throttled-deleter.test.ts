@@ -4,8 +4,8 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, type TestContext, vi } from 'vitest';
 import {
   ThrottledDeleter,
-  freeStepBytes,
-  freeStepMs,
+  deleteStepBytes,
+  deleteStepMs,
   pendingDeletesMax,
 } from '../src/write/throttled-deleter.ts';
 import { ThreadWriter } from '../src/write/writer.ts';
@@ -47,7 +47,7 @@ function deletedFileSizes(directory: string): number[] {
   });
 }
 
-/** Deletes one file per argument; each argument is a file size in steps of `freeStepBytes`. */
+/** Deletes one file per argument; each argument is a file size in steps of `deleteStepBytes`. */
 function deleteFiles(...steps: number[]) {
   const time = { nowMs: 0 };
   const [directory, deleter] = [createTempDirectory(), new ThrottledDeleter(() => time.nowMs)];
@@ -56,11 +56,11 @@ function deleteFiles(...steps: number[]) {
     return deleter.runDueStep();
   };
   for (const [i, count] of steps.entries()) {
-    const file = createSparseFile(directory, String(i), count * freeStepBytes);
+    const file = createSparseFile(directory, String(i), count * deleteStepBytes);
     deleter.deleteFile(file, () => fs.rmSync(file));
   }
   const stepsLeft = () =>
-    deletedFileSizes(directory).reduce((sum, bytes) => sum + bytes / freeStepBytes, 0);
+    deletedFileSizes(directory).reduce((sum, bytes) => sum + bytes / deleteStepBytes, 0);
   return { directory, deleter, stepAt, stepsLeft, time };
 }
 
@@ -87,10 +87,10 @@ describe('ThrottledDeleter', () => {
 
   test('runs one step when due, and does not burst after a long pause', () => {
     const { directory, stepAt, stepsLeft } = deleteFiles(2, 3);
-    expect([stepAt(100), stepsLeft()]).toEqual([freeStepMs, 4]);
-    expect([stepAt(101), stepsLeft()]).toEqual([freeStepMs - 1, 4]);
-    expect([stepAt(100 + freeStepMs), stepsLeft()]).toEqual([freeStepMs, 3]);
-    expect([stepAt(10_000), stepsLeft()]).toEqual([freeStepMs, 2]);
+    expect([stepAt(100), stepsLeft()]).toEqual([deleteStepMs, 4]);
+    expect([stepAt(101), stepsLeft()]).toEqual([deleteStepMs - 1, 4]);
+    expect([stepAt(100 + deleteStepMs), stepsLeft()]).toEqual([deleteStepMs, 3]);
+    expect([stepAt(10_000), stepsLeft()]).toEqual([deleteStepMs, 2]);
     stepAt(20_000);
     expect([stepAt(30_000), deletedFileSizes(directory)]).toEqual([Infinity, []]);
   });
@@ -103,7 +103,7 @@ describe('ThrottledDeleter', () => {
       ftruncateSync(fd, bytes);
     });
     stepAt(0);
-    expect([stepAt(101), stepsLeft()]).toEqual([freeStepMs - 1, 2]);
+    expect([stepAt(101), stepsLeft()]).toEqual([deleteStepMs - 1, 2]);
   });
 
   test('frees everything at once when the disk is low on space', () => {
@@ -111,14 +111,14 @@ describe('ThrottledDeleter', () => {
     const stats = fs.statfsSync(directory);
     const statfs = vi.spyOn(fs, 'statfsSync');
     statfs.mockReturnValue(Object.assign(stats, { blocks: 100, bavail: 10 }));
-    expect([stepAt(0), stepsLeft()]).toEqual([freeStepMs, 4]);
+    expect([stepAt(0), stepsLeft()]).toEqual([deleteStepMs, 4]);
     statfs.mockReturnValue(Object.assign(stats, { blocks: 100, bavail: 9 }));
     expect([stepAt(100), stepsLeft()]).toEqual([Infinity, 0]);
   });
 
   test('frees a requested number of bytes immediately', () => {
     const { directory, deleter, stepsLeft } = deleteFiles(2, 3, 4);
-    deleter.freeNow(6 * freeStepBytes);
+    deleter.freeNow(6 * deleteStepBytes);
     expect(stepsLeft()).toBe(3);
     deleter.freeNow(Infinity);
     expect(deletedFileSizes(directory)).toEqual([]);
@@ -126,22 +126,22 @@ describe('ThrottledDeleter', () => {
 
   test('does not throttle small files, or files beyond pendingDeletesMax', () => {
     const { directory, deleter } = deleteFiles(1, ...Array<number>(pendingDeletesMax + 1).fill(2));
-    expect(deletedFileSizes(directory)).toEqual(Array(pendingDeletesMax).fill(2 * freeStepBytes));
+    expect(deletedFileSizes(directory)).toEqual(Array(pendingDeletesMax).fill(2 * deleteStepBytes));
     deleter.freeNow(Infinity);
   });
 
   test('does not truncate a segment that has another hard link', () => {
     const { directory, deleter } = deleteFiles();
-    const file = createSparseFile(directory, 'a', 3 * freeStepBytes);
+    const file = createSparseFile(directory, 'a', 3 * deleteStepBytes);
     fs.linkSync(file, `${file}.backup`);
     deleter.deleteFile(file, () => fs.rmSync(file));
     deleter.runDueStep();
-    expect(fs.statSync(`${file}.backup`).size).toBe(3 * freeStepBytes);
+    expect(fs.statSync(`${file}.backup`).size).toBe(3 * deleteStepBytes);
   });
 
   test('does not truncate a segment whose deletion is not durable (S1)', () => {
     const { directory, deleter } = deleteFiles();
-    const file = createSparseFile(directory, 'a', 3 * freeStepBytes);
+    const file = createSparseFile(directory, 'a', 3 * deleteStepBytes);
     const fd = fs.openSync(file, 'r');
     const removeWithoutSync = () => {
       fs.rmSync(file);
@@ -149,7 +149,7 @@ describe('ThrottledDeleter', () => {
     };
     expect(() => deleter.deleteFile(file, removeWithoutSync)).toThrow('EIO');
     deleter.runDueStep();
-    expect(deletedFileSizes(directory)).toEqual([3 * freeStepBytes]);
+    expect(deletedFileSizes(directory)).toEqual([3 * deleteStepBytes]);
     fs.closeSync(fd);
   });
 });
@@ -189,9 +189,9 @@ describe('the writer thread', () => {
     const [before = 0] = deletedFileSizes(directory);
     await run({ kind: 'preallocate', temp, file, bytes: 32 * MiB });
     const [after = 0] = deletedFileSizes(directory);
-    const stepsMax = 2 + (performance.now() - startedMs) / freeStepMs;
+    const stepsMax = 2 + (performance.now() - startedMs) / deleteStepMs;
     expect(before - after).toBeGreaterThanOrEqual(32 * MiB);
-    expect(before - after).toBeLessThanOrEqual(32 * MiB + stepsMax * freeStepBytes);
+    expect(before - after).toBeLessThanOrEqual(32 * MiB + stepsMax * deleteStepBytes);
     await writer.close();
     expect(deletedFileSizes(directory)).toEqual([]);
   });

@@ -14,7 +14,12 @@ import type { NvmIdentity } from './identity.ts';
 import { encodeMetadataArea, metadataBytesMax } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog, NativeStatus } from './native-log.ts';
-import { type PackedRecords, recordBytesOf, writePacked, writeValue } from './record.ts';
+import {
+  type PackedRecords,
+  recordBytesOf,
+  writePackedRecords,
+  writeKindAndValue,
+} from './record.ts';
 import { type RingHead, type RingState, withoutPromise } from './ring-state.ts';
 import { forEachRecord } from './scan.ts';
 
@@ -155,10 +160,15 @@ export class Committer {
     if (bytes > this.#buffer.bytes.length)
       this.#buffer = byteViewOf(new Uint8Array(capacityFor(bytes)));
     let offset = 0;
-    for (const { packed } of batch) offset = writePacked(this.#buffer, offset, packed);
+    for (const { packed } of batch) offset = writePackedRecords(this.#buffer, offset, packed);
     const pad = bytes - usedBytes;
     if (pad > 0)
-      writeValue(this.#buffer, usedBytes, layout.padKind, new Uint8Array(pad - recordBytesOf(0)));
+      writeKindAndValue(
+        this.#buffer,
+        usedBytes,
+        layout.padKind,
+        new Uint8Array(pad - recordBytesOf(0)),
+      );
     return bytes;
   }
 

@@ -15,8 +15,8 @@ import {
   recordBytesOf,
   readRecordHeader,
   valueAt,
-  writePacked,
-  writeValue,
+  writePackedRecords,
+  writeKindAndValue,
 } from './record.ts';
 
 /** Typical contents take a few KiB, and even the largest valid membership fits. */
@@ -29,7 +29,7 @@ export function encodeMetadataArea(
   const identityBytes = encodeIdentity(identity);
   const packed = packRecords(records);
   const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
-  writePacked(memory, writeValue(memory, 0, identityKind, identityBytes), packed);
+  writePackedRecords(memory, writeKindAndValue(memory, 0, identityKind, identityBytes), packed);
   return memory.bytes;
 }
 

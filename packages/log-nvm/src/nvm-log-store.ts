@@ -77,7 +77,7 @@ export class NvmLogStore implements LogStore {
       const hasSlot = isSlotRecord(header);
       if (hasSlot && header.slot < state.firstSlot) return;
       if (hasSlot && !state.isValueValid(position, header.slot, ballot)) return;
-      if (header.isLost) {
+      if (header.isValueCorrupt) {
         // The value fails its checksum. It may have become corrupt since the log was opened.
         state.markLost(header.slot, ballot, position);
         return;

@@ -43,8 +43,9 @@ export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}):
     const values: { slot: Slot; ballot: Ballot | undefined }[] = [];
     let bytes = 0;
     const collect = (memory: ByteView, stored: RecordHeader): void => {
-      if (stored.isLost) values.push({ slot: stored.slot, ballot: ballotOf(memory, stored) });
-      const record = stored.isLost ? undefined : readRecord(memory, stored);
+      if (stored.isValueCorrupt)
+        values.push({ slot: stored.slot, ballot: ballotOf(memory, stored) });
+      const record = stored.isValueCorrupt ? undefined : readRecord(memory, stored);
       if (record !== undefined) visit?.(record);
     };
     for (const chunk of readChunks(log, state.head, state.tail)) {

@@ -45,7 +45,7 @@ export function packRecords(records: readonly LogRecord[]): PackedRecords {
 export const recordBytesOf = (length: number): number => lineBytes + roundUp(length, lineBytes);
 
 /** Encodes the records into `target` at offset `at`. Returns the offset after the last record. */
-export function writePacked(
+export function writePackedRecords(
   target: ByteView,
   at: number,
   { records, values }: PackedRecords,
@@ -54,14 +54,19 @@ export function writePacked(
   for (const [i, record] of records.entries()) {
     const value = values[i] as Uint8Array;
     const header = next;
-    next = writeValue(target, header, kinds.indexOf(record.kind) + 1, value);
+    next = writeKindAndValue(target, header, kinds.indexOf(record.kind) + 1, value);
     writeFields(target.view, header, record, value);
   }
   return next;
 }
 
 /** Writes a record's kind, length and value, and zeroes the rest. Returns the offset after it. */
-export function writeValue(target: ByteView, at: number, kind: number, value: Uint8Array): number {
+export function writeKindAndValue(
+  target: ByteView,
+  at: number,
+  kind: number,
+  value: Uint8Array,
+): number {
   const { bytes, view } = target;
   const next = at + recordBytesOf(value.length);
   bytes.fill(0, at, at + lineBytes);
@@ -116,7 +121,7 @@ export interface RecordHeader {
   readonly slot: Slot;
   readonly length: number;
   readonly checksum: number;
-  readonly isLost: boolean;
+  readonly isValueCorrupt: boolean;
   /** The record's offset in the buffer that it was read from. */
   readonly at: number;
 }
@@ -127,7 +132,7 @@ export function readRecordHeader({ view }: ByteView, at: number): RecordHeader {
     slot: getUint53(view, at + layout.slotAt),
     length: view.getUint32(at + layout.lengthAt, true),
     checksum: view.getUint32(at + layout.checksumAt, true),
-    isLost: (view.getUint8(at + layout.flagsAt) & layout.lostFlag) !== 0,
+    isValueCorrupt: (view.getUint8(at + layout.flagsAt) & layout.lostFlag) !== 0,
     at,
   };
 }

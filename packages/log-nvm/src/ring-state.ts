@@ -76,7 +76,7 @@ export class RingState {
       this.#applyValue(span, memory, header, position);
       return true;
     }
-    const record = header.isLost ? undefined : readRecord(memory, header);
+    const record = header.isValueCorrupt ? undefined : readRecord(memory, header);
     if (record === undefined) return false;
     // A promise made under an earlier store ID is not binding.
     if (record.kind !== 'promise' || position >= this.identity.lifeFrom)
@@ -85,7 +85,7 @@ export class RingState {
   }
 
   #applyValue(span: Span, memory: ByteView, header: RecordHeader, position: number): void {
-    const { slot, length, checksum, isLost } = header;
+    const { slot, length, checksum, isValueCorrupt } = header;
     const ballot = ballotOf(memory, header);
     if (!this.isValueValid(position, slot, ballot)) return;
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
@@ -95,7 +95,7 @@ export class RingState {
     }
     span.maxSlot = Math.max(span.maxSlot, slot);
     if (slot < this.firstSlot) return;
-    if (isLost) {
+    if (isValueCorrupt) {
       this.markLost(slot, ballot, position);
       return;
     }

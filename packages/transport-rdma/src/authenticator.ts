@@ -29,8 +29,8 @@ export class Authenticator {
   }
 
   createLocalHello(): RdmaHello {
-    const { lanes, security } = this.#settings;
-    return createHello(lanes.credits, lanes.slotBytes, security);
+    const { numericOptions, security } = this.#settings;
+    return createHello(numericOptions.credits, numericOptions.slotBytes, security);
   }
 
   /** Accepts a connect request. No data is delivered until the peer proves that it has the key. */
@@ -94,7 +94,7 @@ export class Authenticator {
     const slotBytes = Math.min(hellos[0].slotBytes, hellos[1].slotBytes);
     socket.seal = {
       sealer: new Sealer(deriveSealKey(sharedKey, side, hellos)),
-      opener: new Unsealer(deriveSealKey(sharedKey, otherSide, hellos)),
+      unsealer: new Unsealer(deriveSealKey(sharedKey, otherSide, hellos)),
       plaintextBytesMax: slotBytes - headerBytes - authTagBytes,
     };
   }

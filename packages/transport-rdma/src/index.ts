@@ -36,7 +36,8 @@ export function rdma(options: RdmaOptions): Factory<RdmaTransport, ProcessContex
     open: async (context) => {
       const addon = loadAddon<RdmaAddon>('@rsl/transport-rdma', import.meta.url);
       const backend = new RdmaBackend(addon, settings);
-      return PeerTransport.open({ ...settings, backend }, context);
+      const { listen, peering } = settings;
+      return PeerTransport.open({ listen, settings: peering, backend }, context);
     },
     remote: { module: import.meta.url, name: 'rdma', options: settings.rawOptions },
   };

@@ -32,11 +32,11 @@ export class LaneManager {
   constructor(
     addon: RdmaAddon,
     { host, port }: HostPort,
-    { lanes, libraryFolder }: RdmaSettings,
+    { numericOptions, libraryFolder }: RdmaSettings,
     owner: LaneManagerOwner,
   ) {
     this.#owner = owner;
-    const options = { ...lanes, host, port, libraryFolder };
+    const options = { ...numericOptions, host, port, libraryFolder };
     try {
       this.network = new addon.Network(options, (count) => this.#dispatchEvents(count));
     } catch (error) {

@@ -74,9 +74,9 @@ const keyBytesMin = 16;
 /** Validated options, with defaults applied. */
 export interface RdmaSettings {
   readonly listen: HostPort;
-  readonly settings: PeeringSettings;
+  readonly peering: PeeringSettings;
   /** All numeric options, including the sizes and limits of the lanes. */
-  readonly lanes: { readonly [K in keyof typeof ranges]: number };
+  readonly numericOptions: { readonly [K in keyof typeof ranges]: number };
   readonly security: SecurityMode;
   readonly sharedKey: string;
   readonly libraryFolder: string;
@@ -93,8 +93,8 @@ export function parseRdmaOptions(options: RdmaOptions): RdmaSettings {
   const { sharedKey = '', libraryFolder = '' } = options;
   return {
     listen: parseListenAddress(options.listen),
-    settings: numericOptions,
-    lanes: numericOptions,
+    peering: numericOptions,
+    numericOptions,
     security: parseSecurityMode(options),
     sharedKey,
     libraryFolder,

@@ -24,7 +24,7 @@ export interface SocketReader {
 /** The ciphers of an encrypted connection. To seal is to encrypt, and to open is to decrypt. */
 export interface SealState {
   readonly sealer: Sealer;
-  readonly opener: Unsealer;
+  readonly unsealer: Unsealer;
   /** The most plaintext that fits in one message. */
   readonly plaintextBytesMax: number;
 }
@@ -173,7 +173,7 @@ export class RdmaSocket extends EventEmitter implements SocketLike {
       const { proofHandler, seal } = this;
       this.proofHandler = undefined;
       if (proofHandler !== undefined) proofHandler(bytes);
-      else this.reader?.receive(seal === undefined ? bytes : seal.opener.open(bytes));
+      else this.reader?.receive(seal === undefined ? bytes : seal.unsealer.unseal(bytes));
     });
   }
 

@@ -16,7 +16,7 @@ test('hides the plaintext and opens messages in order', () => {
   const { opener, sent } = sealMessages();
   for (const [i, ciphertext] of sent.entries()) {
     expect(Buffer.from(ciphertext).includes(messages[i] ?? '')).toBe(false);
-    expect(Buffer.from(opener.open(ciphertext))).toEqual(messages[i]);
+    expect(Buffer.from(opener.unseal(ciphertext))).toEqual(messages[i]);
   }
 });
 
@@ -25,13 +25,13 @@ test('rejects a modified, replayed, out-of-order or unsealed message', () => {
   const modified = sealMessages();
   const [first = new Uint8Array(0)] = modified.sent;
   first[0] = (first[0] ?? 0) ^ 1;
-  expect(() => modified.opener.open(first)).toThrow(invalid);
+  expect(() => modified.opener.unseal(first)).toThrow(invalid);
 
   const replayed = sealMessages();
-  replayed.opener.open(replayed.sent[0] ?? first);
-  expect(() => replayed.opener.open(replayed.sent[0] ?? first)).toThrow(invalid);
+  replayed.opener.unseal(replayed.sent[0] ?? first);
+  expect(() => replayed.opener.unseal(replayed.sent[0] ?? first)).toThrow(invalid);
 
   const skipped = sealMessages();
-  expect(() => skipped.opener.open(skipped.sent[1] ?? first)).toThrow(invalid);
-  expect(() => sealMessages().opener.open(Buffer.from('short'))).toThrow(invalid);
+  expect(() => skipped.opener.unseal(skipped.sent[1] ?? first)).toThrow(invalid);
+  expect(() => sealMessages().opener.unseal(Buffer.from('short'))).toThrow(invalid);
 });

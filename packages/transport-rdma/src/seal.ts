@@ -42,7 +42,7 @@ export class Unsealer {
   }
 
   /** Throws FrameError. */
-  open(sealed: Uint8Array): Uint8Array {
+  unseal(sealed: Uint8Array): Uint8Array {
     const end = sealed.length - authTagBytes;
     if (end <= 0) throw new FrameError(`sealed message is too short (${sealed.length} bytes)`);
     const decipher = createDecipheriv(algorithm, this.#key, this.#nonce.next());

@@ -111,7 +111,7 @@ const startup: readonly Mutant[] = [
     rule: 'S6, L6',
     file: 'packages/snapshot/src/protocol/snapshot-server.ts',
     killers: ['packages/snapshot/test/protocol/snapshot-server.test.ts'],
-    find: "out.request({ kind: 'save-needed', neededSlot });",
+    find: "out.toApplication({ kind: 'save-needed', neededSlot });",
     replace: '',
   },
   {
@@ -119,7 +119,7 @@ const startup: readonly Mutant[] = [
     rule: 'L6',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
     killers: [saveTriggersTest],
-    find: 'else if (isNewest) await catalog.onLost(meta);',
+    find: 'else if (isNewest) await catalog.onMissing(meta);',
     replace: '',
   },
   {
@@ -127,7 +127,7 @@ const startup: readonly Mutant[] = [
     rule: 'L6',
     file: 'packages/snapshot/src/protocol/snapshot-fetcher.ts',
     killers: ['packages/snapshot/test/protocol/far-behind.test.ts'],
-    find: "out.request({ kind: 'no-source', neededSlot: goal.neededSlot });",
+    find: "out.toApplication({ kind: 'no-source', neededSlot: goal.neededSlot });",
     replace: '',
   },
 ];

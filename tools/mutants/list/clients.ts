@@ -15,13 +15,13 @@ const requestDispatcher = inFile(
     {
       name: 'does not resend commands after reconnecting',
       rule: 'P9',
-      find: 'this.#proposals.resendBelow(this.#connectionBallot);',
+      find: 'this.#proposals.resendFromOlderBallots(this.#connectionBallot);',
       replace: '',
     },
     {
       name: 'treats commands resent after reconnecting as never sent',
       rule: 'P9',
-      find: 'this.#proposals.resendBelow(this.#connectionBallot);',
+      find: 'this.#proposals.resendFromOlderBallots(this.#connectionBallot);',
       replace: 'this.#proposals.requeueBelow(this.#connectionBallot);',
     },
     {

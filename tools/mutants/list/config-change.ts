@@ -144,7 +144,7 @@ const configExchange = inFile(
     {
       name: 'sends follow requests without backoff while no leader is known',
       rule: 'L6',
-      file: 'packages/config-change/src/protocol/follow-timer.ts',
+      file: 'packages/config-change/src/protocol/poll-timer.ts',
       find: 'Math.min(idleIntervalMs, 2 * this.#backoffMs)',
       replace: 'learningIntervalMs',
     },
@@ -158,8 +158,8 @@ const configExchange = inFile(
     {
       name: 'treats any leader-info reply as naming a leader',
       rule: 'R5',
-      find: 'if (isLeaderKnown) this.#followTimer.onLeaderKnown();',
-      replace: 'this.#followTimer.onLeaderKnown();',
+      find: 'if (isLeaderKnown) this.#pollTimer.onLeaderKnown();',
+      replace: 'this.#pollTimer.onLeaderKnown();',
     },
     {
       name: 'retires a removed member immediately',

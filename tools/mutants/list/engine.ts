@@ -165,8 +165,8 @@ const batcher = inFile(
     {
       name: 'resends commands as soon as the leader changes',
       rule: 'P9',
-      find: 'proposals.requeueBelow(execution.highestBatchBallot);',
-      replace: 'proposals.requeueBelow(leader?.ballot ?? execution.highestBatchBallot);',
+      find: 'proposals.requeueFromOlderBallots(execution.highestBatchBallot);',
+      replace: 'proposals.requeueFromOlderBallots(leader?.ballot ?? execution.highestBatchBallot);',
     },
     {
       name: 'does not propose an initial batch as a new leader',

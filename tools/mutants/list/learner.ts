@@ -182,7 +182,7 @@ const decidedThroughWriter = inFile(
     {
       name: 'does not record decided-through after slotsInFlightMax new slots',
       rule: 'L6',
-      find: 'slot - this.#writtenThrough >= this.#slotsMax ||',
+      find: 'slot - this.#writtenThrough >= this.#intervalSlots ||',
       replace: '',
     },
   ],

@@ -68,8 +68,8 @@ const leaseholder = [
       {
         name: 'dates a lease grant from the latest heartbeat instead of the answered one',
         rule: 'Q2',
-        find: 'this.lease.onGrant(from, this.#sentAtMs.get(round) ?? -Infinity);',
-        replace: 'this.lease.onGrant(from, this.#sentAtMs.get(this.#round) ?? -Infinity);',
+        find: 'this.lease.onGrant(from, this.#sentAtMsByRound.get(round) ?? -Infinity);',
+        replace: 'this.lease.onGrant(from, this.#sentAtMsByRound.get(this.#round) ?? -Infinity);',
       },
     ],
   ),

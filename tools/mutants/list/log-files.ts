@@ -88,9 +88,9 @@ const segmentReader = inFile(
     {
       name: 'treats a torn value in the last group as lost',
       rule: 'S1, S3',
-      find: `if (damage.lost === undefined || syncedEnd <= end)
+      find: `if (damage.corruptRecords === undefined || syncedEnd <= end)
           return stop(`,
-      replace: 'if (damage.lost === undefined) return stop(',
+      replace: 'if (damage.corruptRecords === undefined) return stop(',
       killers: [lostValuesTest],
     },
   ],

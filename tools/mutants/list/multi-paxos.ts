@@ -19,7 +19,7 @@ const leadership = inFile(
     {
       name: 'does not step down after promising a higher ballot',
       rule: 'P1',
-      find: 'this.#follow(isRepeated ? this.#leader : undefined);',
+      find: 'this.#follow(isFromKnownLeader ? this.#leader : undefined);',
       replace: '',
     },
     {

@@ -126,20 +126,20 @@ const candidacy = inFile(
     {
       name: 'starts a new campaign when a part of a 1b is lost',
       rule: 'P4, L6',
-      find: 'if (!isOwn) this.#hasNewPeerPart = true;',
+      find: 'if (!isOwn) this.#hasPeerProgressed = true;',
       replace: '',
     },
     {
       name: 'resends 1a forever without progress',
       rule: 'L6',
-      find: 'this.#hasNewPeerPart = false;',
+      find: 'this.#hasPeerProgressed = false;',
       replace: '',
     },
     {
       name: 'counts the candidate’s own 1b as progress',
       rule: 'L6',
-      find: 'if (!isOwn) this.#hasNewPeerPart = true;',
-      replace: 'this.#hasNewPeerPart = true;',
+      find: 'if (!isOwn) this.#hasPeerProgressed = true;',
+      replace: 'this.#hasPeerProgressed = true;',
       killers: ['packages/core/src/paxos/multi-paxos.test.ts'],
     },
   ],
@@ -164,14 +164,14 @@ const quorum = inFile(
     {
       name: 'counts a duplicate member twice',
       rule: 'P5',
-      find: '[...new Set(votersOf(membership).map((m) => m.id))];',
-      replace: 'votersOf(membership).map((m) => m.id);',
+      find: '[...new Set(votersOf(membership).map((member) => member.id))];',
+      replace: 'votersOf(membership).map((member) => member.id);',
     },
     {
       name: 'counts observers towards the quorum',
       rule: 'P5',
-      find: 'votersOf(membership).map((m) => m.id)',
-      replace: 'membership.members.map((m) => m.id)',
+      find: 'votersOf(membership).map((member) => member.id)',
+      replace: 'membership.members.map((member) => member.id)',
       killers: [quorumTest, membersTest],
     },
     {

@@ -116,7 +116,7 @@ const proposer = inFile(
       name: 'campaigns again although learning is making progress',
       rule: 'R7',
       find: `onLearned(nowMs: number): void {
-    this.#learningSinceMs = nowMs;`,
+    this.#lastLearnedAtMs = nowMs;`,
       replace: 'onLearned(_: number): void {',
       killers: [truncationTest],
     },
@@ -165,8 +165,8 @@ const followerProgress = inFile(
       name: 'never resends a 2a',
       rule: 'P6',
       find: `this.nextSlot = this.acceptedThrough + 1;
-    this.#resendTimerAtMs = nowMs;`,
-      replace: 'this.#resendTimerAtMs = nowMs;',
+    this.#resendTimerStartMs = nowMs;`,
+      replace: 'this.#resendTimerStartMs = nowMs;',
     },
     {
       name: 'resends 2a without backoff',

@@ -103,7 +103,7 @@ const waking: readonly Mutant[] = [
       {
         name: 'does not check timers as a quiescent leader',
         rule: 'P9, P10',
-        find: "if (this.#context.protocol()?.view.role === 'phase2') this.#checkTimers();",
+        find: "if (this.#context.protocol()?.view.role === 'phase2') this.#pollLeaderTimers();",
         replace: '',
       },
       {

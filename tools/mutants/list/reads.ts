@@ -12,8 +12,8 @@ const leaderReads = inFile(
     {
       name: 'adds a late read to the running round',
       rule: 'Q1',
-      find: 'this.#waiting.push(read);',
-      replace: `if (this.#runningRound === undefined) this.#waiting.push(read);
+      find: 'this.#waitingReads.push(read);',
+      replace: `if (this.#runningRound === undefined) this.#waitingReads.push(read);
     else (this.#runningRound.requests as ReadIndexRequest[]).push(read);`,
     },
     {
@@ -31,8 +31,8 @@ const leaderReads = inFile(
     {
       name: 'dates quorum contact from the latest heartbeat instead of the answered one',
       rule: 'L2',
-      find: 'const sentAtMs = this.#sentAtMs.get(round) ?? -Infinity;',
-      replace: 'const sentAtMs = this.#sentAtMs.get(this.#round) ?? -Infinity;',
+      find: 'const sentAtMs = this.#sentAtMsByRound.get(round) ?? -Infinity;',
+      replace: 'const sentAtMs = this.#sentAtMsByRound.get(this.#round) ?? -Infinity;',
       killers: [leaderReadsTest, leaderChangesTest],
     },
     {
@@ -82,7 +82,7 @@ const pendingReads = inFile(
     {
       name: 'serves a read before its slot is executed',
       rule: 'Q1',
-      find: 'const ready = this.#answered.filter((g) => g.target <= executedThrough);',
+      find: 'const ready = this.#answered.filter((answer) => answer.target <= executedThrough);',
       replace: 'const ready = this.#answered;',
     },
     {
@@ -94,7 +94,7 @@ const pendingReads = inFile(
     {
       name: 'does not resend a lost read request',
       rule: 'L6',
-      find: 'if (nowMs - this.#inFlight.atMs < this.#retryMs) return undefined;',
+      find: 'if (nowMs - this.#inFlight.atMs < this.#replyTimeoutMs) return undefined;',
       replace: 'return undefined;',
     },
   ],

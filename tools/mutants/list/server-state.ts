@@ -44,7 +44,7 @@ const keyspaceView = inFile(
     {
       name: 'does not reuse the frozen view of a large hash or set',
       rule: 'P9',
-      find: 'if (frozen === undefined) this.#frozen.set(entry, (frozen = value.freeze()));',
+      find: 'if (frozen === undefined) this.#frozenItems.set(entry, (frozen = value.freeze()));',
       replace: 'if (frozen === undefined) frozen = value.freeze();',
     },
   ],

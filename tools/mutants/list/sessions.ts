@@ -40,14 +40,14 @@ const sessionState = inFile(
       killers: [slotPlanPropertyTest],
       name: 'treats the sequences after a new one as new without checking them',
       rule: 'P9',
-      find: 'sequence > this.#highestSequence ? Math.min(countMax, inWindow) : 1;',
-      replace: 'Math.min(countMax, inWindow);',
+      find: 'sequence > this.#highestSequence ? Math.min(countMax, windowRemaining) : 1;',
+      replace: 'Math.min(countMax, windowRemaining);',
     },
     {
       killers: [slotPlanPropertyTest],
       name: 'lets a run of sequences exceed the session window',
       rule: 'bounds',
-      find: 'Math.min(countMax, inWindow)',
+      find: 'Math.min(countMax, windowRemaining)',
       replace: 'countMax',
     },
     {
@@ -192,7 +192,7 @@ const slotPlan = inFile(
     {
       name: 'retains a result only on the replica whose caller awaits it',
       rule: 'P9',
-      find: 'return !this.#isPlain && this.#runNumbers[this.positionOf(i)] !== 0;',
+      find: 'return !this.#isSessionless && this.#runNumbers[this.positionOf(i)] !== 0;',
       replace: 'return false;',
     },
     {

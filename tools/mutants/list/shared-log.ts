@@ -16,7 +16,7 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'deletes a shared segment that holds another group’s live values',
         rule: 'P11',
-        find: `if (this.live.bytesIn(sequence) > 0 || this.segmentsWithLostValues.has(sequence))
+        find: `if (this.liveBytes.bytesIn(sequence) > 0 || this.segmentsWithLostValues.has(sequence))
         return sequence;`,
         replace: 'if (this.segmentsWithLostValues.has(sequence)) return sequence;',
       },
@@ -60,7 +60,7 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'retains a renewed group’s undecided votes',
         rule: 'S2',
-        find: 'this.index.dropVotesAbove(this.oldVotesThrough,',
+        find: 'this.index.dropVotesAbove(this.oldVotesValidThrough,',
         replace: 'this.index.dropVotesAbove(Infinity,',
       },
       {
@@ -109,9 +109,7 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'lets an idle group pin the whole shared log',
         rule: 'S5',
-        find:
-          'if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, ' +
-          'live.totalBytes)) return true;',
+        find: 'if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, liveBytes.totalBytes)) return true;',
         replace: '',
       },
       {
@@ -176,7 +174,7 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'returns an older vote for a lost value in a shared log',
         rule: 'S3',
-        find: 'if (lost.isDamaged(slot)) {',
+        find: 'if (corruptValues.isDamaged(slot)) {',
         replace: 'if (slot < 0) {',
         killers: [segmentReclamationTest],
       },

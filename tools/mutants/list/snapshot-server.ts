@@ -48,7 +48,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
         name: 'never releases a snapshot that has no readers',
         rule: 'S5',
         find: `=== digest);
-      out.request({ kind: 'release', digest });`,
+      out.toApplication({ kind: 'release', digest });`,
         replace: '=== digest);',
       },
     ],
@@ -60,7 +60,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'extends a pin on a repeated request without progress',
         rule: 'S5',
-        find: '} else if (through > reader.through) {',
+        find: '} else if (endOffset > reader.endOffset) {',
         replace: '} else {',
       },
       {

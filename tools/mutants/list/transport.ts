@@ -351,9 +351,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'does not report lost frames when one of two transports disconnects',
         rule: 'L6',
-        find: 'const isLost = !isUp && routes.isActiveOn(transport);',
-        replace:
-          'const isLost = !isUp && routes.isActiveOn(transport) && !routes.isSamePeerOnBoth;',
+        find: 'const isActivePeerLost = !isUp && routes.isActiveOn(transport);',
+        replace: 'const isActivePeerLost = !isUp && routes.isActiveOn(transport) && !routes.isSamePeerOnBoth;',
       },
     ],
   ),

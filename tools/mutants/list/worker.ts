@@ -60,9 +60,9 @@ const slotFeed = inFile(
     {
       name: 'spins on log reads while the ring is full',
       rule: 'L1',
-      find: 'if (stored.every(({ slot, value }) => this.#send(slot, value))) this.pump();',
+      find: 'if (stored.every(({ slot, value }) => this.#send(slot, value))) this.sendBacklog();',
       replace: `for (const { slot, value } of stored) if (!this.#send(slot, value)) break;
-        if (this.logReadCount < 100) this.pump();`,
+        if (this.logReadCount < 100) this.sendBacklog();`,
     },
     {
       name: 'marks a replayed slot as live',
@@ -117,7 +117,7 @@ const commands: readonly Mutant[] = [
       {
         name: 'does not requeue commands from void batches',
         rule: 'P9',
-        find: 'commands.requeueBelow(progress.highestBatchBallot);',
+        find: 'commands.requeueFromOlderBallots(progress.highestBatchBallot);',
         replace: '',
       },
       {
@@ -187,7 +187,7 @@ const signaling: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/core/src/worker/engine-proxy.ts',
-    ['packages/core/src/worker/engine-proxy.test.ts'],
+    ['packages/core/src/worker/engine-proxy-turns.test.ts'],
     [
       {
         name: 'leaves the engine running after the application closes',

@@ -27,7 +27,7 @@ const MiB = 1024 * 1024;
 const valueBytes = 1_024;
 const commandBytes = 100;
 /** The rate limit for deleting old snapshots. */
-const freeBytesPerSecondMax = 128 * MiB;
+const deleteBytesPerSecondMax = 128 * MiB;
 
 function settingsOf({ small = false, ...options }: Options) {
   const stateMiB = options.stateMib ?? (small ? 32 : 1_024);
@@ -45,7 +45,7 @@ function settingsOf({ small = false, ...options }: Options) {
     saturationMs: small ? 2_000 : 6_000,
     settlingMs: small ? 1_000 : 2_000,
     // The time needed to delete the previous snapshot after a save, plus a 50% margin.
-    deletionMs: (1_500 * stateMiB * MiB) / freeBytesPerSecondMax,
+    deletionMs: (1_500 * stateMiB * MiB) / deleteBytesPerSecondMax,
   };
 }
 
@@ -77,7 +77,7 @@ async function startReplicas(folder: string, settings: Settings): Promise<Replic
         valueBytes,
         valueStoreKind,
         log: { direct },
-        store: { direct, freeBytesPerSecondMax },
+        store: { direct, deleteBytesPerSecondMax },
         snapshots: { ...snapshots, saveBytesPerSecondMax },
       }),
   );

@@ -38,7 +38,7 @@ test.each([
   ['snapshot-transfer --values maps', /pages, strings/],
   ['groups --backend disk', /memory, shared/],
   ['allocations --in-flight many', /an integer from 1/],
-  ['targets fastest', /headline, in-flight-1024/],
+  ['targets fastest', /peak, in-flight-1024/],
   ['scaling disks', /replicas, payload/],
 ])('%s is rejected before anything runs', async (line, message) => {
   const { parse, runScenario } = createCommandLine();

@@ -38,14 +38,15 @@ const slotOverheadBytes = 128;
  * Returns the snapshot intervals and log retention, reduced to fit a persistent-memory log, which
  * has a fixed size. The bytes between snapshots (`everyBytes`) and the bytes retained for lagging
  * followers (`retainBytes`) are each capped at 1/8 of that size. All data retained from before the
- * newest snapshot (`keepBytesMax`) is capped at 3/8. The remaining space holds the commands
+ * newest snapshot (`retainBytesMax`) is capped at 3/8. The remaining space holds the commands
  * proposed after that snapshot, including those proposed while the next snapshot is being saved.
  */
 export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) {
   const { log, logBytes, retainBytes, retainSlots } = settings;
   const { snapshotEveryBytes: everyBytes, snapshotEverySlots: everySlots } = settings;
-  const { keepBytesMax } = defaultProtocolOptions;
-  if (log === undefined) return { everyBytes, everySlots, retainBytes, retainSlots, keepBytesMax };
+  const { retainBytesMax } = defaultProtocolOptions;
+  if (log === undefined)
+    return { everyBytes, everySlots, retainBytes, retainSlots, retainBytesMax };
   const bytes = existsSync(log) ? statSync(log).size : logBytes;
   const eighthOfLog = Math.floor(bytes / 8);
   // Limit the slot count too, so that per-slot overhead adds at most 1/16 of the log size.
@@ -56,6 +57,6 @@ export function computeSnapshotLimits(settings: LogSettings & SnapshotSettings) 
     everySlots: Math.min(everySlots || defaultSaveOptions.everySlots, slotsMax),
     retainBytes: Math.min(retainBytes, eighthOfLog),
     retainSlots: Math.min(retainSlots, slotsMax),
-    keepBytesMax: Math.min(keepBytesMax, 3 * eighthOfLog),
+    retainBytesMax: Math.min(retainBytesMax, 3 * eighthOfLog),
   };
 }

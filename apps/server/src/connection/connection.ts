@@ -148,7 +148,7 @@ export class Connection implements ClientContext {
 
   /** Sends the error after all pending replies, then closes the connection. */
   #closeWithError(text: string): void {
-    this.server.counters.closed++;
+    this.server.counters.closedByServer++;
     this.#replyError(text);
     this.#isEnding = true;
   }
@@ -156,7 +156,7 @@ export class Connection implements ClientContext {
   #destroy(): void {
     if (this.#isClosed) return;
     this.#isEnding = true;
-    this.server.counters.closed++;
+    this.server.counters.closedByServer++;
     this.#socket.destroy();
   }
 

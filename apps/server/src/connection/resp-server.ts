@@ -67,7 +67,7 @@ export class RespServer {
         accepted: 0,
         rejected: 0,
         commands: 0,
-        closed: 0,
+        closedByServer: 0,
         bufferedBytes: 0,
       },
       clients: { [Symbol.iterator]: () => this.#connections.values() },

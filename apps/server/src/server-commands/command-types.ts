@@ -81,7 +81,7 @@ export interface ServerCounters {
   rejected: number;
   commands: number;
   /** Connections that the server closed for a protocol error, a stall or an exceeded limit. */
-  closed: number;
+  closedByServer: number;
   /** The memory held by partly received and unanswered commands, over all connections. */
   bufferedBytes: number;
 }

@@ -104,7 +104,7 @@ const sections: Readonly<
   Stats: ({ counters }) => ({
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,
-    closed_connections: counters.closed,
+    closed_connections: counters.closedByServer,
     total_commands_processed: counters.commands,
   }),
   Replication: (_, status) => ({

@@ -24,7 +24,7 @@ import type {
 } from '../messages.ts';
 import { anyStore } from './change-rules.ts';
 import { ChangeCoordinator } from './change-coordinator.ts';
-import { FollowTimer } from './follow-timer.ts';
+import { PollTimer } from './poll-timer.ts';
 import { ConfigAnnouncer } from './config-announcer.ts';
 import { PeerTracker } from './peer-tracker.ts';
 import { PendingChanges } from './pending-changes.ts';
@@ -50,7 +50,7 @@ const changeStatusTtlMs = 2.5 * statusIntervalMs;
 export class ConfigExchange {
   readonly #context: ConfigExchangeContext;
   readonly #peers: PeerTracker;
-  readonly #followTimer = new FollowTimer();
+  readonly #pollTimer = new PollTimer();
   readonly #coordinator: ChangeCoordinator;
   readonly #pending: PendingChanges;
   #membership: Membership;
@@ -76,7 +76,7 @@ export class ConfigExchange {
     this.#membership = membership;
     this.#announcer = new ConfigAnnouncer(membership, self);
     this.#isMember = memberOf(membership, self, store) !== undefined;
-    this.#pending = new PendingChanges((event) => outbox.request(event));
+    this.#pending = new PendingChanges((event) => outbox.toApplication(event));
     this.#coordinator = new ChangeCoordinator({
       self,
       membersMax: limits.membersMax,
@@ -123,7 +123,7 @@ export class ConfigExchange {
   onConfigurationStarted(next: Membership, nowMs: number): void {
     const { self, store } = this.#context.layerContext;
     const isMember = memberOf(next, self, store) !== undefined;
-    if (isMember && !this.#isMember) this.#context.outbox.request({ kind: 'rejoined' });
+    if (isMember && !this.#isMember) this.#context.outbox.toApplication({ kind: 'rejoined' });
     this.#isRetiring = !isMember && (this.#isRetiring || this.#isMember);
     this.#isMember = isMember;
     this.#isRetired = this.#isRetired && !isMember;
@@ -194,7 +194,7 @@ export class ConfigExchange {
     if (this.#isMember) return;
     const isLeaderKnown = ballot.configuration === this.#membership.number && ballot.proposer > 0;
     const leader = isLeaderKnown ? { id: ballot.proposer, ballot } : undefined;
-    if (isLeaderKnown) this.#followTimer.onLeaderKnown();
+    if (isLeaderKnown) this.#pollTimer.onLeaderKnown();
     this.#context.stepProtocol({ kind: 'decided-hint', from, through, leader }, nowMs);
   }
 
@@ -232,7 +232,7 @@ export class ConfigExchange {
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
     // This replica confirms its own catch-up as peers do, with a status that waits for the disk.
-    if (this.#announcer.takeDueSelfAck(view.dispatchedThrough)) this.#sendStatus(self);
+    if (this.#announcer.claimOwnStatusReport(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);
     const { leader } = view;
@@ -243,7 +243,7 @@ export class ConfigExchange {
     if (this.#isRetiring && waitingFor.length === 0) {
       this.#isRetiring = false;
       this.#isRetired = true;
-      this.#context.outbox.request({ kind: 'retired', membership: this.#membership });
+      this.#context.outbox.toApplication({ kind: 'retired', membership: this.#membership });
     }
     if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
@@ -266,7 +266,7 @@ export class ConfigExchange {
   }
 
   #pollMembers({ dispatchedThrough: through }: ReplicaView, nowMs: number): void {
-    if (!this.#followTimer.restartIfDue(through, nowMs)) return;
+    if (!this.#pollTimer.restartIfDue(through, nowMs)) return;
     const { layerContext, outbox } = this.#context;
     const { members, number } = this.#membership;
     const message: ConfigMessage = { kind: 'follow', number, store: this.#storeToSend, through };
@@ -285,7 +285,7 @@ export class ConfigExchange {
       for (const to of peerIdsOf(this.#membership.members, layerContext.self)) this.#sendStatus(to);
     }
     const groupView = { membership: this.#membership, peers, waitingFor, change };
-    outbox.request({ kind: 'group-view', view: groupView });
+    outbox.toApplication({ kind: 'group-view', view: groupView });
   }
 
   /** Broadcasts and returns the change that this replica is driving as leader, if any. */

@@ -42,8 +42,8 @@ export function encodeImageHeader(image: ImageHeader): Uint8Array {
   out.ballot(highestBatchBallot);
   writeSessions(sessions, out);
   const header = out.peek().subarray(prefixBytes);
-  out.patch32(0, header.length);
-  out.patch32(4, crc32(header));
+  out.overwriteU32(0, header.length);
+  out.overwriteU32(4, crc32(header));
   return out.peek(); // No copy is needed, since the writer is not used again.
 }
 

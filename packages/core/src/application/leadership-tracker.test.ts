@@ -37,7 +37,7 @@ test('fencing tokens sort in ballot order as strings', () => {
 test('emits leading with a fencing token, then recovered with the same leadership', () => {
   const { tracker, events } = setUp();
   tracker.begin(ballot(3));
-  tracker.recover(ballot(3));
+  tracker.markRecovered(ballot(3));
   const [first, second] = events;
   expect(first).toEqual(['leading', expect.objectContaining({ ballot: ballot(3) })]);
   expect(first?.[1].fencingToken).toBe('00000001000000030001');

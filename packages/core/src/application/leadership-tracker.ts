@@ -39,7 +39,7 @@ export class LeadershipTracker implements LeadershipListener {
   }
 
   /** Emits `recovered`: this leader has executed every slot inherited from earlier leaders. */
-  recover(ballot: Ballot): void {
+  markRecovered(ballot: Ballot): void {
     const current = this.#current;
     requires(
       () => current !== undefined && sameBallot(current.ballot, ballot),

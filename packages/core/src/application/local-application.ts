@@ -179,7 +179,7 @@ export class LocalApplication implements Application, ProposalSink {
   close(failure: RslError | undefined): void {
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
-    this.#proposals.closeAll(failure);
+    this.#proposals.failAll(failure);
     this.#barriers.rejectAll(failure);
     this.#runner.executedSlots.close(failure);
   }

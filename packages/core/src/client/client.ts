@@ -1,7 +1,7 @@
 /** The client: proposes commands to a group and queries it, from a process outside the group. */
 import type { CallOptions, ResultListener, ReadLevel, ReplicaStatus } from '../api.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
-import { GuardedResults } from '../proposals/guarded-results.ts';
+import { GuardedResultListener } from '../proposals/guarded-results.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
 import { checkInteger } from '../options.ts';
@@ -145,7 +145,7 @@ class RunningClient<C, R> implements Client<C, R> {
       this.#seenThrough = Math.max(this.#seenThrough, response.slot);
       return response.bytes;
     };
-    const guarded = new GuardedResults(results, undefined, this.#logger);
+    const guarded = new GuardedResultListener(results, undefined, this.#logger);
     const batch = { queries, results: guarded, request };
     void sendQueryBatch(batch, frameCommandsMax, frameCommandBytesMax);
   }

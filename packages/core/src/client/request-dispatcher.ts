@@ -139,7 +139,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#isClosed = true;
     this.#connection.close();
     this.#requests.failAll(new ClosedError('the client was closed'));
-    this.#proposals.closeAll(undefined);
+    this.#proposals.failAll(undefined);
   }
 
   onTick(): void {
@@ -168,7 +168,7 @@ export class RequestDispatcher implements ProposalSink {
       commandBytesMax,
     );
     this.#unsentFrame = undefined;
-    this.#proposals.resendBelow(this.#connectionBallot);
+    this.#proposals.resendFromOlderBallots(this.#connectionBallot);
     this.#requests.requeueAll();
     if (this.#isWatching) this.#sendWatch();
     this.#scheduleSend();

@@ -40,7 +40,7 @@ test('writes raw bytes and ballots correctly across a buffer resize', () => {
     writer.raw(new Uint8Array(prefixBytes));
     writer.ballot(ballot);
     writer.raw(raw);
-    writer.patch32(0, 0x01020304);
+    writer.overwriteU32(0, 0x01020304);
     const reader = new ByteReader(writer.peek());
     expect(reader.u32()).toBe(0x01020304);
     reader.raw(prefixBytes - 4);

@@ -91,7 +91,7 @@ export class ByteWriter {
   }
 
   /** Overwrites 32 bits that were written earlier, such as a length field. */
-  patch32(offset: number, value: number): void {
+  overwriteU32(offset: number, value: number): void {
     this.#view.setUint32(offset, value, true);
   }
 

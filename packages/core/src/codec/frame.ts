@@ -99,8 +99,8 @@ export class FrameWriter {
 
   /** Returns the frame as buffers: the head, then the values. The writer never reuses them. */
   end(): readonly Uint8Array[] {
-    this.fields.patch32(24, this.fields.length);
-    this.fields.patch32(28, this.fields.length + this.#valueBytes);
+    this.fields.overwriteU32(24, this.fields.length);
+    this.fields.overwriteU32(28, this.fields.length + this.#valueBytes);
     const head = allocateFromSlab(this.fields.length);
     head.set(this.fields.peek());
     put32(head, 4, headChecksumOf(head, head.length));

@@ -9,7 +9,7 @@ import {
   ConnectionProbe,
   type ClientTransportFixture,
 } from './client-transport-fixture.ts';
-import { bytesOf, numberedFrame, numberOf, until } from './transport-fixture.ts';
+import { bytesOf, numberedFrame, numberOf, waitUntil } from './transport-fixture.ts';
 
 type ClientCase = ConformanceCase<OpenClientNetwork>;
 
@@ -30,10 +30,10 @@ async function sendUntilBlocked(
   const filler = new Uint8Array(frameBytes - 8);
   for (let sent = 0; sent * frameBytes < bytesMax; sent++) {
     if (from.connection.send([numberedFrame(sent), filler])) continue;
-    const { drains: drainsBefore } = from;
+    const { drainCount: drainsBefore } = from;
     // The send was refused. If `drain` follows, the sender is not blocked yet, so retry the frame.
     await fixture.runRoundTrips(20);
-    if (from.drains === drainsBefore) return sent;
+    if (from.drainCount === drainsBefore) return sent;
     sent -= 1;
   }
   assert.fail(`sent ${bytesMax} bytes to a paused receiver without backpressure`);
@@ -49,7 +49,7 @@ const frameCases: readonly ClientCase[] = [
       [replica, client],
     ] as const) {
       for (const frame of sent) assert.equal(from.connection.send([frame]), true);
-      await until(() => to.frames.length >= sent.length, 'all frames arrive');
+      await waitUntil(() => to.frames.length >= sent.length, 'all frames arrive');
       for (const [i, frame] of sent.entries()) {
         assert.ok(Buffer.compare(to.frames[i] ?? new Uint8Array(0), frame) === 0, `frame ${i}`);
       }
@@ -65,14 +65,14 @@ const frameCases: readonly ClientCase[] = [
       const filler = i % 100 === 0 ? new Uint8Array(20_000) : new Uint8Array(i % 50);
       assert.equal(client.connection.send([numberedFrame(i), filler]), true);
     }
-    await until(() => replica.frames.length >= count, 'all frames arrive');
+    await waitUntil(() => replica.frames.length >= count, 'all frames arrive');
     assertInOrder(replica, count);
   }),
   defineClientCase('send concatenates its parts into one frame', async (fixture) => {
     const [client, replica] = await fixture.connectPair();
     const parts = ['one ', '', 'frame ', 'x'.repeat(40_000), ' of parts'];
     assert.equal(client.connection.send(parts.map(bytesOf)), true);
-    await until(() => replica.frames.length > 0, 'the frame arrives');
+    await waitUntil(() => replica.frames.length > 0, 'the frame arrives');
     assert.deepEqual(replica.texts, [parts.join('')]);
   }),
   defineClientCase(
@@ -90,7 +90,7 @@ const frameCases: readonly ClientCase[] = [
       }
       const frame = new Uint8Array(300_000).map((_, i) => i % 251);
       assert.equal(client.connection.send([frame]), true);
-      await until(() => replica.frames.length > 0, 'the frame arrives');
+      await waitUntil(() => replica.frames.length > 0, 'the frame arrives');
       assert.ok(Buffer.compare(replica.frames[0] ?? new Uint8Array(0), frame) === 0);
       assert.equal(client.isClosed, false);
     },
@@ -102,7 +102,7 @@ const frameCases: readonly ClientCase[] = [
       assert.ok(client.connection.send([numberedFrame(i)]));
       assert.ok(replica.connection.send([numberedFrame(i)]));
     }
-    await until(() => client.frames.length + replica.frames.length >= 1_000, 'all arrive');
+    await waitUntil(() => client.frames.length + replica.frames.length >= 1_000, 'all arrive');
     assertInOrder(client, 500);
     assertInOrder(replica, 500);
   }),
@@ -114,10 +114,13 @@ const frameCases: readonly ClientCase[] = [
       client.send(`from ${i}`);
       replica.send(`to ${i}`);
     }
-    await until(() => pairs.every((pair) => pair.every((p) => p.frames.length > 0)), 'all arrive');
+    await waitUntil(
+      () => pairs.every((pair) => pair.every((p) => p.frames.length > 0)),
+      'all arrive',
+    );
     const [first] = pairs;
     first?.[0].connection.close();
-    await until(() => first?.[1].isClosed === true, 'the first connection closes');
+    await waitUntil(() => first?.[1].isClosed === true, 'the first connection closes');
     await fixture.runRoundTrips();
     for (const [i, [client, replica]] of pairs.entries()) {
       assert.deepEqual([client.texts, replica.texts], [[`to ${i}`], [`from ${i}`]]);
@@ -136,18 +139,18 @@ const backpressureCases: readonly ClientCase[] = [
       let peakBytes = 0;
       for (let round = 0; round < 5; round++) {
         const before = replica.frames.length;
-        const { drains: drainsBefore } = client;
+        const { drainCount: drainsBefore } = client;
         const sent = fillSendQueue(client, new Uint8Array(32 * KiB));
         peakBytes = Math.max(peakBytes, client.connection.queuedBytes);
-        await until(() => client.drains > drainsBefore, 'a drain follows');
-        await until(() => replica.frames.length >= before + sent, 'the queued frames arrive');
-        await until(() => client.connection.queuedBytes === 0, 'the queue is empty');
+        await waitUntil(() => client.drainCount > drainsBefore, 'a drain follows');
+        await waitUntil(() => replica.frames.length >= before + sent, 'the queued frames arrive');
+        await waitUntil(() => client.connection.queuedBytes === 0, 'the queue is empty');
         assert.equal(replica.frames.length, before + sent);
       }
       assert.ok(peakBytes <= smallLimits.sendQueueBytesMax, `${peakBytes} bytes were queued`);
       assert.ok(peakBytes > smallLimits.sendQueueBytesMax / 2, 'the queue should have filled up');
       await fixture.runRoundTrips();
-      assert.equal(client.drains, 5, 'expected one drain per refused send');
+      assert.equal(client.drainCount, 5, 'expected one drain per refused send');
     },
     smallLimits,
   ),
@@ -164,7 +167,7 @@ const backpressureCases: readonly ClientCase[] = [
       client.onEvent = (event) => event === 'drain' && sendUntilRefused();
       sendUntilRefused();
       assert.ok(next < count, 'expected at least one refused send');
-      await until(() => replica.frames.length >= count, 'all frames arrive');
+      await waitUntil(() => replica.frames.length >= count, 'all frames arrive');
       assertInOrder(replica, count);
     },
     smallLimits,
@@ -181,7 +184,7 @@ const backpressureCases: readonly ClientCase[] = [
       };
       assert.equal(client.connection.send([large]), false);
       replica.connection.resume();
-      await until(() => replica.frames.length > sent, 'all arrive');
+      await waitUntil(() => replica.frames.length > sent, 'all arrive');
       assert.equal(isAccepted, true);
     },
     { sendQueueBytesMax: 120 * KiB, frameBytesMax: 100 * KiB },
@@ -197,7 +200,7 @@ const backpressureCases: readonly ClientCase[] = [
       assert.ok(received < sent, 'all frames arrived despite the pause');
       assert.equal(client.connection.send([new Uint8Array(32 * KiB)]), false);
       replica.connection.resume();
-      await until(() => replica.frames.length >= sent, 'all arrive');
+      await waitUntil(() => replica.frames.length >= sent, 'all arrive');
       assertInOrder(replica, sent);
     },
     smallLimits,
@@ -211,12 +214,12 @@ const backpressureCases: readonly ClientCase[] = [
     client.send('held up');
     replica.send('the other way');
     otherClient.send('another connection');
-    await until(() => client.frames.length + otherReplica.frames.length === 2, 'others arrive');
+    await waitUntil(() => client.frames.length + otherReplica.frames.length === 2, 'others arrive');
     replica.connection.resume();
     replica.connection.resume();
-    await until(() => replica.texts.includes('held up'), 'the held frame arrives');
+    await waitUntil(() => replica.texts.includes('held up'), 'the held frame arrives');
     client.send('after it');
-    await until(() => replica.frames.length === 2, 'the next frame arrives');
+    await waitUntil(() => replica.frames.length === 2, 'the next frame arrives');
   }),
 ];
 
@@ -226,7 +229,7 @@ const connectCases: readonly ClientCase[] = [
     const client = fixture.dial(listener.address);
     assert.deepEqual(client.events, []);
     assert.equal(client.send('too early'), false);
-    await until(() => client.events.length > 0, 'the client gets an event');
+    await waitUntil(() => client.events.length > 0, 'the client gets an event');
     assert.deepEqual(client.events, ['open']);
     assert.equal(probes.length, 1, 'the replica should have accepted the connection');
     await fixture.runRoundTrips();
@@ -237,7 +240,7 @@ const connectCases: readonly ClientCase[] = [
   defineClientCase('delivers a frame that the server sends while accepting', async (fixture) => {
     const { listener } = await fixture.startServer((probe) => probe.send('welcome'));
     const client = fixture.dial(listener.address);
-    await until(() => client.frames.length > 0, 'the frame arrives');
+    await waitUntil(() => client.frames.length > 0, 'the frame arrives');
     assert.deepEqual(client.events, ['open', 'frame']);
     assert.deepEqual(client.texts, ['welcome']);
   }),
@@ -246,7 +249,7 @@ const connectCases: readonly ClientCase[] = [
     const client = new ConnectionProbe();
     client.onEvent = (event) => event === 'open' && client.send('hello');
     fixture.dial(listener.address, client);
-    await until(() => probes[0]?.texts[0] === 'hello', 'the frame arrives');
+    await waitUntil(() => probes[0]?.texts[0] === 'hello', 'the frame arrives');
   }),
   defineClientCase('emits closed with an error if connecting fails', async (fixture) => {
     const listener = await fixture.openListener();
@@ -254,7 +257,7 @@ const connectCases: readonly ClientCase[] = [
     await listener.close();
     const client = fixture.dial(address);
     assert.deepEqual(client.events, []);
-    await until(() => client.events.length > 0, 'the client gets an event');
+    await waitUntil(() => client.events.length > 0, 'the client gets an event');
     assert.deepEqual(client.events, ['closed']);
     assert.ok(client.error instanceof Error);
     assert.equal(client.send('undeliverable'), false);
@@ -262,26 +265,26 @@ const connectCases: readonly ClientCase[] = [
   defineClientCase('emits closed with an error for an invalid address', async (fixture) => {
     const client = fixture.dial('no address');
     assert.deepEqual(client.events, []);
-    await until(() => client.events.length > 0, 'the client gets an event');
+    await waitUntil(() => client.events.length > 0, 'the client gets an event');
     assert.deepEqual(client.events, ['closed']);
     assert.ok(client.error instanceof Error);
   }),
   defineClientCase('accepts connections only after serve is called', async (fixture) => {
     const listener = await fixture.openListener();
     const earlyClient = fixture.dial(listener.address);
-    await until(() => earlyClient.events.length > 0, 'the early client is refused');
+    await waitUntil(() => earlyClient.events.length > 0, 'the early client is refused');
     assert.deepEqual(earlyClient.lifecycleEvents, ['closed']);
     const probes: ConnectionProbe[] = [];
     listener.serve((connection) => {
       const probe = new ConnectionProbe();
       probe.connection = connection;
       probes.push(probe);
-      return probe.on;
+      return probe.handlers;
     });
     const lateClient = fixture.dial(listener.address);
-    await until(() => lateClient.lifecycleEvents.includes('open'), 'the late client connects');
+    await waitUntil(() => lateClient.lifecycleEvents.includes('open'), 'the late client connects');
     assert.equal(probes.length, 1);
-    assert.throws(() => listener.serve(() => new ConnectionProbe().on));
+    assert.throws(() => listener.serve(() => new ConnectionProbe().handlers));
   }),
   defineClientCase('a client that closes before open gets no events', async (fixture) => {
     const { listener, probes } = await fixture.startServer();
@@ -290,7 +293,7 @@ const connectCases: readonly ClientCase[] = [
     client.connection.close();
     await fixture.runRoundTrips();
     assert.deepEqual(client.events, []);
-    await until(() => probes.every((probe) => probe.isClosed), 'the replica side closes');
+    await waitUntil(() => probes.every((probe) => probe.isClosed), 'the replica side closes');
   }),
   defineClientCase('an address in use fails with RSL_LISTEN_FAILED', async (fixture) => {
     const listener = await fixture.openListener();
@@ -308,7 +311,7 @@ const closeCases: readonly ClientCase[] = [
       const [from, to] = closingSide === 'client' ? [client, replica] : [replica, client];
       for (let i = 0; i < 200; i++) assert.ok(from.connection.send([numberedFrame(i)]));
       from.connection.close();
-      await until(() => to.isClosed, 'the other side closes');
+      await waitUntil(() => to.isClosed, 'the other side closes');
       assert.deepEqual(to.frames.map(numberOf), [...Array.from({ length: 200 }).keys()]);
       assert.equal(to.error, undefined);
       assert.equal(to.events.at(-1), 'closed');
@@ -321,7 +324,7 @@ const closeCases: readonly ClientCase[] = [
       const [from, to] = closingSide === 'client' ? [replica, client] : [client, replica];
       to.onEvent = () => to.frames.length === 3 && to.connection.close();
       for (let i = 0; i < 100; i++) from.connection.send([numberedFrame(i)]);
-      await until(() => from.isClosed, 'the other side closes');
+      await waitUntil(() => from.isClosed, 'the other side closes');
       await fixture.runRoundTrips();
       assert.deepEqual(to.frames.map(numberOf), [0, 1, 2]);
       assert.ok(!to.isClosed);
@@ -333,7 +336,7 @@ const closeCases: readonly ClientCase[] = [
     const [client, replica] = await fixture.connectPair();
     client.connection.close();
     client.connection.close();
-    await until(() => replica.isClosed, 'the replica side closes');
+    await waitUntil(() => replica.isClosed, 'the replica side closes');
     assert.equal(replica.send('too late'), false);
     replica.connection.pause();
     replica.connection.resume();
@@ -356,7 +359,7 @@ const closeCases: readonly ClientCase[] = [
     await fixture.runRoundTrips();
     const received = replica.frames.length;
     replica.connection.close();
-    await until(() => client.isClosed, 'the client side closes');
+    await waitUntil(() => client.isClosed, 'the client side closes');
     assert.equal(replica.frames.length, received);
     assert.ok(!replica.isClosed);
   }),
@@ -369,12 +372,12 @@ const closeCases: readonly ClientCase[] = [
         if (event === 'frame') throw error;
       };
       for (let i = 0; i < 5; i++) client.connection.send([numberedFrame(i)]);
-      await until(() => replica.events.length > 1, 'the replica side closes');
+      await waitUntil(() => replica.events.length > 1, 'the replica side closes');
       assert.deepEqual(replica.events, ['frame', 'closed']);
-      await until(() => client.isClosed, 'the client side closes');
+      await waitUntil(() => client.isClosed, 'the client side closes');
       assert.equal(replica.error, error);
       otherClient.send('still here');
-      await until(() => otherReplica.frames.length === 1, 'the other connection still works');
+      await waitUntil(() => otherReplica.frames.length === 1, 'the other connection still works');
     }),
   ),
   defineClientCase('closing a listener closes its connections silently', async (fixture) => {
@@ -383,11 +386,11 @@ const closeCases: readonly ClientCase[] = [
     for (const [client] of pairs) client.send('in flight');
     const closing = server.listener.close();
     await Promise.all([closing, server.listener.close()]);
-    await until(() => pairs.every(([client]) => client.isClosed), 'all clients close');
+    await waitUntil(() => pairs.every(([client]) => client.isClosed), 'all clients close');
     await fixture.runRoundTrips();
     for (const [, replica] of pairs) assert.deepEqual(replica.events, []); // Not even `closed`.
     const lateClient = fixture.dial(server.listener.address);
-    await until(() => lateClient.isClosed, 'a new client is refused');
+    await waitUntil(() => lateClient.isClosed, 'a new client is refused');
     assert.deepEqual(lateClient.lifecycleEvents, ['closed']);
   }),
 ];

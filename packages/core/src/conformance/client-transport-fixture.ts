@@ -6,7 +6,7 @@ import type {
   ClientTransportLimits,
 } from '../ports/client-transport.ts';
 import type { ConformanceCase } from './case.ts';
-import { bytesOf, textOf, until } from './transport-fixture.ts';
+import { bytesOf, textOf, waitUntil } from './transport-fixture.ts';
 
 /** Both sides of the client transport under test, for one test case. */
 export interface ClientNetworkUnderTest {
@@ -22,7 +22,7 @@ export type OpenClientNetwork = (limits: Partial<ClientTransportLimits>) => Clie
 export class ConnectionProbe {
   readonly events: string[] = [];
   readonly frames: Uint8Array[] = [];
-  drains = 0;
+  drainCount = 0;
   error: Error | undefined;
   onEvent: (event: string) => void = () => {};
   #connection: ClientConnection | undefined;
@@ -36,7 +36,7 @@ export class ConnectionProbe {
     this.#connection = connection;
   }
 
-  readonly on = {
+  readonly handlers = {
     open: () => this.#record('open'),
     // `slice` does not copy a Buffer, so a transport must deliver frames as plain Uint8Arrays.
     frame: (frame: Uint8Array) => {
@@ -44,7 +44,7 @@ export class ConnectionProbe {
       this.#record('frame');
     },
     drain: () => {
-      this.drains += 1;
+      this.drainCount += 1;
       this.#record('drain');
     },
     closed: (error: Error | undefined) => {
@@ -105,14 +105,14 @@ export class ClientTransportFixture {
       probe.connection = connection;
       probes.push(probe);
       onAccept?.(probe);
-      return probe.on;
+      return probe.handlers;
     });
     return { listener, probes };
   }
 
   dial(address: string, client = new ConnectionProbe()): ConnectionProbe {
     this.#dialed.push(client);
-    client.connection = this.network.connector.connect(address, client.on);
+    client.connection = this.network.connector.connect(address, client.handlers);
     return client;
   }
 
@@ -120,7 +120,7 @@ export class ClientTransportFixture {
   async connect(server: ServingListener): Promise<readonly [ConnectionProbe, ConnectionProbe]> {
     const probeIndex = server.probes.length;
     const client = this.dial(server.listener.address);
-    await until(() => client.lifecycleEvents.includes('open'), 'the client connects');
+    await waitUntil(() => client.lifecycleEvents.includes('open'), 'the client connects');
     const replica = server.probes[probeIndex];
     if (replica === undefined) throw new Error('open was emitted before the replica accepted');
     return [client, replica];
@@ -137,12 +137,12 @@ export class ClientTransportFixture {
     const [client, replica] = await this.connectPair();
     for (let i = 1; i <= times; i++) {
       client.send('ping');
-      await until(() => replica.frames.length === i, 'the ping arrives');
+      await waitUntil(() => replica.frames.length === i, 'the ping arrives');
       replica.send('pong');
-      await until(() => client.frames.length === i, 'the pong arrives');
+      await waitUntil(() => client.frames.length === i, 'the pong arrives');
     }
     client.connection.close();
-    await until(() => replica.isClosed, 'the replica side closes');
+    await waitUntil(() => replica.isClosed, 'the replica side closes');
   }
 
   async close(): Promise<void> {

@@ -22,7 +22,7 @@ import {
   storeOf,
   textOf,
   yieldToEventLoop,
-  until,
+  waitUntil,
 } from './transport-fixture.ts';
 
 type TransportCase = ConformanceCase<OpenTransport>;
@@ -62,7 +62,7 @@ const frameCases: readonly TransportCase[] = [
     for (const frame of sent) {
       assert.equal(one.endpoint.send(2, 'bulk', [frame]), true);
     }
-    await until(() => framesOf(two).length >= sent.length, 'all frames arrive');
+    await waitUntil(() => framesOf(two).length >= sent.length, 'all frames arrive');
     await yieldToEventLoop();
     // A transport may lose or duplicate frames, so check only that each received frame was sent.
     for (const frame of framesOf(two)) {
@@ -76,14 +76,14 @@ const frameCases: readonly TransportCase[] = [
     const [one, two] = await fixture.connectPair(limits);
     const frame = new Uint8Array(limits.frameBytesMax).map((_, i) => i % 251);
     assert.equal(one.endpoint.send(2, 'votes', [frame]), true);
-    await until(() => framesOf(two).length > 0, 'the frame arrives');
+    await waitUntil(() => framesOf(two).length > 0, 'the frame arrives');
     assert.ok(Buffer.compare(framesOf(two)[0] ?? new Uint8Array(0), frame) === 0);
   }),
   defineCase('send concatenates its parts into one frame', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     const parts = ['one ', '', 'frame ', 'x'.repeat(40_000), ' of parts'];
     assert.equal(one.endpoint.send(2, 'votes', parts.map(bytesOf)), true);
-    await until(() => framesOf(two).length > 0, 'the frame arrives');
+    await waitUntil(() => framesOf(two).length > 0, 'the frame arrives');
     assert.equal(textOf(framesOf(two)[0] ?? new Uint8Array(0)), parts.join(''));
   }),
   defineCase('preserves the order of frames on one lane', async (fixture) => {
@@ -93,7 +93,10 @@ const frameCases: readonly TransportCase[] = [
       const filler = i % 100 === 0 ? new Uint8Array(20_000) : new Uint8Array(i % 50);
       assert.equal(one.endpoint.send(2, 'votes', [numberedFrame(i), filler]), true);
     }
-    await until(() => framesOf(two).some((f) => numberOf(f) === 1_999), 'the last frame arrives');
+    await waitUntil(
+      () => framesOf(two).some((f) => numberOf(f) === 1_999),
+      'the last frame arrives',
+    );
     const order = framesOf(two).map(numberOf);
     const isSorted = order.every((n, i) => i === 0 || n >= (order[i - 1] ?? 0));
     assert.ok(isSorted, 'frames arrived out of order');
@@ -123,7 +126,7 @@ const frameCases: readonly TransportCase[] = [
     const [one, two] = await fixture.connectPair(limits);
     fillLane(one, 2, 'bulk', new Uint8Array(64 * KiB));
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('a vote')]), true);
-    await until(() => framesOf(two).some((f) => textOf(f) === 'a vote'), 'the vote arrives');
+    await waitUntil(() => framesOf(two).some((f) => textOf(f) === 'a vote'), 'the vote arrives');
   }),
 ];
 
@@ -133,9 +136,9 @@ const queueCases: readonly TransportCase[] = [
     const [one, two] = await fixture.connectPair(limits);
     const acceptedCount = fillLane(one, 2, 'bulk', new Uint8Array(16 * KiB).fill(1));
     assert.ok(!one.events.some((e) => e.kind === 'drain'), 'drain fired while the queue was full');
-    await until(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
+    await waitUntil(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
     assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('the last')]), true);
-    await until(() => framesOf(two).some((f) => textOf(f) === 'the last'), 'the frame arrives');
+    await waitUntil(() => framesOf(two).some((f) => textOf(f) === 'the last'), 'the frame arrives');
     // The refused frame must be dropped, not sent later.
     assert.ok(framesOf(two).length <= acceptedCount + 1);
   }),
@@ -148,7 +151,7 @@ const queueCases: readonly TransportCase[] = [
     fillLane(one, 2, 'votes', new Uint8Array(16 * KiB));
     const both = one.endpoint.queuedBytes(2);
     assert.ok(both > bulk && both <= 2 * limits.sendQueueBytesMax, `${both} bytes on two lanes`);
-    await until(() => one.endpoint.queuedBytes(2) === 0, 'the queues empty');
+    await waitUntil(() => one.endpoint.queuedBytes(2) === 0, 'the queues empty');
     assert.equal(one.endpoint.queuedBytes(3), 0);
   }),
   defineCase('send returns false for a frame larger than frameBytesMax', async (fixture) => {
@@ -157,7 +160,7 @@ const queueCases: readonly TransportCase[] = [
     const half = new Uint8Array(32 * KiB);
     assert.equal(one.endpoint.send(2, 'votes', [half, half, bytesOf('x')]), false);
     // A drain event follows every refused send, so that a sender never waits forever.
-    await until(() => one.events.some((e) => e.kind === 'drain'), 'drain fires');
+    await waitUntil(() => one.events.some((e) => e.kind === 'drain'), 'drain fires');
     await sendAndWait(one, two, 'smaller');
     assert.deepEqual(
       framesOf(two).map((f) => f.length),
@@ -170,7 +173,7 @@ const queueCases: readonly TransportCase[] = [
     assert.equal(one.endpoint.queuedBytes(2), 0);
     const two = await fixture.openPeer({ id: 2 });
     connectAll(one, two);
-    await until(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
+    await waitUntil(() => one.events.some((e) => e.kind === 'drain' && e.to === 2), 'drain fires');
     const order = one.events.map((e) => e.kind);
     assert.ok(order.indexOf('up') < order.indexOf('drain'), 'drain fired before the peer was up');
     await sendAndWait(one, two, 'now');
@@ -183,7 +186,7 @@ const connectionCases: readonly TransportCase[] = [
     const [one, two] = await fixture.connectPair();
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('v')]), true);
     assert.equal(one.endpoint.send(2, 'bulk', [bytesOf('b')]), true);
-    await until(() => framesOf(two).length === 2, 'both arrive');
+    await waitUntil(() => framesOf(two).length === 2, 'both arrive');
   }),
   defineCase('peers that all dial each other connect once per pair', async (fixture) => {
     const peers = await Promise.all([1, 2, 3, 4].map((id) => fixture.openPeer({ id })));
@@ -223,7 +226,7 @@ const connectionCases: readonly TransportCase[] = [
       await sendAndWait(two, one, `run ${run}`);
       for (let i = 0; i < 100; i++) two.endpoint.send(1, 'votes', [bytesOf('last frame')]);
       await two.transport.close();
-      await until(() => !isUp(one, 2), 'the peer is down');
+      await waitUntil(() => !isUp(one, 2), 'the peer is down');
     }
     let up = false;
     for (const event of one.events) {
@@ -238,7 +241,7 @@ const connectionCases: readonly TransportCase[] = [
   defineCase('reconnects to a peer that restarts', async (fixture) => {
     const [one, two] = await fixture.connectPair();
     two.endpoint.close();
-    await until(() => !isUp(one, 2), 'the peer is down');
+    await waitUntil(() => !isUp(one, 2), 'the peer is down');
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('lost')]), false);
     const restarted = await fixture.openPeer({ id: 2 }, { opened: two });
     await waitUntilConnected(one, restarted);
@@ -334,7 +337,7 @@ const lifecycleCases: readonly TransportCase[] = [
     const closing = one.transport.close();
     const eventCount = one.events.length;
     await closing;
-    await until(() => !isUp(two, 1), 'the other side notices');
+    await waitUntil(() => !isUp(two, 1), 'the other side notices');
     for (let i = 0; i < 50; i++) await yieldToEventLoop();
     assert.equal(one.events.length, eventCount);
     assert.equal(one.endpoint.send(2, 'votes', [bytesOf('x')]), false);
@@ -359,7 +362,7 @@ const lifecycleCases: readonly TransportCase[] = [
     await waitUntilConnected(one, two);
     await waitUntilConnected(closingOne, closingTwo);
     closingOne.endpoint.close();
-    await until(() => !isUp(closingTwo, 1), 'the other side notices');
+    await waitUntil(() => !isUp(closingTwo, 1), 'the other side notices');
     await sendAndWait(one, two, 'still here');
     assert.ok(!one.events.some((event) => event.kind === 'down'));
   }),

@@ -52,7 +52,7 @@ export const yieldToEventLoop = (): Promise<void> =>
   new Promise((resolve) => setImmediate(resolve));
 
 /** Polls until `condition` holds. The deadline is long enough that only a bug exceeds it. */
-export async function until(condition: () => boolean, description: string): Promise<void> {
+export async function waitUntil(condition: () => boolean, description: string): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
   while (!condition()) {
     assert.ok(performance.now() < deadlineMs, `timed out after ${timeoutMs} ms: ${description}`);
@@ -131,7 +131,7 @@ export function isUp(peer: TestPeer, id: ReplicaId): boolean {
 }
 
 export async function waitUntilConnected(a: TestPeer, b: TestPeer): Promise<void> {
-  await until(
+  await waitUntil(
     () => isUp(a, b.local.id) && isUp(b, a.local.id),
     `${a.local.id} and ${b.local.id} are connected`,
   );
@@ -163,7 +163,7 @@ export async function sendAndWait(
 ): Promise<void> {
   const arrived = (): boolean => framesOf(to, from.local.id).some((f) => textOf(f) === text);
   let queued = false;
-  await until(() => {
+  await waitUntil(() => {
     queued ||= from.endpoint.send(to.local.id, lane, [bytesOf(text)]);
     return queued && arrived();
   }, `'${text}' from ${from.local.id} arrives at ${to.local.id}`);

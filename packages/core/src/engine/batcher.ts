@@ -56,15 +56,15 @@ export class Batcher {
   }
 
   /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */
-  pump(protocol: Protocol, propose: (value: Value) => void): void {
+  proposeOrForward(protocol: Protocol, propose: (value: Value) => void): void {
     const { clock, execution, proposals } = this.#options;
     const { leader, role, ballot } = protocol.view;
     // After a batch executes, commands sent in lower ballots can never execute, so resend them.
-    proposals.requeueBelow(execution.highestBatchBallot);
+    proposals.requeueFromOlderBallots(execution.highestBatchBallot);
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
       this.#forwarded.setBallot(undefined);
-      if (leader !== undefined) this.#forwarder.pump(leader, clock.nowMs());
+      if (leader !== undefined) this.#forwarder.sendFrames(leader, clock.nowMs());
       return;
     }
     this.#forwarded.setBallot(ballot);
@@ -90,7 +90,7 @@ export class Batcher {
    * Milliseconds until an empty batch is needed to expire a session or fire a state machine timer.
    * Zero or negative if it is overdue, and undefined if nothing is scheduled.
    */
-  get dueInMs(): number | undefined {
+  get emptyBatchDueInMs(): number | undefined {
     const { clock, execution } = this.#options;
     const { timeMs, wakeAtMs } = execution;
     const { nextExpiryInMs } = execution.sessions;

@@ -102,7 +102,7 @@ export class Bootstrapper {
   }
 
   /** Records the configuration of the loaded snapshot, which may be newer than the log's. */
-  setMembership(membership: Membership): void {
+  setSnapshotMembership(membership: Membership): void {
     this.#snapshotMembership = membership;
   }
 

@@ -48,9 +48,9 @@ export interface EngineContext extends Instrumentation {
   /** True once the rollback check has passed and this start is recorded in the log. */
   hasPassedRollbackCheck(): boolean;
   /** Called when the rollback check passes. Records this start, then joins the group. */
-  admit(): void;
+  onRollbackCheckPassed(): void;
   /** Sends and persists store versions immediately, instead of at a later tick. */
-  flushRollbackDetector(): void;
+  flushStoreVersions(): void;
   /** Called once the replica's configuration is known and durable. */
   onBootstrapped(membership: Membership): void;
   /** Called if the log has lost writes. `position` is the log position that a peer remembers. */

@@ -36,17 +36,17 @@ const ack = (round: number, received: number, runId = 7): ForwardAck => ({
 test('limits the frames in flight to the window, which an ack advances', () => {
   const { proposals, forwarder, sent } = setUp();
   propose(proposals, 5);
-  forwarder.pump(leader(1), 0);
+  forwarder.sendFrames(leader(1), 0);
   expect(sent.map((frame) => frame.number)).toEqual([1, 2, 3]);
   forwarder.onAck(ack(1, 2), 1);
-  forwarder.pump(leader(1), 1);
+  forwarder.sendFrames(leader(1), 1);
   expect(sent.map((frame) => frame.number)).toEqual([1, 2, 3, 4, 5]);
 });
 
 test('resends unacknowledged frames with exponential backoff', () => {
   const { proposals, forwarder, sent } = setUp();
   propose(proposals, 1);
-  for (let nowMs = 0; nowMs < 10_000; nowMs += 10) forwarder.pump(leader(1), nowMs);
+  for (let nowMs = 0; nowMs < 10_000; nowMs += 10) forwarder.sendFrames(leader(1), nowMs);
   // After 200, 600, 1400, 3000 ms, and then every two seconds.
   expect(sent).toHaveLength(8);
   expect(new Set(sent.map((frame) => frame.number))).toEqual(new Set([1]));
@@ -55,18 +55,18 @@ test('resends unacknowledged frames with exponential backoff', () => {
 test('ignores an ack for another ballot or runId', () => {
   const { proposals, forwarder, sent } = setUp();
   propose(proposals, 1);
-  forwarder.pump(leader(1), 0);
+  forwarder.sendFrames(leader(1), 0);
   forwarder.onAck(ack(2, 1), 1);
   forwarder.onAck(ack(1, 1, 8), 1);
-  forwarder.pump(leader(1), 500);
+  forwarder.sendFrames(leader(1), 500);
   expect(sent).toHaveLength(2);
 });
 
 test('restarts numbering in a new ballot and sends only the unsent commands', () => {
   const { proposals, forwarder, sent } = setUp();
   propose(proposals, 4);
-  forwarder.pump(leader(1), 0);
-  forwarder.pump(leader(2), 1);
+  forwarder.sendFrames(leader(1), 0);
+  forwarder.sendFrames(leader(2), 1);
   expect(sent.map((frame) => [frame.ballot.round, frame.number])).toEqual([
     [1, 1],
     [1, 2],

@@ -38,7 +38,7 @@ export class Forwarder {
   }
 
   /** Resends overdue frames, then sends new ones until `forwardsInFlightMax` are in flight. */
-  pump(leader: LeaderView, nowMs: number): void {
+  sendFrames(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
     if (this.#unacknowledged.length > 0 && nowMs - this.#sentAtMs >= this.#resendDelayMs) {

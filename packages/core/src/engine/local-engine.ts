@@ -145,8 +145,8 @@ export class LocalEngine implements Engine, TransportEvents {
       hasFreeSpace: () => !this.#diskSpace.isLow,
       isIdle: () => this.#isIdle(),
       hasPassedRollbackCheck: () => this.#rollbackDetector.isAdmitted,
-      admit: () => this.#admit(),
-      flushRollbackDetector: () => this.#rollbackDetector.flush(clock.nowMs()),
+      onRollbackCheckPassed: () => this.#admit(),
+      flushStoreVersions: () => this.#rollbackDetector.flush(clock.nowMs()),
       onBootstrapped: (membership) => this.#onBootstrapped(membership),
       onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
       onQuiesce: () => this.#ticker.onQuiesce(),
@@ -197,7 +197,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
-  get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setMembership'> {
+  get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setSnapshotMembership'> {
     return this.#bootstrapper;
   }
 
@@ -312,7 +312,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const protocol = this.#protocol;
     if (protocol !== undefined) {
       if (!this.#isLogFull()) {
-        this.#batcher.pump(protocol, (value) => {
+        this.#batcher.proposeOrForward(protocol, (value) => {
           this.#quiescence.wake();
           this.#step({ kind: 'propose', value });
           this.#options.metrics.onProposed(protocol.view.proposedThrough);
@@ -423,7 +423,7 @@ export class LocalEngine implements Engine, TransportEvents {
         return application.leadership.begin(effect.ballot);
       case 'recovered':
         counters.increment('recovered');
-        return application.leadership.recover(effect.ballot);
+        return application.leadership.markRecovered(effect.ballot);
       case 'following':
         application.leadership.end();
         metrics.onLeadershipLost();

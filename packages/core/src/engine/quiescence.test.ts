@@ -45,7 +45,7 @@ class Cluster {
         send: (to: number, message: EngineMessage) =>
           void this.inFlight.push({ from: id, to, message: message as QuiescenceMessage }),
         isIdle: () => !this.busyEngines.has(id),
-        flushRollbackDetector: () => void this.flushed.push(id),
+        flushStoreVersions: () => void this.flushed.push(id),
         onQuiesce: () => {},
         onWake: () => void this.woken.push(id),
       };

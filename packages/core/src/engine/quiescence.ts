@@ -29,7 +29,7 @@ export type QuiescenceContext = Pick<
   EngineContext,
   | 'clock'
   | 'connectedPeers'
-  | 'flushRollbackDetector'
+  | 'flushStoreVersions'
   | 'isIdle'
   | 'onQuiesce'
   | 'onWake'
@@ -149,7 +149,7 @@ export class Quiescence {
     const { ballot, membership, dispatchedThrough, role } = protocol.view;
     if (role !== 'phase2' || !protocol.isIdle) return;
     // Peers track this log's position to detect a rollback. Report it now, before the ticks stop.
-    this.#context.flushRollbackDetector();
+    this.#context.flushStoreVersions();
     if (!this.#canQuiesce(protocol)) return;
     const unacked = this.#connectedMembers(membership);
     unacked.delete(this.#context.self.id);
@@ -190,7 +190,7 @@ export class Quiescence {
     if (leader === undefined || !sameBallot(leader.ballot, ballot)) return;
     if (executedThrough !== decidedThrough || !this.#canQuiesce(protocol)) return;
     this.#pendingRequest = undefined;
-    this.#context.flushRollbackDetector();
+    this.#context.flushStoreVersions();
     this.#context.send(leader.id, { kind: 'quiesce-ack', ballot, round });
     if (!this.#isQuiescent) this.#quiesce(protocol);
   }

@@ -52,7 +52,7 @@ class Cluster {
         if (record.kind === 'store-versions') this.written.set(id, record.storeVersions);
       },
       hasFreeSpace: () => this.hasFreeSpace,
-      admit: () => {
+      onRollbackCheckPassed: () => {
         if (this.isSlow) return;
         this.admitted.push(id);
         current.position += 1;

@@ -24,7 +24,7 @@ import type { EngineContext } from './engine-context.ts';
 
 type RollbackDetectorContext = Pick<
   EngineContext,
-  | 'admit'
+  | 'onRollbackCheckPassed'
   | 'connectedPeers'
   | 'currentVersion'
   | 'hasFreeSpace'
@@ -170,7 +170,7 @@ export class RollbackDetector {
   #admit(): void {
     if (this.#state !== 'checking') return;
     this.#state = 'admitting';
-    this.#context.admit();
+    this.#context.onRollbackCheckPassed();
   }
 
   #reportIfChanged(): void {

@@ -29,7 +29,7 @@ function setUp(role: ReplicaView['role'] = 'phase2') {
   const batcher = {
     onTick: (_protocol: Protocol | undefined, _acceptsCommands: boolean, nowMs: number) =>
       void batcherTicks.push(nowMs),
-    get dueInMs() {
+    get emptyBatchDueInMs() {
       return state.dueInMs;
     },
   } as Batcher;

@@ -55,10 +55,12 @@ export class Ticker {
   #pollLeaderTimers(): void {
     this.stop();
     this.#batcher.onTick(this.#context.protocol(), true, this.#context.clock.nowMs());
-    const { dueInMs } = this.#batcher;
-    if (dueInMs === undefined) return;
-    if (dueInMs <= 0) return this.#context.wake();
-    this.#setTimer(Math.min(idleCheckMsMax, Math.ceil(dueInMs)), () => this.#pollLeaderTimers());
+    const { emptyBatchDueInMs } = this.#batcher;
+    if (emptyBatchDueInMs === undefined) return;
+    if (emptyBatchDueInMs <= 0) return this.#context.wake();
+    this.#setTimer(Math.min(idleCheckMsMax, Math.ceil(emptyBatchDueInMs)), () =>
+      this.#pollLeaderTimers(),
+    );
   }
 
   #setTimer(periodMs: number, run: () => void): void {

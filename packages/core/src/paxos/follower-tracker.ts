@@ -52,7 +52,7 @@ export class FollowerTracker {
   }
 
   /** Starts tracking a new ballot whose first slot is `base`. */
-  begin(base: Slot, nowMs: number): void {
+  beginBallot(base: Slot, nowMs: number): void {
     const resendMs = 4 * this.#settings.timings.heartbeatMs;
     for (const id of this.#others)
       this.#progress.set(id, new FollowerProgress(id, base, resendMs, nowMs));

@@ -119,7 +119,7 @@ export class Learner {
   }
 
   /** Called after a snapshot of `slot` has been loaded into the state machine. */
-  onInstalled(slot: Slot): void {
+  onSnapshotInstalled(slot: Slot): void {
     requires(() => this.dispatchedThrough === slot, 'install-4 the executor installs first (R8)');
     const laterSlots = old(() => [...this.#decided.keys()].filter((s) => s > slot));
     for (const s of this.#decided.keys()) if (s <= slot) this.#decided.delete(s);

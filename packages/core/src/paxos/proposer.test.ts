@@ -245,12 +245,12 @@ test('detects a learned value that contradicts its proposals', () => {
   // A different value in a proposed slot, or any value in a slot not yet proposed (P8).
   const fixture = createLeader({}, { decidedThrough: 2 });
   fixture.proposer.propose(batch('a'), 0, fixture.out);
-  expect(fixture.proposer.contradicts(2, batch('x'))).toBe(false);
-  expect(fixture.proposer.contradicts(3, batch('a'))).toBe(false);
-  expect(fixture.proposer.contradicts(3, batch('x'))).toBe(true);
-  expect(fixture.proposer.contradicts(4, batch('x'))).toBe(true);
+  expect(fixture.proposer.isDeposedBy(2, batch('x'))).toBe(false);
+  expect(fixture.proposer.isDeposedBy(3, batch('a'))).toBe(false);
+  expect(fixture.proposer.isDeposedBy(3, batch('x'))).toBe(true);
+  expect(fixture.proposer.isDeposedBy(4, batch('x'))).toBe(true);
   fixture.proposer.stepDown();
-  expect(fixture.proposer.contradicts(4, batch('x'))).toBe(false);
+  expect(fixture.proposer.isDeposedBy(4, batch('x'))).toBe(false);
 });
 
 test('detects a contradiction in a slot that is already dispatched', () => {
@@ -258,8 +258,8 @@ test('detects a contradiction in a slot that is already dispatched', () => {
   fixture.proposer.propose(batch('a'), 0, fixture.out);
   for (const id of [2, 3]) fixture.proposer.on2b(id, create2b(1), 0, fixture.out);
   expect(decideAndDispatch(fixture)).toEqual(['a']);
-  expect(fixture.proposer.contradicts(1, batch('a'))).toBe(false);
-  expect(fixture.proposer.contradicts(1, batch('x'))).toBe(true);
+  expect(fixture.proposer.isDeposedBy(1, batch('a'))).toBe(false);
+  expect(fixture.proposer.isDeposedBy(1, batch('x'))).toBe(true);
 });
 
 test('resends from the first missing slot', () => {

@@ -6,7 +6,7 @@
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import type { Acceptor } from './acceptor.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
-import { leadClauses, type LeadStep } from './contracts/lead.ts';
+import { leadClauses, type NewLeaderState } from './contracts/lead.ts';
 import type { Adoption } from './election/adoption.ts';
 import { Candidacy } from './election/candidacy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
@@ -245,7 +245,7 @@ export class Proposer implements LeaderState {
    * True if a value decided elsewhere proves that this leader was deposed: the slot is at or above
    * `base`, and this leader has proposed a different value there, or no value yet.
    */
-  contradicts(slot: Slot, value: Value): boolean {
+  isDeposedBy(slot: Slot, value: Value): boolean {
     if (!this.isLeading || slot < this.#base) return false;
     if (slot >= this.#nextSlot) return true;
     const own = this.valueAt(slot);
@@ -264,7 +264,8 @@ export class Proposer implements LeaderState {
 
   onLeaseGrant(from: ReplicaId, { ballot, round }: LeaseGrant): void {
     if (this.#reads === undefined || !sameBallot(ballot, this.#ballot)) return;
-    if (this.#peers.includes(from) && round <= this.#reads.round) this.#reads.onGrant(from, round);
+    if (this.#peers.includes(from) && round <= this.#reads.round)
+      this.#reads.onLeaseGrant(from, round);
   }
 
   onTick(nowMs: number, out: Outbox): void {
@@ -361,7 +362,7 @@ export class Proposer implements LeaderState {
     this.#barrier = base + values.length - 1;
     this.#ownWatermark = base - 1;
     this.#announcedThrough = 0;
-    this.#followers.begin(base, nowMs);
+    this.#followers.beginBallot(base, nowMs);
     this.sendHeartbeat(nowMs, out);
     for (const [slot, value] of decided) {
       if (learner.isDecided(slot)) continue;
@@ -374,7 +375,7 @@ export class Proposer implements LeaderState {
     ensuresAll(leadClauses, () => this.#captureLeadStep({ base, values, decided }));
   }
 
-  #captureLeadStep(adoption: Adoption): LeadStep {
+  #captureLeadStep(adoption: Adoption): NewLeaderState {
     return {
       adoption,
       dispatchedThrough: this.#options.learner.dispatchedThrough,

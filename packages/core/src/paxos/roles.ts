@@ -25,7 +25,7 @@ export interface Roles {
 /** Advances the roles past a durable snapshot of `slot`. The other roles need no update. */
 export function installSnapshot(roles: Roles, slot: Slot, out: Outbox): void {
   roles.executor.onInstalled(slot);
-  roles.learner.onInstalled(slot);
+  roles.learner.onSnapshotInstalled(slot);
   roles.acceptor.onInstalled(slot);
   out.add({ kind: 'installed', slot });
   // Truncate the slots that the snapshot covers, because the log may have gaps among them.

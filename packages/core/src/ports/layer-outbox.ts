@@ -26,7 +26,7 @@ export class LayerOutbox<Message extends object, Request extends object> {
   }
 
   /** Sends a request to the part of this layer that runs on the state machine's thread. */
-  request(request: Request): void {
+  toApplication(request: Request): void {
     this.add({ kind: 'layer-request', channel: this.#channel, request });
   }
 

@@ -5,16 +5,16 @@ import type { RslError } from '../errors/errors.ts';
 import type { Logger } from '../ports/logger.ts';
 
 /** Measures latencies within one call that proposes commands. `i` is a command's index in it. */
-export interface LatencySample {
+export interface LatencySampler {
   onResult(i: number): void;
 }
 
-export class GuardedResults implements ResultListener {
+export class GuardedResultListener implements ResultListener {
   readonly #listener: ResultListener;
-  readonly #sample: LatencySample | undefined;
+  readonly #sample: LatencySampler | undefined;
   readonly #logger: Logger;
 
-  constructor(listener: ResultListener, sample: LatencySample | undefined, logger: Logger) {
+  constructor(listener: ResultListener, sample: LatencySampler | undefined, logger: Logger) {
     this.#listener = listener;
     this.#sample = sample;
     this.#logger = logger;

@@ -6,7 +6,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { commandCountOf } from './command-list.ts';
-import { GuardedResults, type LatencySample } from './guarded-results.ts';
+import { GuardedResultListener, type LatencySampler } from './guarded-results.ts';
 import type { controlMarker, SessionRef } from './proposal-ring.ts';
 
 const defaultTimeoutMs = 10_000;
@@ -37,7 +37,7 @@ export interface ProposalApiOptions<C, R> {
   readonly clock: Clock;
   readonly logger: Logger;
   /** Starts a latency measurement for `count` commands. Returns undefined to take none. */
-  readonly sample?: (count: number) => LatencySample | undefined;
+  readonly startSample?: (count: number) => LatencySampler | undefined;
 }
 
 export class ProposalApi<C, R> {
@@ -45,14 +45,14 @@ export class ProposalApi<C, R> {
   readonly #codec: CommandCodec<C, R>;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #startSample: (count: number) => LatencySample | undefined;
+  readonly #startSample: (count: number) => LatencySampler | undefined;
 
-  constructor({ target, codec, clock, logger, sample }: ProposalApiOptions<C, R>) {
+  constructor({ target, codec, clock, logger, startSample }: ProposalApiOptions<C, R>) {
     this.#target = target;
     this.#codec = codec;
     this.#clock = clock;
     this.#logger = logger;
-    this.#startSample = sample ?? (() => undefined);
+    this.#startSample = startSample ?? (() => undefined);
   }
 
   propose(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
@@ -100,7 +100,7 @@ export class ProposalApi<C, R> {
     tag?: SessionTag,
   ): void {
     const deadlineMs = this.computeDeadline(timeoutMs);
-    const listener = new GuardedResults(
+    const listener = new GuardedResultListener(
       results,
       this.#startSample(commandCountOf(commands)),
       this.#logger,

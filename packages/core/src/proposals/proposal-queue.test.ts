@@ -61,7 +61,7 @@ test('requeues only the pending commands that were sent in a lower ballot', () =
   proposals.takeSegment(ballot(1), 2, 10_000);
   proposals.takeSegment(ballot(2), 2, 10_000);
   proposals.resolve(first, noBytes);
-  proposals.requeueBelow(ballot(2));
+  proposals.requeueFromOlderBallots(ballot(2));
   expect(proposals.queuedCount).toBe(3);
   // Sequence 2 is requeued, 3 and 4 are in flight in ballot 2, and 5 and 6 were never sent.
   expect(headerOf(proposals.takeSegment(ballot(2), 10, 10_000))).toMatchObject({
@@ -72,7 +72,7 @@ test('requeues only the pending commands that were sent in a lower ballot', () =
     firstSequence: first + 4,
     count: 2,
   });
-  proposals.requeueBelow(ballot(2));
+  proposals.requeueFromOlderBallots(ballot(2));
   expect(proposals.queuedCount).toBe(0);
 });
 
@@ -115,7 +115,7 @@ test('fails sent and unsent commands with different outcomes on close', () => {
   const { proposals, caller } = setUp();
   proposals.add(commands(2), caller, 100);
   proposals.takeSegment(ballot(1), 1, 1_000);
-  proposals.closeAll(undefined);
+  proposals.failAll(undefined);
   expect(caller.errors).toEqual(['0 RSL_OUTCOME_UNKNOWN unknown', '1 RSL_CLOSED not-executed']);
   expect(proposals.pendingCount).toBe(0);
 });

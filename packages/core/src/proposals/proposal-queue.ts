@@ -267,12 +267,12 @@ export class ProposalQueue {
   }
 
   /** Requeues commands sent in lower ballots. Call only after a batch of `ballot` has executed. */
-  requeueBelow(ballot: Ballot): void {
+  requeueFromOlderBallots(ballot: Ballot): void {
     this.#requeue(ballot, stateQueued);
   }
 
   /** Requeues commands of lower ballots even if they may have executed. Each needs a session. */
-  resendBelow(ballot: Ballot): void {
+  resendFromOlderBallots(ballot: Ballot): void {
     this.#requeue(ballot, stateRetry);
   }
 
@@ -354,7 +354,7 @@ export class ProposalQueue {
   }
 
   /** Fails every pending command because the replica or client has stopped. */
-  closeAll(cause: RslError | undefined): void {
+  failAll(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
     const options = cause === undefined ? undefined : { cause };
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {

@@ -175,7 +175,8 @@ export class SessionState implements SessionKey {
     for (let s = this.acknowledged + 1; s <= last; s += 1) this.#dropResult(s, stateNew);
     this.acknowledged = Math.max(this.acknowledged, through);
     this.#highestSequence = Math.max(this.#highestSequence, through);
-    const isOversized = this.#states.length > Math.max(shrinkAboveEntries, reuseFactor * incoming);
+    const isOversized =
+      this.#states.length > Math.max(shrinkAboveEntries, entriesPerIncomingMax * incoming);
     if (this.acknowledged === this.#highestSequence && isOversized) this.#shrink();
     ensures(() => this.acknowledged >= through, 'session-3 an acknowledgement is final (P9)');
     invariant(

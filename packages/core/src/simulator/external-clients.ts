@@ -38,8 +38,8 @@ export class ExternalClients {
   readonly #servers = new Map<number, ClientServer>();
   /** While true, clients make no new calls, but still keep their sessions alive. */
   isPaused = false;
-  /** Reduces the load: a client makes each scheduled call with probability 1 / `turnDivisor`. */
-  turnDivisor = 1;
+  /** Reduces the load: a client makes each scheduled call with probability 1 / `loadDivisor`. */
+  loadDivisor = 1;
 
   constructor(options: ExternalClientsOptions) {
     this.#options = options;

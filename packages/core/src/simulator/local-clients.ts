@@ -21,8 +21,8 @@ export class LocalClients {
   #lastCommandId = 0;
   /** While true, no client starts a new turn. */
   isPaused = false;
-  /** Reduces the load: a client takes each scheduled turn with probability 1 / `turnDivisor`. */
-  turnDivisor = 1;
+  /** Reduces the load: a client takes each scheduled turn with probability 1 / `loadDivisor`. */
+  loadDivisor = 1;
 
   constructor(options: LocalClientsOptions) {
     this.#options = options;

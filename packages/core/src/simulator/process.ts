@@ -116,7 +116,7 @@ export class SimProcess {
   /** The state machine created by the latest start. */
   stateMachine: StateMachine | undefined;
   recorder: RecordingStateMachine | undefined;
-  monotonicity = new MonotonicityChecker();
+  monotonicityChecker = new MonotonicityChecker();
   isUp = false;
   startCount = 0;
   isLeader = false;
@@ -164,7 +164,7 @@ export class SimProcess {
     this.#applicationClock = applicationClock;
     this.isUp = true;
     this.startCount += 1;
-    this.monotonicity = new MonotonicityChecker();
+    this.monotonicityChecker = new MonotonicityChecker();
     const startCount = this.startCount;
     this.stateMachine = this.#options.stateMachine();
     const executed: OnExecuted = (batch, commands) => {

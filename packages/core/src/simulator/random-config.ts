@@ -46,12 +46,12 @@ export function randomQuiescenceDelayMs(random: SeededRandom, timings: Partial<T
   return random.pick([0, 0, electionTimeoutMsMin + random.nextInt(1_500)]);
 }
 
-/** Decides whether a client acts now: with probability 1 / `turnDivisor`, and never if paused. */
+/** Decides whether a client acts now: with probability 1 / `loadDivisor`, and never if paused. */
 export function shouldTakeTurn(
-  { isPaused, turnDivisor }: { readonly isPaused: boolean; readonly turnDivisor: number },
+  { isPaused, loadDivisor }: { readonly isPaused: boolean; readonly loadDivisor: number },
   random: SeededRandom,
 ): boolean {
-  return !isPaused && (turnDivisor === 1 || random.nextInt(turnDivisor) === 0);
+  return !isPaused && (loadDivisor === 1 || random.nextInt(loadDivisor) === 0);
 }
 
 export interface ClockConfig {

@@ -308,7 +308,7 @@ export class Simulation {
     await this.#awaitCatchUp();
     await this.#testRollback();
     const { nowMs } = this.world;
-    await this.#runUntil('overdue calls to end', () => calls.hasNoneDueBefore(nowMs));
+    await this.#runUntil('overdue calls to end', () => calls.hasNoOverdueCalls(nowMs));
     for (const { expectedErrorCodes } of this.processes) expectedErrorCodes.clear();
   }
 
@@ -451,10 +451,10 @@ export class Simulation {
   }
 
   #checkReplicas(): void {
-    for (const { id, replica, limits, monotonicity, disk } of this.processes) {
+    for (const { id, replica, limits, monotonicityChecker, disk } of this.processes) {
       if (replica === undefined) continue;
       const status = replica.status();
-      monotonicity.onStatus(status);
+      monotonicityChecker.onStatus(status);
       const unwrittenBytes = disk.pendingBytes;
       const longestQueueBytes = this.network.longestQueueBytes(id);
       checkBounds({ status, limits, unwrittenBytes, longestQueueBytes });
@@ -487,12 +487,12 @@ export class Simulation {
       acknowledged,
       unknown,
       notExecuted,
-      reads: this.checkers.reads.count,
+      reads: this.checkers.reads.readCount,
       retried: this.#localClients.retried,
       quiescentSamples: this.#idlePhase.quiescentSamples,
       membershipChanges: this.#membershipFaults.completedChanges,
       voterCounts: this.checkers.decisions.configurations.map((m) => votersOf(m).length),
-      frames: this.#trace.frames,
+      frames: this.#trace.frameCount,
       faults: this.#faultContext.counts,
       snapshots: this.checkers.snapshots.counts,
       traceHash: this.#trace.hash,

@@ -10,8 +10,8 @@ export interface SoakPhaseOptions {
   readonly random: SeededRandom;
   /** The phase lasts a random 25% to about 100% of this time. 0 disables the phase. */
   readonly soakMsMax: number;
-  /** Setting `turnDivisor` to n reduces a client's load to 1/n. */
-  readonly clients: readonly { turnDivisor: number }[];
+  /** Setting `loadDivisor` to n reduces a client's load to 1/n. */
+  readonly clients: readonly { loadDivisor: number }[];
   readonly advance: (forMs: number) => Promise<void>;
   /** Ends all faults. */
   readonly heal: () => void;
@@ -31,8 +31,8 @@ export class SoakPhase {
   async run(): Promise<boolean> {
     const { advance, clients, soakMsMax, faultContext, heal, random } = this.#options;
     if (soakMsMax === 0) return false;
-    const turnDivisor = random.pick([10, 30, 100]);
-    for (const client of clients) client.turnDivisor = turnDivisor;
+    const loadDivisor = random.pick([10, 30, 100]);
+    for (const client of clients) client.loadDivisor = loadDivisor;
     let remainingMs = soakMsMax / 4 + random.nextInt((3 * soakMsMax) / 4);
     while (remainingMs > 0) {
       const quietMs = random.nextInt(quietMsMax);
@@ -43,7 +43,7 @@ export class SoakPhase {
       heal();
       remainingMs -= quietMs + burstMs;
     }
-    for (const client of clients) client.turnDivisor = 1;
+    for (const client of clients) client.loadDivisor = 1;
     return true;
   }
 }

@@ -7,7 +7,7 @@ export class Trace {
   readonly #frameInfo = new Float64Array(3);
   readonly #frameInfoBytes = new Uint8Array(this.#frameInfo.buffer);
   #hash = 0;
-  frames = 0;
+  frameCount = 0;
 
   constructor(onLine?: (line: string) => void) {
     this.#onLine = onLine;
@@ -27,7 +27,7 @@ export class Trace {
     this.#frameInfo[1] = to;
     this.#frameInfo[2] = nowMs;
     this.#hash = crc32(frame, crc32(this.#frameInfoBytes, this.#hash));
-    this.frames += 1;
+    this.frameCount += 1;
     this.#onLine?.(`frame ${from}>${to} ${frame[2]}.${frame[3]} ${frame.length} bytes ${nowMs}`);
   }
 }

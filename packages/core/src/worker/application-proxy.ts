@@ -9,7 +9,7 @@ import type { ReadId } from '../paxos/input.ts';
 import type { LayerRequest } from '../ports/layer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
-import { readNumber, readProgress, readSegment } from './ring-records.ts';
+import { decodeNumber, decodeProgress, decodeSegmentRecord } from './ring-records.ts';
 import type { RingReader } from './ring.ts';
 import type { SlotFeed } from './slot-feed.ts';
 import { StagedSegments } from './staged-segments.ts';
@@ -25,11 +25,11 @@ export interface ApplicationProxyOptions {
   /** A random number that identifies this run of the replica. */
   readonly runId: number;
   /** The ring buffer that carries commands, reads and execution progress from the application. */
-  readonly commands: RingReader;
+  readonly inputRing: RingReader;
   /** A shared flow control counter: the bytes of commands that the protocol took or dropped. */
-  readonly staged: SharedArrayBuffer;
+  readonly releasedBytes: SharedArrayBuffer;
   /** Returns the object that sends decided slots to the state machine. */
-  readonly feed: () => SlotFeed;
+  readonly slotFeed: () => SlotFeed;
   readonly onEvent: (event: EngineEvent) => void;
   readonly onReadsReady: (reads: readonly ReadId[]) => void;
   /** True if there are layers (plug-ins), which can load a snapshot that is ahead of the feed. */
@@ -61,12 +61,12 @@ export class ApplicationProxy implements Application {
 
   constructor(options: ApplicationProxyOptions) {
     this.#options = options;
-    this.commands = new StagedSegments(options.runId, options.staged);
+    this.commands = new StagedSegments(options.runId, options.releasedBytes);
   }
 
   readonly leadership = {
     begin: (ballot: Ballot) => this.#options.onEvent({ kind: 'leading', ballot }),
-    recover: (ballot: Ballot) => this.#options.onEvent({ kind: 'recovered', ballot }),
+    markRecovered: (ballot: Ballot) => this.#options.onEvent({ kind: 'recovered', ballot }),
     end: () => this.#options.onEvent({ kind: 'leadership-ended' }),
   };
 
@@ -79,16 +79,16 @@ export class ApplicationProxy implements Application {
 
   /** Handles all records in the ring. Returns true if there were any. */
   drainRing(): boolean {
-    const { commands } = this.#options;
+    const { inputRing } = this.#options;
     let count = 0;
     do {
-      while (commands.read((kind, bytes) => this.#onRecord(kind, bytes))) count += 1;
-    } while (!commands.requestWakeup());
+      while (inputRing.read((kind, bytes) => this.#onRecord(kind, bytes))) count += 1;
+    } while (!inputRing.requestWakeup());
     return count > 0;
   }
 
   execute(slot: Slot, value: Value): void {
-    this.#options.feed().dispatch(slot, value);
+    this.#options.slotFeed().dispatch(slot, value);
   }
 
   handleLayerRequest(channel: number, request: LayerRequest): void {
@@ -96,7 +96,7 @@ export class ApplicationProxy implements Application {
   }
 
   onSnapshotInstalled(slot: Slot): void {
-    this.#options.feed().skipThrough(slot);
+    this.#options.slotFeed().skipThrough(slot);
     this.progress.executedThrough = Math.max(this.progress.executedThrough, slot);
     this.#options.onSnapshotInstalled(slot);
   }
@@ -138,16 +138,16 @@ export class ApplicationProxy implements Application {
   #onRecord(kind: number, bytes: Uint8Array): void {
     switch (kind) {
       case segmentRecordKind: {
-        const { ballot, segment } = readSegment(bytes);
+        const { ballot, segment } = decodeSegmentRecord(bytes);
         return this.commands.add(ballot, segment);
       }
       case progressRecordKind:
-        return this.#onProgress(readProgress(bytes));
+        return this.#onProgress(decodeProgress(bytes));
       case readRecordKind:
-        this.#queuedReads.push(readNumber(bytes));
+        this.#queuedReads.push(decodeNumber(bytes));
         return;
       case cancelReadRecordKind:
-        return this.#cancelRead(readNumber(bytes));
+        return this.#cancelRead(decodeNumber(bytes));
       default:
         throw new RangeError(`unknown ring record kind ${kind}`);
     }
@@ -155,8 +155,8 @@ export class ApplicationProxy implements Application {
 
   #onProgress(progress: ExecutionProgress): void {
     const before = this.progress.executedThrough;
-    const { feed, hasLayers } = this.#options;
-    const { sentThrough } = feed();
+    const { slotFeed, hasLayers } = this.#options;
+    const { sentThrough } = slotFeed();
     requires(
       () => progress.executedThrough >= before,
       'remote-1 executedThrough never decreases (P7)',

@@ -10,7 +10,7 @@ import { silentLogger } from '../ports/logger.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { SharedStatusReader, allocateSharedStatus, SharedStatusWriter } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
-import { readNumber, readProgress, readSegment } from './ring-records.ts';
+import { decodeNumber, decodeProgress, decodeSegmentRecord } from './ring-records.ts';
 import { RingReader, allocateRing, RingWriter } from './ring.ts';
 import { StagedSegments, StagingCredit } from './staged-segments.ts';
 import {
@@ -71,13 +71,13 @@ function createFixture(overrides: Partial<Limits> = {}) {
       while (
         reader.read((kind, bytes) => {
           if (kind === segmentRecordKind) {
-            const { ballot: segmentBallot, segment } = readSegment(bytes);
+            const { ballot: segmentBallot, segment } = decodeSegmentRecord(bytes);
             staged.add(segmentBallot, segment);
             records.push(`commands in ${segmentBallot.round}`);
           } else if (kind === progressRecordKind)
-            records.push(`executed ${readProgress(bytes).executedThrough}`);
-          else if (kind === readRecordKind) records.push(`read ${readNumber(bytes)}`);
-          else if (kind === cancelReadRecordKind) records.push(`cancel ${readNumber(bytes)}`);
+            records.push(`executed ${decodeProgress(bytes).executedThrough}`);
+          else if (kind === readRecordKind) records.push(`read ${decodeNumber(bytes)}`);
+          else if (kind === cancelReadRecordKind) records.push(`cancel ${decodeNumber(bytes)}`);
         })
       );
       return records;

@@ -8,7 +8,7 @@ import type { LocalApplication } from '../application/local-application.ts';
 import type { ReadId } from '../paxos/input.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SharedStatusReader } from './shared-status.ts';
-import { writeNumber, writeProgress, writeSegment } from './ring-records.ts';
+import { encodeNumber, encodeProgress, encodeSegmentRecord } from './ring-records.ts';
 import type { RingWriter } from './ring.ts';
 import type { StagingCredit } from './staged-segments.ts';
 import {
@@ -61,7 +61,7 @@ export class CommandFeed {
     const { application, ring } = this.#options;
     const { executedThrough } = application.progress;
     if (executedThrough === this.#reportedThrough) return true;
-    if (!ring.tryWrite(progressRecordKind, writeProgress(application.progress))) return false;
+    if (!ring.tryWrite(progressRecordKind, encodeProgress(application.progress))) return false;
     this.#reportedThrough = executedThrough;
     return true;
   }
@@ -70,11 +70,11 @@ export class CommandFeed {
     const { application, ring } = this.#options;
     this.#unsentRead ??= application.takeRead();
     if (this.#unsentRead !== undefined) {
-      if (!ring.tryWrite(readRecordKind, writeNumber(this.#unsentRead))) return false;
+      if (!ring.tryWrite(readRecordKind, encodeNumber(this.#unsentRead))) return false;
       this.#unsentRead = undefined;
     }
     for (const read of this.#canceledReads.splice(0)) {
-      if (!ring.tryWrite(cancelReadRecordKind, writeNumber(read))) this.#canceledReads.push(read);
+      if (!ring.tryWrite(cancelReadRecordKind, encodeNumber(read))) this.#canceledReads.push(read);
     }
     return this.#canceledReads.length === 0;
   }
@@ -82,14 +82,14 @@ export class CommandFeed {
   #sendCommands(): void {
     const { application, sharedStatus, credit } = this.#options;
     const { commands, progress } = application;
-    commands.requeueBelow(progress.highestBatchBallot);
+    commands.requeueFromOlderBallots(progress.highestBatchBallot);
     while (this.#flushSegments() && commands.queuedCount > 0 && credit.availableBytes > 0) {
       const { ballot } = sharedStatus.readLeaderInfo();
       if (ballot === undefined) return;
       const bytesMax = Math.min(this.#bytesMax, credit.availableBytes);
       for (const segment of commands.takeSegments(ballot, this.#commandsMax, bytesMax)) {
         credit.consume(segment.length);
-        this.#unsentSegments.push(writeSegment(ballot, segment));
+        this.#unsentSegments.push(encodeSegmentRecord(ballot, segment));
       }
     }
   }

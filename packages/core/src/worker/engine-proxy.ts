@@ -15,7 +15,7 @@ import { unreachable } from '../unreachable.ts';
 import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
 import { deserializeError } from './serialized-error.ts';
-import { readSlot } from './ring-records.ts';
+import { decodeSlotRecord } from './ring-records.ts';
 import { writeLogEvent } from './forwarding-logger.ts';
 import { RingReader, RingWriter } from './ring.ts';
 import { StagingCredit } from './staged-segments.ts';
@@ -225,7 +225,7 @@ export class EngineProxy implements Engine {
   #executeSlots(): void {
     const { application, clock } = this.#options;
     const executeRecord = (_: number, bytes: Uint8Array): void => {
-      const { slot, live, value } = readSlot(bytes);
+      const { slot, live, value } = decodeSlotRecord(bytes);
       // A snapshot that was loaded while this slot waited in the ring may already include the slot.
       if (slot <= application.progress.executedThrough) return;
       application.execute(slot, value, live);
@@ -248,7 +248,7 @@ export class EngineProxy implements Engine {
       case 'leading':
         return application.leadership.begin(event.ballot);
       case 'recovered':
-        return application.leadership.recover(event.ballot);
+        return application.leadership.markRecovered(event.ballot);
       case 'leadership-ended':
         return application.leadership.end();
       case 'following':

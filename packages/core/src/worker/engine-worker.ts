@@ -75,9 +75,9 @@ export class EngineWorker {
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
       runId: data.runId,
-      commands: new RingReader(shared.commands),
-      staged: shared.releasedBytes, // Flow control for the commands buffered on this thread.
-      feed: () => this.#slotFeed as SlotFeed,
+      inputRing: new RingReader(shared.commands),
+      releasedBytes: shared.releasedBytes, // Flow control for the commands buffered on this thread.
+      slotFeed: () => this.#slotFeed as SlotFeed,
       onEvent: (event) => {
         this.#events.add(event);
         this.#engine?.wake();
@@ -141,7 +141,7 @@ export class EngineWorker {
       case 'set-initial-state':
         return this.#engine?.bootstrapper.setInitialState(request.initialState);
       case 'set-membership':
-        return this.#engine?.bootstrapper.setMembership(request.membership);
+        return this.#engine?.bootstrapper.setSnapshotMembership(request.membership);
       case 'layer-response':
         return this.#engine?.handleLayerResponse(request.channel, request.response);
       case 'events-ack':
@@ -211,7 +211,7 @@ export class EngineWorker {
   #tick(): void {
     try {
       this.#pollMainThread();
-      this.#slotFeed?.pump();
+      this.#slotFeed?.sendBacklog();
       if (this.#isRunning && this.#options.clock.nowMs() - this.#lastStatusMs >= statusIntervalMs)
         this.#publishStatus();
     } catch (error) {

@@ -13,11 +13,11 @@ export interface SlotRecord {
 }
 
 /** Returns the buffers that make up the record. The value's bytes are not copied. */
-export function writeSlot({ slot, live, value }: SlotRecord): readonly Uint8Array[] {
+export function encodeSlotRecord({ slot, live, value }: SlotRecord): readonly Uint8Array[] {
   return [encodeNumbers([slot, value.checksum, live ? 1 : 0]), value.bytes];
 }
 
-export function readSlot(bytes: Uint8Array): SlotRecord {
+export function decodeSlotRecord(bytes: Uint8Array): SlotRecord {
   const [slot = 0, checksum = 0, live] = decodeNumbers(bytes, 3);
   return { slot, live: live === 1, value: { bytes: copyBytes(bytes, 24), checksum } };
 }
@@ -29,12 +29,12 @@ const ballotNumbers = ({ configuration, round, proposer }: Ballot): number[] => 
 ];
 
 /** Encodes a command segment (a run of commands) with the ballot of the leader it is meant for. */
-export const writeSegment = (ballot: Ballot, segment: Uint8Array): readonly Uint8Array[] => [
+export const encodeSegmentRecord = (ballot: Ballot, segment: Uint8Array): readonly Uint8Array[] => [
   encodeNumbers(ballotNumbers(ballot)),
   segment,
 ];
 
-export function readSegment(bytes: Uint8Array): { ballot: Ballot; segment: Uint8Array } {
+export function decodeSegmentRecord(bytes: Uint8Array): { ballot: Ballot; segment: Uint8Array } {
   const [configuration = 0, round = 0, proposer = 0] = decodeNumbers(bytes, 3);
   return { ballot: { configuration, round, proposer }, segment: copyBytes(bytes, 24) };
 }
@@ -42,14 +42,14 @@ export function readSegment(bytes: Uint8Array): { ballot: Ballot; segment: Uint8
 /** Encodes `undefined` for `wakeAtMs` and `nextExpiryInMs`. */
 const noDeadline = Infinity;
 
-export function writeProgress(progress: ExecutionProgress): readonly Uint8Array[] {
+export function encodeProgress(progress: ExecutionProgress): readonly Uint8Array[] {
   const { executedThrough, timeMs, highestBatchBallot, wakeAtMs = noDeadline } = progress;
   const { nextExpiryInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
   return [encodeNumbers([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs])];
 }
 
-export function readProgress(bytes: Uint8Array): ExecutionProgress {
+export function decodeProgress(bytes: Uint8Array): ExecutionProgress {
   const numbers = decodeNumbers(bytes, 7);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
   return {
@@ -61,9 +61,9 @@ export function readProgress(bytes: Uint8Array): ExecutionProgress {
   };
 }
 
-export const writeNumber = (number: number): readonly Uint8Array[] => [encodeNumbers([number])];
+export const encodeNumber = (number: number): readonly Uint8Array[] => [encodeNumbers([number])];
 
-export const readNumber = (bytes: Uint8Array): number => decodeNumbers(bytes, 1)[0] ?? 0;
+export const decodeNumber = (bytes: Uint8Array): number => decodeNumbers(bytes, 1)[0] ?? 0;
 
 const encodeNumbers = (numbers: readonly number[]): Uint8Array =>
   new Uint8Array(Float64Array.from(numbers).buffer);

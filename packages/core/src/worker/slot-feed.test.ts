@@ -4,7 +4,7 @@ import { sealValue } from '../codec/checksum.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { StoredValue } from '../ports/log-store.ts';
-import { readSlot, type SlotRecord } from './ring-records.ts';
+import { decodeSlotRecord, type SlotRecord } from './ring-records.ts';
 import { RingReader, allocateRing, RingWriter } from './ring.ts';
 import { SlotFeed } from './slot-feed.ts';
 
@@ -39,7 +39,7 @@ function createFixture() {
   const dispatch = (slot: Slot): void => feed.dispatch(slot, valueOf(slot));
   const readNext = (): SlotRecord | undefined => {
     let record: SlotRecord | undefined;
-    reader.read((_, bytes) => (record = readSlot(bytes)));
+    reader.read((_, bytes) => (record = decodeSlotRecord(bytes)));
     return record;
   };
   /** Makes all dispatched slots durable and lets pending log reads complete. */
@@ -78,7 +78,7 @@ test('buffers nothing while the ring is full, then catches up from the log', asy
       expect(record.value).toEqual(valueOf(record.slot));
       slots.push(record.slot);
     }
-    feed.pump();
+    feed.sendBacklog();
     await settle();
     // Dispatched during a log read.
     if (turns === 3) dispatch(21);
@@ -94,8 +94,8 @@ test('reads the log only after the dispatched slots are durable', () => {
   feed.start(0, 0);
   for (let slot = 1; slot <= 6; slot += 1) dispatch(slot);
   while (readNext() !== undefined);
-  feed.pump();
-  feed.pump();
+  feed.sendBacklog();
+  feed.sendBacklog();
   expect(reads).toEqual([]);
   expect(durableCallbacks).toHaveLength(1);
   durableCallbacks[0]?.();
@@ -113,12 +113,12 @@ test('waits for the next pump before rereading a slot that did not fit', async (
   const large = sealValue(new Uint8Array(1_860));
   feed.dispatch(4, large);
   stored.set(4, large);
-  feed.pump();
+  feed.sendBacklog();
   for (let turns = 0; turns < 20; turns += 1) await settle();
   expect(reads).toEqual([4]);
   readNext();
   readNext();
-  feed.pump();
+  feed.sendBacklog();
   await settle();
   expect(readNext()).toMatchObject({ slot: 4, value: large });
 });
@@ -149,7 +149,7 @@ test('resumes after a snapshot that the application has loaded', async () => {
   feed.start(0, 0);
   for (let slot = 1; slot <= 9; slot += 1) dispatch(slot);
   while (readNext() !== undefined);
-  feed.pump();
+  feed.sendBacklog();
   feed.skipThrough(20);
   dispatch(21);
   // The first read is obsolete and is abandoned; the second fetches slot 21.
@@ -165,7 +165,7 @@ test('does not fail if a pending read covers slots that a snapshot replaced', as
   feed.start(0, 0);
   for (let slot = 1; slot <= 9; slot += 1) dispatch(slot);
   while (readNext() !== undefined);
-  feed.pump();
+  feed.sendBacklog();
   expect(durableCallbacks).toHaveLength(1);
   feed.skipThrough(20);
   // The log has none of those slots.

@@ -9,7 +9,7 @@ import { missingSlotError } from '../errors/missing-slot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { LogStore } from '../ports/log-store.ts';
-import { writeSlot } from './ring-records.ts';
+import { encodeSlotRecord } from './ring-records.ts';
 import type { RingWriter } from './ring.ts';
 import { slotRecordKind } from './messages.ts';
 
@@ -51,7 +51,7 @@ export class SlotFeed {
     this.#sentThrough = executedThrough;
     this.#dispatchedThrough = Math.max(executedThrough, replayThrough);
     this.#replayThrough = replayThrough;
-    this.pump();
+    this.sendBacklog();
   }
 
   dispatch(slot: Slot, value: Value): void {
@@ -73,7 +73,7 @@ export class SlotFeed {
   }
 
   /** Reads unsent slots from the log and sends them, if the ring is at least half empty. */
-  pump(): void {
+  sendBacklog(): void {
     if (this.#isStopped || this.#isReading || !this.#options.ring.flush()) return;
     if (this.#sentThrough >= this.#dispatchedThrough || !this.#isRingHalfEmpty) return;
     this.#isReading = true;
@@ -102,7 +102,7 @@ export class SlotFeed {
         if (stored.length === 0) return this.#fail(missingSlotError(from));
         this.#isReading = false;
         // If a slot does not fit, leave the retry to the next `pump` instead of spinning.
-        if (stored.every(({ slot, value }) => this.#send(slot, value))) this.pump();
+        if (stored.every(({ slot, value }) => this.#send(slot, value))) this.sendBacklog();
       },
       (error: unknown) => {
         if (!this.#abandonIfSkipped(skipCount)) this.#fail(error);
@@ -114,12 +114,12 @@ export class SlotFeed {
   #abandonIfSkipped(skipCount: number): boolean {
     if (skipCount === this.#skipCount) return false;
     this.#isReading = false;
-    this.pump();
+    this.sendBacklog();
     return true;
   }
 
   #send(slot: Slot, value: Value): boolean {
-    const record = writeSlot({ slot, live: slot > this.#replayThrough, value });
+    const record = encodeSlotRecord({ slot, live: slot > this.#replayThrough, value });
     if (this.#isStopped || !this.#options.ring.tryWrite(slotRecordKind, record)) return false;
     ensures(() => slot === this.#sentThrough + 1, 'feed-2 no slot is omitted or sent twice (P7)');
     this.#sentThrough = slot;

@@ -63,7 +63,7 @@ export class StagedSegments implements CommandSource {
   }
 
   /** Drops the segments of lower ballots. The application thread does the actual requeueing. */
-  requeueBelow(ballot: Ballot): void {
+  requeueFromOlderBallots(ballot: Ballot): void {
     this.#retainOnly((segment) => compareBallots(segment.ballot, ballot) >= 0);
   }
 

@@ -151,7 +151,7 @@ testViolation('leadership-2 each leadership has a higher ballot and fencing toke
 testViolation('leadership-3 only the current leadership recovers (Q1)', () => {
   const tracker = new LeadershipTracker(() => undefined);
   tracker.begin(ballot(2, 1));
-  tracker.recover(ballot(1, 1));
+  tracker.markRecovered(ballot(1, 1));
 });
 
 testViolation('disk-1 commands are refused first (S5)', () => {
@@ -174,7 +174,7 @@ testViolation(
         connectedPeers: () => [],
         send: () => undefined,
         isIdle: () => (idleChecks += 1) < 4,
-        flushRollbackDetector: () => undefined,
+        flushStoreVersions: () => undefined,
         onQuiesce: () => undefined,
         onWake: () => undefined,
       },

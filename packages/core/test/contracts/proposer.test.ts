@@ -105,7 +105,7 @@ testViolation('read-4 a read’s target is not below the leader’s barrier (Q1)
 });
 
 testViolation('lease-1 a grant is for a round that was sent (Q2)', () => {
-  new LeaderReads(1, new Quorum(group(3)), 0, { durationMs: 250, drift: 0.001 }).onGrant(2, 1);
+  new LeaderReads(1, new Quorum(group(3)), 0, { durationMs: 250, drift: 0.001 }).onLeaseGrant(2, 1);
 });
 
 testViolation('lease-2 a late grant does not override a newer one (Q2)', () => {

@@ -4,7 +4,7 @@ import {
   allocateSharedStatus,
   type StatusUpdate,
 } from '../../src/worker/shared-status.ts';
-import { writeProgress } from '../../src/worker/ring-records.ts';
+import { encodeProgress } from '../../src/worker/ring-records.ts';
 import { ApplicationProxy } from '../../src/worker/application-proxy.ts';
 import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
 import { SlotFeed } from '../../src/worker/slot-feed.ts';
@@ -87,9 +87,9 @@ function reportProgress(...executedThrough: readonly number[]): void {
   feed.start(5, 5);
   const application = new ApplicationProxy({
     runId: 7,
-    commands: new RingReader(memory),
-    staged: new SharedArrayBuffer(4),
-    feed: () => feed,
+    inputRing: new RingReader(memory),
+    releasedBytes: new SharedArrayBuffer(4),
+    slotFeed: () => feed,
     onEvent: noop,
     onReadsReady: noop,
     hasLayers: false,
@@ -101,7 +101,7 @@ function reportProgress(...executedThrough: readonly number[]): void {
   for (const through of executedThrough) {
     const sessions = { nextExpiryInMs: undefined };
     const progress = { timeMs: 0, highestBatchBallot: zeroBallot, wakeAtMs: undefined, sessions };
-    ring.tryWrite(progressRecordKind, writeProgress({ ...progress, executedThrough: through }));
+    ring.tryWrite(progressRecordKind, encodeProgress({ ...progress, executedThrough: through }));
   }
   application.drainRing();
 }

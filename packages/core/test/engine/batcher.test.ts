@@ -36,7 +36,7 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   };
   const pump = (view: Partial<ReplicaView>): void => {
     currentView = view;
-    batcher.pump(protocol as Protocol, (value) => {
+    batcher.proposeOrForward(protocol as Protocol, (value) => {
       freeSlots -= 1;
       proposed.push(value);
     });
@@ -167,27 +167,27 @@ test('proposes an empty batch when a session is due to expire', () => {
   expect(readerOf(proposed.at(-1))).toMatchObject({ count: 0, leaderTimeMs: nextExpiryInMs });
 });
 
-test('dueInMs counts down to the next session expiry', () => {
+test('emptyBatchDueInMs counts down to the next session expiry', () => {
   const { batcher, execution, tick } = createLeaderFixture();
   const { nextExpiryInMs = 0 } = execution.sessions;
-  expect(batcher.dueInMs).toBe(nextExpiryInMs);
+  expect(batcher.emptyBatchDueInMs).toBe(nextExpiryInMs);
   tick(1_400.5, 1);
-  expect(batcher.dueInMs).toBe(nextExpiryInMs - 400);
-  expect(createFixture().batcher.dueInMs).toBeUndefined();
+  expect(batcher.emptyBatchDueInMs).toBe(nextExpiryInMs - 400);
+  expect(createFixture().batcher.emptyBatchDueInMs).toBeUndefined();
 });
 
-test('dueInMs follows wakeAtMs on the wall clock until replicated time reaches it', () => {
+test('an empty batch is due at wakeAtMs on the wall clock, until time reaches it', () => {
   const timer = { atMs: undefined as number | undefined };
   const machine = Object.assign(new DigestMachine(), { wakeAtMs: () => timer.atMs });
   const { batcher, execution, setWallMs } = createFixture(machine);
   setWallMs(5_000);
-  expect(batcher.dueInMs).toBeUndefined();
+  expect(batcher.emptyBatchDueInMs).toBeUndefined();
   timer.atMs = 7_000;
-  expect(batcher.dueInMs).toBe(2_000);
+  expect(batcher.emptyBatchDueInMs).toBe(2_000);
   setWallMs(8_000);
-  expect(batcher.dueInMs).toBe(-1_000);
+  expect(batcher.emptyBatchDueInMs).toBe(-1_000);
   execution.execute(1, sealBatch(7_000, ballot(1, 1), []), true);
-  expect(batcher.dueInMs).toBeUndefined();
+  expect(batcher.emptyBatchDueInMs).toBeUndefined();
 });
 
 test('is not idle while a forwarded command is unacknowledged', () => {

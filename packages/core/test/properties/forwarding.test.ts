@@ -90,7 +90,7 @@ class ForwardingFixture {
 
   pump(ms: number): void {
     this.#nowMs += ms;
-    this.#forwarder.pump({ id: leader, ballot: ballot(this.#round, leader) }, this.#nowMs);
+    this.#forwarder.sendFrames({ id: leader, ballot: ballot(this.#round, leader) }, this.#nowMs);
   }
 
   acknowledge(): void {

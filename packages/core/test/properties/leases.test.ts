@@ -83,7 +83,7 @@ class LeaseFixture {
         action.messageIndex % Math.max(1, this.#grants.length),
         1,
       );
-      if (envelope !== undefined) this.#reads.onGrant(envelope.from, envelope.message.round);
+      if (envelope !== undefined) this.#reads.onLeaseGrant(envelope.from, envelope.message.round);
     }
     this.#check();
   }

@@ -94,7 +94,7 @@ class QueueTester {
       this.#settle(command, abortOutcomeOf(command));
     }
     if (action.kind === 'requeue') {
-      this.#proposals.requeueBelow(ballot(action.round, 1));
+      this.#proposals.requeueFromOlderBallots(ballot(action.round, 1));
       for (const c of this.#commands) {
         if (c.state === 'sent' && c.round < action.round) c.state = 'queued';
       }
@@ -110,7 +110,7 @@ class QueueTester {
   }
 
   close(): void {
-    this.#proposals.closeAll(undefined);
+    this.#proposals.failAll(undefined);
     for (const c of this.#commands) this.#settle(c, abortOutcomeOf(c));
     this.#compare();
   }

@@ -71,7 +71,7 @@ test(
             expect(voters, `read ${read.number}`).toBeGreaterThan(members / 2);
             expect(confirmedReads.has(read.number), 'already confirmed').toBe(false);
             confirmedReads.add(read.number);
-            expect(confirmed?.target).toBeGreaterThan(0);
+            expect(confirmed?.readIndex).toBeGreaterThan(0);
           }
         }
         const remaining = reads.drain().map((read) => read.number);

@@ -95,7 +95,7 @@ export class LogState extends SegmentCatalog {
   }
 
   /** A truncation needs no record here, because every write group's header includes `firstSlot`. */
-  buildTruncations(): undefined {
+  buildTruncationGroup(): undefined {
     return undefined;
   }
 

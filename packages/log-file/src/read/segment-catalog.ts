@@ -51,7 +51,7 @@ export abstract class SegmentCatalog {
   abstract buildCarryOver(): WriteGroup;
 
   /** Builds a write group of at most one disk block that records the pending truncations. */
-  abstract buildTruncations(): WriteGroup | undefined;
+  abstract buildTruncationGroup(): WriteGroup | undefined;
 
   /** True if a truncation is not on disk yet. `firstSlot` is the last durable write's value. */
   abstract hasPendingTruncation(firstSlot: Slot): boolean;

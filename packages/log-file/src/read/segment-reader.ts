@@ -25,7 +25,7 @@ export type WriteGroupVisitor = (
   corruptRecords: ReadonlySet<number>,
 ) => void | Promise<void>;
 
-export const noLostValues: ReadonlySet<number> = new Set();
+export const noCorruptRecords: ReadonlySet<number> = new Set();
 
 /** The segment is synced up to offset `end`, according to the write group at `proofOffset`. */
 export interface SyncedExtent {
@@ -93,12 +93,15 @@ export class SegmentReader {
       const damage = findDamage(this.#memory, end - this.#from, header);
       if (damage !== undefined) {
         const syncedEnd = knownSyncedEnd ?? (await this.findSyncedExtent(end, number)).end;
-        if (damage.lost === undefined || syncedEnd <= end)
+        if (damage.corruptRecords === undefined || syncedEnd <= end)
           return stop(damage.problem, end + damage.offset);
         if (!this.#isLoaded(end, header.length)) await this.#load(end, header.length);
       }
       const at = end - this.#from;
-      const lost = damage?.lost === undefined ? noLostValues : shiftOffsets(damage.lost, at);
+      const lost =
+        damage?.corruptRecords === undefined
+          ? noCorruptRecords
+          : shiftOffsets(damage.corruptRecords, at);
       const visiting = visit(this.#memory, at, header, lost);
       if (visiting !== undefined) await visiting;
       end += header.length;
@@ -171,7 +174,7 @@ export interface WriteGroupDamage {
   /** Relative to the start of the write group, like the offsets in `lost`. */
   readonly offset: number;
   /** The offsets of the records with corrupt slot values. Undefined if anything else is corrupt. */
-  readonly lost: ReadonlySet<number> | undefined;
+  readonly corruptRecords: ReadonlySet<number> | undefined;
 }
 
 /** Returns undefined if the write group is intact. */
@@ -193,9 +196,9 @@ export function findDamage(
   });
   if (!areHeadersValid) {
     const problem = 'the record headers fail their checksum';
-    return { problem, offset: groupHeaderBytes, lost: undefined };
+    return { problem, offset: groupHeaderBytes, corruptRecords: undefined };
   }
-  return first && { ...first, lost: isFatal ? undefined : lost };
+  return first && { ...first, corruptRecords: isFatal ? undefined : lost };
 }
 
 export const shiftOffsets = (offsets: ReadonlySet<number>, by: number): ReadonlySet<number> =>

@@ -7,7 +7,7 @@ import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
 import { groupHeaderBytes, readWriteGroupHeader, type WriteGroupHeader } from '../format/record.ts';
 import type { Segment } from './segment.ts';
-import { findDamage, noLostValues, shiftOffsets } from './segment-reader.ts';
+import { findDamage, noCorruptRecords, shiftOffsets } from './segment-reader.ts';
 
 /** Each read fetches at least this much, so that nearby write groups share one read. */
 const readBytesMin = 16 * 1024;
@@ -45,9 +45,10 @@ export class WriteGroupReader {
     this.#load(offset, header.length);
     const at = offset - this.#from;
     const damage = findDamage(this.#memory, at, header);
-    if (damage === undefined) return { memory: this.#memory, at, header, lost: noLostValues };
-    if (!damage.lost) throw new CorruptionError(file, offset + damage.offset, damage.problem);
-    return { memory: this.#memory, at, header, lost: shiftOffsets(damage.lost, at) };
+    if (damage === undefined) return { memory: this.#memory, at, header, lost: noCorruptRecords };
+    if (!damage.corruptRecords)
+      throw new CorruptionError(file, offset + damage.offset, damage.problem);
+    return { memory: this.#memory, at, header, lost: shiftOffsets(damage.corruptRecords, at) };
   }
 
   close(): void {

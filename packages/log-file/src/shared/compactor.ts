@@ -79,7 +79,7 @@ export class Compactor {
     if (this.#isStopped || this.#running !== undefined || !this.#hasActivity) return;
     if (oldest === undefined || oldest === state.current || !this.#isDue(oldest)) return;
     // If this segment is mostly dead, the next one may be compacted without further activity.
-    this.#hasActivity = state.live.bytesIn(oldest.sequence) < oldest.size / 2;
+    this.#hasActivity = state.liveBytes.bytesIn(oldest.sequence) < oldest.size / 2;
     this.#running = this.#compactSegment(oldest).finally(() => {
       this.#running = undefined;
       this.startIfDue();
@@ -94,14 +94,14 @@ export class Compactor {
 
   #isDue(oldest: Segment): boolean {
     const { state, segmentBytes, isLowOnSpace } = this.#context;
-    const { live, segments, current, carryOverBytes } = state;
-    if (live.bytesIn(oldest.sequence) === 0)
+    const { liveBytes, segments, current, carryOverBytes } = state;
+    if (liveBytes.bytesIn(oldest.sequence) === 0)
       return state.segmentsWithLostValues.has(oldest.sequence);
     const overheadBytes = (segments.length - 1) * (blockBytes + carryOverBytes);
     const closedBytes = state.bytesUsed - current.size - overheadBytes;
-    const closedLiveBytes = live.totalBytes - live.bytesIn(current.sequence);
+    const closedLiveBytes = liveBytes.totalBytes - liveBytes.bytesIn(current.sequence);
     const deadBytes = closedBytes - closedLiveBytes;
-    if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, live.totalBytes)) return true;
+    if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, liveBytes.totalBytes)) return true;
     return deadBytes >= segmentBytes && isLowOnSpace();
   }
 

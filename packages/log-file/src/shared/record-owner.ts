@@ -35,7 +35,7 @@ export class RecordOwner {
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
   /** Votes from an earlier store ID stay valid up to this slot, because those slots are decided. */
-  oldVotesThrough: Slot = 0;
+  oldVotesValidThrough: Slot = 0;
   /** The segment file of the first append: Infinity before any append, 0 if it is unknown. */
   #firstSegment: number;
   /** The space that the values in `index` take in the log. */
@@ -173,11 +173,11 @@ export class RecordOwner {
 
   /** On a change of store ID, discards the promise and the votes not known to be decided. */
   #discardAcceptorState(): void {
-    this.oldVotesThrough = this.metadata.decidedThrough;
-    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesThrough);
+    this.oldVotesValidThrough = this.metadata.decidedThrough;
+    this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesValidThrough);
     this.metadata.clearPromise();
-    this.lost.dropVotesAbove(this.oldVotesThrough);
-    this.index.dropVotesAbove(this.oldVotesThrough, (value) => this.#subtractBytes(value));
+    this.lost.dropVotesAbove(this.oldVotesValidThrough);
+    this.index.dropVotesAbove(this.oldVotesValidThrough, (value) => this.#subtractBytes(value));
   }
 }
 

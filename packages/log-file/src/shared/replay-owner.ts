@@ -94,7 +94,8 @@ function replayAppend(
       const { slot } = stored;
       const ballot = ballotOf(stored, memory);
       if (slot < owner.requestedFirstSlot) return true;
-      if (isFromOldStoreId && ballot !== undefined && slot > owner.oldVotesThrough) return true;
+      if (isFromOldStoreId && ballot !== undefined && slot > owner.oldVotesValidThrough)
+        return true;
       if (lost.has(stored.at)) {
         // The value fails its checksum. It may have become corrupt since the log was opened.
         const valueAt = header.offset + stored.valueAt - at;

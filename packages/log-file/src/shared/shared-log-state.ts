@@ -33,7 +33,7 @@ export class SharedLogState extends SegmentCatalog {
   /** Required by the base class, but always 1, because each owner has its own truncation point. */
   readonly firstSlot: Slot = 1;
   readonly owners = new Map<number, RecordOwner>();
-  readonly live = new LiveBytes();
+  readonly liveBytes = new LiveBytes();
   /** Segments with lost (corrupt) values, retained until compaction records the loss elsewhere. */
   readonly segmentsWithLostValues = new Set<number>();
   /** The size of the newest carry-over: the metadata repeated at the start of each segment. */
@@ -63,7 +63,7 @@ export class SharedLogState extends SegmentCatalog {
 
   oldestNeededSegment(): number {
     for (const { sequence } of this.segments) {
-      if (this.live.bytesIn(sequence) > 0 || this.segmentsWithLostValues.has(sequence))
+      if (this.liveBytes.bytesIn(sequence) > 0 || this.segmentsWithLostValues.has(sequence))
         return sequence;
     }
     return this.current.sequence;
@@ -81,7 +81,7 @@ export class SharedLogState extends SegmentCatalog {
     return writeGroup;
   }
 
-  buildTruncations(): WriteGroup | undefined {
+  buildTruncationGroup(): WriteGroup | undefined {
     if (this.#pendingTruncations.size === 0) return undefined;
     const owners = [...this.#pendingTruncations].slice(0, truncationsPerWriteMax);
     const records = owners.map(
@@ -163,7 +163,7 @@ export class SharedLogState extends SegmentCatalog {
     if (existing !== undefined) {
       if (existing.group !== entry.group || existing.replica !== entry.replica) return false;
       existing.applyEntry(entry, { segment: sequence, offset });
-    } else this.owners.set(ownerId, new RecordOwner(ownerId, entry, this.live));
+    } else this.owners.set(ownerId, new RecordOwner(ownerId, entry, this.liveBytes));
     return true;
   }
 

@@ -264,7 +264,7 @@ export class Appender {
 
   #write(): void {
     const batch = this.#filling;
-    const truncations = this.#catalog.buildTruncations();
+    const truncations = this.#catalog.buildTruncationGroup();
     if (truncations && this.#space.fits(batch, truncations.bytes, true))
       this.#addToBuffer(truncations, false);
     const length = batch.seal();
@@ -325,7 +325,7 @@ export class Appender {
       // No preallocated file is ready, and the disk may be full, so try to recycle an old segment.
       this.#reclaimer.reclaimNext();
       if (this.#reclaimer.hasWork) return;
-      const canFreeSegments = this.#space.wouldFreeSegments();
+      const canFreeSegments = this.#space.hasNewlyObsoleteSegments();
       if (canFreeSegments && this.#space.fits(this.#filling, groupHeaderBytes, true)) {
         // Write a sync marker first: its header records that those segments are no longer needed.
         this.#addToBuffer(buildWriteGroup([]), false);

@@ -39,11 +39,11 @@ export class SegmentSpace {
   reservedBytes(isMarker: boolean): number {
     if (this.#pool.hasSpare) return 0;
     if (!isMarker) return syncMarkerReserveBytes;
-    return this.wouldFreeSegments() ? 0 : blockBytes;
+    return this.hasNewlyObsoleteSegments() ? 0 : blockBytes;
   }
 
   /** True if some segments are obsolete, but cannot be freed until a write records that on disk. */
-  wouldFreeSegments(): boolean {
+  hasNewlyObsoleteSegments(): boolean {
     const oldestNeeded = this.#catalog.oldestNeededSegment();
     const oldest = this.#catalog.segments[0]?.sequence ?? oldestNeeded;
     return oldest < oldestNeeded && this.#reclaimer.oldestNeededSegment < oldestNeeded;

@@ -6,9 +6,9 @@
 import fs from 'node:fs';
 import path from 'node:path';
 
-/** Each step frees `freeStepBytes` and then pauses for `freeStepMs`: about 60 MiB per second. */
-export const freeStepBytes = 1024 * 1024;
-export const freeStepMs = 16;
+/** Each step frees `deleteStepBytes`, then pauses for `deleteStepMs`: about 60 MiB per second. */
+export const deleteStepBytes = 1024 * 1024;
+export const deleteStepMs = 16;
 /** Once this many files are pending, further ones are deleted without throttling. */
 export const pendingDeletesMax = 64;
 /** Below this fraction of free disk space, throttling is disabled. */
@@ -38,7 +38,7 @@ export class ThrottledDeleter {
       remove();
       const { nlink, size } = fs.fstatSync(fd);
       // A file with another hard link may be a backup, and must not be truncated.
-      isPending = nlink === 0 && size > freeStepBytes;
+      isPending = nlink === 0 && size > deleteStepBytes;
       if (isPending) this.#pending.push({ fd, directory: path.dirname(file), bytes: size });
     } finally {
       if (!isPending) closeQuietly(fd);
@@ -51,10 +51,10 @@ export class ThrottledDeleter {
     if (oldest === undefined) return Infinity;
     const waitMs = this.#dueMs - this.#nowMs();
     if (waitMs > 0) return waitMs;
-    this.freeNow(isLowOnSpace(oldest.directory) ? Infinity : freeStepBytes);
+    this.freeNow(isLowOnSpace(oldest.directory) ? Infinity : deleteStepBytes);
     // Start the pause when the step ends. Otherwise steps would run back to back on a slow disk.
-    this.#dueMs = this.#nowMs() + freeStepMs;
-    return this.#pending.length > 0 ? freeStepMs : Infinity;
+    this.#dueMs = this.#nowMs() + deleteStepMs;
+    return this.#pending.length > 0 ? deleteStepMs : Infinity;
   }
 
   freeNow(bytes: number): void {

@@ -75,7 +75,7 @@ test('retains a segment with a lost value until the loss is copied forward (S3)'
   corruptValue(directory, vote(1, 1, 300));
   const reopened = await openComponents(directory);
   expect(reopened.state.segments[0]?.sequence).toBe(1);
-  expect(reopened.state.live.bytesIn(1)).toBe(0);
+  expect(reopened.state.liveBytes.bytesIn(1)).toBe(0);
   expect(reopened.state.oldestNeededSegment()).toBe(1);
   reopened.state.segmentsWithLostValues.delete(1);
   expect(reopened.state.oldestNeededSegment()).toBeGreaterThan(1);

@@ -95,7 +95,7 @@ export class SendQueue {
   }
 
   /** Moves about `channelQuantumBytes` of whole frames into the next write. */
-  moveTo(nextWrite: ChunkQueue): void {
+  moveFramesTo(nextWrite: ChunkQueue): void {
     const chunks = this.#chunks.takeFrames(channelQuantumBytes);
     let movedBytes = 0;
     for (const chunk of chunks) movedBytes += chunk.frameBytes;
@@ -211,7 +211,7 @@ export class WriteScheduler {
     for (const queue of this.#waiting) {
       if (nextWrite.bytes >= writeBytesMax) break;
       this.#waiting.delete(queue);
-      queue.moveTo(nextWrite);
+      queue.moveFramesTo(nextWrite);
       if (!queue.isEmpty) this.#waiting.add(queue);
     }
     const { bytes } = nextWrite;

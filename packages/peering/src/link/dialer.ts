@@ -52,11 +52,11 @@ export class Dialer implements ConnectionOwner {
     this.#nextDialMs = time.nowMs;
   }
 
-  retain(subscriber: DialerSubscriber): void {
+  subscribe(subscriber: DialerSubscriber): void {
     this.#subscribers.add(subscriber);
   }
 
-  release(subscriber: DialerSubscriber): void {
+  unsubscribe(subscriber: DialerSubscriber): void {
     this.#subscribers.delete(subscriber);
     this.#waiters.delete(subscriber);
     if (this.#subscribers.size === 0) this.close();

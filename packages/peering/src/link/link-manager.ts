@@ -35,7 +35,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     const key = formatAddress(address);
     const dialer = this.#dialers.get(key) ?? new Dialer(address, this);
     this.#dialers.set(key, dialer);
-    dialer.retain(subscriber);
+    dialer.subscribe(subscriber);
     return dialer;
   }
 

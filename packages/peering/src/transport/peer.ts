@@ -80,7 +80,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const dialer = this.#owner.linkManager.acquireDialer(address, this);
     if (dialer === previous) return;
     this.#dialer = dialer;
-    previous?.release(this);
+    previous?.unsubscribe(this);
     this.#withdrawJoin();
     this.#awaitingLink = false;
     this.#backoff.reset();
@@ -91,7 +91,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   /** Stops dialing. If we opened the channel, it closes once drained; otherwise it stays open. */
   clearAddress(): void {
-    this.#dialer?.release(this);
+    this.#dialer?.unsubscribe(this);
     this.#dialer = undefined;
     this.#awaitingLink = false;
     this.#withdrawJoin();
@@ -165,7 +165,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   /** Closes the channel once its queued votes are sent. The owner gets no further events. */
   close(): void {
     this.#closed = true;
-    this.#dialer?.release(this);
+    this.#dialer?.unsubscribe(this);
     this.#withdrawJoin();
     if (this.#heldJoin !== undefined) this.#refuse(this.#heldJoin.join, 'no-such-group');
     this.#dropHeldJoin();

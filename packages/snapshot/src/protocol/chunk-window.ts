@@ -44,12 +44,12 @@ export class ChunkWindow {
     this.#written = offset;
   }
 
-  get written(): number {
+  get writtenBytes(): number {
     return this.#written;
   }
 
   /** True if no bytes have been received, either by this download attempt or an earlier one. */
-  get isEmpty(): boolean {
+  get hasReceivedNothing(): boolean {
     return this.#written === 0 && this.#drained === 0 && this.#received.size === 0;
   }
 

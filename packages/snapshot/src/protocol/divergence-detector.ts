@@ -66,7 +66,7 @@ export class DivergenceDetector {
       this.#lastVerdicts.delete(oldest);
     }
     const others = differing.map(([id]) => id).sort((a, b) => a - b);
-    out.request({ kind: 'diverged', slot, verdict, others });
+    out.toApplication({ kind: 'diverged', slot, verdict, others });
   }
 
   /** Splits replicas by whether their digest equals `local`, ignoring digests of other layouts. */

@@ -23,9 +23,9 @@ export const defaultProtocolOptions = {
    * The most slots retained below the newest snapshot, even if `spareSnapshots` or a download needs
    * more. A peer that falls further behind during its download must fetch another snapshot.
    */
-  keepSlotsMax: 10_000_000,
-  /** Like `keepSlotsMax`, but in bytes of values. */
-  keepBytesMax: 4 * GiB,
+  retainSlotsMax: 10_000_000,
+  /** Like `retainSlotsMax`, but in bytes of values. */
+  retainBytesMax: 4 * GiB,
 
   // ---- fetching from a peer
 
@@ -84,8 +84,8 @@ const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
   retainSlots: [0, Number.MAX_SAFE_INTEGER],
   retainBytes: [0, Number.MAX_SAFE_INTEGER],
   spareSnapshots: [0, 1_024],
-  keepSlotsMax: [0, Number.MAX_SAFE_INTEGER],
-  keepBytesMax: [0, Number.MAX_SAFE_INTEGER],
+  retainSlotsMax: [0, Number.MAX_SAFE_INTEGER],
+  retainBytesMax: [0, Number.MAX_SAFE_INTEGER],
   chunkBytes: [512, wireChunkBytesMax],
   windowChunks: [1, 1_024],
   queryIntervalMs: [1, 2 ** 31],

@@ -50,7 +50,7 @@ export class SnapshotDownload {
 
   /** True if no bytes have been received, so abandoning this download would lose nothing. */
   get isEmpty(): boolean {
-    return this.#window?.isEmpty === true;
+    return this.#window?.hasReceivedNothing === true;
   }
 
   /** Restarts the timeout of `hasNoLiveSource`, after this replica was cut off from all peers. */
@@ -93,7 +93,8 @@ export class SnapshotDownload {
     if (!this.#window.accept(offset, bytes)) return;
     this.#lastProgressAtMs = nowMs;
     if (from === this.#source) this.#sourceActiveAtMs = nowMs;
-    for (const chunk of this.#window.drainInOrder()) out.request({ kind: 'write', bytes: chunk });
+    for (const chunk of this.#window.drainInOrder())
+      out.toApplication({ kind: 'write', bytes: chunk });
     this.#advance(nowMs, out);
   }
 
@@ -120,7 +121,7 @@ export class SnapshotDownload {
     if (window === undefined || this.#isCommitting) return;
     if (window.isComplete) {
       this.#isCommitting = true;
-      return out.request({ kind: 'commit' });
+      return out.toApplication({ kind: 'commit' });
     }
     const isNewSource = this.#source === undefined;
     this.#source ??= this.#sources.selectSource(this.meta.digest);

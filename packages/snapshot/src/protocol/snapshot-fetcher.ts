@@ -99,7 +99,7 @@ export class SnapshotFetcher {
   }
 
   #suspendCopy({ usedSources, meta }: SnapshotDownload, nowMs: number, out: SnapshotOutbox): void {
-    out.request({ kind: 'suspend-copy' });
+    out.toApplication({ kind: 'suspend-copy' });
     this.#target.onCopyStarted(meta, nowMs);
     if (this.#target.goal?.purpose === 'store') return;
     if (meta.slot > this.#context.dispatchedThrough()) return;
@@ -155,7 +155,7 @@ export class SnapshotFetcher {
     const copy = new SnapshotDownload(request, this.#sources, this.#options, nowMs);
     this.#state = { kind: 'copying', copy };
     this.#target.onCopyStarted(meta, nowMs);
-    out.request(request);
+    out.toApplication(request);
   }
 
   onTick(nowMs: number, out: SnapshotOutbox): void {
@@ -177,7 +177,7 @@ export class SnapshotFetcher {
     }
     if (goal?.purpose !== 'state' || nowMs - this.#noSourceSinceMs < this.#options.giveUpMs) return;
     this.#noSourceSinceMs = nowMs;
-    out.request({ kind: 'no-source', neededSlot: goal.neededSlot });
+    out.toApplication({ kind: 'no-source', neededSlot: goal.neededSlot });
   }
 
   /**
@@ -192,7 +192,7 @@ export class SnapshotFetcher {
       (meta) => meta.digest !== digest && this.#target.isSatisfiedBy(meta),
     );
     if (offer === undefined) return false;
-    out.request({ kind: 'suspend-copy' });
+    out.toApplication({ kind: 'suspend-copy' });
     for (const peer of copy.usedSources) out.send(peer, { kind: 'done', digest });
     this.#startCopy(offer.meta, nowMs, out);
     return true;
@@ -287,7 +287,7 @@ export class SnapshotFetcher {
       'fetch-5 a snapshot only moves the state machine forward (P7)',
     );
     this.#state = { kind: 'installing', meta };
-    out.request({ kind: 'install', meta });
+    out.toApplication({ kind: 'install', meta });
   }
 
   /** Returns false if no install was pending. */

@@ -146,7 +146,7 @@ export class SnapshotLayer implements Protocol {
       const request = this.#notifier.notificationBefore(effect);
       if (request === undefined) continue;
       this.#forward(effects.slice(start, i));
-      this.#out.request(request);
+      this.#out.toApplication(request);
       start = i;
     }
     this.#forward(start === 0 ? effects : effects.slice(start));

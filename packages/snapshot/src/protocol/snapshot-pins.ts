@@ -31,7 +31,7 @@ export class SnapshotPins {
     this.#pinsMax = pinsMax;
   }
 
-  metaOf(digest: string): SnapshotMeta | undefined {
+  findOpenSnapshot(digest: string): SnapshotMeta | undefined {
     const pin = this.#pins.get(digest);
     return pin?.isOpen === true ? pin.meta : undefined;
   }

@@ -91,7 +91,7 @@ export class SnapshotServer {
     if (this.#offeredSnapshots.some(({ slot }) => slot >= neededSlot)) return;
     if (nowMs - this.#saveRequestedAtMs < this.#options.giveUpMs) return;
     this.#saveRequestedAtMs = nowMs;
-    out.request({ kind: 'save-needed', neededSlot });
+    out.toApplication({ kind: 'save-needed', neededSlot });
   }
 
   onConnection(peer: ReplicaId, up: boolean, nowMs: number, out: SnapshotOutbox): void {
@@ -114,7 +114,9 @@ export class SnapshotServer {
   }
 
   #metaOf(digest: string): SnapshotMeta | undefined {
-    return this.#snapshots.find((meta) => meta.digest === digest) ?? this.#pins.metaOf(digest);
+    return (
+      this.#snapshots.find((meta) => meta.digest === digest) ?? this.#pins.findOpenSnapshot(digest)
+    );
   }
 
   #onGet(request: ChunkRequest, nowMs: number, out: SnapshotOutbox): void {
@@ -166,7 +168,7 @@ export class SnapshotServer {
     }
     for (const id of peers) out.send(id, { kind: 'unavailable', digest });
     this.#cancel((request) => request.digest === digest);
-    if (this.#pins.drop(digest)) out.request({ kind: 'release', digest });
+    if (this.#pins.drop(digest)) out.toApplication({ kind: 'release', digest });
   }
 
   #startReads(nowMs: number, out: SnapshotOutbox): void {
@@ -177,7 +179,7 @@ export class SnapshotServer {
       this.#lastRequestId += 1;
       this.#reads.set(this.#lastRequestId, request);
       const { bytesMax, digest, offset } = request;
-      out.request({ kind: 'read', digest, offset, bytesMax, requestId: this.#lastRequestId });
+      out.toApplication({ kind: 'read', digest, offset, bytesMax, requestId: this.#lastRequestId });
     }
     ensures(
       () => this.#reads.size <= this.#options.readsMax,
@@ -193,7 +195,7 @@ export class SnapshotServer {
   #releaseUnusedSnapshots(nowMs: number, out: SnapshotOutbox): void {
     for (const digest of this.#pins.sweep(nowMs)) {
       this.#cancel((request) => request.digest === digest);
-      out.request({ kind: 'release', digest });
+      out.toApplication({ kind: 'release', digest });
     }
   }
 }

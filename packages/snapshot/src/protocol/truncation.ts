@@ -15,7 +15,7 @@ export interface RetentionState {
 
 type Options = Pick<
   SnapshotProtocolOptions,
-  'keepBytesMax' | 'keepSlotsMax' | 'retainBytes' | 'retainSlots' | 'spareSnapshots'
+  'retainBytesMax' | 'retainSlotsMax' | 'retainBytes' | 'retainSlots' | 'spareSnapshots'
 >;
 
 /**
@@ -26,7 +26,7 @@ type Options = Pick<
  *   - Back to any snapshot that a peer is copying or has just copied. Otherwise the peer would
  *     install it, find that the next slot is already truncated, and start over, forever.
  *
- * `keepSlotsMax` and `keepBytesMax` limit how much is retained for any of these reasons. The
+ * `retainSlotsMax` and `retainBytesMax` limit how much is retained for any of these reasons. The
  * byte limits count only the values that were executed since startup.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
@@ -38,7 +38,7 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
   const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
   const desired = Math.min(firstForFollowers, oldestSpare + 1, ...pinned.map((slot) => slot + 1));
-  const firstWithinCap = firstSlotUnderLimits(options.keepSlotsMax, options.keepBytesMax);
+  const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);
   const first = Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1);
   ensures(() => first <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');
   ensures(() => first <= executedThrough + 1, 'snap-3 only executed slots are truncated');

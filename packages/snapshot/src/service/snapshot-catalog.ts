@@ -68,7 +68,7 @@ export class SnapshotCatalog {
   }
 
   /** Call when a snapshot has disappeared although this replica did not delete it. */
-  async onLost(meta: SnapshotMeta): Promise<void> {
+  async onMissing(meta: SnapshotMeta): Promise<void> {
     this.#logger.error({ slot: meta.slot }, 'snapshot is missing; check the disk');
     await this.refresh();
     this.#onChanged(this.loadable);

@@ -311,7 +311,7 @@ export class SnapshotService implements ApplicationLayer {
     const isNewest = catalog.snapshots[0]?.digest === meta.digest;
     if (corruption !== undefined) await catalog.quarantine(meta, corruption);
     // Old snapshots are deleted routinely, so report a missing snapshot only if it is the newest.
-    else if (isNewest) await catalog.onLost(meta);
+    else if (isNewest) await catalog.onMissing(meta);
     if (!isNewest) return;
     this.#policy.markSnapshotMissing();
     this.#startedComponents.saver.saveIfDue();

@@ -77,7 +77,7 @@ export class FileSnapshotStore implements SnapshotStore {
     this.#options = options;
     this.#context = context;
     this.#files = files;
-    this.#deleter = new ThrottledDeleter(options.freeBytesPerSecondMax, (err) =>
+    this.#deleter = new ThrottledDeleter(options.deleteBytesPerSecondMax, (err) =>
       context.logger.warn({ err }, 'throttled snapshot deletion failed; check the disk'),
     );
   }
@@ -204,7 +204,7 @@ export class FileSnapshotStore implements SnapshotStore {
     const name = committedPath(this.#directory, slot);
     const isBeingRead =
       this.#pendingOpens > 0 || [...this.#readers].some(({ meta }) => meta.slot === slot);
-    const isInstant = isBeingRead || this.#options.freeBytesPerSecondMax === 0;
+    const isInstant = isBeingRead || this.#options.deleteBytesPerSecondMax === 0;
     // If the file cannot be opened, it is deleted without throttling.
     let file = isInstant ? undefined : await this.#files.open(name, 'write').catch(() => undefined);
     try {

@@ -27,14 +27,14 @@ export interface FileSnapshotsOptions {
    * system mounted with `discard`, freeing a large file at once can stall the log. With a limit,
    * the file is truncated in steps (unless it has another hard link), even if it is open elsewhere.
    */
-  readonly freeBytesPerSecondMax?: number;
+  readonly deleteBytesPerSecondMax?: number;
 }
 
 export const defaultStoreOptions: Required<FileSnapshotsOptions> = {
   chunkBytes: 1024 * 1024,
   compression: 'none',
   direct: false,
-  freeBytesPerSecondMax: 0,
+  deleteBytesPerSecondMax: 0,
 };
 
 /** Applies the defaults. Throws RSL_INVALID_OPTION for an invalid directory or option. */
@@ -51,7 +51,7 @@ export function resolveStoreOptions(
       throw new InvalidOptionError(name, `unknown option; expected one of ${known}`);
     }
   }
-  const readInteger = (name: 'chunkBytes' | 'freeBytesPerSecondMax', min: number, max: number) =>
+  const readInteger = (name: 'chunkBytes' | 'deleteBytesPerSecondMax', min: number, max: number) =>
     checkInteger(name, options[name] ?? defaultStoreOptions[name], [min, max]);
   const chunkBytes = readInteger('chunkBytes', chunkBytesMin, chunkBytesMax);
   const compression = options.compression ?? defaultStoreOptions.compression;
@@ -63,6 +63,6 @@ export function resolveStoreOptions(
   if (typeof direct !== 'boolean') {
     throw new InvalidOptionError('direct', `expected true or false, got ${JSON.stringify(direct)}`);
   }
-  const freeBytesPerSecondMax = readInteger('freeBytesPerSecondMax', 0, 2 ** 53 - 1);
-  return { chunkBytes, compression, direct, freeBytesPerSecondMax };
+  const deleteBytesPerSecondMax = readInteger('deleteBytesPerSecondMax', 0, 2 ** 53 - 1);
+  return { chunkBytes, compression, direct, deleteBytesPerSecondMax };
 }

@@ -13,7 +13,7 @@ const options = (overrides: Partial<SnapshotProtocolOptions> = {}): SnapshotProt
   resolveProtocolOptions({
     retainSlots: 100,
     spareSnapshots: 0,
-    keepSlotsMax: 10_000,
+    retainSlotsMax: 10_000,
     ...overrides,
   });
 
@@ -58,13 +58,13 @@ test('retains the log after a snapshot that a peer is copying', () => {
   expect(computeTruncationPoint(retention({ pinned: [4_000, 2_000] }), options())).toBe(2_001);
 });
 
-test('caps all retention at keepSlotsMax and keepBytesMax', () => {
+test('caps all retention at retainSlotsMax and retainBytesMax', () => {
   const state = retention({ snapshots: [50_000, 10], pinned: [5], executedThrough: 50_000 });
   expect(computeTruncationPoint(state, options({ spareSnapshots: 1 }))).toBe(40_001);
 
   const logSizes = new LogSizeIndex(1);
   for (let slot = 40_001; slot <= 50_000; slot += 1) logSizes.add(slot, 10);
-  const smallLimit = options({ spareSnapshots: 1, keepBytesMax: 1_000 });
+  const smallLimit = options({ spareSnapshots: 1, retainBytesMax: 1_000 });
   expect(computeTruncationPoint({ ...state, logSizes }, smallLimit)).toBe(49_901);
 });
 
@@ -72,28 +72,28 @@ test('does not truncate unexecuted slots for a snapshot that was copied but not 
   expect(computeTruncationPoint(retention({ executedThrough: 700 }), options())).toBe(701);
 });
 
-test('never truncates past the newest snapshot, or retains more than keepSlotsMax below it', () => {
+test('never truncates past the newest snapshot, or retains over retainSlotsMax below it', () => {
   const slot = fc.nat(100_000);
   const inputs = fc.record({
     snapshots: fc.uniqueArray(slot, { minLength: 1, maxLength: 5 }),
     pinned: fc.array(slot, { maxLength: 5 }),
     executedThrough: slot,
     retainSlots: slot,
-    keepSlotsMax: slot,
+    retainSlotsMax: slot,
     spareSnapshots: fc.nat(5),
   });
   const property = fc.property(inputs, (input) => {
-    const { executedThrough, keepSlotsMax, pinned, retainSlots, spareSnapshots } = input;
+    const { executedThrough, retainSlotsMax, pinned, retainSlots, spareSnapshots } = input;
     const snapshots = input.snapshots.toSorted((a, b) => b - a);
     const newest = snapshots[0] ?? 0;
-    const bounds = options({ keepSlotsMax, retainSlots, spareSnapshots });
+    const bounds = options({ retainSlotsMax, retainSlots, spareSnapshots });
     const before = computeTruncationPoint(
       retention({ snapshots, pinned, executedThrough }),
       bounds,
     );
     expect(before).toBeLessThanOrEqual(Math.min(newest, executedThrough) + 1);
     if (executedThrough >= newest) {
-      expect(newest + 1 - before).toBeLessThanOrEqual(keepSlotsMax);
+      expect(newest + 1 - before).toBeLessThanOrEqual(retainSlotsMax);
     }
   });
   fc.assert(property, propertyRuns(20262, 500));

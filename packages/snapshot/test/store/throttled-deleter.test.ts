@@ -12,7 +12,7 @@ const bytes = 3_000;
 const oldest = sampleMeta(1, bytes);
 
 /** Saves slots 1 to 3 to real files. `calls` records later directory fsyncs and truncations. */
-async function setUp(freeBytesPerSecondMax = 40_000) {
+async function setUp(deleteBytesPerSecondMax = 40_000) {
   const calls: string[] = [];
   const openFiles = new Set<string>();
   const files: FileSystem = {
@@ -32,7 +32,7 @@ async function setUp(freeBytesPerSecondMax = 40_000) {
       return file;
     },
   };
-  const store = await openStore(files, createTempDirectory(), { freeBytesPerSecondMax });
+  const store = await openStore(files, createTempDirectory(), { deleteBytesPerSecondMax });
   onTestFinished(() => store.close());
   for (const slot of [1, 2, 3]) {
     const writer = await store.create(descriptorOf(slot));
@@ -101,8 +101,8 @@ test('at any rate, holds at most one deleted file open, and none after close', a
   expect(openFiles.size).toBe(0);
 });
 
-test.each([-1, 0.5, Infinity])('rejects a rate of %d', (freeBytesPerSecondMax) => {
-  expect(() => resolveStoreOptions('/data', { freeBytesPerSecondMax })).toThrow(
+test.each([-1, 0.5, Infinity])('rejects a rate of %d', (deleteBytesPerSecondMax) => {
+  expect(() => resolveStoreOptions('/data', { deleteBytesPerSecondMax })).toThrow(
     /an integer from 0/,
   );
 });

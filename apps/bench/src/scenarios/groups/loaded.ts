@@ -5,7 +5,7 @@ import { median, roundTo } from '../../math.ts';
 import type { GroupBackend } from './backend.ts';
 import { closeGroups, startGroups } from './group.ts';
 
-export interface LoadedReport {
+export interface SaturatedGroupsReport {
   readonly groups: number;
   readonly singleGroupInFlight: number;
   readonly perGroupInFlight: number;
@@ -33,11 +33,11 @@ interface Rate {
   readonly perCpuSecond: number;
 }
 
-export async function measureLoaded(
+export async function measureSaturatedGroups(
   backend: GroupBackend,
   groups: number,
   rounds: number,
-): Promise<LoadedReport> {
+): Promise<SaturatedGroupsReport> {
   const single: Rate[] = [];
   const many: Rate[] = [];
   for (let round = 0; round < rounds; round += 1) {

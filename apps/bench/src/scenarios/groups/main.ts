@@ -3,7 +3,7 @@ import { ChildRpc } from '../../child.ts';
 import type { Verdict } from '../../verdict.ts';
 import { type BackendKind, type GroupBackend, openBackend } from './backend.ts';
 import { measureIdle } from './idle.ts';
-import { measureLoaded } from './loaded.ts';
+import { measureSaturatedGroups } from './loaded.ts';
 
 interface Options {
   readonly groups: number; // The number of idle groups.
@@ -54,7 +54,7 @@ export const childFunctions = {
   idle: ({ groups, backend, seconds }: Options) =>
     withBackend(backend, (opened) => measureIdle(opened, groups, seconds)),
   loaded: ({ loaded, backend, rounds }: Options) =>
-    withBackend(backend, (opened) => measureLoaded(opened, loaded, rounds)),
+    withBackend(backend, (opened) => measureSaturatedGroups(opened, loaded, rounds)),
 };
 
 async function withBackend<T>(

@@ -1,7 +1,7 @@
 /** Measures the latency of single appends to a log store. */
 import { crc32 } from 'node:zlib';
 import type { LogRecord, LogStore, Factory } from '@rsl/core/protocol';
-import { portContext } from '../shared/port-context.ts';
+import { standaloneContext } from '../shared/standalone-context.ts';
 
 /** Percentiles of the time from an append until it is durable, in nanoseconds. */
 export interface AppendLatency {
@@ -17,7 +17,7 @@ export async function measureAppendLatency(
   valueBytes: number,
   appendCount: number,
 ): Promise<AppendLatency> {
-  const log = await logFactory.open(portContext);
+  const log = await logFactory.open(standaloneContext);
   await log.recover(() => {});
   const value = { bytes: new Uint8Array(valueBytes).fill(1), checksum: 0 };
   value.checksum = crc32(value.bytes);

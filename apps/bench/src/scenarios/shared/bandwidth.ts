@@ -3,7 +3,7 @@ import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { waitFor } from '../../wait-for.ts';
-import { portContext } from './port-context.ts';
+import { standaloneContext } from './standalone-context.ts';
 import { routedTcp } from './routed-tcp.ts';
 import type { LargeStateReplicaOptions } from './types.ts';
 
@@ -23,7 +23,7 @@ export async function measureLinkBandwidth(
   { from, ms, to }: LinkBandwidthOptions,
 ): Promise<number> {
   const { id, listen, members, routes } = options;
-  const transport = await routedTcp({ listen, routes }).open(portContext);
+  const transport = await routedTcp({ listen, routes }).open(standaloneContext);
   const frame = new Uint8Array(frameBytes);
   let [bytes, isConnected, isFinished] = [0, false, false];
   const send = (): void => {

@@ -28,13 +28,10 @@ test.each<[Partial<WorkloadSummary>, string[]]>([
   [{}, []],
   [{ p50Us: 1_301 }, ['in-flight-1']],
   [{ p99Us: 5_000 }, ['rate']],
-  [{ p99Us: 10_000 }, ['headline', 'rate']],
+  [{ p99Us: 10_000 }, ['peak', 'rate']],
   [{ baselineRatio: 0.399 }, ['in-flight-1024']],
   [{ commandsPerSecond: 1_499_999 }, ['memory', 'at-least']],
-  [
-    { commandsPerSecond: 244_140 },
-    ['headline', 'memory', 'payload-1kib', 'linearizable', 'at-least'],
-  ],
+  [{ commandsPerSecond: 244_140 }, ['peak', 'memory', 'payload-1kib', 'linearizable', 'at-least']],
   [{ errors: 1 }, Object.keys(standardWorkloads)],
 ])('with %j, these workloads miss a target: %j', (change, names) => {
   expect(findMissed(change)).toEqual(names);

@@ -44,8 +44,8 @@ function p50RatioAtMost({ runs, baseline }: WorkloadSummary, max: number): Targe
 const inMemory = '--store memory --in-flight 8192';
 
 export const standardWorkloads: Readonly<Record<string, StandardWorkload>> = {
-  headline: {
-    options: '--preset headline',
+  peak: {
+    options: '--preset peak',
     evaluate: (summary) => [throughputAtLeast(summary, 1_000_000), p99Below(summary, 10)],
   },
   'in-flight-1024': {

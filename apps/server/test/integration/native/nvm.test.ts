@@ -66,6 +66,6 @@ test('snapshot limits are capped so that a fixed-size log does not fill up', () 
     everySlots: 32_768,
     retainBytes: 8 * MiB,
     retainSlots: 10_000,
-    keepBytesMax: 24 * MiB,
+    retainBytesMax: 24 * MiB,
   });
 });

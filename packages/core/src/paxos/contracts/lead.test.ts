@@ -2,11 +2,11 @@
 import { type Clauses, clauseHolds } from '@rsl/contracts';
 import { expect, test } from 'vitest';
 import { batch } from '../../../test/paxos/fixture.ts';
-import { leadClauses, type LeadStep } from './lead.ts';
+import { leadClauses, type NewLeaderState } from './lead.ts';
 
 const adoption = { base: 5, values: [batch('x'), batch('y')], decided: new Map() };
 
-const step = (overrides: Partial<LeadStep> = {}): LeadStep => ({
+const step = (overrides: Partial<NewLeaderState> = {}): NewLeaderState => ({
   adoption,
   dispatchedThrough: 4,
   nextSlot: 7,
@@ -20,7 +20,7 @@ const step = (overrides: Partial<LeadStep> = {}): LeadStep => ({
 test('a valid start of leadership satisfies every clause', () => {
   const withStop = step({ nextSlot: 6, barrier: 5, inFlight: 1, stopProposed: true });
   for (const sample of [step(), withStop]) {
-    for (const [name, clause] of Object.entries(leadClauses as Clauses<LeadStep>)) {
+    for (const [name, clause] of Object.entries(leadClauses as Clauses<NewLeaderState>)) {
       expect(clauseHolds(clause, sample), name).toBe(true);
     }
   }
@@ -37,9 +37,9 @@ const broken = {
   'lead-6 follower watermarks start just below the base (P6)': step({
     followerWatermarks: [4, 5],
   }),
-} satisfies Record<keyof typeof leadClauses, LeadStep>;
+} satisfies Record<keyof typeof leadClauses, NewLeaderState>;
 
-test.each(Object.entries<LeadStep>(broken))('%s', (name, sample) => {
-  const clauses: Clauses<LeadStep> = leadClauses;
+test.each(Object.entries<NewLeaderState>(broken))('%s', (name, sample) => {
+  const clauses: Clauses<NewLeaderState> = leadClauses;
   expect(clauseHolds(clauses[name] as never, sample)).toBe(false);
 });

@@ -4,7 +4,7 @@ import type { Adoption } from '../election/adoption.ts';
 import type { Slot } from '../slot.ts';
 
 /** The state of a proposer that has just become leader. */
-export interface LeadStep {
+export interface NewLeaderState {
   /** The adopted values, which phase 1 obliges the leader to propose, from slot `base` on. */
   readonly adoption: Adoption;
   /** The last slot passed to the state machine. */
@@ -34,4 +34,4 @@ export const leadClauses = {
     inFlight === nextSlot - adoption.base,
   'lead-6 follower watermarks start just below the base (P6)': (step) =>
     step.followerWatermarks.every((through) => through === step.adoption.base - 1),
-} satisfies Clauses<LeadStep>;
+} satisfies Clauses<NewLeaderState>;

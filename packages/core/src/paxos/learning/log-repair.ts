@@ -92,7 +92,7 @@ export class LogRepair {
 
   /** True if the reply contradicts this leader's proposals, which proves that it was deposed. */
   contradictsProposals({ fromSlot, values }: LearnReply): boolean {
-    return values.some((value, i) => this.#context.proposer.contradicts(fromSlot + i, value));
+    return values.some((value, i) => this.#context.proposer.isDeposedBy(fromSlot + i, value));
   }
 
   /** Persists the new values. If the reply answers the pending request, requests more at once. */

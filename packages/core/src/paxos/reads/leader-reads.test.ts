@@ -29,7 +29,7 @@ test('confirms a round with a quorum that includes the leader', () => {
   reads.onHeartbeatReply(2, 1);
   expect(reads.takeConfirmedRound()).toBeUndefined();
   reads.onHeartbeatReply(3, 1);
-  expect(reads.takeConfirmedRound()).toMatchObject({ requests: [request(7)], target: 5 });
+  expect(reads.takeConfirmedRound()).toMatchObject({ requests: [request(7)], readIndex: 5 });
   expect(reads.takeConfirmedRound()).toBeUndefined();
 });
 
@@ -41,11 +41,11 @@ test('a late read does not join a running round', () => {
   reads.enqueue(request(2));
   expect(startRound(reads, 4)).toBe(false);
   reads.onHeartbeatReply(2, 1);
-  expect(reads.takeConfirmedRound()).toMatchObject({ requests: [request(1)], target: 3 });
+  expect(reads.takeConfirmedRound()).toMatchObject({ requests: [request(1)], readIndex: 3 });
   expect(startRound(reads, 4)).toBe(true);
   expect(reads.takeConfirmedRound()).toBeUndefined();
   reads.onHeartbeatReply(3, 2);
-  expect(reads.takeConfirmedRound()).toMatchObject({ requests: [request(2)], target: 4 });
+  expect(reads.takeConfirmedRound()).toMatchObject({ requests: [request(2)], readIndex: 4 });
 });
 
 test('a reply to an earlier round does not confirm a later one', () => {
@@ -66,7 +66,7 @@ test('a group of one needs no replies', () => {
   const reads = createReads(1);
   reads.enqueue(request(1));
   startRound(reads, 2);
-  expect(reads.takeConfirmedRound()).toMatchObject({ target: 2 });
+  expect(reads.takeConfirmedRound()).toMatchObject({ readIndex: 2 });
   expect(reads.quorumContactMs()).toBe(Infinity);
 });
 

@@ -22,7 +22,7 @@ interface Round {
   readonly number: number;
   readonly requests: readonly ReadIndexRequest[];
   /** A replica may serve these reads once it has executed through this slot (the read index). */
-  readonly target: Slot;
+  readonly readIndex: Slot;
 }
 
 export class LeaderReads {
@@ -78,10 +78,10 @@ export class LeaderReads {
    * Starts a round for all waiting reads, unless one is running. If it returns true, the caller
    * must send a heartbeat. `target` must be at or above every decided or adopted (phase 1) slot.
    */
-  startRound(target: Slot): boolean {
+  startRound(readIndex: Slot): boolean {
     if (this.#runningRound !== undefined || this.#waitingReads.length === 0) return false;
     const waiting = old(() => this.#waitingReads);
-    this.#runningRound = { number: this.#round + 1, requests: this.#waitingReads, target };
+    this.#runningRound = { number: this.#round + 1, requests: this.#waitingReads, readIndex };
     this.#waitingReads = [];
     const { number } = this.#runningRound;
     ensures(() => number > this.#round, 'read-2 a round needs a new heartbeat (Q1)');
@@ -107,7 +107,7 @@ export class LeaderReads {
   }
 
   /** Records a lease grant, which counts from the time at which heartbeat `round` was sent. */
-  onGrant(from: ReplicaId, round: number): void {
+  onLeaseGrant(from: ReplicaId, round: number): void {
     requires(() => round <= this.#round, 'lease-1 a grant is for a round that was sent (Q2)');
     this.lease.onGrant(from, this.#sentAtMsByRound.get(round) ?? -Infinity);
   }

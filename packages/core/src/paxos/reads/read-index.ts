@@ -92,12 +92,12 @@ export class ReadIndex {
     if (reads?.startRound(target)) this.#proposer.sendHeartbeat(nowMs, out);
     const round = reads?.takeConfirmedRound();
     ensures(
-      () => (round?.target ?? Infinity) >= barrier,
+      () => (round?.readIndex ?? Infinity) >= barrier,
       'read-4 a read’s target is not below the leader’s barrier (Q1)',
       () => round !== undefined,
     );
     for (const { from, number } of round?.requests ?? []) {
-      this.#reply(from, number, round?.target, out);
+      this.#reply(from, number, round?.readIndex, out);
     }
     return round !== undefined;
   }

@@ -7,7 +7,7 @@ export class ReadChecker {
   highestObservedSlot: Slot = 0;
   /** The highest slot in which a command was acknowledged. Unlike a read's slot, never a no-op. */
   highestAcknowledgedSlot: Slot = 0;
-  count = 0;
+  readCount = 0;
 
   onAcknowledged(slot: Slot): void {
     this.highestAcknowledgedSlot = Math.max(this.highestAcknowledgedSlot, slot);
@@ -21,6 +21,6 @@ export class ReadChecker {
       return `replica ${replica} read slot ${slot}, past last executed slot ${executedThrough}`;
     });
     this.highestObservedSlot = Math.max(this.highestObservedSlot, slot);
-    this.count += 1;
+    this.readCount += 1;
   }
 }

@@ -8,7 +8,7 @@ const idleIntervalMs = 1_000;
 /** The interval while the non-member keeps receiving new slots. */
 const learningIntervalMs = 100;
 
-export class FollowTimer {
+export class PollTimer {
   #polledAtMs = -Infinity;
   #learnedAtLastPoll: Slot = 0;
   /** True if a reply to the latest poll named a leader. */

@@ -11,7 +11,7 @@ import { silentLogger } from '../ports/logger.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { MachineClock, ProcessClock, SimWorld } from '../simulator/world.ts';
 import { allocateSharedStatus, type StatusUpdate } from './shared-status.ts';
-import { writeSlot } from './ring-records.ts';
+import { encodeSlotRecord } from './ring-records.ts';
 import { EngineProxy } from './engine-proxy.ts';
 import { allocateRing, RingWriter } from './ring.ts';
 import { type WorkerRequest, type WorkerResponse, slotRecordKind } from './messages.ts';
@@ -71,7 +71,7 @@ function createFixture() {
     0,
   );
   const decide = (slot: number, value = noOp): boolean =>
-    slots.tryWrite(slotRecordKind, writeSlot({ slot, live: true, value }));
+    slots.tryWrite(slotRecordKind, encodeSlotRecord({ slot, live: true, value }));
   const deliverEvents = (
     engineEvents: Extract<WorkerResponse, { kind: 'events' }>['events'],
   ): void => engine.onMessage({ kind: 'events', events: engineEvents });

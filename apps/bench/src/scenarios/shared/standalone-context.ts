@@ -1,7 +1,7 @@
 /** The clock, limits and logger needed to open a log or a transport directly, without a replica. */
 import { defaultLimits, type OpenContext, silentLogger } from '@rsl/core';
 
-export const portContext: OpenContext = {
+export const standaloneContext: OpenContext = {
   group: 'measured',
   self: 1,
   limits: defaultLimits,
