@@ -22,7 +22,7 @@ const requestDispatcher = inFile(
       name: 'treats commands resent after reconnecting as never sent',
       rule: 'P9',
       find: 'this.#proposals.resendFromOlderBallots(this.#connectionBallot);',
-      replace: 'this.#proposals.requeueBelow(this.#connectionBallot);',
+      replace: 'this.#proposals.requeueFromOlderBallots(this.#connectionBallot);',
     },
     {
       name: 'acknowledges results that the client has not received',

@@ -131,7 +131,9 @@ const proposalQueue = inFile(
     {
       name: 'also requeues commands that were sent in the current ballot',
       rule: 'P9',
-      find: 'const stale = this.#sentRanges.filter((sent) => compareBallots(sent.ballot, ballot) < 0);',
+      find:
+        'const stale = this.#sentRanges.filter((sent) => ' +
+        'compareBallots(sent.ballot, ballot) < 0);',
       replace: 'const stale = this.#sentRanges;',
     },
     {

@@ -16,9 +16,8 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'deletes a shared segment that holds another group’s live values',
         rule: 'P11',
-        find: `if (this.liveBytes.bytesIn(sequence) > 0 || this.segmentsWithLostValues.has(sequence))
-        return sequence;`,
-        replace: 'if (this.segmentsWithLostValues.has(sequence)) return sequence;',
+        find: 'this.liveBytes.bytesIn(sequence) > 0 || ',
+        replace: '',
       },
       {
         name: 'deletes a shared segment that records lost values',
@@ -109,7 +108,9 @@ export const sharedLogMutants: readonly Mutant[] = [
       {
         name: 'lets an idle group pin the whole shared log',
         rule: 'S5',
-        find: 'if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, liveBytes.totalBytes)) return true;',
+        find:
+          'if (deadBytes > Math.max(deadSegmentsMax * segmentBytes, ' +
+          'liveBytes.totalBytes)) return true;',
         replace: '',
       },
       {

@@ -8,7 +8,9 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'never detects a store rollback',
       rule: 'S2a',
-      find: 'const isRollback = lastSeen !== undefined && !isSameStart && isLater(lastSeen, atStartup);',
+      find:
+        'const isRollback = lastSeen !== undefined && !isSameStart ' +
+        '&& isLater(lastSeen, atStartup);',
       replace: 'const isRollback = false;',
     },
     {
@@ -26,7 +28,9 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'admits a store before a quorum has confirmed its version',
       rule: 'S2a',
-      find: 'if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id]))) this.#admit();',
+      find:
+        'if (quorum.isMetBy(new Set([...this.#confirmingVoters, ' +
+        'this.#context.self.id]))) this.#admit();',
       replace: 'this.#admit();',
     },
     {
@@ -76,7 +80,9 @@ const rollbackDetector: readonly Mutant[] = inFile(
     {
       name: 'does not record store versions on a clean shutdown',
       rule: 'S2a',
-      find: "if (this.#positionGrowth > 0 && this.#state === 'admitted') this.#persistVersions(Infinity);",
+      find:
+        "if (this.#positionGrowth > 0 && this.#state === 'admitted') " +
+        "this.#persistVersions(Infinity);",
       replace: '',
     },
     {

@@ -352,7 +352,9 @@ export const transportMutants: readonly Mutant[] = [
         name: 'does not report lost frames when one of two transports disconnects',
         rule: 'L6',
         find: 'const isActivePeerLost = !isUp && routes.isActiveOn(transport);',
-        replace: 'const isActivePeerLost = !isUp && routes.isActiveOn(transport) && !routes.isSamePeerOnBoth;',
+        replace:
+          'const isActivePeerLost = !isUp && ' +
+          'routes.isActiveOn(transport) && !routes.isSamePeerOnBoth;',
       },
     ],
   ),
