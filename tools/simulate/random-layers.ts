@@ -32,7 +32,7 @@ export function createRandomLayers({
     saveRetryMs: 500,
     writeRetryMs: 300,
     followersOnly: groupRandom.chance(20),
-    copyAfterSlots: groupRandom.pick([0, 0, 100]),
+    downloadAfterSlots: groupRandom.pick([0, 0, 100]),
     compareEverySlots: groupRandom.pick([0, 10, 50]),
   };
   const renewsLostStores = new SeededRandom(seed).fork('members').chance(50);

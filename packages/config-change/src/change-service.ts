@@ -101,7 +101,7 @@ export class ChangeService implements ApplicationLayer {
       this.#calls.set(requestId, { resolve, reject, onProgress });
       const change = { kind: 'change', requestId, edit, isForced: force } as const;
       const submit = (timeoutMs: number): void =>
-        replica.respond({ ...change, timeoutMs } satisfies ChangeSubmission);
+        replica.sendToEngine({ ...change, timeoutMs } satisfies ChangeSubmission);
       if (this.#latestView === undefined) this.#defer(requestId, timeoutMs, submit);
       else submit(timeoutMs);
     });

@@ -47,7 +47,7 @@ export type ConfigMessage =
    * A non-member gets no heartbeats, so it polls for decided slots. Members reply with
    * `leader-info`, and the leader sends `leader-info` again whenever more slots are decided.
    */
-  | ({ readonly kind: 'follow' } & ReplicaPosition)
+  | ({ readonly kind: 'poll' } & ReplicaPosition)
   /** The sender can serve slots up to `through`. `ballot` is the leader's ballot, if known. */
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
   | ChangeMessage
@@ -64,7 +64,7 @@ export interface ActiveChange {
 /** One replica's point-in-time view of the group. */
 export interface GroupView {
   readonly membership: Membership;
-  readonly peers: readonly PeerStatus[]; // Includes non-members that poll with `follow`.
+  readonly peers: readonly PeerStatus[]; // Includes non-members that poll with `poll`.
   /** The members that have yet to confirm that they have all slots of earlier configurations. */
   readonly waitingFor: readonly ReplicaId[];
   readonly change: ActiveChange | undefined;

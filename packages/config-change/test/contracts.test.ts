@@ -7,7 +7,7 @@ import {
   type Protocol,
   type ReplicaView,
   emptyRestoredState,
-  sealStop,
+  createStopValue,
   type Slot,
   zeroBallot,
 } from '@rsl/core/protocol';
@@ -69,7 +69,7 @@ const first = membershipOf([1, 2, 3]);
 test.runIf(CONTRACTS)('chain-1 configuration numbers only increase (R6)', () => {
   // Adding 1 to this number does not increase it.
   const last = { ...first, number: 2 ** 53 };
-  const value = sealStop({ members: [member(1)], nextLeader: 0, cookie: undefined });
+  const value = createStopValue({ members: [member(1)], nextLeader: 0, cookie: undefined });
   const stopped: readonly Effect[] = [
     { kind: 'execute', slot: 1, value, membership: last },
     { kind: 'stopped', slot: 1 },

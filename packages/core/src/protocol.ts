@@ -9,7 +9,7 @@ export {
   fingerprintOf,
   membershipCookieBytesMax,
   readStop,
-  sealStop,
+  createStopValue,
   type Stop,
 } from './codec/membership-codec.ts';
 export {

@@ -103,7 +103,7 @@ async function startInline<C, R>(
       initialState: recovered.membership?.initialState,
       setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),
       setMembership: (membership) => engine.bootstrapper.setSnapshotMembership(membership),
-      respond: (channel, response) => engine.handleLayerResponse(channel, response),
+      sendToEngine: (channel, response) => engine.handleLayerResponse(channel, response),
       fail: (error) => engine.fail(asRslError(error)),
     });
     application.attachLayers(applicationLayers);

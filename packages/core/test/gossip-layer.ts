@@ -83,11 +83,11 @@ export class GossipApplicationLayer implements ApplicationLayer {
   async start(context: ApplicationLayerContext): Promise<void> {
     this.#context = context;
     // The engine side has not started yet, so this response must be queued until it has.
-    context.respond({ text: 'starting' });
+    context.sendToEngine({ text: 'starting' });
   }
 
   broadcast(text: string): void {
-    this.#context?.respond({ text });
+    this.#context?.sendToEngine({ text });
   }
 
   fail(error: Error): void {

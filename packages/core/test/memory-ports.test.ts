@@ -1,8 +1,8 @@
 /** Runs the conformance suites against the in-memory log, transport and snapshot store. */
 import {
   failingLogStoreCases,
-  fullLogStoreCases,
-  fullSnapshotStoreCases,
+  fullDiskLogCases,
+  fullDiskSnapshotCases,
   logStoreCases,
   snapshotStoreCases,
   transportCases,
@@ -48,7 +48,7 @@ describe('memoryLog', () => {
       }));
     });
   }
-  for (const { name, run } of fullLogStoreCases) {
+  for (const { name, run } of fullDiskLogCases) {
     test(name, async () => {
       const disk = new MemoryDisk();
       await run(async () => ({
@@ -82,7 +82,7 @@ describe('memorySnapshots', () => {
       await run(() => memorySnapshots(disk).open(context(1)));
     });
   }
-  for (const { name, run } of fullSnapshotStoreCases) {
+  for (const { name, run } of fullDiskSnapshotCases) {
     test(name, async () => {
       const disk = new MemorySnapshotDisk();
       await run(async () => ({

@@ -1,5 +1,5 @@
 /** Runs the LogStore conformance suite with writes on the calling thread. */
-import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
+import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { fileLog } from '../src/index.ts';
 import type { FileLogOptions } from '../src/options.ts';
@@ -43,7 +43,7 @@ describe('a failing disk', () => {
 });
 
 describe('a full disk', () => {
-  for (const { name, run } of fullLogStoreCases) {
+  for (const { name, run } of fullDiskLogCases) {
     test(name, () =>
       run(async () => {
         const files = createFileSystem('none');

@@ -1,5 +1,5 @@
 /** Runs the LogStore conformance suite in both commit modes. */
-import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
+import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { nvmLog } from '../src/index.ts';
 import { type NativeLog, openNativeLog } from '../src/native-log.ts';
@@ -48,7 +48,7 @@ for (const [mode, options] of Object.entries(modes)) {
       );
     }
 
-    for (const { name, run } of fullLogStoreCases) {
+    for (const { name, run } of fullDiskLogCases) {
       test(name, () =>
         run(async () => {
           const log = await nvmLog(createTempFilePath(), { ...options, bytes: MiB }).open(

@@ -75,8 +75,8 @@ const leaderDownloadOptions = ({
   everyBytes,
   everySlots,
 }: SaveOptions): Partial<SnapshotProtocolOptions> => ({
-  copyAfterBytes: everyBytes,
-  copyAfterSlots: everySlots === 0 ? defaultSaveOptions.everySlots : everySlots,
+  downloadAfterBytes: everyBytes,
+  downloadAfterSlots: everySlots === 0 ? defaultSaveOptions.everySlots : everySlots,
 });
 
 /** A factory for the layer's protocol code. Exported so that a worker thread can import it. */

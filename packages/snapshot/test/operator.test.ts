@@ -32,7 +32,7 @@ async function setUp(options: Options = {}) {
       initialState: undefined,
       setInitialState: noop,
       setMembership: noop,
-      respond: noop,
+      sendToEngine: noop,
       fail: noop,
     };
     await standalone.start({

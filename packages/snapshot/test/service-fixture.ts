@@ -118,7 +118,7 @@ export class ServiceFixture<M extends StateMachine> {
       initialState: undefined,
       setInitialState: () => {},
       setMembership: () => {},
-      respond: (response: object) => void this.responses.push(response as SnapshotResponse),
+      sendToEngine: (response: object) => void this.responses.push(response as SnapshotResponse),
       fail: (error: Error) => void this.failures.push(error),
     };
     try {

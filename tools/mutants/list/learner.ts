@@ -108,8 +108,8 @@ const executor = inFile(
 );
 
 const logRepair = inFile(
-  'packages/core/src/paxos/learning/log-repair.ts',
-  ['packages/core/src/paxos/learning/log-repair.test.ts', membersTest, nextLeaderTest],
+  'packages/core/src/paxos/learning/log-catch-up.ts',
+  ['packages/core/src/paxos/learning/log-catch-up.test.ts', membersTest, nextLeaderTest],
   [
     {
       name: 'sends a learn reply with a gap',

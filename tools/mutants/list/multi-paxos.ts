@@ -110,7 +110,7 @@ const leadership = inFile(
     {
       name: 'keeps leading after a learn reply contradicts its proposals',
       rule: 'P8',
-      find: 'if (this.#logRepair.contradictsProposals(reply)) {',
+      find: 'if (this.#logCatchUp.contradictsProposals(reply)) {',
       replace: 'if (nowMs < 0) {',
       killers: [decidingTest],
     },

@@ -82,7 +82,7 @@ const rollbackDetector: readonly Mutant[] = inFile(
       rule: 'S2a',
       find:
         "if (this.#positionGrowth > 0 && this.#state === 'admitted') " +
-        "this.#persistVersions(Infinity);",
+        'this.#persistVersions(Infinity);',
       replace: '',
     },
     {

@@ -14,7 +14,7 @@ import type { ConfigMessage } from '../messages.ts';
 export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
   status: 1,
   announce: 2,
-  follow: 3, // A non-member polls for decided slots.
+  poll: 3, // A non-member polls for decided slots.
   'leader-info': 4,
   change: 5,
   progress: 6,
@@ -52,7 +52,7 @@ function writeMessage(message: ConfigMessage, out: FrameWriter): void {
     case 'announce':
       return out.bytes(encodeMembership(message.membership));
     case 'status':
-    case 'follow':
+    case 'poll':
       fields.u32(message.number);
       fields.raw(Buffer.from(message.store, 'hex'));
       return fields.u64(message.through);
@@ -82,7 +82,7 @@ function readMessage(kind: ConfigMessage['kind'], frame: Frame, membersMax: numb
     case 'announce':
       return { kind, membership: decodeMembership(values.nextBytes(fields), membersMax) };
     case 'status':
-    case 'follow': {
+    case 'poll': {
       const number = fields.u32();
       const store = Buffer.from(fields.raw(8)).toString('hex');
       return { kind, number, store, through: fields.slot() };

@@ -51,7 +51,7 @@ export class ConfigAnnouncer {
   }
 
   /** Returns true once, when this replica has all earlier slots and must send itself a report. */
-  claimOwnStatusReport(through: Slot): boolean {
+  takeOwnStatusIfDue(through: Slot): boolean {
     const hasEarlierSlots = through >= this.#membership.firstSlot - 1;
     if (this.#hasConfirmed || !hasEarlierSlots || !this.#unconfirmed.has(this.#self)) return false;
     this.#hasConfirmed = true;

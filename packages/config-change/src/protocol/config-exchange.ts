@@ -58,7 +58,7 @@ export class ConfigExchange {
   #isMember: boolean;
   /** This replica was removed, but members may still need its log. */
   #isRetiring = false;
-  /** This replica was removed and is about to stop. It must restart before it can be added. */
+  /** This replica was removed and will shut down. No change can add it back until it restarts. */
   #isRetired = false;
   #reportedAtMs = -Infinity;
   #reportedThrough = 0;
@@ -107,7 +107,7 @@ export class ConfigExchange {
     this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
   }
 
-  /** Sends status on connect, in case this is the only peer that can report a missed change. */
+  /** Sends status to a new peer, which may be the only one that knows of a change we missed. */
   onConnection(peer: ReplicaId, up: boolean): void {
     if (!up) return this.#peers.onDisconnected(peer);
     this.#peers.onConnected(peer);
@@ -147,7 +147,7 @@ export class ConfigExchange {
         return this.#reconcileConfiguration(from, message.number);
       case 'announce':
         return this.#onAnnounced(from, message.membership, nowMs);
-      case 'follow':
+      case 'poll':
         this.#peers.recordStatus(from, message.store, message.through, nowMs);
         if (!memberOf(this.#membership, from, message.store)) this.#peers.addNonMember(from);
         this.#reconcileConfiguration(from, message.number);
@@ -231,8 +231,8 @@ export class ConfigExchange {
     const view = this.#context.view();
     const { self } = this.#context.layerContext;
     const { waitingFor, isQuorumCaughtUp } = this.#announcer;
-    // This replica confirms its own catch-up as peers do, with a status that waits for the disk.
-    if (this.#announcer.claimOwnStatusReport(view.dispatchedThrough)) this.#sendStatus(self);
+    // Like a peer, this replica reports that it has caught up only once its writes are durable.
+    if (this.#announcer.takeOwnStatusIfDue(view.dispatchedThrough)) this.#sendStatus(self);
     for (const to of this.#announcer.takeDueRecipients(nowMs)) this.#announce(to);
     if (!this.#isMember) this.#pollMembers(view, nowMs);
     const { leader } = view;
@@ -269,7 +269,7 @@ export class ConfigExchange {
     if (!this.#pollTimer.restartIfDue(through, nowMs)) return;
     const { layerContext, outbox } = this.#context;
     const { members, number } = this.#membership;
-    const message: ConfigMessage = { kind: 'follow', number, store: this.#storeToSend, through };
+    const message: ConfigMessage = { kind: 'poll', number, store: this.#storeToSend, through };
     for (const to of peerIdsOf(members, layerContext.self)) outbox.send(to, message);
   }
 

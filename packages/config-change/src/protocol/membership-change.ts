@@ -11,7 +11,7 @@ import {
   memberOf,
   Quorum,
   type ReplicaId,
-  sealStop,
+  createStopValue,
   type Slot,
   type StoreId,
   type Value,
@@ -108,7 +108,7 @@ export class MembershipChange {
       return { ...member, store: store ?? anyStore };
     });
     const { cookie } = this.target;
-    return sealStop({ members, cookie, nextLeader: chooseNextLeader(members, context) });
+    return createStopValue({ members, cookie, nextLeader: chooseNextLeader(members, context) });
   }
 
   /** True unless `id` is already a voter with the store ID that the target specifies for it. */
@@ -166,8 +166,8 @@ function chooseNextLeader(members: readonly Member[], context: ChangeContext): R
   const { current, nowMs, peers } = context;
   const up = voters.filter(({ id }) => peers.isUp(id, nowMs));
   const incumbents = up.filter(({ id, store }) => memberOf(current, id, store)?.role === 'voter');
-  const throughOf = ({ id }: Member): number => peers.get(id)?.through ?? 0;
+  const dispatchedThroughOf = ({ id }: Member): number => peers.get(id)?.through ?? 0;
   const mostAdvanced = (candidates: readonly Member[]): Member | undefined =>
-    candidates.toSorted((a, b) => throughOf(b) - throughOf(a))[0];
+    candidates.toSorted((a, b) => dispatchedThroughOf(b) - dispatchedThroughOf(a))[0];
   return (mostAdvanced(incumbents) ?? mostAdvanced(up) ?? voters[0])?.id ?? 0;
 }

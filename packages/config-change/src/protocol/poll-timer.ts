@@ -1,5 +1,5 @@
 /**
- * A non-member gets no heartbeats, so it polls for decided slots by sending `follow` messages. This
+ * A non-member gets no heartbeats, so it polls for decided slots by sending `poll` messages. This
  * timer schedules the polls. They go to every member, so that a future leader knows the non-member.
  */
 import type { Slot } from '@rsl/core/protocol';
@@ -21,7 +21,7 @@ export class PollTimer {
     this.#backoffMs = learningIntervalMs;
   }
 
-  /** If a poll is due, restarts the timer and returns true. The caller must then send `follow`. */
+  /** If a poll is due, restarts the timer and returns true. The caller must then send `poll`. */
   restartIfDue(learnedThrough: Slot, nowMs: number): boolean {
     const hasAdvanced = learnedThrough > this.#learnedAtLastPoll;
     const waitMs = this.#isLeaderKnown ? idleIntervalMs : this.#backoffMs;

@@ -112,7 +112,7 @@ test('a removed replica polls until it learns of the next leader', () => {
   const cluster = createCluster();
   for (const id of [4, 5, 6]) cluster.join(id, 1);
   cluster.wait(1_200);
-  cluster.shouldDeliver = dropping('follow', 5);
+  cluster.shouldDeliver = dropping('poll', 5);
   cluster.change(1, { remove: [1, 2, 3], add: [4, 5, 6].map(memberAddressOf) });
   cluster.until(
     '5 is the leader',
@@ -160,7 +160,7 @@ test('a non-member backs off its polling while there is no leader', () => {
   cluster.wait(2_000);
   let polls = 0;
   cluster.shouldDeliver = ({ message }) => {
-    if (message.kind === 'follow') polls += 1;
+    if (message.kind === 'poll') polls += 1;
     return true;
   };
   cluster.wait(10_000);
@@ -175,7 +175,7 @@ test('a late follow message does not make the leader treat a member as a non-mem
   cluster.wait(1_200);
   let delayed: Packet | undefined;
   cluster.shouldDeliver = (packet) => {
-    if (packet.message.kind !== 'follow' || packet.to !== 1) return true;
+    if (packet.message.kind !== 'poll' || packet.to !== 1) return true;
     delayed = packet;
     return false;
   };

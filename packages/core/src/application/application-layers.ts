@@ -12,8 +12,8 @@ import type { Logger } from '../ports/logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { SnapshotSource } from './restore.ts';
 
-export interface ApplicationLayersOptions extends Omit<ApplicationLayerContext, 'respond'> {
-  respond(channel: number, response: LayerResponse): void;
+export interface ApplicationLayersOptions extends Omit<ApplicationLayerContext, 'sendToEngine'> {
+  sendToEngine(channel: number, response: LayerResponse): void;
 }
 
 export class ApplicationLayers implements SnapshotSource {
@@ -57,7 +57,7 @@ export class ApplicationLayers implements SnapshotSource {
         initialState: options.initialState,
         setInitialState: (initialState) => options.setInitialState(initialState),
         setMembership: (membership) => options.setMembership(membership),
-        respond: (response) => options.respond(channel, response),
+        sendToEngine: (response) => options.sendToEngine(channel, response),
         fail: (error) => options.fail(error),
       };
       result = (await layer.start(context, firstSlot)) ?? result;

@@ -4,7 +4,7 @@ import type { PackedResults } from '../sessions/session-state.ts';
 
 /** A buffer that has grown beyond this is released when the next slot starts. */
 const reusedBytesMax = 1024 * 1024;
-/** Limits the buffers of `copyPacked`, because one retained result keeps its whole buffer alive. */
+/** The largest buffer from `copyPacked`. A session that caches one result keeps all of it alive. */
 const packedBytesMax = 16 * 1024;
 
 export class SlotResults {
@@ -28,7 +28,7 @@ export class SlotResults {
     this.#packedEnds = new Uint32Array(2 * count);
   }
 
-  /** Copies in the result of the slot's command number `position`. Call in ascending order. */
+  /** Stores a copy of the result of the command at `position`. Call in ascending order. */
   put(position: number, result: Uint8Array): void {
     const start = this.#usedBytes;
     const end = start + result.length;

@@ -70,7 +70,7 @@ export interface Stop {
 }
 
 /** Encodes a stop as a checksummed Paxos value, for the last slot of a configuration. */
-export function sealStop({ cookie, nextLeader, members }: Stop): Value {
+export function createStopValue({ cookie, nextLeader, members }: Stop): Value {
   const row = packr.pack([rowsOf(members), nextLeader, ...(cookie === undefined ? [] : [cookie])]);
   return sealValue(Uint8Array.from([stopByte, ...row]));
 }

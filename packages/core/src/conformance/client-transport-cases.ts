@@ -5,13 +5,13 @@ import { type ConformanceCase, KiB, MiB } from './case.ts';
 import {
   defineClientCase,
   fillSendQueue,
-  type OpenClientNetwork,
+  type ClientNetworkFactory,
   ConnectionProbe,
   type ClientTransportFixture,
 } from './client-transport-fixture.ts';
 import { bytesOf, numberedFrame, numberOf, waitUntil } from './transport-fixture.ts';
 
-type ClientCase = ConformanceCase<OpenClientNetwork>;
+type ClientCase = ConformanceCase<ClientNetworkFactory>;
 
 /** Asserts that frames 0 to `count - 1` arrived, each once and in order. */
 function assertInOrder(probe: ConnectionProbe, count: number): void {

@@ -16,7 +16,9 @@ export interface ClientNetworkUnderTest {
 }
 
 /** Creates the network for one case. `limits` overrides the transport's defaults. */
-export type OpenClientNetwork = (limits: Partial<ClientTransportLimits>) => ClientNetworkUnderTest;
+export type ClientNetworkFactory = (
+  limits: Partial<ClientTransportLimits>,
+) => ClientNetworkUnderTest;
 
 /** One side of a connection, with a record of its events. */
 export class ConnectionProbe {
@@ -164,7 +166,7 @@ export function defineClientCase(
   name: string,
   body: (fixture: ClientTransportFixture) => Promise<void>,
   limits: Partial<ClientTransportLimits> = {},
-): ConformanceCase<OpenClientNetwork> {
+): ConformanceCase<ClientNetworkFactory> {
   return {
     name,
     async run(open) {

@@ -5,25 +5,25 @@
  */
 export type { ConformanceCase } from './case.ts';
 export { clientTransportCases } from './client-transport-cases.ts';
-export type { OpenClientNetwork, ClientNetworkUnderTest } from './client-transport-fixture.ts';
+export type { ClientNetworkFactory, ClientNetworkUnderTest } from './client-transport-fixture.ts';
 export { transportCases } from './transport-cases.ts';
-export type { TransportUnderTest, OpenTransport } from './transport-fixture.ts';
-export { failingLogStoreCases, fullLogStoreCases, logStoreCases } from './log-store-cases.ts';
+export type { TransportUnderTest, TransportFactory } from './transport-fixture.ts';
+export { failingLogStoreCases, fullDiskLogCases, logStoreCases } from './log-store-cases.ts';
 export type {
   FailingLogStore,
-  FullLogStore,
-  OpenFailingLogStore,
-  OpenFullLogStore,
-  OpenLogStore,
+  FillableLogStore,
+  FailingLogStoreFactory,
+  FillableLogStoreFactory,
+  LogStoreFactory,
 } from './log-store-fixture.ts';
-export { fullSnapshotStoreCases, snapshotStoreCases } from './snapshot-store-cases.ts';
+export { fullDiskSnapshotCases, snapshotStoreCases } from './snapshot-store-cases.ts';
 export type {
-  FullSnapshotStore,
-  OpenFullSnapshotStore,
-  OpenSnapshotStore,
+  FillableSnapshotStore,
+  FillableSnapshotStoreFactory,
+  SnapshotStoreFactory,
 } from './snapshot-store-fixture.ts';
 export {
   type StateMachineUnderTest,
-  type OpenStateMachine,
+  type StateMachineFactory,
   stateMachineCases,
 } from './state-machine-cases.ts';

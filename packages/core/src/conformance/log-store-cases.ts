@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import type { LogStore } from '../ports/log-store.ts';
 import { type ConformanceCase, MiB, withClosing } from './case.ts';
 import {
-  type OpenLogStore,
-  type OpenFailingLogStore,
-  type OpenFullLogStore,
+  type LogStoreFactory,
+  type FailingLogStoreFactory,
+  type FillableLogStoreFactory,
   appendRecords,
   voteRecord,
   slotsOf,
@@ -18,14 +18,14 @@ import { logStoreWriteCases } from './log-store-write-cases.ts';
  * The cases that every `LogStore` must pass. Each case needs its own, initially empty storage, and
  * calls `open` again to simulate a restart.
  */
-export const logStoreCases: readonly ConformanceCase<OpenLogStore>[] = [
+export const logStoreCases: readonly ConformanceCase<LogStoreFactory>[] = [
   ...logStoreWriteCases,
   ...logStoreReadCases,
   ...logStoreIdentityCases,
 ].map(withClosing);
 
 /** Additional cases for stores whose writes can be made to fail. */
-export const failingLogStoreCases: readonly ConformanceCase<OpenFailingLogStore>[] = [
+export const failingLogStoreCases: readonly ConformanceCase<FailingLogStoreFactory>[] = [
   {
     name: 'after a write fails, every append fails with the same RSL_STORAGE_FAILED error (S4)',
     async run(open) {
@@ -55,7 +55,7 @@ const storageFullCode = 'RSL_STORAGE_FULL';
 const slotsMax = 10_000;
 
 /** Additional cases for stores whose disk can be filled. */
-export const fullLogStoreCases: readonly ConformanceCase<OpenFullLogStore>[] = [
+export const fullDiskLogCases: readonly ConformanceCase<FillableLogStoreFactory>[] = [
   {
     name: 'a full disk fails queued appends with RSL_STORAGE_FULL, but not permanently (S5)',
     async run(open) {

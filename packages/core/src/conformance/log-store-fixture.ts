@@ -8,7 +8,7 @@ import type { Value } from '../paxos/value.ts';
 import type { LogStore, StoredValue } from '../ports/log-store.ts';
 
 /** Opens or reopens the store for the current test case, without calling its `recover` method. */
-export type OpenLogStore = () => Promise<LogStore>;
+export type LogStoreFactory = () => Promise<LogStore>;
 
 /** A store whose writes can be made to fail. */
 export interface FailingLogStore {
@@ -18,10 +18,10 @@ export interface FailingLogStore {
 }
 
 /** Opens a new store for one test case. Its disk works until `fail` is called. */
-export type OpenFailingLogStore = () => Promise<FailingLogStore>;
+export type FailingLogStoreFactory = () => Promise<FailingLogStore>;
 
 /** A store whose disk can be filled and freed again. */
-export interface FullLogStore {
+export interface FillableLogStore {
   readonly log: LogStore;
   /** Fills the disk, so that the store can use only the space that it has already allocated. */
   fill(this: void): void;
@@ -30,7 +30,7 @@ export interface FullLogStore {
 }
 
 /** Opens a new store for one test case. Its disk has free space until `fill` is called. */
-export type OpenFullLogStore = () => Promise<FullLogStore>;
+export type FillableLogStoreFactory = () => Promise<FillableLogStore>;
 
 export interface RecoveredLog {
   readonly log: LogStore;
@@ -38,17 +38,17 @@ export interface RecoveredLog {
   readonly records: readonly LogRecord[];
 }
 
-export async function openAndRecover(open: OpenLogStore): Promise<RecoveredLog> {
+export async function openAndRecover(open: LogStoreFactory): Promise<RecoveredLog> {
   const log = await open();
   const records: LogRecord[] = [];
   const info = await log.recover((record) => records.push(copyRecord(record)));
   return { log, info, records };
 }
 
-export const openTestLog = async (open: OpenLogStore): Promise<LogStore> =>
+export const openTestLog = async (open: LogStoreFactory): Promise<LogStore> =>
   (await openAndRecover(open)).log;
 
-export async function reopenLog(log: LogStore, open: OpenLogStore): Promise<RecoveredLog> {
+export async function reopenLog(log: LogStore, open: LogStoreFactory): Promise<RecoveredLog> {
   await log.close();
   return openAndRecover(open);
 }

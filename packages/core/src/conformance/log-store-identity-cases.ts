@@ -12,7 +12,7 @@ import {
   decidedRecord,
   lastRecordOfKind,
   openTestLog,
-  type OpenLogStore,
+  type LogStoreFactory,
   readValues,
   openAndRecover,
   reopenLog,
@@ -24,7 +24,7 @@ import {
 const promisesOf = (records: readonly LogRecord[]): LogRecord[] =>
   records.filter((record) => record.kind === 'promise');
 
-export const logStoreIdentityCases: readonly ConformanceCase<OpenLogStore>[] = [
+export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] = [
   {
     name: 'position grows with each append and never decreases',
     async run(open) {

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { LogRecord } from '../paxos/log-record.ts';
 import { type ConformanceCase, MiB } from './case.ts';
 import {
-  type OpenLogStore,
+  type LogStoreFactory,
   openAndRecover,
   openTestLog,
   reopenLog,
@@ -21,7 +21,7 @@ import {
   membershipOf,
 } from './log-store-fixture.ts';
 
-export const logStoreReadCases: readonly ConformanceCase<OpenLogStore>[] = [
+export const logStoreReadCases: readonly ConformanceCase<LogStoreFactory>[] = [
   {
     name: 'read returns the values of the slots in an inclusive range',
     async run(open) {

@@ -4,7 +4,7 @@ import { zeroBallot } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import { type ConformanceCase, KiB, MiB } from './case.ts';
 import {
-  type OpenLogStore,
+  type LogStoreFactory,
   openAndRecover,
   openTestLog,
   reopenLog,
@@ -19,7 +19,7 @@ import {
   sampleRecords,
 } from './log-store-fixture.ts';
 
-export const logStoreWriteCases: readonly ConformanceCase<OpenLogStore>[] = [
+export const logStoreWriteCases: readonly ConformanceCase<LogStoreFactory>[] = [
   {
     name: 'the random store ID has 16 hex digits and survives a restart',
     async run(open) {

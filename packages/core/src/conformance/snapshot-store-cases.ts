@@ -7,13 +7,13 @@ import {
   commitSnapshot,
   readContent,
   expectedMeta,
-  type OpenFullSnapshotStore,
-  type OpenSnapshotStore,
+  type FillableSnapshotStoreFactory,
+  type SnapshotStoreFactory,
   slotsOf,
   writeInChunks,
 } from './snapshot-store-fixture.ts';
 
-const createCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
+const createCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
   {
     name: 'a new store has no snapshot',
     async run(open) {
@@ -129,7 +129,7 @@ const createCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
   },
 ];
 
-const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
+const copyCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
   {
     name: "copy stores another replica's snapshot under the same metadata",
     async run(open) {
@@ -224,7 +224,7 @@ const copyCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
   },
 ];
 
-const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
+const readCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
   {
     name: 'read returns 1 to bytesMax bytes from the offset, or 0 bytes at the end of the content',
     async run(open) {
@@ -339,14 +339,14 @@ const readCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
  * The cases that every `SnapshotStore` must pass. Each case must be given separate storage that is
  * initially empty. A case may call `open` again to simulate a restart.
  */
-export const snapshotStoreCases: readonly ConformanceCase<OpenSnapshotStore>[] = [
+export const snapshotStoreCases: readonly ConformanceCase<SnapshotStoreFactory>[] = [
   ...createCases,
   ...copyCases,
   ...readCases,
 ].map(withClosing);
 
 /** Additional cases for stores that can be tested with a full disk. */
-export const fullSnapshotStoreCases: readonly ConformanceCase<OpenFullSnapshotStore>[] = [
+export const fullDiskSnapshotCases: readonly ConformanceCase<FillableSnapshotStoreFactory>[] = [
   {
     name: 'a full disk causes RSL_STORAGE_FULL, and the store stays intact and usable (S5)',
     async run(open) {

@@ -11,10 +11,10 @@ import type {
 } from '../ports/snapshot-store.ts';
 
 /** Opens or reopens the store of the current test case. */
-export type OpenSnapshotStore = () => Promise<SnapshotStore>;
+export type SnapshotStoreFactory = () => Promise<SnapshotStore>;
 
 /** A store whose disk can be filled and freed again. */
-export interface FullSnapshotStore {
+export interface FillableSnapshotStore {
   readonly store: SnapshotStore;
   /** Leaves only a few bytes of free space. */
   fill(this: void): void;
@@ -23,7 +23,7 @@ export interface FullSnapshotStore {
 }
 
 /** Opens a new store for one test case. Its disk has free space until `fill` is called. */
-export type OpenFullSnapshotStore = () => Promise<FullSnapshotStore>;
+export type FillableSnapshotStoreFactory = () => Promise<FillableSnapshotStore>;
 
 const membership: Membership = {
   group: 'feedfacefeedface',

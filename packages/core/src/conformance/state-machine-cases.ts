@@ -17,7 +17,7 @@ export interface StateMachineUnderTest {
 }
 
 /** Creates a state machine under test. A case may call this several times. */
-export type OpenStateMachine = () => StateMachineUnderTest;
+export type StateMachineFactory = () => StateMachineUnderTest;
 
 const startMs = 1_700_000_000_000;
 
@@ -83,7 +83,7 @@ async function* splitIntoChunks(bytes: Uint8Array, size: number): AsyncIterable<
 const commandsPerSlot = 5;
 
 /** The cases that every `StateMachine` must pass. */
-export const stateMachineCases: readonly ConformanceCase<OpenStateMachine>[] = [
+export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] = [
   {
     name: 'the same batches produce the same results',
     async run(open) {

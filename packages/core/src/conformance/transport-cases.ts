@@ -17,7 +17,7 @@ import {
   runRoundTrips,
   numberedFrame,
   numberOf,
-  type OpenTransport,
+  type TransportFactory,
   TransportFixture,
   storeOf,
   textOf,
@@ -25,7 +25,7 @@ import {
   waitUntil,
 } from './transport-fixture.ts';
 
-type TransportCase = ConformanceCase<OpenTransport>;
+type TransportCase = ConformanceCase<TransportFactory>;
 
 function defineCase(
   name: string,

@@ -22,7 +22,7 @@ export interface TransportUnderTest {
  * Opens a transport. All transports of one test case must be able to reach each other. `limits`
  * overrides the defaults. The test case closes every transport that it opens.
  */
-export type OpenTransport = (limits?: Partial<Limits>) => Promise<TransportUnderTest>;
+export type TransportFactory = (limits?: Partial<Limits>) => Promise<TransportUnderTest>;
 
 export type RecordedTransportEvent =
   | { readonly kind: 'up' | 'down'; readonly peer: ConnectedPeer }
@@ -62,11 +62,11 @@ export async function waitUntil(condition: () => boolean, description: string): 
 
 /** Opens transports and peers for one test case, and closes them when the test case ends. */
 export class TransportFixture {
-  readonly #open: OpenTransport;
+  readonly #open: TransportFactory;
   readonly #transports: Transport[] = [];
   #lastInstanceId = 0;
 
-  constructor(open: OpenTransport) {
+  constructor(open: TransportFactory) {
     this.#open = open;
   }
 

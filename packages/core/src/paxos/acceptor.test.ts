@@ -182,7 +182,7 @@ test('reports a lost vote rather than an older readable one', () => {
 test('replaces a lost vote with a vote in a higher ballot', () => {
   const fixture = createFixture({ lost: new Map([[1, ballot(1, 1)]]) });
   fixture.acceptor.on2a(3, phase2a(ballot(2, 3), 1, 'x'), fixture.out);
-  expect([...fixture.acceptor.lost]).toEqual([]);
+  expect([...fixture.acceptor.lostVotes]).toEqual([]);
 });
 
 test('drops the votes and lost votes of learned or dispatched slots', () => {
@@ -194,7 +194,7 @@ test('drops the votes and lost votes of learned or dispatched slots', () => {
   fixture.acceptor.forget(3);
   dispatch(fixture, 2);
   expect([...fixture.acceptor.votes.keys()]).toEqual([]);
-  expect([...fixture.acceptor.lost.keys()]).toEqual([4]);
+  expect([...fixture.acceptor.lostVotes.keys()]).toEqual([4]);
 });
 
 test('drops dispatched votes whether there are more slots or more votes', () => {

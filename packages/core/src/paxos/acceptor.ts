@@ -71,7 +71,7 @@ export class Acceptor {
     return this.#votes;
   }
 
-  get lost(): ReadonlyMap<Slot, Ballot> {
+  get lostVotes(): ReadonlyMap<Slot, Ballot> {
     return this.#lostVotes;
   }
 

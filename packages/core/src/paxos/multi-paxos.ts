@@ -19,7 +19,7 @@ import { IdleCheck } from './idle-check.ts';
 import type { Input } from './input.ts';
 import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
-import { LogRepair } from './learning/log-repair.ts';
+import { LogCatchUp } from './learning/log-catch-up.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
 import type { Heartbeat, LearnReply, Message, Nack, Phase1a } from './messages.ts';
 import { Outbox } from './outbox.ts';
@@ -43,7 +43,7 @@ export class MultiPaxos implements Protocol {
   readonly #settings: PaxosSettings;
   readonly #readIndex: ReadIndex;
   readonly #decidedThroughWriter: DecidedThroughWriter;
-  readonly #logRepair: LogRepair;
+  readonly #logCatchUp: LogCatchUp;
   readonly #transfer: LeadershipTransfer;
   readonly #preVote: PreVote;
   readonly #idleCheck: IdleCheck;
@@ -76,7 +76,7 @@ export class MultiPaxos implements Protocol {
     this.#preVote = new PreVote(this.election, others);
     this.#readIndex = new ReadIndex(settings, this.proposer, this.executor);
     this.#decidedThroughWriter = new DecidedThroughWriter(settings, this.executor, nowMs);
-    this.#logRepair = new LogRepair(settings, { ...roles, membership });
+    this.#logCatchUp = new LogCatchUp(settings, { ...roles, membership });
     this.#transfer = new LeadershipTransfer(this.proposer, settings.timings.leaderStallMs);
     this.#idleCheck = new IdleCheck({
       ...roles,
@@ -204,7 +204,7 @@ export class MultiPaxos implements Protocol {
 
   #onTick(nowMs: number): void {
     this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
-    this.#logRepair.onTick(this.#leader?.id, nowMs, this.#out);
+    this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
     // A candidate sends no 1a until its own promise is durable, so do not time out before then.
@@ -305,7 +305,7 @@ export class MultiPaxos implements Protocol {
       case 'lease-grant':
         return this.proposer.onLeaseGrant(from, message);
       case 'learn-request':
-        return this.#logRepair.onRequest(from, message, this.#out);
+        return this.#logCatchUp.onRequest(from, message, this.#out);
       case 'learn-reply':
         return this.#onLearnReply(from, message, nowMs);
       case 'read-request':
@@ -390,7 +390,7 @@ export class MultiPaxos implements Protocol {
 
   /** Non-voters may receive no heartbeats, so they learn the leader from a peer's hint instead. */
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
-    this.#logRepair.onDecidedHint(from, through);
+    this.#logCatchUp.onDecidedHint(from, through);
     if (leader !== undefined && !this.#isVoter) this.#updateLeader(leader);
   }
 
@@ -402,12 +402,12 @@ export class MultiPaxos implements Protocol {
   }
 
   #onLearnReply(from: ReplicaId, reply: LearnReply, nowMs: number): void {
-    if (this.#logRepair.contradictsProposals(reply)) {
+    if (this.#logCatchUp.contradictsProposals(reply)) {
       // The reply proves that a higher ballot has decided values, so this leader was deposed.
       this.election.onSteppedDown(nowMs);
       this.#follow(undefined);
     }
-    this.#logRepair.onReply(from, reply, this.#leader?.id, nowMs, this.#out);
+    this.#logCatchUp.onReply(from, reply, this.#leader?.id, nowMs, this.#out);
   }
 
   #onPropose(value: Value, nowMs: number): void {

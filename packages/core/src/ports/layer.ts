@@ -82,7 +82,7 @@ export interface ApplicationLayerContext {
   /** Reports the configuration of the loaded snapshot. Call during `start`. */
   setMembership(membership: Membership): void;
   /** Sends a response to the layer's engine side. */
-  respond(response: LayerResponse): void;
+  sendToEngine(response: LayerResponse): void;
   /** Stops the replica with a fatal error. */
   fail(error: Error): void;
 }

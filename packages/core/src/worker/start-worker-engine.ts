@@ -62,7 +62,8 @@ export async function startWorkerEngine<C, R>(
       initialState,
       setInitialState: (state) => handle.send({ kind: 'set-initial-state', initialState: state }),
       setMembership: (membership) => handle.send({ kind: 'set-membership', membership }),
-      respond: (channel, response) => handle.send({ kind: 'layer-response', channel, response }),
+      sendToEngine: (channel, response) =>
+        handle.send({ kind: 'layer-response', channel, response }),
       fail: (error) =>
         startedEngine === undefined ? onFailure(asRslError(error)) : startedEngine.fail(error),
     });

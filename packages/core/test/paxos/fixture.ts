@@ -161,11 +161,11 @@ export const lost = (slot: Slot, ballot: Ballot): SlotReport => ({ slot, state: 
 type SendEffect = Extract<Effect, { kind: 'send' }>;
 type PersistEffect = Extract<Effect, { kind: 'persist' }>;
 
-export const persistsOf = (effects: readonly Effect[]): readonly PersistEffect[] =>
+export const persistEffectsIn = (effects: readonly Effect[]): readonly PersistEffect[] =>
   effects.filter((e) => e.kind === 'persist');
 
 export const recordsOf = (effects: readonly Effect[]): readonly LogRecord[] =>
-  persistsOf(effects).flatMap((e) => e.records);
+  persistEffectsIn(effects).flatMap((e) => e.records);
 
 /** The messages that are sent immediately. */
 export const sentMessagesOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
@@ -176,7 +176,7 @@ export const sentMessagesOf = (effects: readonly Effect[], to?: ReplicaId): read
 
 /** The messages that are sent once the log write is durable. */
 export const durableMessagesOf = (effects: readonly Effect[], to?: ReplicaId): readonly Message[] =>
-  persistsOf(effects)
+  persistEffectsIn(effects)
     .flatMap((e) => e.then)
     .filter((s) => to === undefined || s.to === to)
     .map((s) => s.message);

@@ -1,5 +1,5 @@
 /** Tests `openSurvivorLog`, which salvages a replica's log after a permanent loss of quorum. */
-import { type LogRecord, type Membership, type Slot, sealStop } from '@rsl/core/protocol';
+import { type LogRecord, type Membership, type Slot, createStopValue } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { openSurvivorLog } from '../../src/inspect/index.ts';
 import { openAndRecover, append, decidedRecord, range, vote } from '../fixture.ts';
@@ -22,7 +22,7 @@ const configuration = (number: number, firstSlot: Slot): LogRecord => ({
   membership: membership(number, firstSlot),
 });
 
-const stop = sealStop({ members: [member], nextLeader: 1, cookie: undefined });
+const stop = createStopValue({ members: [member], nextLeader: 1, cookie: undefined });
 
 /** Returns a vote cast in configuration `number`. */
 function voteIn(number: number, slot: Slot, value?: typeof stop): LogRecord {

@@ -1,5 +1,5 @@
 /** Runs the LogStore conformance suite against one replica group of a shared log. */
-import { failingLogStoreCases, fullLogStoreCases, logStoreCases } from '@rsl/core/conformance';
+import { failingLogStoreCases, fullDiskLogCases, logStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { type FileSystem, createFileSystem } from '../../src/format/file-system.ts';
 import { type FileLogOptions } from '../../src/options.ts';
@@ -85,7 +85,7 @@ describe('a failing disk', () => {
 });
 
 describe('a full disk', () => {
-  for (const { name, run } of fullLogStoreCases) {
+  for (const { name, run } of fullDiskLogCases) {
     test(name, () =>
       run(async () => {
         const disk = createFillableDisk();

@@ -52,9 +52,9 @@ export const defaultProtocolOptions = {
    * When the leader's newest snapshot is this many slots old, the leader downloads a newer one from
    * a follower instead of saving one itself. 0 disables this trigger.
    */
-  copyAfterSlots: 0,
-  /** Like `copyAfterSlots`, but in bytes of executed values. 0 disables this trigger. */
-  copyAfterBytes: 0,
+  downloadAfterSlots: 0,
+  /** Like `downloadAfterSlots`, but in bytes of executed values. 0 disables this trigger. */
+  downloadAfterBytes: 0,
 
   // ---- serving peers
 
@@ -71,7 +71,7 @@ export const defaultProtocolOptions = {
 
   // ---- installing (loading) a downloaded snapshot
 
-  /** The most protocol events queued during an install. Beyond that, reads are dropped. */
+  /** The most protocol inputs queued during an install. Beyond that, client reads are dropped. */
   bufferedInputsMax: 65_536,
 } as const;
 
@@ -94,8 +94,8 @@ const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
   stallMs: [1, 2 ** 31],
   giveUpMs: [1, 2 ** 31],
   writeRetryMs: [1, 2 ** 31],
-  copyAfterSlots: [0, Number.MAX_SAFE_INTEGER],
-  copyAfterBytes: [0, Number.MAX_SAFE_INTEGER],
+  downloadAfterSlots: [0, Number.MAX_SAFE_INTEGER],
+  downloadAfterBytes: [0, Number.MAX_SAFE_INTEGER],
   requestsPerPeerMax: [1, 65_536],
   readsMax: [1, 1_024],
   bytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],

@@ -255,11 +255,11 @@ export class SnapshotLayer implements Protocol {
 
   /** Under `followersOnly`, the leader saves no snapshots, so it copies one if its own is old. */
   #fetchIfSnapshotIsStale(newestSlot: Slot, nowMs: number): void {
-    const { copyAfterBytes, copyAfterSlots } = this.#options;
+    const { downloadAfterBytes, downloadAfterSlots } = this.#options;
     const { executedThrough: through, role } = this.#inner.view;
-    const bySlots = copyAfterSlots > 0 ? through - copyAfterSlots + 1 : 0;
+    const bySlots = downloadAfterSlots > 0 ? through - downloadAfterSlots + 1 : 0;
     const byBytes =
-      copyAfterBytes > 0 ? this.#logSizes.firstSlotWithin(copyAfterBytes, through) : 0;
+      downloadAfterBytes > 0 ? this.#logSizes.firstSlotWithin(downloadAfterBytes, through) : 0;
     const neededSlot = Math.max(bySlots, byBytes);
     const isStale = newestSlot < neededSlot && role === 'phase2';
     this.#fetcher.fetchWithoutInstalling(isStale ? neededSlot : undefined, nowMs, this.#out);

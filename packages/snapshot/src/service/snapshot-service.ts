@@ -199,7 +199,7 @@ export class SnapshotService implements ApplicationLayer {
 
   #respond(response: SnapshotResponse | undefined): void {
     if (response === undefined || this.#closing !== undefined) return;
-    this.#startedComponents.replica.respond(response);
+    this.#startedComponents.replica.sendToEngine(response);
   }
 
   #handleImmediate(request: ImmediateRequest): void {

@@ -424,7 +424,7 @@ test('completes a fetch despite lost, duplicated and delayed messages', () => {
 });
 
 test('a leader that does not save copies a follower’s snapshot without installing it', () => {
-  const cluster = new TestCluster({ replicas: 2, options: { copyAfterSlots: 100 } });
+  const cluster = new TestCluster({ replicas: 2, options: { downloadAfterSlots: 100 } });
   cluster.node(1).inner.role = 'phase2';
   cluster.decide([1, 2], 1_000);
   cluster.node(2).service.save(createFakeSnapshot(950, 10_000, cluster.membership));

@@ -1,5 +1,5 @@
 /** Runs the snapshot store conformance suite against the file store. */
-import { fullSnapshotStoreCases, snapshotStoreCases } from '@rsl/core/conformance';
+import { fullDiskSnapshotCases, snapshotStoreCases } from '@rsl/core/conformance';
 import { describe, test } from 'vitest';
 import { nodeFileSystem } from '../../src/store/file-system.ts';
 import type { FileSnapshotsOptions } from '../../src/store/store-options.ts';
@@ -25,7 +25,7 @@ for (const [variant, options] of Object.entries(variants)) {
 }
 
 describe('a disk that fills up', () => {
-  for (const { name, run } of fullSnapshotStoreCases) {
+  for (const { name, run } of fullDiskSnapshotCases) {
     test(name, () => {
       const fileSystem = new FakeFileSystem();
       return run(async () => ({

@@ -21,15 +21,17 @@ export interface AcceptorState {
 }
 
 export function captureAcceptorState(
-  acceptor: Pick<AcceptorState, 'promised' | 'firstSlot' | 'votes' | 'lost'>,
+  acceptor: Pick<AcceptorState, 'promised' | 'firstSlot' | 'votes'> & {
+    readonly lostVotes: AcceptorState['lost'];
+  },
   learner: Learner,
 ): AcceptorState {
-  const { promised, firstSlot, votes, lost } = acceptor;
+  const { promised, firstSlot, votes, lostVotes } = acceptor;
   return {
     promised,
     firstSlot,
     votes: new Map(votes),
-    lost: new Map(lost),
+    lost: new Map(lostVotes),
     dispatchedThrough: learner.dispatchedThrough,
     decided: new Map(learner.undispatched),
   };
@@ -45,11 +47,11 @@ export interface AcceptorStep<M> {
 
 type Persist = Extract<Effect, { kind: 'persist' }>;
 
-export const persistsOf = (effects: readonly Effect[]): readonly Persist[] =>
+export const persistEffectsIn = (effects: readonly Effect[]): readonly Persist[] =>
   effects.filter((effect) => effect.kind === 'persist');
 
 export const durableSendsOf = (effects: readonly Effect[]): readonly Send<DurableMessage>[] =>
-  persistsOf(effects).flatMap(({ then }) => then);
+  persistEffectsIn(effects).flatMap(({ then }) => then);
 
 export const immediateSendsOf = (effects: readonly Effect[]): readonly VolatileMessage[] =>
   effects.flatMap((effect) => (effect.kind === 'send' ? [effect.message] : []));

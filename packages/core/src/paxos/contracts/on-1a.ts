@@ -6,7 +6,7 @@ import type { Slot } from '../slot.ts';
 import {
   type AcceptorState,
   type AcceptorStep,
-  persistsOf,
+  persistEffectsIn,
   promisesIn,
   durableSendsOf,
   sameVotes,
@@ -78,7 +78,7 @@ export const on1aClauses = {
   '1a-4 a new promise is one record, and the 1b waits for it (P2)': {
     when: isAbovePromise,
     holds: ({ effects, message }) => {
-      const [persist] = persistsOf(effects);
+      const [persist] = persistEffectsIn(effects);
       const [record] = persist?.records ?? [];
       if (effects.length !== 1 || persist?.records.length !== 1) return false;
       return record?.kind === 'promise' && sameBallot(record.ballot, message.ballot);
@@ -86,7 +86,8 @@ export const on1aClauses = {
   },
   '1a-5 a repeated 1a writes nothing, and its 1b waits for earlier writes (P1)': {
     when: isRepeated,
-    holds: ({ effects }) => effects.length === 1 && persistsOf(effects)[0]?.records.length === 0,
+    holds: ({ effects }) =>
+      effects.length === 1 && persistEffectsIn(effects)[0]?.records.length === 0,
   },
   '1a-6 a promise changes neither the votes nor firstSlot': ({ before, after }) =>
     sameVotes(before, after) && before.firstSlot === after.firstSlot,

@@ -9,7 +9,7 @@ import {
   type AcceptorStep,
   acknowledgementsIn,
   isDecidedIn,
-  persistsOf,
+  persistEffectsIn,
   durableSendsOf,
   sameVotes,
   immediateSendsOf,
@@ -56,7 +56,7 @@ function matchesVotedValue({ before, message }: Step2a): boolean {
 }
 
 const writesNothing = ({ effects }: Step2a): boolean =>
-  persistsOf(effects).every(({ records }) => records.length === 0);
+  persistEffectsIn(effects).every(({ records }) => records.length === 0);
 
 const isAcknowledged = ({ effects }: Step2a): boolean => acknowledgementsIn(effects).length === 1;
 
@@ -102,7 +102,7 @@ export const on2aClauses = {
   '2a-6 a vote is one record, and its 2b waits for it (P2)': {
     when: isNewVote,
     holds: ({ after, effects, message }) => {
-      const [persist] = persistsOf(effects);
+      const [persist] = persistEffectsIn(effects);
       const [record] = persist?.records ?? [];
       if (effects.length !== 1 || persist?.records.length !== 1) return false;
       if (record?.kind !== 'vote' || record.slot !== message.slot) return false;
@@ -117,7 +117,7 @@ export const on2aClauses = {
   },
   '2a-9 a repeated 2a is acknowledged again, after earlier writes (P2, P3)': {
     when: repeatsVotedValue,
-    holds: (step) => isAcknowledged(step) && persistsOf(step.effects).length === 1,
+    holds: (step) => isAcknowledged(step) && persistEffectsIn(step.effects).length === 1,
   },
   '2a-10 a second value in the same ballot changes nothing and is not acknowledged (P3)': {
     when: conflictsWithVote,

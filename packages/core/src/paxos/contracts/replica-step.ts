@@ -15,7 +15,7 @@ import {
 } from './invariants.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { Message } from '../messages.ts';
-import { persistsOf, durableSendsOf, immediateSendsOf } from './acceptor-state.ts';
+import { persistEffectsIn, durableSendsOf, immediateSendsOf } from './acceptor-state.ts';
 
 /** One step as seen from outside: the state before and after, and the effects. */
 export interface PaxosStep {
@@ -26,7 +26,7 @@ export interface PaxosStep {
 }
 
 const recordsOf = ({ effects }: PaxosStep): readonly LogRecord[] =>
-  persistsOf(effects).flatMap(({ records }) => records);
+  persistEffectsIn(effects).flatMap(({ records }) => records);
 
 const messagesOf = ({ effects }: PaxosStep): readonly Message[] => [
   ...immediateSendsOf(effects),

@@ -1,6 +1,6 @@
 /** Tests of the decision checker. */
 import { expect, test } from 'vitest';
-import { sealStop } from '../../codec/membership-codec.ts';
+import { createStopValue } from '../../codec/membership-codec.ts';
 import type { Member } from '../../paxos/membership.ts';
 import { noOp, type Value } from '../../paxos/value.ts';
 import { DecisionChecker } from './decisions.ts';
@@ -19,7 +19,7 @@ test('a stop with one vote stays possible until its slot is decided otherwise (P
     checker.onPersisted(voter, { kind: 'vote', slot: 1, vote: { ballot, value } });
   };
   const next = [1, 3].map(member);
-  vote(1, 1, sealStop({ members: next, nextLeader: 1, cookie: undefined }));
+  vote(1, 1, createStopValue({ members: next, nextLeader: 1, cookie: undefined }));
   vote(2, 2, noOp);
   expect(checker.possibleNextMembers).toEqual([next]);
   vote(3, 2, noOp);

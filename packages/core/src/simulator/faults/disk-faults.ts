@@ -1,4 +1,4 @@
-/** Injects faults into the replicas' log disks. `lossBudget` limits how many may lose data. */
+/** Injects faults into log disks. `lossBudget` limits how many replicas may lose data. */
 import { StorageError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import { MemoryDisk } from '../../testing/memory-disk.ts';

@@ -165,9 +165,9 @@ export class MembershipFaults {
     const spares = allProcesses.map(({ id }) => id).filter((id) => !members.includes(id));
     const voters = votersOf(membership).map(({ id }) => id);
     // Restart some destroyed members with empty disks, and `renew` them with their new store IDs.
-    const revived = lost.filter(() => random.chance(30));
-    for (const id of revived) this.#activate(id);
-    if (revived.length > 0) return { renew: revived };
+    const returned = lost.filter(() => random.chance(30));
+    for (const id of returned) this.#activate(id);
+    if (returned.length > 0) return { renew: returned };
     const roll = random.nextInt(10);
     if (roll === 0) return { ...this.#addEdit(spares), remove: members };
     if (roll === 1) return { demote: [random.pick(voters)] };

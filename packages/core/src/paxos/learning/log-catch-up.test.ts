@@ -4,7 +4,7 @@ import { Acceptor } from '../acceptor.ts';
 import { zeroBallot } from '../ballot.ts';
 import { Executor } from '../executor.ts';
 import { Learner } from '../learner.ts';
-import { LogRepair } from './log-repair.ts';
+import { LogCatchUp } from './log-catch-up.ts';
 import { Outbox } from '../outbox.ts';
 import { Proposer } from '../proposer.ts';
 import { Quorum } from '../quorum.ts';
@@ -42,7 +42,7 @@ function createFixture(texts: readonly string[] = [], cacheBytesMax = 1_000, fir
   const quorum = new Quorum(membership);
   const proposer = new Proposer({ settings, membership, quorum, acceptor, learner });
   const context = { membership, acceptor, executor, learner, proposer };
-  return { repair: new LogRepair(settings, context), learner, out };
+  return { repair: new LogCatchUp(settings, context), learner, out };
 }
 
 const request = (fromSlot: number, bytesMax = 100) =>

@@ -4,7 +4,7 @@
  * dispatched (passed to its state machine).
  */
 import { ensures, old, requires } from '@rsl/contracts';
-import { persistsOf } from '../contracts/acceptor-state.ts';
+import { persistEffectsIn } from '../contracts/acceptor-state.ts';
 import type { LogRecord } from '../log-record.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from '../membership.ts';
 import type { LearnReply, LearnRequest } from '../messages.ts';
@@ -22,7 +22,7 @@ export interface LogRepairContext extends Omit<Roles, 'election' | 'leaseGrantor
 /** How many non-members to remember as sources, that is, as replicas to request values from. */
 const extraSourcesMax = 8;
 
-export class LogRepair {
+export class LogCatchUp {
   readonly #settings: PaxosSettings;
   readonly #context: LogRepairContext;
   readonly #catchUp: CatchUpScheduler;
@@ -134,11 +134,13 @@ export class LogRepair {
     acceptor.forget(slot);
     ensures(
       () =>
-        persistsOf(out.since(mark)).some(({ records }) => isDecidedRecord(records[0], slot, value)),
+        persistEffectsIn(out.since(mark)).some(({ records }) =>
+          isDecidedRecord(records[0], slot, value),
+        ),
       'learn-4 a learned value is written as a decided record (P11)',
     );
     ensures(
-      () => !acceptor.votes.has(slot) && !acceptor.lost.has(slot),
+      () => !acceptor.votes.has(slot) && !acceptor.lostVotes.has(slot),
       'learn-5 a learned slot retains no vote',
     );
     proposer.onLearned(nowMs);
