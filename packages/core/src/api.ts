@@ -1,4 +1,5 @@
 /** The public interface of a replica: its options, methods, status, metrics and events. */
+import type { GroupSettings } from './codec/group-settings.ts';
 import type { RslError } from './errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
@@ -45,6 +46,11 @@ export interface ReplicaOptions<C, R> {
    * needs a distinct `channel` number. The list must be the same on every member.
    */
   readonly layers?: readonly Layer[];
+  /**
+   * Keeps the group at or below this application version, so that an upgrade can be rolled back.
+   * Defaults to `stateMachine.version`: the group then moves up as soon as all voters support it.
+   */
+  readonly groupVersionMax?: number;
   /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
   readonly lease?: LeaseOptions;
   /**
@@ -112,6 +118,24 @@ export interface MemberStatus {
   readonly addresses: Readonly<Record<string, string>>;
   /** Whether this replica is connected to the member. Always true for the replica itself. */
   readonly connected: boolean;
+  /** The highest application version that the member agrees to. Undefined until it has replied. */
+  readonly applicationVersion: number | undefined;
+}
+
+/** A condition that needs an operator. It is logged when it begins and when it ends. */
+export interface Alarm {
+  /**
+   * - `diverged`: `member` differs from a quorum. If `member` is this replica, no quorum agrees,
+   *   and this replica rejects reads and new commands with RSL_DIVERGED.
+   * - `clock-skew`: the wall clock of `member` is more than `clockSkewMsMax` from a quorum's.
+   * - `clocks-disagree`: no quorum of clocks agrees, so replicated time follows a slow clock.
+   * - `time-ahead`: replicated time is ahead of the clocks and stands still; see `resetTime`.
+   * - `layers-differ`: `member` has other layers than this replica.
+   */
+  readonly kind: 'diverged' | 'clock-skew' | 'clocks-disagree' | 'time-ahead' | 'layers-differ';
+  readonly member?: ReplicaId;
+  /** What is wrong and what to do. */
+  readonly message: string;
 }
 
 /** The status of a replica at one instant, as a JSON-serializable object. */
@@ -129,6 +153,10 @@ export interface ReplicaStatus {
    */
   readonly state: 'waiting' | 'non-voter' | 'follower' | 'candidate' | 'leader' | 'stopped';
   readonly reason: { readonly code: string; readonly message: string } | undefined;
+  /** Empty while all is well. */
+  readonly alarms: readonly Alarm[];
+  /** The versions and the size limit that the group runs with, as of `executedThrough`. */
+  readonly settings: GroupSettings;
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
@@ -314,7 +342,7 @@ export interface SessionRelay {
 /** The commands that were executed in one slot. They are identical on every replica. */
 export interface ExecutedSlot<C = Uint8Array> {
   readonly slot: Slot;
-  /** Replicated time: the leader's clock in Unix ms, as recorded in the log. Never decreases. */
+  /** Replicated time: the leader's clock in Unix ms. Only `resetTime` makes it decrease. */
   readonly timeMs: number;
   /**
    * The commands in execution order; a resent command appears only where it was executed. Empty if
@@ -385,6 +413,12 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
     members: readonly PeerAddress[],
     options?: CallOptions,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  /**
+   * Sets replicated time back to the time of a quorum's clocks, after a majority of clocks was
+   * ahead. Correct the clocks first. The state machine's `timeReset` runs on every replica, and the
+   * call resolves once it has run on this one. Rejects with RSL_CLOCKS_DISAGREE, or like `propose`.
+   */
+  resetTime(options?: CallOptions): Promise<void>;
   /** Returns the current status. Also works after the replica has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */

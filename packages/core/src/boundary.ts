@@ -5,6 +5,8 @@
  * *layer* is a plug-in (e.g. snapshots) with a part on each side; its *channel* identifies it.
  */
 import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
+import type { ChecksumHistory } from './codec/checksum-history.ts';
+import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
 import type { RslError } from './errors/errors.ts';
 import type { EmitEvent } from './events.ts';
@@ -26,6 +28,9 @@ export interface ExecutionProgress {
   readonly wakeAtMs: number | undefined;
   /** `nextExpiryInMs` is the time until the next client session expires, if any is open. */
   readonly sessions: { readonly nextExpiryInMs: number | undefined };
+  readonly settings: GroupSettings;
+  /** The running checksums. They may end somewhat before `executedThrough`. */
+  readonly checksums: ChecksumHistory;
 }
 
 /** Supplies the engine with the commands of local callers. */
@@ -72,6 +77,8 @@ export interface Application {
   /** Returns one ID for all linearizable reads that have arrived since the last call, if any. */
   takeRead(): ReadId | undefined;
   onReadReady(read: ReadId): void;
+  /** Rejects reads and new commands with `error`, until it is called again with undefined. */
+  setDivergence(error: RslError | undefined): void;
   /** Fails overdue calls. Returns the IDs of the reads that no caller is waiting for any more. */
   expire(nowMs: number): readonly ReadId[];
   /** Called after each turn (pass of the engine's event loop), so that a proxy can flush events. */
@@ -103,7 +110,14 @@ export interface Engine {
 /** The engine's part of `ReplicaStatus`. */
 export type EngineStatus = Omit<
   ReplicaStatus,
-  'executedThrough' | 'group' | 'pendingBytes' | 'pendingCommands' | 'self' | 'store' | 'timeMs'
+  | 'executedThrough'
+  | 'group'
+  | 'pendingBytes'
+  | 'pendingCommands'
+  | 'self'
+  | 'settings'
+  | 'store'
+  | 'timeMs'
 >;
 
 export type EngineMetrics = Pick<

@@ -4,6 +4,7 @@
  * @module @rsl/core
  */
 export * from './api.ts';
+export type { GroupSettings } from './codec/group-settings.ts';
 export * from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {

@@ -62,6 +62,10 @@ export const defaultLimits = {
 /** The limits of a replica: integers from 1 to 2^31. */
 export type Limits = { readonly [K in keyof typeof defaultLimits]: number };
 
+/** The size of the largest command, batch or reply that a replica with these limits handles. */
+export const payloadBytesMaxOf = (limits: Limits): number =>
+  Math.max(limits.commandBytesMax, limits.batchBytesMax, limits.replyValueBytesMax);
+
 /** The default timings, in milliseconds of a monotonic clock. */
 export const defaultTimings = {
   /** How often a replica checks its timers. */
@@ -80,8 +84,10 @@ export const defaultTimings = {
   leaderStallMs: 1_000,
   /** How long to wait for the reply to a request for missing decided slots. */
   learnRetryMs: 200,
-  /** How often a replica reports its log position, so that peers can detect a log rollback. */
-  storeVersionIntervalMs: 500,
+  /** How often members compare their checksums, clocks, versions and log positions. */
+  statusIntervalMs: 500,
+  /** A member's wall clock counts as skewed if it is further than this from a quorum's. */
+  clockSkewMsMax: 500,
   /** How often a replica without a configuration asks its peers for one. */
   discoveryIntervalMs: 500,
   /**

@@ -1,4 +1,5 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
+import { applicationVersionMax } from './codec/group-settings.ts';
 import type { LeaseOptions, ReplicaOptions } from './api.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
@@ -7,6 +8,7 @@ import {
   defaultTimings,
   frameOverheadBytes,
   type Limits,
+  payloadBytesMaxOf,
   type SlowThresholds,
   type Timings,
 } from './limits.ts';
@@ -21,11 +23,20 @@ const driftMax = 0.25;
 /** The `skip` option is a last resort for a few slots whose commands crash every replica. */
 const skippedSlotsMax = 1_024;
 
+/** The facts about the state machine and the layers that a replica reports to its peers. */
+export interface Support {
+  readonly applicationVersion: number;
+  /** The highest application version that this replica lets the group move to. */
+  readonly groupVersionMax: number;
+  readonly layers: readonly string[];
+}
+
 export interface ResolvedOptions {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly slow: SlowThresholds;
   readonly skip: ReadonlySet<Slot>;
+  readonly support: Support;
 }
 
 export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOptions {
@@ -48,7 +59,16 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   }
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
-  return { limits, timings, slow, skip: resolveSkip(options.skip ?? []) };
+  const support = resolveSupport(options);
+  return { limits, timings, slow, skip: resolveSkip(options.skip ?? []), support };
+}
+
+function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
+  const { version: applicationVersion = 1 } = options.stateMachine;
+  const { groupVersionMax = applicationVersion, layers = [] } = options;
+  checkInteger('stateMachine.version', applicationVersion, 1, applicationVersionMax);
+  checkInteger('groupVersionMax', groupVersionMax, 1, applicationVersion);
+  return { applicationVersion, groupVersionMax, layers: layers.map(({ name }) => name) };
 }
 
 export function checkGroup(group: unknown): void {
@@ -132,8 +152,7 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
 }
 
 function checkConsistency(limits: Limits, timings: Timings): void {
-  const { batchBytesMax, commandBytesMax, replyValueBytesMax } = limits;
-  const payloadBytesMax = Math.max(commandBytesMax, batchBytesMax, replyValueBytesMax);
+  const payloadBytesMax = payloadBytesMaxOf(limits);
   const tooSmallMessage =
     'must be at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax';
   if (limits.frameBytesMax < 2 * payloadBytesMax + frameOverheadBytes) {

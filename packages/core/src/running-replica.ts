@@ -13,9 +13,11 @@ import type {
   Session,
   SessionOptions,
 } from './api.ts';
-import { ClosedError, InvalidOptionError } from './errors/errors.ts';
+import { ClosedError, InvalidOptionError, RslError } from './errors/errors.ts';
 import type { ReplicaEventEmitter } from './events.ts';
-import { ProposalApi } from './proposals/proposal-api.ts';
+import { ProposalApi, type SessionTag } from './proposals/proposal-api.ts';
+import { controlMarker } from './proposals/proposal-ring.ts';
+import { encodeControl } from './sessions/control.ts';
 import { streamExecutedSlots } from './application/executed-stream.ts';
 import type { Engine } from './boundary.ts';
 import type { LocalApplication } from './application/local-application.ts';
@@ -103,6 +105,9 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   async barrier(level: ReadLevel, options: CallOptions = {}): Promise<Slot> {
     const { application } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
+    // Even a local read must fail on a replica that has stopped, because it may have diverged.
+    application.throwIfClosed();
+    application.throwIfDiverged();
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
@@ -143,9 +148,18 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     return engine.bootstrap(members, deadlineMs);
   }
 
+  async resetTime(options: CallOptions = {}): Promise<void> {
+    const alarm = this.#context.engine.status().alarms.find((a) => a.kind === 'clocks-disagree');
+    if (alarm !== undefined)
+      throw new RslError('RSL_CLOCKS_DISAGREE', 'not-executed', alarm.message);
+    const encode = (): Uint8Array => encodeControl({ kind: 'reset-time' });
+    const tag = (): SessionTag => ({ session: controlMarker });
+    return this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
+  }
+
   status(): ReplicaStatus {
     const { application, engine, store } = this.#context;
-    const { executedThrough, timeMs } = application.progress;
+    const { executedThrough, settings, timeMs } = application.progress;
     const { commands, bytes } = application.pending;
     const status = engine.status();
     return {
@@ -157,6 +171,8 @@ export class RunningReplica<C, R> implements Replica<C, R> {
       dispatchedThrough: Math.max(status.dispatchedThrough, executedThrough),
       executedThrough,
       timeMs,
+      settings,
+      alarms: [...application.alarms, ...status.alarms],
       pendingCommands: commands,
       pendingBytes: bytes,
       counters: { ...status.counters, ...application.counters() },

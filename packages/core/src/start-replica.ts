@@ -72,7 +72,7 @@ async function startInline<C, R>(
   events: ReplicaEventEmitter,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
-  const { timings, skip } = resolved;
+  const { timings, skip, support } = resolved;
   const { layers = [], stateMachine, lease, peers = [] } = options;
   const resources = await openEngineResources({ ...options, layers }, context);
   let applicationLayers: ApplicationLayers | undefined;
@@ -90,15 +90,22 @@ async function startInline<C, R>(
       limits,
       skip,
       clock,
+      logger,
       stateMachine,
       metrics: instrumentation.metrics,
       emit: events.emit.bind(events) as ReplicaEventEmitter['emit'],
       engine: () => engine,
     });
     const deps = { ...instrumentation, application };
-    const engine = createEngine({ timings, peers, lease, runId }, context, resources, deps);
+    const engine = createEngine(
+      { timings, peers, lease, runId, support },
+      context,
+      resources,
+      deps,
+    );
     applicationLayers = await ApplicationLayers.open(layers, context, {
       state: application.state,
+      setDivergence: (error, channel) => application.setDivergence(error, channel),
       group: recovered.membership?.group,
       initialState: recovered.membership?.initialState,
       setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),

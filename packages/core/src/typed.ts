@@ -1,7 +1,15 @@
 /** Adapts a state machine that works with JavaScript values to the byte-oriented interface. */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
-import { ApplicationError, CommandFailedError, InvalidOptionError } from './errors/errors.ts';
+import {
+  ApplicationError,
+  CommandExceptionError,
+  CommandFailedError,
+  CommandUnreadableError,
+  InvalidOptionError,
+  ResultGoneError,
+} from './errors/errors.ts';
+import { put64, ByteReader } from './codec/bytes.ts';
 import type { Slot } from './paxos/slot.ts';
 import type {
   Batch,
@@ -24,13 +32,28 @@ export interface CommandContext extends SlotContext {
 export interface TypedStateMachine<C, R, S> {
   /**
    * Must be deterministic: it may depend only on the command, the context and the state. Throw an
-   * ApplicationError to return an error to the caller; any other exception stops the replica.
+   * ApplicationError to return an error to the caller. For any other exception, see `onException`.
    */
   execute(command: C, context: CommandContext): R;
-  /** Returns the entire current state as plain data, including any state kept on disk. */
-  snapshot(): S;
+  /**
+   * What happens if `execute` throws something other than an ApplicationError.
+   * - `reject`, the default: the caller gets RSL_COMMAND_EXCEPTION, the exception is logged, and
+   *   the replica continues. Changes made before the exception remain. A replica that fails
+   *   differently from a quorum stops with RSL_DIVERGED.
+   * - `stop`: the replica stops with RSL_STATE_MACHINE_FAILED. One bad command then stops the whole
+   *   group, so use this only if a partly executed command is worse than an outage.
+   *
+   * A command that cannot be decoded always fails with RSL_COMMAND_UNREADABLE.
+   */
+  readonly onException?: 'reject' | 'stop';
+  /** The highest application version that this code supports. See `StateMachine.version`. */
+  readonly version?: number;
+  /** Returns the version that introduced a command. See `StateMachine.commandVersion`. */
+  commandVersion?(command: C): number | undefined;
+  /** Returns the entire state (even if on disk) as plain data, in the format of the group's `version`. */
+  snapshot(version: number): S;
   /** Replaces the entire state with a result of `snapshot` that was encoded and decoded again. */
-  restore(state: S): void;
+  restore(state: S, version: number): void;
   /**
    * Called before the commands of each slot, for example to begin a transaction. It is also called
    * for an empty batch, which only advances the replicated time (`context.timeMs`), but not for a
@@ -48,6 +71,8 @@ export interface TypedStateMachine<C, R, S> {
   wakeAtMs?(): number | undefined;
   /** Called when a session is closed or expires. See `StateMachine.sessionEnded`. */
   sessionEnded?(session: SessionId, context: SlotContext): void;
+  /** Called when an operator has moved replicated time back. See `StateMachine.timeReset`. */
+  timeReset?(previousTimeMs: number, context: SlotContext): void;
 }
 
 /** Encodes the commands, results and snapshots of a typed state machine. */
@@ -73,7 +98,7 @@ export const msgpack: ValueCodec = {
 
 /**
  * Wraps a typed state machine for `startReplica`. `codec` defaults to `msgpack`. Throws
- * RSL_INVALID_OPTION if `machine` has no `execute` function.
+ * RSL_INVALID_OPTION if `machine` has no `execute` function or an invalid `onException`.
  */
 export function typed<C, R, S>(
   machine: TypedStateMachine<C, R, S>,
@@ -82,6 +107,14 @@ export function typed<C, R, S>(
   if (typeof machine.execute !== 'function') {
     throw new InvalidOptionError('stateMachine', 'must have an `execute` function');
   }
+  const { onException = 'reject', version = 1 } = machine;
+  if (onException !== 'reject' && onException !== 'stop') {
+    const reason = `expected reject or stop, got ${String(onException)}`;
+    throw new InvalidOptionError('stateMachine.onException', reason);
+  }
+  const commandVersion = (bytes: Uint8Array, start: number, end: number): number | undefined =>
+    machine.commandVersion?.(codec.decode(bytes.subarray(start, end)) as C);
+  const timeReset = machine.timeReset?.bind(machine);
   const open = machine.open?.bind(machine);
   const wakeAtMs = machine.wakeAtMs?.bind(machine);
   const sessionEnded = machine.sessionEnded?.bind(machine);
@@ -91,10 +124,14 @@ export function typed<C, R, S>(
       decodeCommand: (bytes) => codec.decode(bytes) as C,
       decodeResult: (bytes) => decodeResult(codec, bytes) as R,
     },
+    version,
     execute: (batch, results) => executeAll(machine, codec, batch, results),
     // Encode immediately, before later commands can change the state.
-    save: () => [codec.encode(machine.snapshot())],
-    load: async (chunks) => machine.restore(codec.decode(await concatChunks(chunks)) as S),
+    save: (groupVersion) => [codec.encode(machine.snapshot(groupVersion))],
+    load: async (chunks, groupVersion) =>
+      machine.restore(codec.decode(await concatChunks(chunks)) as S, groupVersion),
+    ...(machine.commandVersion === undefined ? {} : { commandVersion }),
+    ...(timeReset === undefined ? {} : { timeReset }),
     ...(open === undefined ? {} : { open: async () => await open() }),
     ...(wakeAtMs === undefined ? {} : { wakeAtMs }),
     ...(sessionEnded === undefined ? {} : { sessionEnded }),
@@ -109,43 +146,86 @@ function executeAll<C, R, S>(
   batch: Batch,
   results: BatchResults,
 ): void {
-  const { slot, timeMs, live } = batch;
-  machine.beginSlot?.({ slot, timeMs, live });
+  const { slot, timeMs, version, live } = batch;
+  machine.beginSlot?.({ slot, timeMs, version, live });
   for (let offset = 0; offset < batch.count; offset += 1) {
-    const bytes = batch.bytes.subarray(batch.start(offset), batch.end(offset));
-    const command = codec.decode(bytes) as C;
-    const isResultWanted = results.isWanted(offset);
-    const context: CommandContext = { slot, offset, timeMs, live, session: batch.session(offset) };
-    let encoded = emptyBytes;
+    let command: C;
     try {
-      const result = machine.execute(command, context);
-      if (isResultWanted) encoded = prependTag(valueTag, codec.encode(result));
-    } catch (error) {
-      if (!(error instanceof ApplicationError)) throw error;
-      const { code, message, data } = error;
-      if (isResultWanted) encoded = prependTag(errorTag, codec.encode([code, message, data]));
+      command = codec.decode(batch.bytes.subarray(batch.start(offset), batch.end(offset))) as C;
+    } catch (exception) {
+      const error = new CommandUnreadableError(exception);
+      results.recordError(error.code, error);
+      results.push(Uint8Array.of(tags.unreadable), error);
+      continue;
     }
-    results.push(encoded);
+    const session = batch.session(offset);
+    const context: CommandContext = { slot, offset, timeMs, version, live, session };
+    let result: R;
+    try {
+      result = machine.execute(command, context);
+    } catch (exception) {
+      if (!(exception instanceof ApplicationError) && machine.onException === 'stop')
+        throw exception;
+      pushFailure(exception, context, codec, results);
+      continue;
+    }
+    if (results.isWanted(offset)) pushEncoded(tags.value, result, codec, results);
+    else results.push(emptyBytes);
   }
-  machine.endSlot?.({ slot, timeMs, live });
+  machine.endSlot?.({ slot, timeMs, version, live });
 }
 
-// The first byte of an encoded result.
-const valueTag = 0;
-const errorTag = 1;
+/** The first byte of an encoded result. */
+const tags = { value: 0, error: 1, exception: 2, unreadable: 3, unencodable: 4 } as const;
 
-function prependTag(tag: number, bytes: Uint8Array): Uint8Array<ArrayBuffer> {
+function pushFailure(
+  exception: unknown,
+  { offset, slot }: CommandContext,
+  codec: ValueCodec,
+  results: BatchResults,
+): void {
+  if (exception instanceof ApplicationError) {
+    const { code, message, data } = exception;
+    results.recordError(String(code));
+    if (!results.isWanted(offset)) return results.push(emptyBytes);
+    return pushEncoded(tags.error, [code, message, data], codec, results);
+  }
+  // Sessions cache results in the replicated state. The exception's message stays out of both the
+  // result and the comparison, because it varies with the version of Node and with bundling.
+  const error = new CommandExceptionError(slot, exception);
+  const isError = exception instanceof Error;
+  results.recordError(isError ? String(exception.name) : error.code, isError ? exception : error);
+  const result = new Uint8Array(9);
+  result[0] = tags.exception;
+  put64(result, 1, slot);
+  results.push(result, error);
+}
+
+/** A failure to encode is no error of the command: replicas that skip encoding would not see it. */
+function pushEncoded(tag: number, value: unknown, codec: ValueCodec, results: BatchResults): void {
+  let bytes: Uint8Array;
+  try {
+    bytes = codec.encode(value);
+  } catch (cause) {
+    return results.push(Uint8Array.of(tags.unencodable), unencodableError({ cause }));
+  }
   const result = new Uint8Array(1 + bytes.length);
   result[0] = tag;
   result.set(bytes, 1);
-  return result;
+  results.push(result);
 }
 
-/** Throws CommandFailedError if the result encodes an ApplicationError. */
+const unencodableError = (options?: ErrorOptions): ResultGoneError =>
+  new ResultGoneError('the command executed, but the codec cannot encode its result', options);
+
+/** Throws the command's error if the result encodes one. */
 function decodeResult(codec: ValueCodec, bytes: Uint8Array): unknown {
-  const value = codec.decode(bytes.subarray(1));
-  if (bytes[0] === valueTag) return value;
-  const [code, message, data] = value as [string, string, unknown];
+  const tag = bytes[0];
+  if (tag === tags.value) return codec.decode(bytes.subarray(1));
+  if (tag === tags.exception) throw new CommandExceptionError(new ByteReader(bytes, 1).u64());
+  if (tag === tags.unreadable) throw new CommandUnreadableError();
+  if (tag === tags.unencodable) throw unencodableError();
+  const [code, message, data] = codec.decode(bytes.subarray(1)) as [string, string, unknown];
   throw new CommandFailedError(code, message, data);
 }
 

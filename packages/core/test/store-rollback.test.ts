@@ -13,7 +13,7 @@ const propose = async (text: string): Promise<void> => {
 };
 
 test('a rolled-back store stops, then rejoins as a non-voter with a new store ID', async () => {
-  cluster = await new Cluster({ timings: { storeVersionIntervalMs: 10 } }).bootstrap();
+  cluster = await new Cluster({ timings: { statusIntervalMs: 10 } }).bootstrap();
   await propose('before');
   const copy = (cluster.disks.get(3) as MemoryDisk).copy();
   const { store } = cluster.replica(3).status();

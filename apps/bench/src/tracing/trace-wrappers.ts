@@ -96,8 +96,8 @@ export function traceStateMachine(
       tracer.record('executed', batch.slot);
       if (tracer.isEnabled) recordSampledCommands(batch, tracer, samplingInterval);
     },
-    save: () => machine.save(),
-    load: (chunks) => machine.load(chunks),
+    save: (version) => machine.save(version),
+    load: (chunks, version) => machine.load(chunks, version),
   };
 }
 

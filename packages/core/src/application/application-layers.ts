@@ -1,4 +1,5 @@
 /** A layer (protocol plug-in) has an engine side and an application side. This runs the latter. */
+import type { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type {
@@ -12,7 +13,9 @@ import type { Logger } from '../ports/logger.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { SnapshotSource } from './restore.ts';
 
-export interface ApplicationLayersOptions extends Omit<ApplicationLayerContext, 'sendToEngine'> {
+export interface ApplicationLayersOptions
+  extends Omit<ApplicationLayerContext, 'sendToEngine' | 'setDivergence'> {
+  setDivergence(error: RslError | undefined, channel: number): void;
   sendToEngine(channel: number, response: LayerResponse): void;
 }
 
@@ -20,6 +23,9 @@ export class ApplicationLayers implements SnapshotSource {
   readonly #options: ApplicationLayersOptions;
   readonly #logger: Logger;
   readonly #layers = new Map<number, ApplicationLayer>(); // Keyed by the layer's channel number.
+
+  /** The error that stopped the replica, if any. The layers receive it when they are closed. */
+  failure: RslError | undefined;
 
   private constructor(options: ApplicationLayersOptions, logger: Logger) {
     this.#options = options;
@@ -59,6 +65,7 @@ export class ApplicationLayers implements SnapshotSource {
         setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),
         fail: (error) => options.fail(error),
+        setDivergence: (error) => options.setDivergence(error, channel),
       };
       result = (await layer.start(context, firstSlot)) ?? result;
     }
@@ -77,7 +84,7 @@ export class ApplicationLayers implements SnapshotSource {
   async close(): Promise<void> {
     for (const layer of this.#layers.values()) {
       try {
-        await layer.close();
+        await layer.close(this.failure);
       } catch (error) {
         this.#logger.warn({ err: error }, 'failed to close a layer');
       }

@@ -4,13 +4,23 @@
  *
  *    0  u32  length of the header
  *    4  u32  CRC-32 of the header
- *    8  header: u8 format (1); u64 slot; u64 `timeMs`; `highestBatchBallot` (u32 configuration,
- *       u32 round, u16 proposer); the client session table
+ *    8  header: u8 format (2); the group's settings (u16 protocol version, u16 application
+ *       version, u32 payload limit); u64 slot; u64 `timeMs`; `highestBatchBallot` (u32
+ *       configuration, u32 round, u16 proposer); the running checksums (u8 1 if known, u32 values,
+ *       u32 outcomes); the client session table
  *    …  body: the bytes saved by the state machine
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { crc32 } from '../codec/checksum.ts';
-import { FrameError } from '../errors/errors.ts';
+import type { Checksums } from '../codec/checksum-history.ts';
+import {
+  applicationVersionMax,
+  type GroupSettings,
+  readGroupSettings,
+  versionProblemOf,
+  writeGroupSettings,
+} from '../codec/group-settings.ts';
+import { FrameError, IncompatibleError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { decodeSessions, writeSessions } from '../sessions/session-table-codec.ts';
@@ -24,22 +34,29 @@ export interface ImageHeader {
   /** Each batch records the ballot of the leader that built it. This is the highest executed. */
   readonly highestBatchBallot: Ballot;
   readonly sessions: SessionTable;
+  readonly settings: GroupSettings;
+  /** The running checksums, unless the replica that saved the image did not know them. */
+  readonly checksums: Checksums | undefined;
 }
 
-const format = 1;
+const format = 2;
 const prefixBytes = 8;
 /** Larger than any possible session table, including the command results stored in the table. */
 const headerBytesMax = 1024 * 1024 * 1024;
 
 export function encodeImageHeader(image: ImageHeader): Uint8Array {
-  const { slot, timeMs, highestBatchBallot, sessions } = image;
+  const { slot, timeMs, highestBatchBallot, sessions, settings, checksums } = image;
   const out = new ByteWriter();
   out.u32(0);
   out.u32(0);
   out.u8(format);
+  writeGroupSettings(settings, out);
   out.u64(slot);
   out.u64(timeMs);
   out.ballot(highestBatchBallot);
+  out.u8(checksums === undefined ? 0 : 1);
+  out.u32(checksums?.values ?? 0);
+  out.u32(checksums?.outcomes ?? 0);
   writeSessions(sessions, out);
   const header = out.peek().subarray(prefixBytes);
   out.overwriteU32(0, header.length);
@@ -69,11 +86,18 @@ export class ImageReader {
     }
     const fields = new ByteReader(header);
     if (fields.u8() !== format) throw new FrameError(`the image is not in format ${format}`);
+    const settings = readGroupSettings(fields);
+    // A later protocol version may lay out the remaining fields differently.
+    const problem = versionProblemOf(settings, applicationVersionMax);
+    if (problem !== undefined) throw new IncompatibleError(problem);
     const slot = fields.slot();
     const timeMs = fields.u64();
     const highestBatchBallot = fields.ballot();
+    const hasChecksums = fields.u8() === 1;
+    const sums = { values: fields.u32(), outcomes: fields.u32() };
     const sessions = decodeSessions(fields.raw(fields.remaining));
-    return { slot, timeMs, highestBatchBallot, sessions };
+    const checksums = hasChecksums ? sums : undefined;
+    return { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
   }
 
   async *readBody(): AsyncGenerator<Uint8Array, void, void> {

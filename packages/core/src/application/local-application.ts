@@ -1,7 +1,13 @@
 /** Runs the state machine and serves callers, while the engine runs the protocol. */
 import { requires } from '@rsl/contracts';
-import type { CallOptions, CommandList, ResultListener } from '../api.ts';
-import { ClosedError, type RslError, StorageError } from '../errors/errors.ts';
+import type { Alarm, CallOptions, CommandList, ResultListener } from '../api.ts';
+import { applicationVersionMax } from '../codec/group-settings.ts';
+import {
+  ClosedError,
+  CommandUnreadableError,
+  type RslError,
+  StorageError,
+} from '../errors/errors.ts';
 import type { EmitEvent } from '../events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -10,7 +16,8 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { LayerRequest } from '../ports/layer.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { SlotContext, StateMachine } from '../ports/state-machine.ts';
 import { ReadBarriers } from './read-barriers.ts';
 import type { ApplicationLayers } from './application-layers.ts';
 import type { ProposalSink } from '../proposals/proposal-api.ts';
@@ -18,8 +25,8 @@ import { StateMachineRunner } from './state-machine-runner.ts';
 import type { Application, Engine } from '../boundary.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
-import type { controlMarker, SessionRef } from '../proposals/proposal-ring.ts';
-import { ProposalQueue } from '../proposals/proposal-queue.ts';
+import { controlMarker, type SessionRef } from '../proposals/proposal-ring.ts';
+import { ProposalQueue, type ProposalQueueOptions } from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
 
 export interface LocalApplicationOptions {
@@ -30,11 +37,15 @@ export interface LocalApplicationOptions {
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
   readonly clock: Clock;
+  readonly logger: Logger;
   readonly stateMachine: StateMachine;
   readonly metrics: Metrics;
   readonly emit: EmitEvent;
   readonly engine: () => Pick<Engine, 'refusesCommands' | 'wake'> | undefined;
 }
+
+/** The minimum interval between log lines about exceptions, since any client can cause them. */
+const exceptionLogIntervalMs = 1_000;
 
 export class LocalApplication implements Application, ProposalSink {
   readonly emit: EmitEvent;
@@ -42,24 +53,37 @@ export class LocalApplication implements Application, ProposalSink {
   readonly metrics: Metrics;
   /** Lets layers (protocol plug-ins) save and load snapshots. */
   readonly state: LocalReplicatedState;
+  readonly #options: LocalApplicationOptions;
   readonly #engine: LocalApplicationOptions['engine'];
   readonly #runner: StateMachineRunner;
   readonly #proposals: ProposalQueue;
   readonly #barriers: ReadBarriers;
   #layers: ApplicationLayers | undefined;
+  /** The unresolved divergences, by the channel of the layer that found each. The engine's is 0. */
+  readonly #divergences = new Map<number, RslError>();
+  readonly #counts = { commandExceptions: 0, divergences: 0 };
+  #exceptionLoggedAtMs = -Infinity;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
   #closed: { readonly failure: RslError | undefined } | undefined;
 
   constructor(options: LocalApplicationOptions) {
     const { self, runId, limits, skip, clock, stateMachine, metrics } = options;
+    this.#options = options;
     this.#engine = options.engine;
     this.emit = options.emit;
     this.metrics = metrics;
     this.leadership = new LeadershipTracker(this.emit);
-    this.#proposals = new ProposalQueue({ self, runId, limits });
+    this.#proposals = new ProposalQueue({
+      self,
+      runId,
+      limits,
+      versionOf: createVersionReader(stateMachine),
+      awaitsGroupLimit: true,
+    });
     this.#barriers = new ReadBarriers(limits);
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
+    this.#runner.onException((...details) => this.#onException(...details));
     this.state = new LocalReplicatedState(this.#runner, stateMachine);
   }
 
@@ -93,6 +117,7 @@ export class LocalApplication implements Application, ProposalSink {
     firstSessionSequence?: number,
   ): number {
     this.throwIfClosed();
+    if (session !== controlMarker) this.throwIfDiverged();
     if (this.#engine()?.refusesCommands === true) throw storageFullError();
     const firstSequence = this.#proposals.add(
       commands,
@@ -129,10 +154,41 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   throwIfClosed(): void {
-    if (this.#closed === undefined) return;
-    const { failure } = this.#closed;
-    const reason = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
-    throw new ClosedError(`the replica ${reason}`, { cause: failure });
+    if (this.#closed !== undefined) throw closedError(this.#closed.failure);
+  }
+
+  /** A replica that may be wrong serves no reads, and no commands, since their results are reads. */
+  throwIfDiverged(): void {
+    if (this.#divergences.size > 0) throw this.#divergences.values().next().value;
+  }
+
+  setDivergence(error: RslError | undefined, channel = 0): void {
+    const { logger, self: member } = this.#options;
+    if (error === undefined) {
+      if (this.#divergences.delete(channel))
+        logger.info({ alarm: 'diverged', member }, 'alarm ended');
+      return;
+    }
+    if (this.#divergences.has(channel)) return;
+    this.#divergences.set(channel, error);
+    this.#counts.divergences += 1;
+    logger.error({ alarm: 'diverged', member, code: error.code, err: error }, error.message);
+    this.#barriers.rejectAll(error);
+  }
+
+  get alarms(): readonly Alarm[] {
+    const [error] = this.#divergences.values();
+    const member = this.#options.self;
+    return error === undefined ? [] : [{ kind: 'diverged', member, message: error.message }];
+  }
+
+  #onException(err: unknown, code: string, { live, slot }: SlotContext): void {
+    const { clock, logger } = this.#options;
+    this.#counts.commandExceptions += 1;
+    if (!live || clock.nowMs() - this.#exceptionLoggedAtMs < exceptionLogIntervalMs) return;
+    this.#exceptionLoggedAtMs = clock.nowMs();
+    const total = this.#counts.commandExceptions;
+    logger.warn({ slot, code, err, total }, 'a command failed with an exception');
   }
 
   /** `live` is false while the log is replayed at startup. */
@@ -180,15 +236,40 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#closed !== undefined) return;
     this.#closed = { failure };
     this.#proposals.failAll(failure);
-    this.#barriers.rejectAll(failure);
+    this.#barriers.rejectAll(closedError(failure));
+    if (this.#layers !== undefined) this.#layers.failure = failure;
     this.#runner.executedSlots.close(failure);
   }
 
   /** `voids` counts batches that were not executed because a newer leader's batch came first. */
   counters(): Record<string, number> {
     const { commandsExecuted, skippedBatches, voidBatches } = this.#runner;
-    return { commands: commandsExecuted, skips: skippedBatches, voids: voidBatches };
+    return {
+      ...this.#counts,
+      commands: commandsExecuted,
+      skips: skippedBatches,
+      voids: voidBatches,
+    };
   }
+}
+
+function closedError(failure: RslError | undefined): ClosedError {
+  const reason = failure === undefined ? 'was closed' : `stopped: ${failure.message}`;
+  return new ClosedError(`the replica ${reason}`, { cause: failure });
+}
+
+/** An unknown command requires a version that no group reaches, so every replica refuses it. */
+function createVersionReader(machine: StateMachine): ProposalQueueOptions['versionOf'] {
+  const commandVersion = machine.commandVersion?.bind(machine);
+  if (commandVersion === undefined) return undefined;
+  return (bytes, start, end) => {
+    try {
+      const version = commandVersion(bytes, start, end) ?? Infinity;
+      return version <= applicationVersionMax ? Math.max(0, version) : applicationVersionMax + 1;
+    } catch (cause) {
+      throw new CommandUnreadableError(cause);
+    }
+  };
 }
 
 const storageFullError = (): StorageError =>

@@ -5,7 +5,6 @@
  */
 import {
   AbortedError,
-  ClosedError,
   NotLeaderError,
   OverloadedError,
   type RslError,
@@ -109,9 +108,8 @@ export class ReadBarriers {
     }
   }
 
-  rejectAll(cause: RslError | undefined): void {
-    const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
-    for (const waiter of this.#all()) this.#fail(waiter, new ClosedError(`the replica ${reason}`));
+  rejectAll(error: RslError): void {
+    for (const waiter of this.#all()) this.#fail(waiter, error);
     this.#inFlight.clear();
     this.#queued = [];
   }

@@ -1,6 +1,6 @@
 /**
  * Saves and loads images. An image is the content of a snapshot: the state machine's state, the
- * client sessions, and the highest timestamp and ballot that any executed batch carried.
+ * client sessions, the group's settings, the running checksums, the time and the batch ballot.
  */
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
@@ -14,10 +14,10 @@ import { ImageStream } from './image-stream.ts';
 
 export class LocalReplicatedState implements ReplicatedState {
   readonly #runner: StateMachineRunner;
-  readonly #machine: Pick<StateMachine, 'load' | 'save'>;
+  readonly #machine: Pick<StateMachine, 'load' | 'open' | 'save'>;
   #isLoading = false;
 
-  constructor(runner: StateMachineRunner, machine: Pick<StateMachine, 'load' | 'save'>) {
+  constructor(runner: StateMachineRunner, machine: Pick<StateMachine, 'load' | 'open' | 'save'>) {
     this.#runner = runner;
     this.#machine = machine;
   }
@@ -35,20 +35,35 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#runner.timeMs;
   }
 
+  get leaderTimeMs(): number {
+    return this.#runner.sessions.leaderTimeMs;
+  }
+
   get canSave(): boolean {
     return !this.isLoading && !this.#runner.isMachineAhead;
   }
 
   /** True if other replicas would save the same bytes. False while a session lacks a result. */
   get isComparable(): boolean {
-    return this.#runner.sessions.hasAllResults;
+    const { checksums, sessions } = this.#runner;
+    return sessions.hasAllResults && (checksums.isComplete || this.#isPersistent);
+  }
+
+  /**
+   * A state machine that persists its own state does not replay its log, so it loses the running
+   * checksums at every restart. Its images always omit them, to be equal on all replicas.
+   */
+  get #isPersistent(): boolean {
+    return this.#machine.open !== undefined;
   }
 
   save(): ImageStream {
     requires(() => this.canSave, 'image-1 an image is the state after exactly one slot (P9)');
-    const { executedThrough: slot, timeMs, highestBatchBallot, sessions } = this.#runner;
-    const header = encodeImageHeader({ slot, timeMs, highestBatchBallot, sessions });
-    return new ImageStream(header, this.#machine.save());
+    const { executedThrough: slot, timeMs, highestBatchBallot, sessions, settings } = this.#runner;
+    const checksums = this.#isPersistent ? undefined : this.#runner.checksums.latest;
+    const header = { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
+    const encoded = encodeImageHeader(header);
+    return new ImageStream(encoded, this.#machine.save(settings.applicationVersion));
   }
 
   async load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -59,7 +74,7 @@ export class LocalReplicatedState implements ReplicatedState {
       const header = await image.readHeader();
       this.#checkHeader(slot, header);
       // A state machine that persists its own state may already be at or past `slot`.
-      if (!this.#runner.hasApplied(slot)) await this.#loadMachine(slot, image);
+      if (!this.#runner.hasApplied(slot)) await this.#loadMachine(header, image);
       this.#runner.install(slot, header);
     } finally {
       this.#isLoading = false;
@@ -68,25 +83,27 @@ export class LocalReplicatedState implements ReplicatedState {
   }
 
   /** Validates the header before any state is changed. */
-  #checkHeader(slot: Slot, { slot: actual, timeMs, highestBatchBallot }: ImageHeader): void {
+  #checkHeader(slot: Slot, header: ImageHeader): void {
+    const { slot: actual, highestBatchBallot, sessions, settings } = header;
     const runner = this.#runner;
     if (actual !== slot) throw new FrameError(`expected an image of slot ${slot}, got ${actual}`);
     if (slot <= runner.executedThrough) {
       throw new FrameError(`cannot load an image of slot ${slot}, which has already executed`);
     }
     if (
-      timeMs < runner.timeMs ||
+      sessions.leaderTimeMs < runner.sessions.leaderTimeMs ||
       compareBallots(highestBatchBallot, runner.highestBatchBallot) < 0
     ) {
       throw new FrameError(
-        `the image of slot ${slot} has an older timestamp or ballot than the current state`,
+        `the image of slot ${slot} has an older leader time or ballot than the current state`,
       );
     }
+    runner.checkSettings(settings);
   }
 
-  async #loadMachine(slot: Slot, image: ImageReader): Promise<void> {
+  async #loadMachine({ slot, settings }: ImageHeader, image: ImageReader): Promise<void> {
     try {
-      await this.#machine.load(image.readBody());
+      await this.#machine.load(image.readBody(), settings.applicationVersion);
     } catch (error) {
       throw new LoadFailedError(slot, error);
     }

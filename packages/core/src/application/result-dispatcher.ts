@@ -1,11 +1,17 @@
-/** Collects the results of a slot's commands, then passes them to the callers on this replica. */
+/**
+ * Collects the results of a slot's commands, then passes them to the callers on this replica. Also
+ * hashes the slot's outcomes, which replicas compare to detect divergence.
+ */
 import type { BatchReader } from '../codec/batch.ts';
+import { crc32 } from '../codec/checksum.ts';
+import { mixHash } from '../codec/checksum-history.ts';
 import {
   OutcomeUnknownError,
   OverloadedError,
   ResultGoneError,
   RslError,
   SessionExpiredError,
+  VersionNotActiveError,
 } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { BatchResults } from '../ports/state-machine.ts';
@@ -23,7 +29,17 @@ export class ResultDispatcher implements BatchResults {
   /** For each command, its sequence number in `#proposals`, or 0 if no local caller awaits it. */
   #sequences = new Float64Array(16);
   #hasLocalCommands = false;
+  /** True if every replica hashes the results of this slot. */
+  #isSampled = false;
+  /** The index of the last command in this slot that has failed, or -1. */
+  #lastFailed = -1;
+  /** The errors that local callers receive instead of results, by position. */
+  readonly #errors = new Map<number, RslError>();
   resultCount = 0;
+  /** A hash of this slot's errors and, if the slot is sampled, of its other results. */
+  outcomesHash = 0;
+  /** Receives each unexpected exception that the state machine has turned into an error. */
+  onException: (exception: unknown, code: string) => void = () => {};
 
   constructor(
     self: ReplicaId,
@@ -40,21 +56,42 @@ export class ResultDispatcher implements BatchResults {
   }
 
   /** Starts a slot. `live` is false during log replay, when no caller is waiting. */
-  begin(live: boolean): void {
+  begin(live: boolean, valueChecksum: number): void {
     this.resultCount = 0;
+    this.outcomesHash = 0;
+    this.#isSampled = isSampled(this.#reader, valueChecksum);
+    this.#lastFailed = -1;
+    if (this.#errors.size > 0) this.#errors.clear();
     this.#hasLocalCommands = false;
     if (live) this.#findLocalCommands();
   }
 
   /** `i` counts only the commands that execute, whereas a position counts all of the commands. */
   isWanted(i: number): boolean {
+    return this.#isSampled || this.#isAwaited(i);
+  }
+
+  #isAwaited(i: number): boolean {
     return this.#plan.isResultRetained(i) || this.#isLocal(this.#plan.positionOf(i));
   }
 
-  push(result: Uint8Array): void {
+  push(result: Uint8Array, error?: RslError): void {
     const i = this.resultCount;
     this.resultCount = i + 1;
-    if (i < this.#plan.count && this.isWanted(i)) this.#plan.storeResult(i, result);
+    if (this.#isSampled && i !== this.#lastFailed) {
+      this.outcomesHash = mixHash(mixHash(this.outcomesHash, result.length), crc32(result));
+    }
+    if (i >= this.#plan.count || !this.#isAwaited(i)) return;
+    this.#plan.storeResult(i, result);
+    if (error !== undefined) this.#errors.set(this.#plan.positionOf(i), error);
+  }
+
+  recordError(code: string, exception?: unknown): void {
+    this.#lastFailed = this.resultCount;
+    let hash = mixHash(this.outcomesHash, ~this.resultCount);
+    for (let i = 0; i < code.length; i += 1) hash = mixHash(hash, code.charCodeAt(i));
+    this.outcomesHash = hash;
+    if (exception !== undefined) this.onException(exception, code);
   }
 
   /** Settles local proposals. If the slot was skipped, `skipError` replaces the missing results. */
@@ -64,7 +101,9 @@ export class ResultDispatcher implements BatchResults {
     for (let position = 0; position < this.#reader.count; position += 1) {
       const sequence = this.#sequences[position] as number;
       if (sequence === 0) continue;
-      if (this.#plan.hasResult(position)) {
+      if (this.#errors.size > 0 && this.#errors.has(position)) {
+        this.#settle(sequence, this.#errors.get(position));
+      } else if (this.#plan.hasResult(position)) {
         const { results } = this.#plan;
         const [start, end] = [results.start(position), results.end(position)];
         this.#proposals.resolve(sequence, results.bytes, start, end);
@@ -77,7 +116,8 @@ export class ResultDispatcher implements BatchResults {
     if (outcome instanceof RslError) this.#proposals.reject(sequence, outcome);
     else if (outcome === 'gone' && this.#hasSkippedSlots)
       this.#proposals.reject(sequence, maybeSkippedError());
-    else if (typeof outcome === 'string') this.#proposals.reject(sequence, rejectionError(outcome));
+    else if (typeof outcome === 'string')
+      this.#proposals.reject(sequence, rejectionError(outcome, this.#plan.version));
     else this.#proposals.resolve(sequence, outcome);
   }
 
@@ -107,16 +147,36 @@ export class ResultDispatcher implements BatchResults {
   }
 }
 
+/** On average, a slot's comparison covers this many results or this many bytes of commands. */
+const sampledCommandsPerSlot = 2;
+const sampledBytesPerSlot = 1_024;
+/** Even the largest slots are sampled once in this many. */
+const samplingPeriodMax = 64;
+
+/**
+ * Chooses the slots whose results every replica computes and hashes. Under light load, slots are
+ * small and all are chosen. The choice depends only on the decided value, so all replicas agree.
+ */
+function isSampled({ bytes, count }: BatchReader, valueChecksum: number): boolean {
+  const cost = Math.max(count / sampledCommandsPerSlot, bytes.length / sampledBytesPerSlot);
+  return valueChecksum % Math.min(samplingPeriodMax, Math.ceil(cost)) === 0;
+}
+
 const maybeSkippedError = (): RslError =>
   new OutcomeUnknownError(
     'the command either executed earlier or was in a skipped slot; read the state to find out',
   );
 
-function rejectionError(reason: RejectionReason): RslError {
+function rejectionError(reason: RejectionReason, groupVersion: number): RslError {
   const { sessionsMax, sessionWindowMax } = sessionLimits;
   switch (reason) {
     case 'expired':
       return new SessionExpiredError('the session has ended; open a new one');
+    case 'version':
+      return new VersionNotActiveError(
+        `the command is not part of application version ${groupVersion}, which the group runs; ` +
+          'retry once every voter has been upgraded',
+      );
     case 'gone':
       return new ResultGoneError('the command executed earlier, but its result was discarded');
     case 'too-many-sessions': {

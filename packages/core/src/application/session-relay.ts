@@ -6,7 +6,7 @@ import type {
   SessionRelay,
   SessionCommandRange,
 } from '../api.ts';
-import { InvalidOptionError, RslError } from '../errors/errors.ts';
+import { CommandUnreadableError, InvalidOptionError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { type SessionControl, decodeSessionKey, encodeControl } from '../sessions/control.ts';
@@ -22,8 +22,6 @@ import { commandAt, commandCountOf } from '../proposals/command-list.ts';
 import { controlMarker } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
-/** A codec's error message may quote the whole command, so it is truncated to this length. */
-const detailCharactersMax = 200;
 
 type EncodedApi = Pick<ProposalApi<unknown, unknown>, 'proposeEncoded' | 'proposeMany'>;
 type Decoder = Pick<CommandCodec<unknown, unknown>, 'decodeCommand'>;
@@ -83,19 +81,14 @@ export class LocalSessionRelay implements SessionRelay {
   }
 }
 
-/**
- * An undecodable command in the log would crash every replica on every start. It must be rejected
- * before it is proposed: at execution, replicas with different codec versions could disagree.
- */
+/** Keeps undecodable commands out of the log. A raw state machine would stop on executing one. */
 function checkDecodable(commands: CommandList, codec: Decoder): void {
   if (codec.decodeCommand === undefined) return;
   try {
     for (let i = 0; i < commandCountOf(commands); i += 1)
       codec.decodeCommand(commandAt(commands, i));
   } catch (cause) {
-    const detail = String(cause).slice(0, detailCharactersMax);
-    const message = `failed to decode a command; use the same codec as the replicas: ${detail}`;
-    throw new RslError('RSL_COMMAND_UNREADABLE', 'not-executed', message, { cause });
+    throw new CommandUnreadableError(cause);
   }
 }
 

@@ -1,10 +1,11 @@
 /**
  * Decides which commands of a slot execute, and presents them to the state machine as a batch.
- * Session control commands (open, keep-alive, close), duplicates and rejected commands are
+ * Control commands (such as opening a session), duplicates and rejected commands are
  * excluded. A `position` is an index into all commands of the slot; `i` is an index into those that
  * execute. A slot consists of segments, each holding consecutive commands from one sender.
  */
 import type { BatchReader } from '../codec/batch.ts';
+import { type GroupSettings, initialGroupSettings } from '../codec/group-settings.ts';
 import type { SegmentHeader, SegmentSession } from '../codec/segment.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch } from '../ports/state-machine.ts';
@@ -17,9 +18,9 @@ import type { SessionTable } from '../sessions/session-table.ts';
 /**
  * Why a command was not executed; all replicas agree on the reason. `gone`: it is a duplicate whose
  * result was discarded. `expired`: its session ended. `window-full`: its session has too many
- * results that the client has not acknowledged.
+ * results that the client has not acknowledged. `version`: the group's version is too low for it.
  */
-export type RejectionReason = 'expired' | 'gone' | 'window-full' | 'too-many-sessions';
+export type RejectionReason = 'expired' | 'gone' | 'window-full' | 'too-many-sessions' | 'version';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
 /** A run: adjacent commands of one session, numbered consecutively starting at `sequence`. */
@@ -38,7 +39,7 @@ export class SlotPlan implements Batch {
   readonly #reader: BatchReader;
   readonly #sessions: SessionTable;
   readonly results = new SlotResults();
-  /** The positions of the commands that execute. Unused if the slot involves no sessions. */
+  /** The positions of the commands that execute. Unused if `#executesAll` is true. */
   #included = new Uint32Array(16);
   #includedCount = 0;
   /** The outcomes of the commands that do not execute, by position. */
@@ -48,10 +49,14 @@ export class SlotPlan implements Batch {
   #runs: Run[] = [];
   /** For each position, the index of its run in `#runs` plus one, or 0 if it is in no run. */
   #runNumbers = new Uint32Array(16);
-  #isSessionless = true; // True if the slot involves no sessions, so every command executes.
+  #executesAll = true; // True if no session, control command or version check excludes a command.
   closedSessions: SessionState[] = []; // The sessions closed in this slot, in order.
   slot: Slot = 0;
   timeMs = 0;
+  /** The group's settings. They carry over from slot to slot, and a control command changes them. */
+  settings = initialGroupSettings;
+  /** True if this slot holds a `reset-time` command. */
+  resetsTime = false;
   live = false; // False while the log is replayed at startup.
 
   constructor(reader: BatchReader, sessions: SessionTable) {
@@ -62,7 +67,11 @@ export class SlotPlan implements Batch {
   // ---- the batch, as the state machine sees it
 
   get count(): number {
-    return this.#isSessionless ? this.#reader.count : this.#includedCount;
+    return this.#executesAll ? this.#reader.count : this.#includedCount;
+  }
+
+  get version(): number {
+    return this.settings.applicationVersion;
   }
 
   get bytes(): Uint8Array {
@@ -78,33 +87,35 @@ export class SlotPlan implements Batch {
   }
 
   session(i: number): SessionId | undefined {
-    return this.#isSessionless ? undefined : this.#runAt(this.positionOf(i))?.session.id;
+    return this.#executesAll ? undefined : this.#runAt(this.positionOf(i))?.session.id;
   }
 
   positionOf(i: number): number {
-    return this.#isSessionless ? i : (this.#included[i] as number);
+    return this.#executesAll ? i : (this.#included[i] as number);
   }
 
   /** The positions of the commands that execute, or undefined if all do. */
   get positions(): Uint32Array | undefined {
-    const isAll = this.#isSessionless || this.#includedCount === this.#reader.count;
+    const isAll = this.#executesAll || this.#includedCount === this.#reader.count;
     return isAll ? undefined : this.#included.slice(0, this.#includedCount);
   }
 
   // ---- before execution
 
-  /** Plans the batch that is loaded in the reader, and applies its session control commands. */
+  /** Plans the batch that is loaded in the reader, and applies its control commands. */
   begin(slot: Slot, timeMs: number, live: boolean): void {
     this.slot = slot;
     this.timeMs = timeMs;
     this.live = live;
     this.closedSessions = [];
+    this.resetsTime = false;
     const { count, segments } = this.#reader;
     this.#clear(count);
-    this.#isSessionless = segments.every(
-      ({ isControl, session }) => !isControl && session === undefined,
+    this.#executesAll = segments.every(
+      ({ isControl, session, version }) =>
+        !isControl && session === undefined && version <= this.version,
     );
-    if (this.#isSessionless) return;
+    if (this.#executesAll) return;
     let first = 0;
     for (const segment of segments) {
       this.#planSegment(segment, first);
@@ -125,9 +136,12 @@ export class SlotPlan implements Batch {
     this.#included = new Uint32Array(2 * count);
   }
 
-  #planSegment({ count, isControl, session }: SegmentHeader, first: number): void {
+  #planSegment({ count, isControl, session, version }: SegmentHeader, first: number): void {
     if (isControl) {
       for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, this.#applyControl(i));
+    } else if (version > this.version) {
+      if (session !== undefined) this.#sessions.touch(session);
+      for (let i = first; i < first + count; i += 1) this.#outcomes.set(i, 'version');
     } else if (session === undefined) {
       this.#include(first, count);
     } else {
@@ -178,6 +192,14 @@ export class SlotPlan implements Batch {
     const control = decodeControl(
       bytes.subarray(this.#reader.start(position), this.#reader.end(position)),
     );
+    if (control.kind === 'settings') {
+      this.settings = withoutLowerVersions(control.settings, this.settings);
+      return emptyResult;
+    }
+    if (control.kind === 'reset-time') {
+      this.resetsTime = true;
+      return emptyResult;
+    }
     if (control.kind === 'open') {
       const session = this.#sessions.open({ slot: this.slot, offset: position }, control.ttlMs);
       return session === undefined ? 'too-many-sessions' : encodeSessionKey(session);
@@ -197,7 +219,7 @@ export class SlotPlan implements Batch {
 
   /** True if a session retains the result of command `i`. */
   isResultRetained(i: number): boolean {
-    return !this.#isSessionless && this.#runNumbers[this.positionOf(i)] !== 0;
+    return !this.#executesAll && this.#runNumbers[this.positionOf(i)] !== 0;
   }
 
   storeResult(i: number, result: Uint8Array): void {
@@ -248,6 +270,13 @@ export class SlotPlan implements Batch {
     return this.hasResult(original) ? this.results.copy(original) : 'gone';
   }
 }
+
+/** A new leader may propose settings before it has executed its predecessor's last change. */
+const withoutLowerVersions = (next: GroupSettings, current: GroupSettings): GroupSettings => ({
+  protocolVersion: Math.max(next.protocolVersion, current.protocolVersion),
+  applicationVersion: Math.max(next.applicationVersion, current.applicationVersion),
+  payloadBytesMax: next.payloadBytesMax,
+});
 
 const containsSequence = (run: Run, sequence: number): boolean =>
   sequence >= run.sequence && sequence < run.sequence + run.count;

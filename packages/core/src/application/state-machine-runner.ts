@@ -1,13 +1,23 @@
-/** Executes decided slots on the state machine, and tracks replicated time and client sessions. */
+/**
+ * Executes decided slots on the state machine. Also tracks the rest of the replicated state: the
+ * time, the client sessions, the group's settings and the running checksums.
+ */
 import { ensures, old, requires } from '@rsl/contracts';
 import { BatchReader } from '../codec/batch.ts';
-import { RslError, SlotSkippedError, StateMachineFailedError } from '../errors/errors.ts';
+import { ChecksumHistory, type Checksums } from '../codec/checksum-history.ts';
+import { type GroupSettings, versionProblemOf } from '../codec/group-settings.ts';
+import {
+  IncompatibleError,
+  RslError,
+  SlotSkippedError,
+  StateMachineFailedError,
+} from '../errors/errors.ts';
 import { defaultLimits, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { valueKindOf, type Value } from '../paxos/value.ts';
-import type { StateMachine } from '../ports/state-machine.ts';
+import type { SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { SessionState } from '../sessions/session-state.ts';
 import { SessionTable } from '../sessions/session-table.ts';
 import { ResultDispatcher } from './result-dispatcher.ts';
@@ -20,15 +30,27 @@ export interface SnapshotExecutionState {
   readonly timeMs: number;
   readonly highestBatchBallot: Ballot;
   readonly sessions: SessionTable;
+  readonly settings: GroupSettings;
+  readonly checksums: Checksums | undefined;
 }
 
+/** The members of a state machine that execution needs. */
+export type ExecutingMachine = Pick<
+  StateMachine,
+  'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
+>;
+
+/** The outcomes hash of a skipped slot. It differs from that of a slot without errors, which is 0. */
+const skippedSlotHash = 1;
+
 export class StateMachineRunner {
-  readonly #machine: Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded'>;
+  readonly #machine: ExecutingMachine;
   readonly #reader = new BatchReader();
   readonly #plan: SlotPlan;
   readonly #dispatcher: ResultDispatcher;
   readonly #proposals: ProposalQueue;
   readonly sessions = new SessionTable();
+  readonly checksums = new ChecksumHistory();
   readonly executedSlots: ExecutedSlots;
   readonly #slotsToSkip: ReadonlySet<Slot>;
   /** The state machine's own durable state already includes the slots up to this one. */
@@ -37,7 +59,7 @@ export class StateMachineRunner {
   /** Slots up to this one were decided before the restart, so they are replayed and not `live`. */
   #replayThrough: Slot = 0;
   executedThrough: Slot = 0;
-  /** Replicated time: the highest timestamp of any executed batch. */
+  /** Replicated time: the highest timestamp of any batch executed since the last time reset. */
   timeMs = 0;
   /** The highest ballot of any executed batch. Each batch carries its leader's ballot. */
   highestBatchBallot: Ballot = zeroBallot;
@@ -48,7 +70,7 @@ export class StateMachineRunner {
   skippedBatches = 0;
 
   constructor(
-    machine: Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded'>,
+    machine: ExecutingMachine,
     self: ReplicaId,
     proposals: ProposalQueue,
     skip: ReadonlySet<Slot> = new Set(),
@@ -71,6 +93,22 @@ export class StateMachineRunner {
     this.executedThrough = executedThrough;
     this.#appliedThrough = appliedThrough;
     this.executedSlots.reset(executedThrough);
+    this.checksums.restart(executedThrough, undefined);
+  }
+
+  get settings(): GroupSettings {
+    return this.#plan.settings;
+  }
+
+  /** Throws RSL_INCOMPATIBLE if this replica is too old for a group with these settings. */
+  checkSettings(settings: GroupSettings): void {
+    const problem = versionProblemOf(settings, this.#machine.version ?? 1);
+    if (problem !== undefined) throw new IncompatibleError(problem);
+  }
+
+  /** Sets the listener for exceptions that the state machine has turned into command errors. */
+  onException(listener: (exception: unknown, code: string, context: SlotContext) => void): void {
+    this.#dispatcher.onException = (exception, code) => listener(exception, code, this.#plan);
   }
 
   /**
@@ -100,19 +138,25 @@ export class StateMachineRunner {
    * way to tell whether the snapshot includes a command that is in flight. Such a command is resent
    * if it has a session, which deduplicates it, and fails with RSL_OUTCOME_UNKNOWN otherwise.
    */
-  install(slot: Slot, { timeMs, highestBatchBallot, sessions }: SnapshotExecutionState): void {
+  install(slot: Slot, state: SnapshotExecutionState): void {
+    const { timeMs, highestBatchBallot, sessions, settings, checksums } = state;
     requires(() => slot > this.executedThrough, 'executed-4 snapshots only move forward (P7)');
-    const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
+    const before = old(() => ({ ms: this.sessions.leaderTimeMs, ballot: this.highestBatchBallot }));
     this.#isAwaitingSnapshot = false;
     this.executedThrough = slot;
     this.timeMs = timeMs;
     this.highestBatchBallot = highestBatchBallot;
     this.sessions.replaceWith(sessions);
     this.executedSlots.skipThrough(slot);
+    this.#plan.settings = settings;
+    this.checksums.restart(slot, checksums);
     this.#proposals.onSnapshotInstalled();
+    this.#proposals.setGroupLimit(settings.payloadBytesMax);
     ensures(
-      () => timeMs >= before.timeMs && compareBallots(highestBatchBallot, before.ballot) >= 0,
-      'executed-5 a snapshot never lowers replicated time or the ballot (P10)',
+      () =>
+        this.sessions.leaderTimeMs >= before.ms &&
+        compareBallots(highestBatchBallot, before.ballot) >= 0,
+      'executed-5 a snapshot never lowers leader time or the ballot (P10)',
     );
   }
 
@@ -131,6 +175,7 @@ export class StateMachineRunner {
    * with the old leader can therefore never execute, so it is safe to resend them.
    *
    * Any exception from the state machine is rethrown as StateMachineFailedError, which is fatal.
+   * So is IncompatibleError, thrown if the slot moves the group to a version that is too new.
    */
   execute(slot: Slot, value: Value, isNew: boolean): void {
     requires(() => slot === this.executedThrough + 1, 'executed-1 slots execute in order (P7)');
@@ -144,20 +189,29 @@ export class StateMachineRunner {
     let isUsableBatch = false;
     try {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
-      if (isUsableBatch) this.#processBatch(slot, live, isSkipped);
+      if (isUsableBatch) this.#processBatch(slot, value, live, isSkipped);
     } catch (error) {
-      throw error instanceof RslError && error.code === 'RSL_STATE_MACHINE_FAILED'
-        ? error
-        : new StateMachineFailedError(slot, error);
+      const code = error instanceof RslError ? error.code : undefined;
+      const isExplained = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
+      throw isExplained ? error : new StateMachineFailedError(slot, error);
     }
     this.executedThrough = slot;
+    const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
+    // The outcomes of a slot that the state machine applied before the restart are unknown.
+    if (slot <= this.#appliedThrough) this.checksums.restart(slot, undefined);
+    else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
-    ensures(() => this.timeMs >= before.timeMs, 'executed-2 replicated time never decreases (P10)');
+    ensures(
+      () => this.timeMs >= before.timeMs,
+      'executed-2 replicated time never decreases (P10)',
+      () => !isUsableBatch || !this.#plan.resetsTime,
+    );
     ensures(
       () => compareBallots(this.highestBatchBallot, before.ballot) >= 0,
       'executed-3 a batch sealed in a lower ballot than an executed one is void',
     );
     if (live) this.#dispatcher.dispatch(isSkipped ? new SlotSkippedError(slot) : undefined);
+    if (isUsableBatch) this.#proposals.setGroupLimit(this.settings.payloadBytesMax);
   }
 
   /** Records the slot for `Replica.executed` streams, which omit commands that did not execute. */
@@ -185,15 +239,32 @@ export class StateMachineRunner {
     return true;
   }
 
-  #processBatch(slot: Slot, live: boolean, isSkipped: boolean): void {
+  #processBatch(slot: Slot, value: Value, live: boolean, isSkipped: boolean): void {
+    const previousSettings = this.settings;
     this.#plan.begin(slot, this.timeMs, live);
+    if (this.settings !== previousSettings) this.checkSettings(this.settings);
     const isApplied = slot <= this.#appliedThrough;
-    if (!isApplied) this.#dispatcher.begin(live);
+    if (this.#plan.resetsTime) this.#resetTime(isApplied);
+    if (!isApplied) this.#dispatcher.begin(live, value.checksum);
     if (!isApplied && !isSkipped) return this.#executeBatch(slot);
     // Bypass the state machine, but still update sessions as every other replica does.
     if (!isApplied) this.skippedBatches += 1;
     this.#plan.finish(false);
     this.sessions.expire();
+  }
+
+  #resetTime(isApplied: boolean): void {
+    const previousMs = this.timeMs;
+    this.timeMs = this.#reader.timestampMs;
+    this.#plan.timeMs = this.timeMs;
+    if (this.timeMs < previousMs && !isApplied)
+      this.#machine.timeReset?.(previousMs, this.#context);
+  }
+
+  /** A copy that the state machine may keep. */
+  get #context(): SlotContext {
+    const { live, slot, timeMs, version } = this.#plan;
+    return { slot, timeMs, version, live };
   }
 
   #executeBatch(slot: Slot): void {
@@ -211,7 +282,6 @@ export class StateMachineRunner {
   }
 
   #notifySessionsEnded(sessions: readonly SessionState[]): void {
-    const { live, slot, timeMs } = this.#plan;
-    for (const { id } of sessions) this.#machine.sessionEnded?.(id, { slot, timeMs, live });
+    for (const { id } of sessions) this.#machine.sessionEnded?.(id, this.#context);
   }
 }

@@ -8,6 +8,14 @@ import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { channels, type Frame, type FrameWriter, indexByWireCode, type WireCode } from './frame.ts';
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
+import {
+  readStatusReply,
+  readStatusRequest,
+  type StatusReply,
+  type StatusRequest,
+  writeStatusReply,
+  writeStatusRequest,
+} from './status-codec.ts';
 
 /** Commands that a follower forwards to the leader of `ballot`. */
 export interface ForwardMessage {
@@ -121,7 +129,9 @@ export type EngineMessage =
   | BootstrappedMessage
   | ReconfigurationCompleteMessage
   | StoreVersionMessage
-  | StoreVersionReply;
+  | StoreVersionReply
+  | StatusRequest
+  | StatusReply;
 export type EngineMessageKind = EngineMessage['kind'];
 
 /** These codes are part of the wire format and must never change. */
@@ -131,6 +141,8 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   quiesce: [channels.requests, 18],
   'quiesce-ack': [channels.requests, 19],
   wake: [channels.requests, 20],
+  'status-request': [channels.requests, 21],
+  'status-reply': [channels.requests, 22],
   discover: [channels.bootstrap, 1],
   'bootstrap-request': [channels.bootstrap, 2],
   'bootstrap-accepted': [channels.bootstrap, 3],
@@ -163,6 +175,10 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return fields.u64(message.round);
     case 'wake':
       return fields.ballot(message.ballot);
+    case 'status-request':
+      return writeStatusRequest(message, fields);
+    case 'status-reply':
+      return writeStatusReply(message, fields);
     case 'discover':
       return;
     case 'bootstrap-request':
@@ -214,6 +230,10 @@ function readFields(kind: EngineMessageKind, frame: Frame, membersMax: number): 
       return { kind, ballot: fields.ballot(), round: fields.u64() };
     case 'wake':
       return { kind, ballot: fields.ballot() };
+    case 'status-request':
+      return readStatusRequest(fields);
+    case 'status-reply':
+      return readStatusReply(fields);
     case 'discover':
       return { kind };
     case 'bootstrap-request':

@@ -39,6 +39,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case '1a':
       fields.u64(message.fromSlot);
       fields.ballot(message.releasedLeaseBallot);
+      fields.u32(message.bytesMax);
       return writeCookie(message.cookie, fields);
     case '1b':
       return write1b(message, out);
@@ -162,7 +163,15 @@ function read1a(fields: ByteReader): Message {
   const ballot = fields.ballot();
   const fromSlot = fields.slot();
   const releasedLeaseBallot = fields.ballot();
-  return { kind: '1a', ballot, fromSlot, releasedLeaseBallot, cookie: readCookie(fields) };
+  const bytesMax = fields.u32();
+  return {
+    kind: '1a',
+    ballot,
+    fromSlot,
+    releasedLeaseBallot,
+    bytesMax,
+    cookie: readCookie(fields),
+  };
 }
 
 function readHeartbeat(fields: ByteReader): Message {

@@ -8,7 +8,7 @@
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
  *   24  u32  segment length
- *   28  u32  reserved, 0
+ *   28  u32  the application version that the commands require; 0 for any
  *
  * Only for kind 1:
  *   32  u64  session key, part 1: the slot of the command that opened the session
@@ -46,6 +46,8 @@ export interface SegmentFields {
   /** True for commands that open, renew or close sessions. The state machine never sees them. */
   readonly isControl?: boolean;
   readonly session?: SegmentSession | undefined;
+  /** The commands are refused if the group runs a lower application version. Defaults to 0. */
+  readonly version?: number;
 }
 
 export interface SegmentHeader extends Required<SegmentFields> {
@@ -125,7 +127,7 @@ function writeHeader(bytes: Uint8Array, header: SegmentFields, count: number): v
   put64(bytes, 8, header.runId);
   put64(bytes, 16, header.firstSequence);
   put32(bytes, 24, bytes.length);
-  put32(bytes, 28, 0);
+  put32(bytes, 28, header.version ?? 0);
   if (session === undefined) return;
   put64(bytes, 32, session.slot);
   put64(bytes, 40, session.firstSequence);
@@ -149,11 +151,11 @@ export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
   const runId = reader.u64();
   const firstSequence = reader.u64();
   const size = reader.u32();
-  reader.u32();
+  const version = reader.u32();
   const session = kind === 'session' ? readSession(reader, count) : undefined;
   checkCommands(reader, bytes.length - offset, size, count, segmentHeaderBytesOf({ session }));
   const isControl = kind === 'control';
-  return { origin, runId, firstSequence, isControl, session, count, bytes: size };
+  return { origin, runId, firstSequence, isControl, session, version, count, bytes: size };
 }
 
 /** Validates concatenated segments and returns their headers. Throws FrameError. */

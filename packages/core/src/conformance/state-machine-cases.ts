@@ -3,7 +3,6 @@
  * replica relies on but cannot verify at run time.
  */
 import assert from 'node:assert/strict';
-import { copyBytes } from '../codec/bytes.ts';
 import { ImageStream } from '../application/image-stream.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 import type { ConformanceCase } from './case.ts';
@@ -23,18 +22,30 @@ const startMs = 1_700_000_000_000;
 
 class ResultCollector implements BatchResults {
   readonly results: Uint8Array[] = [];
+  readonly #errorCodes: string[] = [];
 
   isWanted(): boolean {
     return true;
   }
 
   push(result: Uint8Array): void {
-    // The state machine may reuse the buffer for the next result.
-    this.results.push(copyBytes(result));
+    // This copies the result, whose buffer may be reused, and lets the cases compare errors too.
+    this.results.push(Buffer.concat([Buffer.from(this.#errorCodes.splice(0).join()), result]));
+  }
+
+  recordError(code: string): void {
+    this.#errorCodes.push(code);
   }
 }
 
-function batchOf(slot: number, timeMs: number, commands: readonly Uint8Array[]): Batch {
+const versionOf = (machine: StateMachine): number => machine.version ?? 1;
+
+function batchOf(
+  machine: StateMachine,
+  slot: number,
+  timeMs: number,
+  commands: readonly Uint8Array[],
+): Batch {
   const ends: number[] = [];
   let length = 0;
   for (const command of commands) ends.push((length += command.length));
@@ -43,6 +54,7 @@ function batchOf(slot: number, timeMs: number, commands: readonly Uint8Array[]):
   return {
     slot,
     timeMs,
+    version: versionOf(machine),
     live: true,
     count: commands.length,
     bytes,
@@ -63,7 +75,7 @@ function executeAll(
   for (let first = 0, slot = firstSlot; first < commands.length; first += batchSize, slot += 1) {
     const collector = new ResultCollector();
     const batch = commands.slice(first, first + batchSize);
-    machine.execute(batchOf(slot, startMs + slot, batch), collector);
+    machine.execute(batchOf(machine, slot, startMs + slot, batch), collector);
     assert.equal(collector.results.length, batch.length, 'expected one result per command');
     results.push(...collector.results.map((bytes) => Buffer.from(bytes)));
   }
@@ -72,7 +84,7 @@ function executeAll(
 
 async function saveState(machine: StateMachine): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  for await (const chunk of machine.save()) chunks.push(Buffer.from(chunk));
+  for await (const chunk of machine.save(versionOf(machine))) chunks.push(Buffer.from(chunk));
   return Buffer.concat(chunks);
 }
 
@@ -109,7 +121,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       const { machine, commands } = open();
       executeAll(machine, commands, 1);
       const collector = new ResultCollector();
-      machine.execute(batchOf(commands.length + 1, startMs * 2, []), collector);
+      machine.execute(batchOf(machine, commands.length + 1, startMs * 2, []), collector);
       assert.equal(collector.results.length, 0);
     },
   },
@@ -122,8 +134,8 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       executeAll(b.machine, b.commands, commandsPerSlot);
       const state = await saveState(a.machine);
       // Load the state into a machine that already has data (`b`) and into an empty one (`fresh`).
-      await b.machine.load(splitIntoChunks(state, 7));
-      await fresh.machine.load(splitIntoChunks(state, 1 << 20));
+      await b.machine.load(splitIntoChunks(state, 7), versionOf(a.machine));
+      await fresh.machine.load(splitIntoChunks(state, 1 << 20), versionOf(a.machine));
       const rest = a.commands.slice(half);
       const expected = executeAll(a.machine, rest, commandsPerSlot, half + 1);
       assert.deepEqual(executeAll(b.machine, rest, commandsPerSlot, half + 1), expected);
@@ -139,7 +151,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       executeAll(a.machine, a.commands.slice(0, half), commandsPerSlot);
       executeAll(b.machine, b.commands.slice(0, half), commandsPerSlot);
       // Read the saved state as a replica does: the first chunk immediately, the rest later.
-      const view = new ImageStream(new Uint8Array(0), a.machine.save());
+      const view = new ImageStream(new Uint8Array(0), a.machine.save(versionOf(a.machine)));
       executeAll(a.machine, a.commands.slice(half), commandsPerSlot, half + 1);
       const chunks: Buffer[] = [];
       for await (const chunk of view) chunks.push(Buffer.from(chunk));
@@ -156,7 +168,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
         const wakeAtMs = machine.wakeAtMs?.();
         if (wakeAtMs === undefined) return;
         const timeMs = Math.max(wakeAtMs, startMs + slot);
-        machine.execute(batchOf(slot, timeMs, []), new ResultCollector());
+        machine.execute(batchOf(machine, slot, timeMs, []), new ResultCollector());
         const next = machine.wakeAtMs?.();
         assert.ok(next === undefined || next > timeMs, `wakeAtMs is still ${next} at ${timeMs}`);
       }

@@ -6,18 +6,42 @@
  * batch carries the leader time that has elapsed since the previous batch.
  */
 import { sealBatch } from '../codec/batch.ts';
+import type { GroupSettings } from '../codec/group-settings.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
+import { encodeSegment } from '../codec/segment.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
-import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
+import { encodeControl } from '../sessions/control.ts';
+import {
+  Forwarder,
+  ForwardQueue,
+  segmentBytesMaxOf,
+  type SendEngineMessage,
+} from './forwarding.ts';
 import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 
+/** What this replica has learned about the clocks, versions and limits of the other members. */
+export interface GroupView {
+  /** Returns the time for a batch, in Unix ms, or undefined until a quorum of clocks is known. */
+  timestampMs(): number | undefined;
+  /** Estimates `timestampMs` without recent replies, as in an idle group. */
+  estimateTimeMs(): number;
+  /** True if the peer has reported its limits since it last connected. */
+  hasStatusOf(id: ReplicaId): boolean;
+  /** Returns the settings that the group should change to, or `current` itself. */
+  targetSettings(current: GroupSettings): GroupSettings;
+  /** The lowest `frameBytesMax` of the members. */
+  readonly frameBytesMax: number;
+}
+
 export interface BatcherOptions {
+  readonly group: GroupView;
   readonly limits: Limits;
   readonly clock: Clock;
   readonly execution: ExecutionProgress;
@@ -27,6 +51,8 @@ export interface BatcherOptions {
 
 /** One tick adds at most this much leader time, so that a stall does not expire sessions. */
 const leaderTimeStepMsMax = 500;
+/** A batch stores its segment count in 16 bits. */
+const segmentsMax = 65_535;
 
 export class Batcher {
   readonly #options: BatcherOptions;
@@ -40,11 +66,21 @@ export class Batcher {
   #preferForwarded = false;
   #leaderTimeMs = 0; // The leader time accumulated since the last batch.
   #lastTickMs = 0;
+  /** The slot of the last change of settings that this replica has proposed in `#lastBallot`. */
+  #settingsSlot: Slot = 0;
 
   constructor(options: BatcherOptions) {
     this.#options = options;
     const { limits, proposals, send } = options;
-    this.#forwarder = new Forwarder(limits, proposals, send);
+    this.#forwarder = new Forwarder(
+      limits,
+      {
+        runId: proposals.runId,
+        takeSegments: (ballot, commandsMax) =>
+          this.#dropOversized(proposals.takeSegments(ballot, commandsMax, this.#batchBytesMax)),
+      },
+      send,
+    );
     this.#forwarded = new ForwardQueue(limits);
   }
 
@@ -57,14 +93,15 @@ export class Batcher {
 
   /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */
   proposeOrForward(protocol: Protocol, propose: (value: Value) => void): void {
-    const { clock, execution, proposals } = this.#options;
+    const { clock, execution, group, proposals } = this.#options;
     const { leader, role, ballot } = protocol.view;
     // After a batch executes, commands sent in lower ballots can never execute, so resend them.
     proposals.requeueFromOlderBallots(execution.highestBatchBallot);
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
       this.#forwarded.setBallot(undefined);
-      if (leader !== undefined) this.#forwarder.sendFrames(leader, clock.nowMs());
+      if (leader === undefined || !group.hasStatusOf(leader.id)) return;
+      this.#forwarder.sendFrames(leader, clock.nowMs());
       return;
     }
     this.#forwarded.setBallot(ballot);
@@ -91,12 +128,12 @@ export class Batcher {
    * Zero or negative if it is overdue, and undefined if nothing is scheduled.
    */
   get emptyBatchDueInMs(): number | undefined {
-    const { clock, execution } = this.#options;
+    const { execution, group } = this.#options;
     const { timeMs, wakeAtMs } = execution;
     const { nextExpiryInMs } = execution.sessions;
     const dueInMs = Math.min(
       nextExpiryInMs === undefined ? Infinity : nextExpiryInMs - Math.floor(this.#leaderTimeMs),
-      wakeAtMs === undefined || wakeAtMs <= timeMs ? Infinity : wakeAtMs - clock.wallMs(),
+      wakeAtMs === undefined || wakeAtMs <= timeMs ? Infinity : wakeAtMs - group.estimateTimeMs(),
     );
     return dueInMs === Infinity ? undefined : dueInMs;
   }
@@ -107,13 +144,15 @@ export class Batcher {
   }
 
   #nextBatch(view: ReplicaView): Value | undefined {
-    const { clock, execution } = this.#options;
     const { ballot } = view;
-    const segments = this.#takeSegments(ballot);
-    const timestampMs = Math.max(execution.timeMs, Math.floor(clock.wallMs()));
+    const timestampMs = this.#options.group.timestampMs();
+    if (timestampMs === undefined) return undefined;
+    const segments = this.#dropOversized(this.#takeSegments(ballot));
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
+    if (isFirst) this.#settingsSlot = 0;
+    this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
@@ -121,9 +160,38 @@ export class Batcher {
     return sealBatch(timestampMs, ballot, segments, leaderTimeMs);
   }
 
+  /** Puts a change of the group's settings first in the batch, unless one is in flight. */
+  #addSettingsChange(view: ReplicaView, segments: Uint8Array[]): void {
+    const { execution, group } = this.#options;
+    const settings = group.targetSettings(execution.settings);
+    if (settings === execution.settings || execution.executedThrough < this.#settingsSlot) return;
+    if (segments.length >= segmentsMax) return;
+    this.#settingsSlot = view.proposedThrough + 1;
+    // No replica has ID 0, so no caller waits for the result.
+    const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };
+    segments.unshift(encodeSegment(header, [encodeControl({ kind: 'settings', settings })]));
+  }
+
+  get #batchBytesMax(): number {
+    const { execution, group, limits } = this.#options;
+    return Math.min(limits.batchBytesMax, group.targetSettings(execution.settings).payloadBytesMax);
+  }
+
+  /**
+   * Drops the segments that no longer fit into every member's frames, because a member has just
+   * lowered its limits. Their commands time out. Keeping them would block all later commands.
+   */
+  #dropOversized(segments: Uint8Array[]): Uint8Array[] {
+    if (segments.length === 0) return segments;
+    const bytesMax = segmentBytesMaxOf(this.#options.group.frameBytesMax);
+    const fits = ({ length }: Uint8Array): boolean => length <= bytesMax;
+    return segments.every(fits) ? segments : segments.filter(fits);
+  }
+
   /** Divides the batch's capacity between local and forwarded commands, so neither starves. */
   #takeSegments(ballot: Ballot): Uint8Array[] {
-    const { batchBytesMax, batchCommandsMax } = this.#options.limits;
+    const { batchCommandsMax } = this.#options.limits;
+    const batchBytesMax = this.#batchBytesMax;
     this.#preferForwarded = !this.#preferForwarded;
     if (batchCommandsMax === 1 && this.#preferForwarded && !this.#forwarded.isEmpty) {
       return this.#forwarded.take(1, batchBytesMax);

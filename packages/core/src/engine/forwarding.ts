@@ -6,7 +6,13 @@
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
-import { checkSegments, iterateCommands, type SegmentHeader } from '../codec/segment.ts';
+import {
+  checkSegments,
+  encodedCommandBytesOf,
+  iterateCommands,
+  type SegmentHeader,
+  segmentHeaderBytesMax,
+} from '../codec/segment.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { FrameError } from '../errors/errors.ts';
 import { frameOverheadBytes, type Limits } from '../limits.ts';
@@ -17,13 +23,19 @@ import type { CommandSource } from '../boundary.ts';
 
 export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 
+type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
+
+/** The size of a segment that holds the largest command that a frame of this size allows. */
+export const segmentBytesMaxOf = (frameBytesMax: number): number =>
+  segmentHeaderBytesMax + encodedCommandBytesOf((frameBytesMax - frameOverheadBytes) / 2);
+
 const resendDelayMsMin = 200;
 const resendDelayMsMax = 2_000;
 
 /** The follower's side of forwarding. */
 export class Forwarder {
   readonly #limits: Limits;
-  readonly #proposals: CommandSource;
+  readonly #proposals: ForwardedCommands;
   readonly #send: SendEngineMessage;
   #ballot: Ballot = zeroBallot;
   #number = 0; // The sequence number of the newest frame.
@@ -31,7 +43,7 @@ export class Forwarder {
   #resendDelayMs = resendDelayMsMin;
   #sentAtMs = 0;
 
-  constructor(limits: Limits, proposals: CommandSource, send: SendEngineMessage) {
+  constructor(limits: Limits, proposals: ForwardedCommands, send: SendEngineMessage) {
     this.#limits = limits;
     this.#proposals = proposals;
     this.#send = send;
@@ -144,12 +156,15 @@ export class ForwardQueue {
     source.needsAck = true;
     // Drop a frame that is out of order or does not fit in the queue. The sender will resend it.
     if (number !== source.received + 1) return;
-    if (this.#bytes + segments.length > this.#limits.forwardedBytesMax) return;
+    const { forwardedBytesMax, frameBytesMax } = this.#limits;
+    // A sender with higher limits may not yet know this replica's. A frame that can never be
+    // accepted is dropped but counts as received, or it would block all later frames forever.
+    const bytesMax = segmentBytesMaxOf(frameBytesMax);
+    const isOversized =
+      segments.length > forwardedBytesMax || headers.some(({ bytes }) => bytes > bytesMax);
+    if (!isOversized && this.#bytes + segments.length > forwardedBytesMax) return;
     source.received = number;
-    // A sender configured with higher limits may send a segment that is too large to replicate.
-    // Drop the frame but count it as received, or it would block all later frames forever.
-    const bytesMax = (this.#limits.frameBytesMax - frameOverheadBytes) / 2;
-    if (headers.some(({ bytes }) => bytes > bytesMax)) return;
+    if (isOversized) return;
     let offset = 0;
     for (const { bytes } of headers) {
       this.#segments.push(segments.subarray(offset, offset + bytes));

@@ -8,10 +8,17 @@
 import { requires } from '@rsl/contracts';
 import type { Application, Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
+import type { Capabilities } from '../codec/status-codec.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import { ClosedError, StoreRollbackError, type RslError } from '../errors/errors.ts';
+import {
+  ClosedError,
+  IncompatibleError,
+  type RslError,
+  StoreRollbackError,
+} from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
+import type { Support } from '../options.ts';
 import { zeroBallot } from '../paxos/ballot.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
@@ -33,6 +40,7 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { routeFrame } from './inbound.ts';
+import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
 import { carriesValues, Outbound } from './outbound.ts';
 import { Quiescence } from './quiescence.ts';
@@ -59,13 +67,18 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly runId: number;
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
+  readonly support: Support;
 }
 
 export class LocalEngine implements Engine, TransportEvents {
   readonly #options: LocalEngineOptions;
   readonly #clock: Clock;
   readonly #application: Application;
-  readonly #outbound = new Outbound(() => this.#endpoint);
+  readonly #outbound = new Outbound(
+    () => this.#endpoint,
+    (to, bytes) => this.#memberMonitor.admitFrame(to, bytes),
+  );
+  readonly #memberMonitor: MemberMonitor;
   readonly #groupCommit: GroupCommit;
   readonly #catchUpServer: CatchUpServer;
   readonly #diskSpace: DiskSpaceMonitor;
@@ -89,6 +102,8 @@ export class LocalEngine implements Engine, TransportEvents {
   #stopped = false;
   /** The log was rolled back to an older copy. The engine changes the store ID and then fails. */
   #isRolledBack = false;
+  /** The slot that ended the configuration, until a layer starts the next one in the same step. */
+  #unhandledStop: Slot | undefined;
   #failure: RslError | undefined;
 
   constructor(options: LocalEngineOptions) {
@@ -108,9 +123,10 @@ export class LocalEngine implements Engine, TransportEvents {
     );
     this.#catchUpServer = new CatchUpServer(context);
     this.#diskSpace = new DiskSpaceMonitor(limits.logReserveBytes);
-    this.#batcher = new Batcher({ limits, clock, execution, proposals, send: context.send });
-    const { storeVersionIntervalMs } = timings;
-    this.#rollbackDetector = new RollbackDetector(context, storeVersionIntervalMs, storeVersions);
+    const group = new MemberMonitor(context, options);
+    this.#memberMonitor = group;
+    this.#batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
+    this.#rollbackDetector = new RollbackDetector(context, timings.statusIntervalMs, storeVersions);
     this.#ticker = new Ticker(context, timings.tickMs, this.#batcher);
     this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership);
     this.#membershipTracker = new MembershipTracker(context);
@@ -149,7 +165,10 @@ export class LocalEngine implements Engine, TransportEvents {
       flushStoreVersions: () => this.#rollbackDetector.flush(clock.nowMs()),
       onBootstrapped: (membership) => this.#onBootstrapped(membership),
       onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
-      onQuiesce: () => this.#ticker.onQuiesce(),
+      onQuiesce: () => {
+        this.#ticker.onQuiesce();
+        this.#memberMonitor.requestAll(); // Compares the last slots before polling stops.
+      },
       onWake: () => this.#ticker.onWake(),
     };
   }
@@ -160,6 +179,10 @@ export class LocalEngine implements Engine, TransportEvents {
 
   get executedThrough(): Slot {
     return this.#application.progress.executedThrough;
+  }
+
+  capabilitiesOf(id: ReplicaId): Capabilities | undefined {
+    return this.#memberMonitor.capabilitiesOf(id);
   }
 
   get isStopped(): boolean {
@@ -244,6 +267,11 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'wake':
         this.#quiescence.onQuiescenceMessage(from, message);
         return this.#scheduleTurn();
+      case 'status-request':
+        return this.#runOrFail(() => this.#memberMonitor.onRequest(from.id, message));
+      case 'status-reply':
+        this.#runOrFail(() => this.#memberMonitor.onReply(from.id, message));
+        return this.#scheduleTurn();
       case 'store-version':
         return this.#runOrFail(() => this.#rollbackDetector.onStoreVersion(from, message));
       case 'store-version-reply':
@@ -260,6 +288,7 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#connected.set(peer.id, peer);
       this.#rollbackDetector.onPeerConnected(peer);
     } else this.#connected.delete(peer.id);
+    this.#memberMonitor.onPeer(peer.id, up);
     if (this.#options.layers.size > 0 && this.#protocol !== undefined)
       this.#inputs.push({ kind: 'connection', peer: peer.id, up });
     this.#application.emit('peer', { id: peer.id, up });
@@ -338,6 +367,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #isIdle(): boolean {
     if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#groupCommit.isIdle)
       return false;
+    if (!this.#memberMonitor.isIdle) return false;
     return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
@@ -349,6 +379,7 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#inputs.push({ kind: 'cancel-read', read });
     this.#bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
     this.#rollbackDetector.onTick(nowMs);
+    this.#memberMonitor.onTick(nowMs);
     const acceptsCommands = !this.#isLogFull() && !this.#diskSpace.isLow;
     this.#batcher.onTick(this.#protocol, acceptsCommands, nowMs);
     if (this.#diskSpace.update(this.#options.log.info().bytesFree)) {
@@ -384,6 +415,9 @@ export class LocalEngine implements Engine, TransportEvents {
       for (const effect of protocol.step({ kind: 'suspended' }, nowMs)) this.#perform(effect);
     }
     for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
+    if (this.#unhandledStop === undefined) return;
+    const problem = `the group changed its members in slot ${this.#unhandledStop}`;
+    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
   // ---- effects
@@ -405,10 +439,13 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'serve':
         return this.#afterDurable(() => this.#catchUpServer.serve(effect));
       case 'snapshot-needed':
-        return counters.increment('snapshotsNeeded');
+        counters.increment('snapshotsNeeded');
+        return this.#memberMonitor.onSnapshotNeeded(effect.neededSlot);
       case 'stopped':
+        this.#unhandledStop = effect.slot;
         return counters.increment('configurationsEnded');
       case 'configured':
+        this.#unhandledStop = undefined;
         return this.#onConfigured(effect.membership);
       case 'reconfiguration-complete':
         return this.#bootstrapper.onReconfigurationComplete();
@@ -497,6 +534,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #setMembership(membership: Membership): void {
     this.#outbound.setMembership(membership);
     this.#membershipTracker.setMembership(membership);
+    this.#memberMonitor.onMembership(membership);
     this.#application.emit('configuration', { membership });
   }
 
@@ -572,13 +610,15 @@ export class LocalEngine implements Engine, TransportEvents {
     return {
       state: this.#stopped ? 'stopped' : stateOf(view),
       reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
+      alarms: this.#memberMonitor.alarms,
       isQuiescent: this.#quiescence.isQuiescent,
       leader: view?.leader?.id,
       ballot: view?.promised ?? zeroBallot,
       configuration: membership.number,
       members: membership.members.map(({ addresses, id, role, store }) => {
         const connected = id === this.#options.self || this.#connected.get(id)?.store === store;
-        return { id, store, addresses, role, connected };
+        const applicationVersion = this.capabilitiesOf(id)?.supported.applicationVersion;
+        return { id, store, addresses, role, connected, applicationVersion };
       }),
       firstSlot: view?.firstSlot ?? firstSlot,
       dispatchedThrough: view?.dispatchedThrough ?? this.executedThrough,

@@ -2,9 +2,10 @@
 import type { LeaseOptions } from '../api.ts';
 import { LogTruncatedError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
+import type { Support } from '../options.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
-import type { EngineLayer, Layer } from '../ports/layer.ts';
+import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
@@ -85,11 +86,12 @@ export interface EngineOptions {
   readonly lease: LeaseOptions | undefined;
   /** A random 48-bit number that identifies this run of the replica. */
   readonly runId: number;
+  readonly support: Support;
 }
 
 /** Creates an engine that runs Multi-Paxos wrapped in the layers. Call `startEngine` next. */
 export function createEngine(
-  { timings, peers, lease, runId }: EngineOptions,
+  { timings, peers, lease, runId, support }: EngineOptions,
   context: OpenContext,
   { layers, log, recovered }: EngineResources,
   deps: Instrumentation & { readonly application: Application },
@@ -105,7 +107,16 @@ export function createEngine(
     return new MultiPaxos(membership, restored, settings, clock.nowMs());
   };
   const randomInt = (limit: number): number => random.nextInt(limit);
-  const layerContext = { self, store: storeId, isNewStore, limits, timings, randomInt };
+  const capabilitiesOf: LayerContext['capabilitiesOf'] = (id) => engine.capabilitiesOf(id);
+  const layerContext = {
+    self,
+    store: storeId,
+    isNewStore,
+    limits,
+    timings,
+    randomInt,
+    capabilitiesOf,
+  };
   const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
     (inner, layer) => layer.wrap(inner, layerContext),
     makePaxos,
@@ -113,7 +124,16 @@ export function createEngine(
   const codecs = new Map([...layers].map(([channel, { codec }]) => [channel, codec] as const));
   const common = { group, self, limits, timings, clock, logger, peers, runId, layers: codecs };
   const detectSuspends = lease !== undefined;
-  return new LocalEngine({ ...common, ...deps, log, recovered, makeProtocol, detectSuspends });
+  const engine: LocalEngine = new LocalEngine({
+    ...common,
+    ...deps,
+    log,
+    recovered,
+    makeProtocol,
+    detectSuspends,
+    support,
+  });
+  return engine;
 }
 
 /** Connects the engine to its peers. The state machine must already have been restored. */

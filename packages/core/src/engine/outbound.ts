@@ -14,6 +14,7 @@ import type { Endpoint, Lane } from '../ports/transport.ts';
 
 export class Outbound {
   readonly #endpoint: () => Endpoint | undefined;
+  readonly #admitFrame: (to: ReplicaId, bytes: number) => boolean;
   readonly #writer = new FrameWriter();
   #envelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
@@ -22,7 +23,12 @@ export class Outbound {
   framesSent = 0;
   framesDropped = 0;
 
-  constructor(endpoint: () => Endpoint | undefined) {
+  /** `admitFrame` returns false for a frame that would make the recipient close the connection. */
+  constructor(
+    endpoint: () => Endpoint | undefined,
+    admitFrame: (to: ReplicaId, bytes: number) => boolean,
+  ) {
+    this.#admitFrame = admitFrame;
     this.#endpoint = endpoint;
   }
 
@@ -45,7 +51,10 @@ export class Outbound {
       this.#lastFrame = this.#writer.end();
       this.#lastMessage = message;
     }
-    this.#send(to, carriesValues(message) ? 'bulk' : 'votes', this.#lastFrame);
+    const frame = this.#lastFrame;
+    if (!carriesValues(message)) return this.#send(to, 'votes', frame);
+    if (this.#admitFrame(to, frameLengthOf(frame))) this.#send(to, 'bulk', frame);
+    else this.framesDropped += 1;
   }
 
   /** Called after each event loop pass. Drops the cached frame so it can be garbage collected. */
@@ -75,6 +84,9 @@ export class Outbound {
     else this.framesDropped += 1;
   }
 }
+
+const frameLengthOf = (parts: readonly Uint8Array[]): number =>
+  parts.reduce((sum, { length }) => sum + length, 0);
 
 /** Messages with values can be large. They use the `bulk` lane (stream) to avoid delaying votes. */
 export function carriesValues({ kind }: Message): boolean {

@@ -78,10 +78,20 @@ export const errorCodes = {
     action: 'Split the command, or raise the limit on every replica before you send it again.',
   },
   RSL_COMMAND_UNREADABLE: {
-    class: 'RslError',
+    class: 'CommandUnreadableError',
     outcome: 'not-executed',
-    meaning: "The state machine's codec cannot decode a command sent by a client.",
-    action: 'Configure the client with the same codec as the replicas.',
+    meaning: "The state machine's codec cannot decode the command.",
+    action: 'Use the same codec as the replicas, and only values that the codec supports.',
+  },
+  RSL_COMMAND_EXCEPTION: {
+    class: 'CommandExceptionError',
+    outcome: 'executed',
+    meaning:
+      'The `execute` function of a typed state machine threw an exception other than ' +
+      'ApplicationError. Changes that it made before the exception remain, on every replica.',
+    action:
+      'Check the command, and validate such commands in `execute`. A fix that changes the ' +
+      'outcome of a command needs a new application version; see docs/guide/upgrades.md.',
   },
   RSL_ALREADY_BOOTSTRAPPED: {
     class: 'BootstrapError',
@@ -151,16 +161,37 @@ export const errorCodes = {
   },
   RSL_DIVERGED: {
     class: 'DivergedError',
-    outcome: 'unknown',
+    outcome: 'not-executed',
     meaning:
-      'Replicas reached different states after executing the same slots. Either the state ' +
-      'machine is not deterministic or a machine is faulty. A replica that disagrees with a ' +
-      'quorum quarantines its snapshots and stops.',
+      'Replicas got different results or states from the same slots. Either the state machine ' +
+      'is not deterministic or a machine is faulty. A replica that disagrees with a quorum ' +
+      'quarantines its snapshots and stops. If no quorum agrees, the replicas that disagree ' +
+      'reject reads and new commands with this error.',
     action:
-      'Compare the quarantined snapshots with those of other replicas to find the cause. On ' +
-      "restart, the replica rebuilds its state from its log, or from a peer's snapshot if the " +
-      'log was compacted. If the states are equal and only their serialization differs, set ' +
-      '`onDiverged` to `warn`.',
+      'Find the cause in the commands up to the slot that the message names, then follow ' +
+      '"Divergence" in docs/guide/operations.md.',
+  },
+  RSL_INCOMPATIBLE: {
+    class: 'IncompatibleError',
+    outcome: 'none',
+    meaning:
+      'The replica stopped or did not start, because it is too old for its group, lacks a layer ' +
+      'that the group uses, or has a limit that is too low. Its data is intact.',
+    action: 'Change the version or the option that the message names, and restart the replica.',
+  },
+  RSL_CLOCKS_DISAGREE: {
+    class: 'RslError',
+    outcome: 'not-executed',
+    meaning: '`resetTime` was refused, because no quorum of members agrees on the time.',
+    action: "Correct the members' clocks, wait for the `clocks-disagree` alarm to end, and retry.",
+  },
+  RSL_VERSION_NOT_ACTIVE: {
+    class: 'VersionNotActiveError',
+    outcome: 'not-executed',
+    meaning: 'The command needs a higher application version than the group runs.',
+    action:
+      'Upgrade every voter and remove `groupVersionMax`, then retry. `status().members` shows ' +
+      'the version that each member supports.',
   },
   RSL_STORAGE_FAILED: {
     class: 'StorageError',

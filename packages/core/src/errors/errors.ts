@@ -1,4 +1,5 @@
 /** The error classes of all packages. See codes.ts for what each code means and what to do. */
+import { inspect } from 'node:util';
 import type { Slot } from '../paxos/slot.ts';
 import { errorCodes, type Outcome, type RslErrorCode } from './codes.ts';
 
@@ -77,8 +78,8 @@ export class ClosedError extends RslError {
 /** An encoded command exceeds `commandBytesMax`. */
 export class CommandTooLargeError extends RslError {
   override readonly name = 'CommandTooLargeError';
-  constructor(bytes: number, bytesMax: number) {
-    const message = `a command of ${bytes} bytes is larger than commandBytesMax, ${bytesMax} bytes`;
+  constructor(bytes: number, bytesMax: number, limit = 'commandBytesMax') {
+    const message = `a command of ${bytes} bytes is larger than ${limit}, ${bytesMax} bytes`;
     super('RSL_COMMAND_TOO_LARGE', 'not-executed', message);
   }
 }
@@ -218,8 +219,33 @@ export class CommandFailedError extends RslError {
   }
 }
 
-const messageOf = (cause: unknown): string =>
-  cause instanceof Error ? cause.message : String(cause);
+/** Uses `inspect`, because `String` throws for some values, such as `Object.create(null)`. */
+function messageOf(cause: unknown): string {
+  if (cause instanceof Error) return cause.message;
+  return typeof cause === 'string' ? cause : inspect(cause);
+}
+
+/** A typed state machine threw an exception other than ApplicationError, and kept running. */
+export class CommandExceptionError extends RslError {
+  override readonly name = 'CommandExceptionError';
+  /** `cause` is the exception. It is undefined for a resent command, whose result was cached. */
+  constructor(slot: number, cause?: unknown) {
+    const detail = cause === undefined ? "see the replicas' logs" : messageOf(cause).slice(0, 500);
+    const message = `the command threw an exception in slot ${slot}: ${detail}`;
+    super('RSL_COMMAND_EXCEPTION', 'executed', message, cause === undefined ? {} : { cause });
+  }
+}
+
+/** The state machine's codec cannot decode the command. */
+export class CommandUnreadableError extends RslError {
+  override readonly name = 'CommandUnreadableError';
+  constructor(cause?: unknown) {
+    // A codec's message may quote the whole command.
+    const detail = cause === undefined ? '' : `: ${messageOf(cause).slice(0, 200)}`;
+    const message = `failed to decode a command; use the same codec as the replicas${detail}`;
+    super('RSL_COMMAND_UNREADABLE', 'not-executed', message, cause === undefined ? {} : { cause });
+  }
+}
 
 /** The state machine failed while executing `slot`, and the replica stopped. */
 export class StateMachineFailedError extends RslError {
@@ -270,27 +296,59 @@ export class SlotSkippedError extends RslError {
   }
 }
 
-/** Replicas reached different states after executing the same slots. */
+/** The evidence that two replicas have diverged. */
+export interface DivergenceFinding {
+  /** The first slot known to differ. The cause may be in an earlier slot. */
+  readonly slot: number;
+  /** What differs: the decided values, the results and errors of commands, or the whole state. */
+  readonly of: 'values' | 'outcomes' | 'state';
+  /** Which side disagrees with a quorum. `unknown` if no quorum is known to agree. */
+  readonly verdict: 'this-replica' | 'other-replica' | 'unknown';
+  /** The IDs of the replicas that differ from this replica. */
+  readonly others: readonly number[];
+}
+
+/** Replicas got different results or states from the same slots. */
 export class DivergedError extends RslError {
   override readonly name = 'DivergedError';
-  /** The slot after which the states were compared. */
+  /** The first slot known to differ. */
   readonly slot: number;
-  /** The IDs of the replicas whose state differs from this replica's. */
+  /** The IDs of the replicas that differ from this replica. */
   readonly others: readonly number[];
 
-  constructor(
-    slot: number,
-    verdict: 'this-replica' | 'other-replica' | 'unknown',
-    others: readonly number[],
-  ) {
+  constructor({ slot, of, verdict, others }: DivergenceFinding) {
+    const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
       'this-replica': 'this replica has diverged from a quorum',
-      'other-replica': `replicas ${others.join(', ')} have diverged from a quorum`,
-      unknown: `replicas ${others.join(', ')} have diverged from this replica`,
+      'other-replica': `${ids} diverged from a quorum`,
+      unknown: `this replica and ${ids} have diverged, and no quorum agrees`,
     }[verdict];
-    super('RSL_DIVERGED', 'unknown', `after slot ${slot}, ${problem}`);
+    const evidence = {
+      values: 'the decided values differ',
+      outcomes: 'the results or errors of commands differ',
+      state: 'the saved states differ',
+    }[of];
+    const advice = 'see "Divergence" in docs/guide/operations.md';
+    const message = `${problem}: ${evidence} at or before slot ${slot}; ${advice}`;
+    super('RSL_DIVERGED', 'not-executed', message);
     this.slot = slot;
     this.others = others;
+  }
+}
+
+/** This replica's version, layers or limits do not let it take part in its group. */
+export class IncompatibleError extends RslError {
+  override readonly name = 'IncompatibleError';
+  constructor(message: string) {
+    super('RSL_INCOMPATIBLE', 'none', message);
+  }
+}
+
+/** The command needs a higher application version than the group runs. */
+export class VersionNotActiveError extends RslError {
+  override readonly name = 'VersionNotActiveError';
+  constructor(message: string) {
+    super('RSL_VERSION_NOT_ACTIVE', 'not-executed', message);
   }
 }
 
@@ -305,8 +363,8 @@ export class SessionExpiredError extends RslError {
 /** The command executed, but its result is unavailable. */
 export class ResultGoneError extends RslError {
   override readonly name = 'ResultGoneError';
-  constructor(message: string) {
-    super('RSL_RESULT_GONE', 'executed', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_RESULT_GONE', 'executed', message, options);
   }
 }
 

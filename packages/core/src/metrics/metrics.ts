@@ -206,7 +206,7 @@ class ProposalTimes {
 
 /** Wraps the user's state machine and times each slot, except during log replay. */
 export class InstrumentedStateMachine
-  implements Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded'>
+  implements Pick<StateMachine, 'execute' | 'wakeAtMs' | 'sessionEnded' | 'timeReset' | 'version'>
 {
   readonly #machine: StateMachine;
   readonly #clock: Clock;
@@ -223,6 +223,14 @@ export class InstrumentedStateMachine
     const startedMs = this.#clock.nowMs();
     this.#machine.execute(batch, results);
     this.#metrics.onExecuted(batch.slot, startedMs, batch.count, batch.bytes.length);
+  }
+
+  get version(): number {
+    return this.#machine.version ?? 1;
+  }
+
+  timeReset(previousTimeMs: number, context: SlotContext): void {
+    this.#machine.timeReset?.(previousTimeMs, context);
   }
 
   wakeAtMs(): number | undefined {

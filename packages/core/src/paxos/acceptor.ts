@@ -89,7 +89,7 @@ export class Acceptor {
     return isPromised;
   }
 
-  #handle1a(from: ReplicaId, { ballot, fromSlot }: Phase1a, out: Outbox): boolean {
+  #handle1a(from: ReplicaId, { ballot, bytesMax, fromSlot }: Phase1a, out: Outbox): boolean {
     const order = compareBallots(ballot, this.#promised);
     if (order < 0) {
       out.send(from, { kind: 'nack', ballot, promised: this.#promised });
@@ -97,7 +97,8 @@ export class Acceptor {
     }
     const records: LogRecord[] = order > 0 ? [{ kind: 'promise', ballot }] : [];
     this.#promised = ballot;
-    out.persist(records, [this.#create1b(ballot, fromSlot, this.#options.replyValueBytesMax)]);
+    const replyBytesMax = Math.min(bytesMax, this.#options.replyValueBytesMax);
+    out.persist(records, [this.#create1b(ballot, fromSlot, replyBytesMax)]);
     return true;
   }
 

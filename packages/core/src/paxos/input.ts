@@ -45,6 +45,8 @@ export type Input =
   | { readonly kind: 'executed'; readonly through: Slot }
   /** Whether the log is out of space for new values. Delivered only when that changes. */
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
+  /** Lists the members whose wall clocks disagree with a quorum. Others are preferred as leader. */
+  | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not restored from an old copy, so it may vote. */
   | { readonly kind: 'admitted' }
   /** Ticks have resumed. They were stopped while the group was idle. */

@@ -30,6 +30,8 @@ export interface Phase1a {
   readonly fromSlot: Slot;
   /** The ballot of a leader that gave up its lease to make the sender leader, or `zeroBallot`. */
   readonly releasedLeaseBallot: Ballot;
+  /** The most bytes of values that the sender wants in one 1b. A 1b holds at least one value. */
+  readonly bytesMax: number;
   /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
   readonly cookie: Uint8Array;
 }

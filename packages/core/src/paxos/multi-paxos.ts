@@ -53,6 +53,7 @@ export class MultiPaxos implements Protocol {
   #maxRound: number;
   #leader: LeaderView | undefined;
   #isDiskFull = false;
+  #skewedMembers: readonly ReplicaId[] = [];
   /** The last ballot for which `#emitIfRecovered` emitted an effect. */
   #recoveredBallot = zeroBallot;
 
@@ -132,6 +133,8 @@ export class MultiPaxos implements Protocol {
         return this.executor.onExecuted(input.through);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
+      case 'clock-skew':
+        return void (this.#skewedMembers = input.skewed);
       case 'admitted': // Peers confirmed that our log is not an outdated copy, so we may vote.
         return void (this.#isVoter = isVoter(this.membership, this.#settings));
       case 'suspended': // The machine slept, so the lease may have expired unnoticed.
@@ -207,8 +210,11 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
+    // A replica with a skewed clock waits until the timeouts of all other voters have passed.
+    const { self, timings } = this.#settings;
+    const delayMs = this.#skewedMembers.includes(self) ? timings.electionTimeoutMsMin : 0;
     // A candidate sends no 1a until its own promise is durable, so do not time out before then.
-    if (!this.election.isDue(nowMs) || this.proposer.isPersistingPromise) return;
+    if (!this.election.isDue(nowMs - delayMs) || this.proposer.isPersistingPromise) return;
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
     this.election.extendCampaignDeadline(nowMs);
@@ -222,7 +228,7 @@ export class MultiPaxos implements Protocol {
       return this.#follow(undefined);
     }
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
-    this.#transfer.onTick(this.#isDiskFull, nowMs, this.#out);
+    this.#transfer.onTick(this.#isDiskFull, this.#skewedMembers, nowMs, this.#out);
     this.proposer.onTick(nowMs, this.#out);
   }
 

@@ -120,7 +120,8 @@ export class Proposer implements LeaderState {
     this.#lastLearnedAtMs = nowMs;
     const firstSlot = Math.max(membership.firstSlot, acceptor.firstSlot);
     const fromSlot = Math.max(learner.dispatchedThrough + 1, firstSlot);
-    const request = { ballot, fromSlot, cookie: this.cookie, releasedLeaseBallot };
+    const bytesMax = settings.limits.replyValueBytesMax;
+    const request = { ballot, fromSlot, bytesMax, cookie: this.cookie, releasedLeaseBallot };
     this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#peers }, out);
     ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5 the ballot is new (P1)');
     ensures(

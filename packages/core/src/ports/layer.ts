@@ -1,5 +1,7 @@
 /** The interface for layers: middleware that adds features such as snapshots to the protocol. */
 import type { Frame, FrameWriter } from '../codec/frame.ts';
+import type { Capabilities } from '../codec/status-codec.ts';
+import type { RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
@@ -44,6 +46,8 @@ export interface LayerContext {
   readonly timings: Timings;
   /** Returns a random integer in [0, limit), for choices that may differ between replicas. */
   readonly randomInt: (limit: number) => number;
+  /** Returns what this replica or a peer supports, or undefined if the peer has not replied. */
+  readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
 }
 
 /** A message between instances of a layer on different replicas. Opaque to everything else. */
@@ -85,6 +89,11 @@ export interface ApplicationLayerContext {
   sendToEngine(response: LayerResponse): void;
   /** Stops the replica with a fatal error. */
   fail(error: Error): void;
+  /**
+   * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when the
+   * state differs from a member's and no quorum agrees. Undefined ends this layer's alarm.
+   */
+  setDivergence(error: RslError | undefined): void;
 }
 
 /** The application side of a layer. Calls to it are ordered relative to slot execution. */
@@ -100,8 +109,8 @@ export interface ApplicationLayer {
   onRequest(request: LayerRequest): void;
   /** Called synchronously after each slot is executed, before the next one. */
   onExecuted(slot: Slot, value: Value): void;
-  /** Resolves when all of the layer's work has stopped. */
-  close(): Promise<void>;
+  /** Resolves when the layer's work has stopped. `failure` is the error that stopped the replica. */
+  close(failure?: RslError): Promise<void>;
 }
 
 /** The complete state of a replica: its state machine, sessions and replicated time. */
@@ -109,6 +118,8 @@ export interface ReplicatedState {
   readonly executedThrough: Slot;
   /** The replicated time (the highest timestamp of any executed batch), in Unix milliseconds. */
   readonly timeMs: number;
+  /** How long the group has had a working leader. No wall clock affects it. Never decreases. */
+  readonly leaderTimeMs: number;
   /**
    * False while the state does not correspond to `executedThrough`. That happens during a load, and
    * while a state machine that persists its own state has already applied later slots.

@@ -1,23 +1,21 @@
 /** The interfaces that users implement: the state machine and the encoding of its commands. */
+import type { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 
-/** The log slot that is being executed, and its time. Both are the same on every replica. */
+/** Describes the slot that is being executed. Only `live` differs between replicas. */
 export interface SlotContext {
   readonly slot: Slot;
-  /** Replicated time: the highest leader timestamp of any executed batch, in Unix milliseconds. */
+  /** Replicated time in Unix milliseconds. Only `Replica.resetTime` can make it decrease. */
   readonly timeMs: number;
-  /** False while the log is being replayed at startup. */
+  /** The application version that the group runs in this slot; see `StateMachine.version`. */
+  readonly version: number;
+  /** False while the log is being replayed at startup. Use it to avoid repeating side effects. */
   readonly live: boolean;
 }
 
 /** The commands of one slot. */
-export interface Batch {
-  readonly slot: Slot;
-  /** The replicated time (see `SlotContext`). It is equal on all replicas and never decreases. */
-  readonly timeMs: number;
-  /** False while the log is being replayed at startup. Use it to avoid repeating side effects. */
-  readonly live: boolean;
+export interface Batch extends SlotContext {
   /** The number of commands; 0 if the batch only advances time. */
   readonly count: number;
   /** Command `i` is `bytes.subarray(start(i), end(i))`. You may keep but not modify the bytes. */
@@ -30,12 +28,24 @@ export interface Batch {
   session(i: number): SessionId | undefined;
 }
 
-/** Collects one result per command, in order. */
+/**
+ * Collects one result per command, in order. Replicas compare all errors and a sample of the
+ * results to detect divergence, so neither may depend on `live` or on the replica.
+ */
 export interface BatchResults {
-  /** False if no local caller or session needs result `i`. You may then push an empty result. */
+  /** False if no caller, session or comparison needs result `i`. It may then be left empty. */
   isWanted(i: number): boolean;
-  /** Adds the result of the next command. The bytes are copied, so the buffer can be reused. */
-  push(result: Uint8Array): void;
+  /**
+   * Adds the result of the next command. The bytes are copied, so the buffer can be reused. If
+   * `error` is given, a caller that waits on this replica receives it instead of the result.
+   */
+  push(result: Uint8Array, error?: RslError): void;
+  /**
+   * Records that the next command to be pushed has failed. Call it whether or not the result is
+   * wanted. Replicas compare `code` instead of the result, so a message may change between
+   * versions. Pass `exception` if the failure was unexpected, to have it logged and counted.
+   */
+  recordError(code: string, exception?: unknown): void;
 }
 
 /**
@@ -44,6 +54,20 @@ export interface BatchResults {
  * numbers or other outside state. An exception stops the replica with RSL_STATE_MACHINE_FAILED.
  */
 export interface StateMachine {
+  /**
+   * The highest application version that this code supports: 1 to 65,535, and 1 by default. Raise
+   * it when you add a command or change a result, the effect of a command or the snapshot format.
+   * The group moves to a version once all voters support it, at the same slot on every replica.
+   * Until then, the code must behave as `Batch.version` says. See docs/guide/upgrades.md.
+   */
+  readonly version?: number;
+  /**
+   * Returns the application version that introduced a command, or undefined if this code does not
+   * know the command. Called on the replica that proposes it. The command fails with
+   * RSL_VERSION_NOT_ACTIVE if it is unknown or the group runs a lower version, and with
+   * RSL_COMMAND_UNREADABLE if this method throws. The command is the range [start, end) of `bytes`.
+   */
+  commandVersion?(bytes: Uint8Array, start: number, end: number): number | undefined;
   /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */
   execute(batch: Batch, results: BatchResults): void;
   /**
@@ -53,10 +77,13 @@ export interface StateMachine {
    * The replica requests the first chunk synchronously, so `save` may be a generator, provided that
    * it captures all of its state (by copy, or copy-on-write) before its first `yield` or `await`.
    * If the replica stops reading early, it calls the iterator's `return`.
+   *
+   * `version` is the group's application version. Replicas that support no later version must be
+   * able to load the state, and all replicas must save the same bytes.
    */
-  save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
-  /** Replaces the entire state with one that `save` produced. */
-  load(chunks: AsyncIterable<Uint8Array>): Promise<void>;
+  save(version: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+  /** Replaces the entire state with one that `save(version)` produced. */
+  load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void>;
   /**
    * Only for a state machine that persists its own state. Resolves to the last slot that the stored
    * state reflects, or 0 if none. The replica resumes execution after that slot.
@@ -77,6 +104,11 @@ export interface StateMachine {
    * the commands of the slot, in the same order on every replica.
    */
   sessionEnded?(session: SessionId, context: SlotContext): void;
+  /**
+   * Called when `Replica.resetTime` has moved replicated time back from `previousTimeMs` to
+   * `context.timeMs`, before the commands of that slot. Shift stored deadlines here.
+   */
+  timeReset?(previousTimeMs: number, context: SlotContext): void;
 }
 
 /** Converts the user's commands, queries and results to and from bytes. */

@@ -24,7 +24,7 @@ import {
   OverloadedError,
   type RslError,
 } from '../errors/errors.ts';
-import type { Limits } from '../limits.ts';
+import { frameOverheadBytes, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { commandCountOf, commandSizesOf } from './command-list.ts';
@@ -52,7 +52,14 @@ export interface ProposalQueueOptions {
   /** A random number, chosen at each start, that distinguishes this run's sequence numbers. */
   readonly runId: number;
   readonly limits: Pick<Limits, 'commandBytesMax' | 'pendingBytesMax' | 'pendingCommandsMax'>;
+  /** Returns the application version that a command requires. If it throws, `add` adds nothing. */
+  readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
+  /** True if the queue holds back large commands until `setGroupLimit` has been called. */
+  readonly awaitsGroupLimit?: boolean;
 }
+
+/** Every replica can receive a command of this size, whatever its limits are. */
+const alwaysFitsBytes = frameOverheadBytes / 2;
 
 export class ProposalQueue {
   readonly #options: ProposalQueueOptions;
@@ -68,6 +75,10 @@ export class ProposalQueue {
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
   #sentRanges: SentRange[] = [];
+  /** The size of the largest command that every member can handle, once that is known. */
+  #groupBytesMax: number | undefined;
+  /** True if a command may be too large for some member. Nothing is sent until that is known. */
+  #isHeld = false;
 
   constructor(options: ProposalQueueOptions) {
     this.#options = options;
@@ -114,6 +125,8 @@ export class ProposalQueue {
     const [bytes, largest] = commandSizesOf(commands);
     if (largest > commandBytesMax && session !== controlMarker)
       throw new CommandTooLargeError(largest, commandBytesMax);
+    if (largest > (this.#groupBytesMax ?? largest) && session !== controlMarker)
+      throw this.#tooLargeForGroupError(largest);
     if (this.#pendingBytes + bytes > pendingBytesMax)
       throw pendingLimitError('pendingBytesMax', pendingBytesMax);
     // Finished commands still occupy the ring until all older commands have finished too.
@@ -122,9 +135,11 @@ export class ProposalQueue {
     }
     const first = this.#tail;
     this.#ring.ensureCapacity(this.#head, this.#tail, count);
+    const versionOf = session === controlMarker ? undefined : this.#options.versionOf;
     for (let i = 0; i < count; i += 1) {
       const index = this.#ring.indexOf(first + i);
       this.#ring.put(index, commands, i);
+      this.#ring.versions[index] = versionOf === undefined ? 0 : this.#ring.mapAt(index, versionOf);
       this.#ring.listeners[index] = listener;
       this.#ring.callIndexes[index] = i;
       this.#ring.deadlines[index] = deadlineMs;
@@ -137,7 +152,27 @@ export class ProposalQueue {
     this.#pendingCount += count;
     this.#pendingBytes += bytes;
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, deadlineMs);
+    if (largest > alwaysFitsBytes && this.#groupBytesMax === undefined)
+      this.#isHeld = this.#options.awaitsGroupLimit === true;
     return first;
+  }
+
+  /** Sets the size that every member can handle, and fails the unsent commands that exceed it. */
+  setGroupLimit(bytesMax: number): void {
+    if (bytesMax === this.#groupBytesMax) return;
+    this.#groupBytesMax = bytesMax;
+    this.#isHeld = false;
+    for (let s = this.#head, end = this.#tail; s < end; s += 1) {
+      const index = this.#ring.indexOf(s);
+      const bytes = this.#ring.byteLengthAt(index);
+      const isTooLarge = bytes > bytesMax && this.#ring.sessions[index] !== controlMarker;
+      if (isTooLarge && this.isUnsent(s)) this.#fail(s, () => this.#tooLargeForGroupError(bytes));
+    }
+  }
+
+  #tooLargeForGroupError(bytes: number): RslError {
+    const limit = 'the size that every member can handle';
+    return new CommandTooLargeError(bytes, this.#groupBytesMax ?? 0, limit);
   }
 
   /** Encodes the next queued commands as a segment, and marks them as sent in `ballot`. */
@@ -147,7 +182,7 @@ export class ProposalQueue {
     bytesMax: number,
     scratch?: ScratchBuffer,
   ): Uint8Array | undefined {
-    if (this.#queuedCount === 0) return undefined;
+    if (this.#queuedCount === 0 || this.#isHeld) return undefined;
     this.#seekQueued();
     const from = this.#cursor;
     const header = this.#headerAt(from);
@@ -212,7 +247,8 @@ export class ProposalQueue {
     const { self: origin, runId } = this.#options;
     const index = this.#ring.indexOf(sequence);
     const session = this.#ring.sessions[index];
-    const plain = { origin, runId, firstSequence: sequence };
+    const version = this.#ring.versions[index] as number;
+    const plain = { origin, runId, firstSequence: sequence, version };
     if (session === undefined) return plain;
     if (session === controlMarker) return { ...plain, isControl: true };
     const { slot, offset, acknowledged } = session;
@@ -220,12 +256,13 @@ export class ProposalQueue {
     return { ...plain, session: { slot, offset, firstSequence, acknowledged } };
   }
 
-  /** True if both commands have the same session, with no gap in its numbering between them. */
+  /** True if both commands have one version and one session, with no gap in its numbering. */
   #canShareSegment(sequence: number, from: number): boolean {
     const index = this.#ring.indexOf(sequence);
     const first = this.#ring.indexOf(from);
     const session = this.#ring.sessions[index];
     if (session !== this.#ring.sessions[first]) return false;
+    if (this.#ring.versions[index] !== this.#ring.versions[first]) return false;
     if (session === undefined || session === controlMarker) return true;
     const { sessionSequences } = this.#ring;
     const distance = (sessionSequences[index] as number) - (sessionSequences[first] as number);

@@ -12,7 +12,7 @@ export interface SessionRef {
   acknowledged: number;
 }
 
-/** Used in place of a `SessionRef` for the commands that open, keep alive or close a session. */
+/** Used in place of a `SessionRef` for control commands, which the library itself executes. */
 export const controlMarker = 'control';
 
 export class ProposalRing {
@@ -28,6 +28,8 @@ export class ProposalRing {
   states = new Uint8Array(0);
   sessions: (SessionRef | typeof controlMarker | undefined)[] = [];
   sessionSequences = new Float64Array(0);
+  /** The application version that each command requires; 0 for any. */
+  versions = new Uint32Array(0);
   #capacity = 0;
 
   constructor() {
@@ -44,7 +46,7 @@ export class ProposalRing {
     const oldCapacity = this.#capacity;
     if (count <= oldCapacity) return;
     const { commands, starts, ends, listeners, callIndexes } = this;
-    const { deadlines, states, sessions, sessionSequences } = this;
+    const { deadlines, states, sessions, sessionSequences, versions } = this;
     let capacity = oldCapacity;
     while (capacity < count) capacity *= 2;
     this.#allocate(capacity);
@@ -60,6 +62,7 @@ export class ProposalRing {
       this.states[to] = states[from] as number;
       this.sessions[to] = sessions[from];
       this.sessionSequences[to] = sessionSequences[from] as number;
+      this.versions[to] = versions[from] as number;
     }
   }
 
@@ -75,6 +78,12 @@ export class ProposalRing {
       this.starts[index] = 0;
       this.ends[index] = command.length;
     }
+  }
+
+  /** Passes the command at `index` to `read`, without allocating a view. */
+  mapAt(index: number, read: (bytes: Uint8Array, start: number, end: number) => number): number {
+    const bytes = this.commands[index] as Uint8Array;
+    return read(bytes, this.starts[index] as number, this.ends[index] as number);
   }
 
   byteLengthAt(index: number): number {
@@ -113,5 +122,6 @@ export class ProposalRing {
     this.states = new Uint8Array(capacity);
     this.sessions = new Array<undefined>(capacity).fill(undefined);
     this.sessionSequences = new Float64Array(capacity);
+    this.versions = new Uint32Array(capacity);
   }
 }

@@ -1,12 +1,20 @@
 /**
- * Encodes the commands that open, close and keep alive a client session. Little-endian.
+ * Encodes control commands, which the library executes itself instead of the state machine. They
+ * manage client sessions, the group's settings and its time. Fields are little-endian.
  *
  *   open        u8 1; u32 TTL in ms              result: key
  *   close       u8 2; key                        result: empty
  *   keep-alive  u8 3; key; u64 acknowledged      result: empty
- * A key is the log position of the session's `open` command: u64 slot; u32 offset in the batch.
+ *   settings    u8 4; group settings             result: empty
+ *   reset-time  u8 5                             result: empty
+ * A key identifies a session, and is encoded as: u64 slot; u32 offset.
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
+import {
+  type GroupSettings,
+  readGroupSettings,
+  writeGroupSettings,
+} from '../codec/group-settings.ts';
 import { FrameError } from '../errors/errors.ts';
 import type { SessionKey } from './session-key.ts';
 
@@ -16,7 +24,14 @@ export type SessionControl =
   /** Restarts the session's TTL and acknowledges results through sequence number `acknowledged`. */
   | { readonly kind: 'keep-alive'; readonly key: SessionKey; readonly acknowledged: number };
 
-export function encodeControl(control: SessionControl): Uint8Array {
+export type Control =
+  | SessionControl
+  /** Changes the group's settings. The leader puts this command first in a batch. */
+  | { readonly kind: 'settings'; readonly settings: GroupSettings }
+  /** Sets replicated time to the timestamp of this command's batch, even if that is earlier. */
+  | { readonly kind: 'reset-time' };
+
+export function encodeControl(control: Control): Uint8Array {
   const out = new ByteWriter();
   switch (control.kind) {
     case 'open':
@@ -31,23 +46,32 @@ export function encodeControl(control: SessionControl): Uint8Array {
       out.u8(3);
       writeKey(control.key, out);
       out.u64(control.acknowledged);
+      break;
+    case 'settings':
+      out.u8(4);
+      writeGroupSettings(control.settings, out);
+      break;
+    case 'reset-time':
+      out.u8(5);
   }
   return out.copy();
 }
 
 /** Throws FrameError if `bytes` is not a valid control command. */
-export function decodeControl(bytes: Uint8Array): SessionControl {
+export function decodeControl(bytes: Uint8Array): Control {
   const reader = new ByteReader(bytes);
   const control = readControl(reader);
   reader.end();
   return control;
 }
 
-function readControl(reader: ByteReader): SessionControl {
+function readControl(reader: ByteReader): Control {
   const kind = reader.u8();
   if (kind === 1) return { kind: 'open', ttlMs: reader.u32() };
   if (kind === 2) return { kind: 'close', key: readKey(reader) };
   if (kind === 3) return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
+  if (kind === 4) return { kind: 'settings', settings: readGroupSettings(reader) };
+  if (kind === 5) return { kind: 'reset-time' };
   throw new FrameError(`unknown session control kind ${kind}`);
 }
 

@@ -36,7 +36,7 @@ export function randomTimings(random: SeededRandom, isSoak: boolean): Partial<Ti
     electionTimeoutMsMin: heartbeatMs * random.pick([4, 6]),
     candidateTimeoutMsMin: random.pick(isSoak ? [500, 1_000] : [100, 200, 400]),
     // Keep the default ratio between this interval and the heartbeat interval.
-    ...(isSoak ? { storeVersionIntervalMs: 10 * heartbeatMs } : {}),
+    ...(isSoak ? { statusIntervalMs: 10 * heartbeatMs } : {}),
   };
 }
 

@@ -73,19 +73,19 @@ export class RecordingStateMachine implements StateMachine {
   }
 
   /** Prefixes the state with `slot` and `digest`, so that `load` can restore them. */
-  save(): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
+  save(version: number): Iterable<Uint8Array> | AsyncIterable<Uint8Array> {
     const header = Buffer.alloc(headerBytes);
     header.writeDoubleLE(this.slot);
     header.writeUInt32LE(this.digest, 8);
     const { digest, slot } = this;
     const onChecksum = (stateChecksum: number): void =>
       this.#onState('saved', { slot, digest, stateChecksum });
-    const saved = this.#machine.save();
+    const saved = this.#machine.save(version);
     if (Symbol.asyncIterator in saved) return withHeaderAsync(header, saved, onChecksum);
     return withHeader(header, saved, onChecksum);
   }
 
-  async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
+  async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
     const iterator = chunks[Symbol.asyncIterator]();
     let head = Buffer.alloc(0);
     while (head.length < headerBytes) {
@@ -96,7 +96,10 @@ export class RecordingStateMachine implements StateMachine {
     const rest = { [Symbol.asyncIterator]: () => iterator };
     let stateChecksum = 0;
     const onChecksum = (checksum: number): void => void (stateChecksum = checksum);
-    await this.#machine.load(withChecksum(prepend(head.subarray(headerBytes), rest), onChecksum));
+    await this.#machine.load(
+      withChecksum(prepend(head.subarray(headerBytes), rest), onChecksum),
+      version,
+    );
     this.slot = head.readDoubleLE();
     this.digest = head.readUInt32LE(8);
     this.#onState('loaded', { slot: this.slot, digest: this.digest, stateChecksum });
@@ -166,6 +169,10 @@ class UnprefixedBatch implements Batch {
 
   get timeMs(): number {
     return this.#current().timeMs;
+  }
+
+  get version(): number {
+    return this.#current().version;
   }
 
   get live(): boolean {

@@ -183,8 +183,8 @@ export class Simulation {
     const isSoak = soakMsMax > 0;
     const timings = { ...randomTimings(groupRandom, isSoak), ...options.timings };
     timings.quiesceAfterMs ??= randomQuiescenceDelayMs(this.#random.fork('sleep'), timings);
-    const { quiesceAfterMs, storeVersionIntervalMs } = { ...defaultTimings, ...timings };
-    this.#positionExchangeMs = 4 * storeVersionIntervalMs;
+    const { quiesceAfterMs, statusIntervalMs } = { ...defaultTimings, ...timings };
+    this.#positionExchangeMs = 4 * statusIntervalMs;
     this.clocks = options.clocks ?? randomClockConfig(this.#random.fork('clocks'), timings);
     const allProcesses = this.#createProcesses(members, timings, groupRandom);
     this.#allProcesses = allProcesses;

@@ -1,6 +1,9 @@
 /** Stands in for the application (the state machine and its callers) on the protocol's thread. */
 import { requires } from '@rsl/contracts';
 import type { ReplicaEvents } from '../api.ts';
+import { ByteReader } from '../codec/bytes.ts';
+import { ChecksumHistory } from '../codec/checksum-history.ts';
+import { initialGroupSettings } from '../codec/group-settings.ts';
 import type { RslError } from '../errors/errors.ts';
 import type { EmitEvent } from '../events.ts';
 import type { Application, ExecutionProgress } from '../boundary.ts';
@@ -9,12 +12,19 @@ import type { ReadId } from '../paxos/input.ts';
 import type { LayerRequest } from '../ports/layer.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
-import { decodeNumber, decodeProgress, decodeSegmentRecord } from './ring-records.ts';
+import {
+  decodeNumber,
+  decodeProgress,
+  decodeSegmentRecord,
+  type ProgressRecord,
+} from './ring-records.ts';
 import type { RingReader } from './ring.ts';
+import { serializeError } from './serialized-error.ts';
 import type { SlotFeed } from './slot-feed.ts';
 import { StagedSegments } from './staged-segments.ts';
 import {
   cancelReadRecordKind,
+  checksumsRecordKind,
   type EngineEvent,
   progressRecordKind,
   readRecordKind,
@@ -50,6 +60,8 @@ export class ApplicationProxy implements Application {
     highestBatchBallot: { configuration: 0, round: 0, proposer: 0 },
     wakeAtMs: undefined,
     sessions: { nextExpiryInMs: undefined },
+    settings: initialGroupSettings,
+    checksums: new ChecksumHistory(),
   };
   /** Always false, as this thread cannot see pending calls. Heartbeats therefore never pause. */
   readonly isIdle = false;
@@ -127,6 +139,10 @@ export class ApplicationProxy implements Application {
     return canceled;
   }
 
+  setDivergence(error: RslError | undefined): void {
+    this.#options.onEvent({ kind: 'divergence', error: error && serializeError(error) });
+  }
+
   onTurnEnd(): void {
     this.#options.onTurnEnd();
   }
@@ -143,6 +159,9 @@ export class ApplicationProxy implements Application {
       }
       case progressRecordKind:
         return this.#onProgress(decodeProgress(bytes));
+      case checksumsRecordKind:
+        this.progress.checksums = ChecksumHistory.read(new ByteReader(bytes));
+        return;
       case readRecordKind:
         this.#queuedReads.push(decodeNumber(bytes));
         return;
@@ -153,7 +172,7 @@ export class ApplicationProxy implements Application {
     }
   }
 
-  #onProgress(progress: ExecutionProgress): void {
+  #onProgress(progress: ProgressRecord): void {
     const before = this.progress.executedThrough;
     const { slotFeed, hasLayers } = this.#options;
     const { sentThrough } = slotFeed();

@@ -3,6 +3,7 @@
  * the protocol's worker thread (the engine), through a ring buffer in shared memory. The engine
  * buffers at most `stagedBytesMax` of commands. The rest wait here, where they can be canceled.
  */
+import { ByteWriter } from '../codec/bytes.ts';
 import type { Limits } from '../limits.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -13,6 +14,7 @@ import type { RingWriter } from './ring.ts';
 import type { StagingCredit } from './staged-segments.ts';
 import {
   cancelReadRecordKind,
+  checksumsRecordKind,
   progressRecordKind,
   readRecordKind,
   segmentRecordKind,
@@ -31,7 +33,10 @@ export class CommandFeed {
   readonly #options: CommandFeedOptions;
   readonly #commandsMax: number;
   readonly #bytesMax: number;
-  #reportedThrough: Slot;
+  /** Undefined at first, because the engine also needs the progress that a snapshot restored. */
+  #reportedThrough: Slot | undefined;
+  #checksumsSentThrough: Slot = 0;
+  #areChecksumsDue = false;
   #unsentRead: ReadId | undefined;
   #canceledReads: ReadId[] = [];
   /** Segments (encoded runs of commands) taken from the queue and waiting for space in the ring. */
@@ -40,7 +45,7 @@ export class CommandFeed {
   /** `executedThrough` is the last executed slot that has been reported to the engine. */
   constructor(options: CommandFeedOptions, executedThrough: Slot) {
     this.#options = options;
-    this.#reportedThrough = executedThrough;
+    this.#reportedThrough = executedThrough === 0 ? 0 : undefined;
     // Send at most half a batch at a time, to leave space in it for commands from other replicas.
     this.#commandsMax = Math.max(1, Math.floor(options.limits.batchCommandsMax / 2));
     this.#bytesMax = Math.max(1, Math.floor(options.limits.batchBytesMax / 2));
@@ -50,11 +55,29 @@ export class CommandFeed {
     this.#canceledReads.push(...reads);
   }
 
+  /** Lets the next `pump` send the running checksums if they have changed. Called on each tick. */
+  scheduleChecksums(): void {
+    this.#areChecksumsDue = true;
+  }
+
   /** Writes as much as fits in the shared ring buffer. The next call writes the rest. */
   pump(): void {
     // Flush first, to finish a partly written record even if there is nothing new to send.
     const { ring } = this.#options;
-    if (ring.flush() && this.#sendProgress() && this.#sendReads()) this.#sendCommands();
+    if (!ring.flush() || !this.#sendProgress() || !this.#sendChecksums()) return;
+    if (this.#sendReads()) this.#sendCommands();
+  }
+
+  #sendChecksums(): boolean {
+    const { application, ring } = this.#options;
+    const { checksums } = application.progress;
+    if (!this.#areChecksumsDue || checksums.through === this.#checksumsSentThrough) return true;
+    const out = new ByteWriter();
+    checksums.write(out);
+    if (!ring.tryWrite(checksumsRecordKind, [out.peek()])) return false;
+    this.#checksumsSentThrough = checksums.through;
+    this.#areChecksumsDue = false;
+    return true;
   }
 
   #sendProgress(): boolean {
@@ -86,8 +109,11 @@ export class CommandFeed {
     while (this.#flushSegments() && commands.queuedCount > 0 && credit.availableBytes > 0) {
       const { ballot } = sharedStatus.readLeaderInfo();
       if (ballot === undefined) return;
-      const bytesMax = Math.min(this.#bytesMax, credit.availableBytes);
-      for (const segment of commands.takeSegments(ballot, this.#commandsMax, bytesMax)) {
+      const { payloadBytesMax } = progress.settings;
+      const bytesMax = Math.min(this.#bytesMax, credit.availableBytes, payloadBytesMax);
+      const segments = commands.takeSegments(ballot, this.#commandsMax, bytesMax);
+      if (segments.length === 0) return;
+      for (const segment of segments) {
         credit.consume(segment.length);
         this.#unsentSegments.push(encodeSegmentRecord(ballot, segment));
       }

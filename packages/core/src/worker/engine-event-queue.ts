@@ -58,6 +58,7 @@ export class EngineEventQueue {
  */
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');
+  const lastDivergenceIndex = events.findLastIndex(({ kind }) => kind === 'divergence');
   const lastIndexByPeer = new Map(
     events.flatMap((event, index) => (event.kind === 'peer' ? [[event.payload.id, index]] : [])),
   );
@@ -67,6 +68,8 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
         return false;
       case 'peer':
         return lastIndexByPeer.get(event.payload.id) === index;
+      case 'divergence':
+        return index === lastDivergenceIndex;
       case 'configuration':
         return true;
       default:

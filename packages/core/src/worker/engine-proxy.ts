@@ -190,6 +190,7 @@ export class EngineProxy implements Engine {
   #tick(): void {
     const { application, clock } = this.#options;
     this.#commandFeed.cancelReads(application.expire(clock.nowMs()));
+    this.#commandFeed.scheduleChecksums();
     this.#executeSlotsAndSendCommands();
   }
 
@@ -251,6 +252,8 @@ export class EngineProxy implements Engine {
         return application.leadership.markRecovered(event.ballot);
       case 'leadership-ended':
         return application.leadership.end();
+      case 'divergence':
+        return application.setDivergence(event.error && asRslError(deserializeError(event.error)));
       case 'following':
         return application.emit('following', event.payload);
       case 'configuration':

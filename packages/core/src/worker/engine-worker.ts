@@ -101,9 +101,14 @@ export class EngineWorker {
       this.#resources = resources;
       const { restored, info, membership } = resources.recovered;
       this.#slotFeed = this.#createSlotFeed(resources);
-      const { timings, peers, lease, runId } = data;
+      const { timings, peers, lease, runId, support } = data;
       const deps = { ...this.#instrumentation, application: this.#application };
-      this.#engine = createEngine({ timings, peers, lease, runId }, this.#context, resources, deps);
+      this.#engine = createEngine(
+        { timings, peers, lease, runId, support },
+        this.#context,
+        resources,
+        deps,
+      );
       this.#events.flush();
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};

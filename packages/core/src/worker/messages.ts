@@ -5,6 +5,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
+import type { Support } from '../options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -21,6 +22,7 @@ export const segmentRecordKind = 1;
 export const progressRecordKind = 2;
 export const readRecordKind = 3;
 export const cancelReadRecordKind = 4;
+export const checksumsRecordKind = 5;
 
 /** `slots` and `status` are written by the engine, and `commands` by the application. */
 export interface SharedBuffers {
@@ -47,6 +49,7 @@ export interface EngineThreadData {
   readonly lease: LeaseOptions | undefined;
   /** A random number that changes each time the replica starts. */
   readonly runId: number;
+  readonly support: Support;
 }
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
@@ -55,6 +58,7 @@ export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 export type EngineEvent =
   | { readonly kind: 'leading' | 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'leadership-ended' }
+  | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
   | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'] }
   | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'] }
   | { readonly kind: 'peer'; readonly payload: ReplicaEvents['peer'] }

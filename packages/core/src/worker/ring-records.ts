@@ -42,15 +42,23 @@ export function decodeSegmentRecord(bytes: Uint8Array): { ballot: Ballot; segmen
 /** Encodes `undefined` for `wakeAtMs` and `nextExpiryInMs`. */
 const noDeadline = Infinity;
 
-export function encodeProgress(progress: ExecutionProgress): readonly Uint8Array[] {
+/** The checksums are larger and needed less often, so they travel in a record of their own. */
+export type ProgressRecord = Omit<ExecutionProgress, 'checksums'>;
+
+export function encodeProgress(progress: ProgressRecord): readonly Uint8Array[] {
   const { executedThrough, timeMs, highestBatchBallot, wakeAtMs = noDeadline } = progress;
   const { nextExpiryInMs = noDeadline } = progress.sessions;
   const ballot = ballotNumbers(highestBatchBallot);
-  return [encodeNumbers([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs])];
+  const { protocolVersion, applicationVersion, payloadBytesMax } = progress.settings;
+  const settings = [protocolVersion, applicationVersion, payloadBytesMax];
+  return [
+    encodeNumbers([executedThrough, timeMs, ...ballot, wakeAtMs, nextExpiryInMs, ...settings]),
+  ];
 }
 
-export function decodeProgress(bytes: Uint8Array): ExecutionProgress {
-  const numbers = decodeNumbers(bytes, 7);
+export function decodeProgress(bytes: Uint8Array): ProgressRecord {
+  const numbers = decodeNumbers(bytes, 10);
+  const [protocolVersion = 0, applicationVersion = 0, payloadBytesMax = 0] = numbers.subarray(7);
   const [executedThrough = 0, timeMs = 0, configuration = 0, round = 0, proposer = 0] = numbers;
   return {
     executedThrough,
@@ -58,6 +66,7 @@ export function decodeProgress(bytes: Uint8Array): ExecutionProgress {
     highestBatchBallot: { configuration, round, proposer },
     wakeAtMs: numbers[5] === noDeadline ? undefined : numbers[5],
     sessions: { nextExpiryInMs: numbers[6] === noDeadline ? undefined : numbers[6] },
+    settings: { protocolVersion, applicationVersion, payloadBytesMax },
   };
 }
 

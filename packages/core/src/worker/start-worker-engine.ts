@@ -50,6 +50,7 @@ export async function startWorkerEngine<C, R>(
       limits,
       skip,
       clock,
+      logger,
       stateMachine,
       metrics,
       emit: events.emit.bind(events) as ReplicaEventEmitter['emit'],
@@ -58,6 +59,7 @@ export async function startWorkerEngine<C, R>(
     const onFailure = (error: RslError): void => handle.failStartup(error);
     applicationLayers = await ApplicationLayers.open(layers, context, {
       state: application.state,
+      setDivergence: (error, channel) => application.setDivergence(error, channel),
       group,
       initialState,
       setInitialState: (state) => handle.send({ kind: 'set-initial-state', initialState: state }),
@@ -86,7 +88,7 @@ export async function startWorkerEngine<C, R>(
 
 function createEngineData<C, R>(
   { peers = [], lease }: ReplicaOptions<C, R>,
-  { limits, slow, timings }: ResolvedOptions,
+  { limits, slow, support, timings }: ResolvedOptions,
   { group, self, random }: OpenContext,
 ): EngineStartupData {
   const shared = {
@@ -97,5 +99,5 @@ function createEngineData<C, R>(
     releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.
   };
   const runId = random.nextInt(2 ** 47);
-  return { shared, group, self, limits, slow, timings, peers, lease, runId };
+  return { shared, group, self, limits, slow, timings, peers, lease, runId, support };
 }

@@ -277,7 +277,7 @@ export class SnapshotService implements ApplicationLayer {
     const { others, slot, verdict } = request;
     const { replica, catalog, saver, reporter } = this.#startedComponents;
     const { logger } = this.#context;
-    const error = new DivergedError(slot, verdict, others);
+    const error = new DivergedError({ slot, of: 'state', verdict, others });
     const shouldStop = verdict === 'this-replica' && this.#options.onDiverged === 'stop';
     const level = this.#options.onDiverged === 'stop' ? 'error' : 'warn';
     logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');

@@ -18,6 +18,8 @@ export interface CandidacyOptions {
   readonly cookie: Uint8Array;
   /** The ballot of a leader that gave up its lease, so acceptors need not wait for it to expire. */
   readonly releasedLeaseBallot: Ballot;
+  /** The most bytes of values to request in one 1b. */
+  readonly bytesMax: number;
   readonly quorum: Quorum;
   readonly acceptor: Acceptor;
 }
@@ -73,7 +75,7 @@ export class Candidacy {
   }
 
   #create1a(fromSlot: Slot): Phase1a {
-    const { ballot, cookie, releasedLeaseBallot } = this.#options;
-    return { kind: '1a', ballot, fromSlot, releasedLeaseBallot, cookie };
+    const { ballot, bytesMax, cookie, releasedLeaseBallot } = this.#options;
+    return { kind: '1a', ballot, fromSlot, releasedLeaseBallot, bytesMax, cookie };
   }
 }

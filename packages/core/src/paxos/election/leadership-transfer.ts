@@ -1,7 +1,8 @@
 /**
- * Transfers leadership to a healthier member when the leader's log is stalled or full, or when the
- * leader cannot learn the decided slots below `base`, the first slot that it proposes in. The
- * leader keeps leading in case the transfer fails, but does not campaign against its successor.
+ * Transfers leadership to a healthier member when the leader's log is stalled or full, when its
+ * clock is skewed, or when it cannot learn the decided slots below `base`, the first slot that it
+ * proposes in. The leader keeps leading in case the transfer fails, but does not campaign against
+ * its successor.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReplicaId } from '../membership.ts';
@@ -29,12 +30,17 @@ export class LeadershipTransfer {
     return nowMs - this.#attemptedAtMs < this.#backoffMs;
   }
 
-  /** Called on the leader only. */
-  onTick(isDiskFull: boolean, nowMs: number, out: Outbox): void {
+  /** Called on the leader only. `skewed` lists the members whose clocks disagree with a quorum. */
+  onTick(isDiskFull: boolean, skewed: readonly ReplicaId[], nowMs: number, out: Outbox): void {
     const isLogStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMsMax;
     const cannotLearn = this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;
-    if ((!isLogStalled && !isDiskFull && !cannotLearn) || this.isInProgress(nowMs)) return;
-    const nextLeader = this.#chooseNextLeader(cannotLearn ? this.#proposer.base - 1 : 0, nowMs);
+    const cannotWork = isLogStalled || isDiskFull || cannotLearn;
+    if (!cannotWork && !skewed.includes(this.#proposer.ballot.proposer)) return;
+    if (this.isInProgress(nowMs)) return;
+    const candidates = this.#rankCandidates(cannotLearn ? this.#proposer.base - 1 : 0, nowMs);
+    // A leader with a skewed clock still uses the quorum's time, so it is better than no progress.
+    const nextLeader =
+      candidates.find((id) => !skewed.includes(id)) ?? (cannotWork ? candidates[0] : undefined);
     if (nextLeader === undefined) return;
     if (this.#attemptedAtMs > -Infinity)
       this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);
@@ -45,14 +51,14 @@ export class LeadershipTransfer {
     ensures(() => this.isInProgress(nowMs), 'transfer-1 one transfer runs at a time (L6)');
   }
 
-  /** Picks the most responsive voter that has disk space and has executed `executedThroughMin`. */
-  #chooseNextLeader(executedThroughMin: Slot, nowMs: number): ReplicaId | undefined {
+  /** Lists the voters that have disk space and executed `executedThroughMin`, fastest first. */
+  #rankCandidates(executedThroughMin: Slot, nowMs: number): ReplicaId[] {
     const eligible = this.#proposer
       .transferCandidates(nowMs)
       .filter(({ executedThrough }) => executedThrough >= executedThroughMin)
       .map((progress) => ({ progress, ms: progress.ackStalledMs(nowMs) }))
       .filter(({ progress, ms }) => !progress.isDiskFull && ms < this.#stallMsMax / 2);
     eligible.sort((a, b) => a.ms - b.ms || b.progress.acceptedThrough - a.progress.acceptedThrough);
-    return eligible[0]?.progress.id;
+    return eligible.map(({ progress }) => progress.id);
   }
 }

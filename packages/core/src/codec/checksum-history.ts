@@ -1,0 +1,154 @@
+/**
+ * Running checksums of the slots that a replica has executed, which members compare to detect
+ * divergence. ZooKeeper's digest check (ZOOKEEPER-3150) is the source of the idea.
+ *
+ * Replicas are rarely at the same slot, so each keeps its checksums at several earlier slots: the
+ * last 64 slots, the last 64 multiples of 16, the last 64 multiples of 256, and so on. Two such
+ * histories share slots even if one replica is millions of slots behind the other.
+ */
+import type { Slot } from '../paxos/slot.ts';
+import { type ByteReader, type ByteWriter, put32, u32At } from './bytes.ts';
+
+/** Each is the sum, modulo 2^32, of one hash per slot. */
+export interface Checksums {
+  /** Covers the decided values. A difference means that the logs differ. */
+  readonly values: number;
+  /** Covers every error, every skipped slot, and the results of sampled slots. */
+  readonly outcomes: number;
+}
+
+/** What two histories show, for the slots that they share. */
+export interface Comparison {
+  /** The comparison covers only the slots after this one. 0 if it covers the whole log. */
+  readonly after: Slot;
+  /** The last shared slot at which, and before which, no checksum differs. */
+  readonly equalThrough: Slot;
+  /** The first shared slot at which a checksum differs. */
+  readonly difference: { readonly slot: Slot; readonly of: keyof Checksums } | undefined;
+}
+
+/** The distance between the slots that each level of the history retains. */
+const steps = [1, 16, 256, 4_096, 65_536] as const;
+const entriesPerLevel = 64;
+const entryBytes = 8;
+const historyBytes = steps.length * entriesPerLevel * entryBytes;
+
+/** Mixes a 32-bit number into a hash. Different numbers always give different results. */
+export function mixHash(hash: number, value: number): number {
+  const product = Math.imul((hash + 0x7f4a_7c15) ^ value, 0x9e37_79b1);
+  const mixed = Math.imul(product ^ (product >>> 15), 0x85eb_ca6b);
+  return mixed ^ (mixed >>> 13);
+}
+
+const offsetOf = (level: number, multiple: number): number =>
+  (level * entriesPerLevel + (multiple % entriesPerLevel)) * entryBytes;
+
+export class ChecksumHistory {
+  /** One ring of entries per level. An entry holds `values` and `outcomes`, as little-endian u32. */
+  #entries: Uint8Array = new Uint8Array(historyBytes);
+  #values = 0;
+  #outcomes = 0;
+  /**
+   * False if the sums began at zero in slot `from`, as the earlier outcomes are unknown. Only the
+   * growth of such sums between two slots can be compared.
+   */
+  isComplete = true;
+  /** The history starts at this slot: 0, or the slot of the last `restart`. */
+  from: Slot = 0;
+  through: Slot = 0;
+
+  /** The sums after slot `through`, or undefined unless they cover the whole log. */
+  get latest(): Checksums | undefined {
+    if (!this.isComplete) return undefined;
+    return { values: this.#values >>> 0, outcomes: this.#outcomes >>> 0 };
+  }
+
+  /** Forgets the history and continues after `slot`, from the given sums if they are known. */
+  restart(slot: Slot, checksums: Checksums | undefined): void {
+    this.isComplete = checksums !== undefined || slot === 0;
+    this.#values = checksums?.values ?? 0;
+    this.#outcomes = checksums?.outcomes ?? 0;
+    this.from = slot;
+    this.#record(slot);
+  }
+
+  /** Adds the next slot, given the checksum of its value and the hash of its outcomes. */
+  add(valueChecksum: number, outcomesHash: number): void {
+    const slot = this.through + 1;
+    const seed = mixHash(0, slot | 0);
+    this.#values = (this.#values + mixHash(seed, valueChecksum)) | 0;
+    this.#outcomes = (this.#outcomes + mixHash(seed, outcomesHash)) | 0;
+    this.#record(slot);
+  }
+
+  #record(slot: Slot): void {
+    this.through = slot;
+    for (let level = 0; level < steps.length; level += 1) {
+      const step = steps[level] as number;
+      if (slot % step !== 0) return;
+      const offset = offsetOf(level, slot / step);
+      put32(this.#entries, offset, this.#values);
+      put32(this.#entries, offset + 4, this.#outcomes);
+    }
+  }
+
+  /** Returns undefined if the histories share no slot. */
+  compare(other: ChecksumHistory): Comparison | undefined {
+    let after = this.isComplete && other.isComplete ? 0 : undefined;
+    let equalThrough: Slot | undefined;
+    let expectedValuesGap = 0;
+    let expectedOutcomesGap = 0;
+    for (const [slot, offset] of this.#entriesSharedWith(other)) {
+      const valuesGap = this.#gapAt(offset, other);
+      const outcomesGap = this.#gapAt(offset + 4, other);
+      if (after === undefined) {
+        [after, expectedValuesGap, expectedOutcomesGap] = [slot, valuesGap, outcomesGap];
+      }
+      if (valuesGap !== expectedValuesGap || outcomesGap !== expectedOutcomesGap) {
+        const of = valuesGap === expectedValuesGap ? 'outcomes' : 'values';
+        return { after, equalThrough: equalThrough ?? 0, difference: { slot, of } };
+      }
+      equalThrough = slot;
+    }
+    if (after === undefined || equalThrough === undefined) return undefined;
+    return { after, equalThrough, difference: undefined };
+  }
+
+  #gapAt(offset: number, other: ChecksumHistory): number {
+    return (u32At(this.#entries, offset) - u32At(other.#entries, offset)) | 0;
+  }
+
+  /** Lists the slots that both histories retain in the same level, in ascending order. */
+  #entriesSharedWith(other: ChecksumHistory): [slot: Slot, offset: number][] {
+    const from = Math.max(this.from, other.from);
+    const newest = Math.max(this.through, other.through);
+    const shared: [Slot, number][] = [];
+    let through = Math.min(this.through, other.through);
+    for (const [level, step] of steps.entries()) {
+      const oldestRetained = Math.floor(newest / step) - entriesPerLevel + 1;
+      const first = Math.max(Math.ceil(from / step), oldestRetained);
+      for (let multiple = Math.floor(through / step); multiple >= first; multiple -= 1) {
+        shared.push([multiple * step, offsetOf(level, multiple)]);
+        through = multiple * step - 1;
+      }
+    }
+    return shared.reverse();
+  }
+
+  write(out: ByteWriter): void {
+    out.u8(this.isComplete ? 1 : 0);
+    out.u64(this.from);
+    out.u64(this.through);
+    out.raw(this.#entries);
+  }
+
+  /** Reads a copy that can be compared and written, but not extended. Throws FrameError. */
+  static read(reader: ByteReader): ChecksumHistory {
+    const history = new ChecksumHistory();
+    history.isComplete = reader.u8() === 1;
+    history.from = reader.u64();
+    history.through = reader.u64();
+    history.#entries.set(reader.raw(historyBytes));
+    return history;
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Encodes the status that members request from each other: their clocks, versions, limits and
+ * checksums. Replicas of all versions must be able to read a status, so that they can report what
+ * differs. A later version may therefore only append fields, which this version ignores.
+ */
+import type { Slot } from '../paxos/slot.ts';
+import type { ByteReader, ByteWriter } from './bytes.ts';
+import { ChecksumHistory } from './checksum-history.ts';
+import { type GroupSettings, readGroupSettings, writeGroupSettings } from './group-settings.ts';
+
+/** Identifies a request. The reply echoes it, so that the requester can bound the delay. */
+export interface StatusRequestId {
+  /** The random ID that the requester chose at startup. */
+  readonly runId: number;
+  /** The requester's monotonic clock and wall clock when it sent the request. */
+  readonly sentAtMs: number;
+  readonly sentAtWallMs: number;
+}
+
+export interface StatusRequest {
+  readonly kind: 'status-request';
+  readonly id: StatusRequestId;
+  /** The last slot of the recipient's checksums that the requester has; 0 if it has none. */
+  readonly checksumsThrough: Slot;
+}
+
+/** What a replica supports. It is fixed until the replica restarts. */
+export interface Capabilities {
+  /** The highest settings that the replica agrees to run with. */
+  readonly supported: GroupSettings;
+  readonly frameBytesMax: number;
+  readonly membersMax: number;
+  /** The names of the replica's layers (plug-ins such as snapshots). */
+  readonly layers: readonly string[];
+}
+
+export interface StatusReply extends Capabilities {
+  readonly kind: 'status-reply';
+  readonly requestId: StatusRequestId;
+  /** The random ID that the sender chose at startup. */
+  readonly runId: number;
+  readonly wallMs: number;
+  /** The group's settings, as of the last slot that the sender has executed. */
+  readonly settings: GroupSettings;
+  /** The oldest slot in the sender's log. */
+  readonly firstSlot: Slot;
+  /** The size of the largest frame that exceeded the requester's `frameBytesMax`; 0 if none. */
+  readonly unsentFrameBytes: number;
+  /** Omitted if the requester already has the latest checksums. */
+  readonly checksums: ChecksumHistory | undefined;
+}
+
+export function writeStatusRequest(request: StatusRequest, out: ByteWriter): void {
+  writeRequestId(request.id, out);
+  out.u64(request.checksumsThrough);
+}
+
+export function readStatusRequest(reader: ByteReader): StatusRequest {
+  const [id, checksumsThrough] = [readRequestId(reader), reader.u64()];
+  reader.skip(reader.remaining);
+  return { kind: 'status-request', id, checksumsThrough };
+}
+
+export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
+  writeRequestId(reply.requestId, out);
+  out.u64(reply.runId);
+  out.u64(reply.wallMs);
+  writeGroupSettings(reply.supported, out);
+  writeGroupSettings(reply.settings, out);
+  out.u32(reply.frameBytesMax);
+  out.u32(reply.membersMax);
+  out.u64(reply.firstSlot);
+  out.u64(reply.unsentFrameBytes);
+  out.u8(reply.layers.length);
+  for (const name of reply.layers) {
+    const bytes = Buffer.from(name);
+    out.u16(bytes.length);
+    out.raw(bytes);
+  }
+  out.u8(reply.checksums === undefined ? 0 : 1);
+  reply.checksums?.write(out);
+}
+
+export function readStatusReply(reader: ByteReader): StatusReply {
+  const readName = (): string => Buffer.from(reader.raw(reader.u16())).toString();
+  const reply: StatusReply = {
+    kind: 'status-reply',
+    requestId: readRequestId(reader),
+    runId: reader.u64(),
+    wallMs: reader.u64(),
+    supported: readGroupSettings(reader),
+    settings: readGroupSettings(reader),
+    frameBytesMax: reader.u32(),
+    membersMax: reader.u32(),
+    firstSlot: reader.u64(),
+    unsentFrameBytes: reader.u64(),
+    layers: Array.from({ length: reader.u8() }, readName),
+    checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
+  };
+  reader.skip(reader.remaining);
+  return reply;
+}
+
+function writeRequestId({ runId, sentAtMs, sentAtWallMs }: StatusRequestId, out: ByteWriter): void {
+  out.u64(runId);
+  out.u64(sentAtMs);
+  out.u64(sentAtWallMs);
+}
+
+const readRequestId = (reader: ByteReader): StatusRequestId => ({
+  runId: reader.u64(),
+  sentAtMs: reader.u64(),
+  sentAtWallMs: reader.u64(),
+});

@@ -1,0 +1,132 @@
+/**
+ * Compares what the members support. Derives the settings that the whole group can run with, and
+ * finds the reasons why this replica cannot take part.
+ */
+import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
+import type { Capabilities, StatusReply } from '../../codec/status-codec.ts';
+import type { Membership, ReplicaId } from '../../paxos/membership.ts';
+import { Quorum } from '../../paxos/quorum.ts';
+import type { Slot } from '../../paxos/slot.ts';
+
+export interface PeerStatus {
+  readonly reply: StatusReply;
+  /** False after a disconnection, since the peer may have restarted with other capabilities. */
+  isCurrent: boolean;
+}
+
+export class Compatibility {
+  readonly #self: ReplicaId;
+  readonly #local: Capabilities;
+  readonly #applicationVersion: number;
+  readonly #statuses: ReadonlyMap<ReplicaId, PeerStatus>;
+  #areLayersChecked = false;
+  /** The lowest of each capability, among this replica and the members that have replied. */
+  #lowest: GroupSettings;
+  #areVotersKnown = false;
+  #areMembersKnown = false;
+  frameBytesMax: number;
+
+  /** `applicationVersion` is the state machine's. `local` may hold the group at a lower one. */
+  constructor(
+    self: ReplicaId,
+    local: Capabilities,
+    applicationVersion: number,
+    statuses: ReadonlyMap<ReplicaId, PeerStatus>,
+  ) {
+    this.#self = self;
+    this.#local = local;
+    this.#applicationVersion = applicationVersion;
+    this.#statuses = statuses;
+    this.#lowest = local.supported;
+    this.frameBytesMax = local.frameBytesMax;
+  }
+
+  /** Must be called whenever the membership or a status has changed. */
+  update({ members }: Membership): void {
+    const peers = members.filter(({ id }) => id !== this.#self);
+    const voters = peers.filter(({ role }) => role === 'voter');
+    const lowest = (among: typeof peers, of: (capabilities: Capabilities) => number): number =>
+      Math.min(
+        of(this.#local),
+        ...among.map(({ id }) => of(this.#statuses.get(id)?.reply ?? this.#local)),
+      );
+    this.#lowest = {
+      protocolVersion: lowest(voters, ({ supported }) => supported.protocolVersion),
+      applicationVersion: lowest(voters, ({ supported }) => supported.applicationVersion),
+      payloadBytesMax: lowest(peers, ({ supported }) => supported.payloadBytesMax),
+    };
+    this.frameBytesMax = lowest(peers, ({ frameBytesMax }) => frameBytesMax);
+    this.#areVotersKnown = voters.every(({ id }) => this.#statuses.get(id)?.isCurrent);
+    this.#areMembersKnown = peers.every(({ id }) => this.#statuses.get(id)?.isCurrent);
+  }
+
+  /**
+   * Returns the settings that the group should run with, which is `current` itself if nothing needs
+   * to change. A setting rises only while every member that it concerns is connected.
+   */
+  targetSettings(current: GroupSettings): GroupSettings {
+    const lowest = this.#lowest;
+    const versions = this.#areVotersKnown ? lowest : current;
+    const protocolVersion = Math.max(current.protocolVersion, versions.protocolVersion);
+    const applicationVersion = Math.max(current.applicationVersion, versions.applicationVersion);
+    const payloadBytesMax = this.#areMembersKnown
+      ? lowest.payloadBytesMax
+      : Math.min(current.payloadBytesMax, lowest.payloadBytesMax);
+    const isUnchanged =
+      protocolVersion === current.protocolVersion &&
+      applicationVersion === current.applicationVersion &&
+      payloadBytesMax === current.payloadBytesMax;
+    return isUnchanged ? current : { protocolVersion, applicationVersion, payloadBytesMax };
+  }
+
+  /** Returns why this replica cannot take part, judging by a member's reply. */
+  findProblem(from: ReplicaId, reply: StatusReply, membership: Membership): string | undefined {
+    const { frameBytesMax } = this.#local;
+    if (reply.unsentFrameBytes > frameBytesMax) {
+      return (
+        `member ${from} must send this replica a frame of ${reply.unsentFrameBytes} bytes, but ` +
+        `frameBytesMax is ${frameBytesMax} here and ${reply.frameBytesMax} there; raise it`
+      );
+    }
+    return (
+      versionProblemOf(reply.settings, this.#applicationVersion) ?? this.#missingLayer(membership)
+    );
+  }
+
+  /**
+   * Refuses to join if all other voters have a layer that this replica lacks, and form a quorum.
+   * This is checked once per start, so that a rolling restart can add a layer to a running group.
+   */
+  #missingLayer(membership: Membership): string | undefined {
+    const quorum = new Quorum(membership);
+    const voters = quorum.voters.filter((id) => id !== this.#self);
+    const replies = voters.flatMap((id) => this.#statuses.get(id)?.reply ?? []);
+    if (this.#areLayersChecked || replies.length < voters.length) return undefined;
+    this.#areLayersChecked = true;
+    const isRequired = (name: string): boolean =>
+      voters.length >= quorum.size && replies.every(({ layers }) => layers.includes(name));
+    const missing = replies[0]?.layers.find(
+      (name) => isRequired(name) && !this.#local.layers.includes(name),
+    );
+    if (missing === undefined) return undefined;
+    const others = voters.join(', ');
+    return `members ${others} have the ${missing} layer, but this replica does not; add the layer`;
+  }
+
+  /** Describes each member whose layers differ from this replica's. */
+  *layerMismatches({ members }: Membership): Iterable<readonly [ReplicaId, string]> {
+    const describe = (layers: readonly string[]): string => `[${layers.join(', ')}]`;
+    const local = describe(this.#local.layers);
+    for (const { id } of members) {
+      const layers = this.#statuses.get(id)?.reply.layers;
+      if (layers === undefined || describe(layers) === local) continue;
+      yield [id, `member ${id} has the layers ${describe(layers)}, but this replica has ${local}`];
+    }
+  }
+
+  /** True if every other member that has replied has removed `slot` from its log. */
+  isTruncatedEverywhere(slot: Slot, { members }: Membership): boolean {
+    const replies = members.flatMap(({ id }) => this.#statuses.get(id)?.reply ?? []);
+    return replies.length > 0 && replies.every(({ firstSlot }) => firstSlot > slot);
+  }
+}

@@ -1,0 +1,345 @@
+/**
+ * Requests the status of every connected peer at an interval, and acts on the replies: it bounds
+ * timestamps by the clocks of a quorum, detects divergence, and checks versions and limits. The
+ * leader's batcher reads its timestamps and limits from here. See docs/decisions/0042.
+ */
+import type { Alarm } from '../../api.ts';
+import type { Application } from '../../boundary.ts';
+import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
+import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
+import { DivergedError, IncompatibleError } from '../../errors/errors.ts';
+import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
+import type { Support } from '../../options.ts';
+import { emptyMembership, type Membership, type ReplicaId } from '../../paxos/membership.ts';
+import { Quorum } from '../../paxos/quorum.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { GroupView } from '../batcher.ts';
+import type { EngineContext } from '../engine-context.ts';
+import { AlarmList } from './alarm-list.ts';
+import { Compatibility, type PeerStatus } from './compatibility.ts';
+import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
+import { QuorumClock } from './quorum-clock.ts';
+
+export type MemberMonitorContext = Pick<
+  EngineContext,
+  'clock' | 'log' | 'logger' | 'pushInput' | 'self' | 'send' | 'wake'
+>;
+
+export interface MemberMonitorOptions {
+  /** The random ID that this replica chose at startup. */
+  readonly runId: number;
+  readonly support: Support;
+  readonly limits: Limits;
+  readonly timings: Timings;
+  readonly application: Pick<Application, 'progress' | 'setDivergence'>;
+}
+
+/** The polling state of a connected peer. */
+interface Poll {
+  readonly connectedAtMs: number;
+  requestedAtMs: number;
+  /** When the oldest request that has no reply yet was sent. */
+  unansweredSinceMs: number | undefined;
+  /** See `StatusReply.unsentFrameBytes`. */
+  unsentFrameBytes: number;
+}
+
+/** A clock reading is used for this many status intervals. */
+const readingLifetimeIntervals = 10;
+/** Members get this many status intervals to outvote a difference before reads are refused. */
+const verdictWaitIntervals = 2;
+/** Replicated time raises an alarm if it leads the clocks by this many times `clockSkewMsMax`. */
+const timeAheadFactor = 10;
+
+export class MemberMonitor implements GroupView {
+  readonly #context: MemberMonitorContext;
+  readonly #options: MemberMonitorOptions;
+  readonly #capabilities: Capabilities;
+  readonly #polls = new Map<ReplicaId, Poll>();
+  readonly #statuses = new Map<ReplicaId, PeerStatus>();
+  readonly #quorumClock: QuorumClock;
+  readonly #divergenceDetector: DivergenceDetector;
+  readonly #compatibility: Compatibility;
+  readonly #alarms: AlarmList;
+  #membership: Membership = emptyMembership;
+  #quorum = new Quorum(emptyMembership);
+  #divergence: Divergence | undefined;
+  /** Since when this replica has differed from a member without a quorum on either side. */
+  #undecidedSinceMs: number | undefined;
+  #refusesCalls = false;
+  #hasSkewedMembers = false;
+  #checkedAtMs = -Infinity;
+  /** How far the last timestamp was ahead of the local wall clock. */
+  #correctionMs = 0;
+
+  constructor(context: MemberMonitorContext, options: MemberMonitorOptions) {
+    const { applicationVersion } = options.support;
+    const { timings } = options;
+    const capabilities = capabilitiesOf(options);
+    this.#capabilities = capabilities;
+    const self = context.self.id;
+    this.#context = context;
+    this.#options = options;
+    const intervalMs = Math.max(timings.statusIntervalMs, timings.electionTimeoutMsMin);
+    this.#quorumClock = new QuorumClock({
+      self,
+      clock: context.clock,
+      skewMsMax: timings.clockSkewMsMax,
+      readingAgeMsMax: readingLifetimeIntervals * intervalMs,
+    });
+    this.#divergenceDetector = new DivergenceDetector(self);
+    this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
+    this.#alarms = new AlarmList(context.logger);
+  }
+
+  // ---- what the batcher and the layers need
+
+  timestampMs(): number | undefined {
+    const { clock } = this.#context;
+    const nowMs = clock.nowMs();
+    const wallMs = clock.wallMs();
+    const timeMs = this.#quorumClock.isLocalClockConfirmed(this.#quorum, nowMs, wallMs)
+      ? wallMs
+      : this.#timeWithoutLocalClock(nowMs, wallMs);
+    if (timeMs === undefined) return undefined;
+    this.#correctionMs = timeMs - wallMs;
+    return Math.max(0, Math.floor(timeMs));
+  }
+
+  /** Waits briefly for missing readings, since the only peer that has replied may be wrong. */
+  #timeWithoutLocalClock(nowMs: number, wallMs: number): number | undefined {
+    for (const id of this.#quorum.voters) {
+      const poll = this.#polls.get(id);
+      if (poll === undefined || this.#quorumClock.hasRecentReading(id, nowMs, wallMs)) continue;
+      const waitedMs = nowMs - (poll.unansweredSinceMs ?? nowMs);
+      if (waitedMs < this.#options.timings.electionTimeoutMsMin) return undefined;
+    }
+    return this.#quorumClock.quorumTimeMs(this.#quorum, nowMs, wallMs);
+  }
+
+  estimateTimeMs(): number {
+    return this.#context.clock.wallMs() + this.#correctionMs;
+  }
+
+  hasStatusOf(id: ReplicaId): boolean {
+    return this.#statuses.get(id)?.isCurrent === true;
+  }
+
+  targetSettings(current: GroupSettings): GroupSettings {
+    return this.#compatibility.targetSettings(current);
+  }
+
+  get frameBytesMax(): number {
+    return this.#compatibility.frameBytesMax;
+  }
+
+  /** What a peer supported when it last replied. */
+  capabilitiesOf(id: ReplicaId): Capabilities | undefined {
+    if (id === this.#context.self.id) return this.#capabilities;
+    return this.#statuses.get(id)?.reply;
+  }
+
+  /** Returns false if a frame is too large for a peer. The next reply tells the peer about it. */
+  admitFrame(to: ReplicaId, bytes: number): boolean {
+    if (bytes <= (this.#statuses.get(to)?.reply.frameBytesMax ?? Infinity)) return true;
+    const poll = this.#polls.get(to);
+    if (poll !== undefined) poll.unsentFrameBytes = Math.max(poll.unsentFrameBytes, bytes);
+    return false;
+  }
+
+  get alarms(): readonly Alarm[] {
+    return this.#alarms.active;
+  }
+
+  /** False while a difference awaits a verdict, which only further polling can bring. */
+  get isIdle(): boolean {
+    return this.#undecidedSinceMs === undefined || this.#refusesCalls;
+  }
+
+  // ---- polling
+
+  onMembership(membership: Membership): void {
+    this.#membership = membership;
+    this.#quorum = new Quorum(membership);
+    this.#forgetFormerPeers();
+    this.requestAll();
+  }
+
+  onPeer(id: ReplicaId, isUp: boolean): void {
+    const status = this.#statuses.get(id);
+    if (status !== undefined) status.isCurrent = false;
+    this.#polls.delete(id);
+    if (isUp) {
+      const connectedAtMs = wholeMs(this.#context.clock.nowMs());
+      const poll: Poll = {
+        connectedAtMs,
+        requestedAtMs: -Infinity,
+        unansweredSinceMs: undefined,
+        unsentFrameBytes: 0,
+      };
+      this.#polls.set(id, poll);
+      this.#request(id, poll);
+    }
+    this.#forgetFormerPeers();
+  }
+
+  /** Throws the error that must stop this replica, if there is one. */
+  onTick(nowMs: number): void {
+    const { heartbeatMs, statusIntervalMs } = this.#options.timings;
+    const wallMs = this.#context.clock.wallMs();
+    for (const [id, poll] of this.#polls) {
+      const isKnown = this.hasStatusOf(id) && this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
+      const intervalMs = isKnown ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
+      if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
+    }
+    if (nowMs - this.#checkedAtMs < statusIntervalMs) return;
+    this.#checkedAtMs = nowMs;
+    this.#checkDivergence(nowMs);
+    this.#updateAlarms();
+  }
+
+  requestAll(): void {
+    for (const [id, poll] of this.#polls) this.#request(id, poll);
+  }
+
+  #request(to: ReplicaId, poll: Poll): void {
+    if (this.#membership === emptyMembership) return;
+    const { clock, send } = this.#context;
+    const [nowMs, sentAtWallMs] = [clock.nowMs(), wholeMs(clock.wallMs())];
+    poll.requestedAtMs = nowMs;
+    poll.unansweredSinceMs ??= nowMs;
+    const id = { runId: this.#options.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
+    const checksumsThrough = this.hasStatusOf(to) ? this.#divergenceDetector.knownThrough(to) : 0;
+    send(to, { kind: 'status-request', id, checksumsThrough });
+  }
+
+  onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
+    const { application, runId } = this.#options;
+    const { checksums, settings } = application.progress;
+    this.#context.send(from, {
+      kind: 'status-reply',
+      ...this.#capabilities,
+      requestId: id,
+      runId,
+      wallMs: wholeMs(this.#context.clock.wallMs()),
+      settings,
+      firstSlot: this.#context.log.info().firstSlot,
+      unsentFrameBytes: this.#polls.get(from)?.unsentFrameBytes ?? 0,
+      checksums: checksums.through === checksumsThrough ? undefined : checksums,
+    });
+  }
+
+  /** Throws the error that must stop this replica, if the reply reveals one. */
+  onReply(from: ReplicaId, reply: StatusReply): void {
+    const poll = this.#polls.get(from);
+    if (poll === undefined || reply.requestId.runId !== this.#options.runId) return;
+    // A delayed reply may come from an earlier run of the peer, which had other capabilities.
+    if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
+    poll.unansweredSinceMs = undefined;
+    this.#statuses.set(from, { reply, isCurrent: true });
+    this.#quorumClock.record(from, reply.requestId, reply.wallMs);
+    if (!this.#isMember(from)) return;
+    this.#compatibility.update(this.#membership);
+    const problem = this.#compatibility.findProblem(from, reply, this.#membership);
+    if (problem !== undefined) throw new IncompatibleError(problem);
+    this.#divergenceDetector.record(from, reply.runId, reply.checksums);
+    this.#checkDivergence(this.#context.clock.nowMs());
+  }
+
+  /** Called if a peer has truncated `slot` and no layer can fetch a snapshot instead. */
+  onSnapshotNeeded(slot: Slot): void {
+    if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
+    const problem = `this replica needs slot ${slot}, which the other members have compacted`;
+    throw new IncompatibleError(`${problem}; add the snapshot layer, which they have`);
+  }
+
+  #isMember(id: ReplicaId): boolean {
+    return this.#membership.members.some((member) => member.id === id);
+  }
+
+  #forgetFormerPeers(): void {
+    for (const id of this.#statuses.keys()) {
+      if (this.#isMember(id)) continue;
+      this.#divergenceDetector.forget(id);
+      if (this.#polls.has(id)) continue;
+      this.#statuses.delete(id);
+      this.#quorumClock.forget(id);
+    }
+    this.#compatibility.update(this.#membership);
+  }
+
+  // ---- verdicts and alarms
+
+  #checkDivergence(nowMs: number): void {
+    const { application, timings } = this.#options;
+    const divergence = this.#divergenceDetector.check(application.progress.checksums, this.#quorum);
+    const isChanged = divergence?.verdict !== this.#divergence?.verdict;
+    this.#divergence = divergence;
+    if (divergence?.verdict === 'this-replica') throw new DivergedError(divergence);
+    if (divergence?.verdict !== 'unknown') this.#undecidedSinceMs = undefined;
+    else if (this.#undecidedSinceMs === undefined) {
+      this.#undecidedSinceMs = nowMs;
+      this.#context.wake();
+      this.requestAll();
+    }
+    if (isChanged) this.#updateAlarms();
+    const undecidedMs = nowMs - (this.#undecidedSinceMs ?? Infinity);
+    const mustRefuse = undecidedMs >= verdictWaitIntervals * timings.statusIntervalMs;
+    if (mustRefuse === this.#refusesCalls) return;
+    this.#refusesCalls = mustRefuse;
+    application.setDivergence(mustRefuse && divergence ? new DivergedError(divergence) : undefined);
+  }
+
+  #updateAlarms(): void {
+    const alarms = this.#checkClocks();
+    const divergence = this.#divergence;
+    if (divergence?.verdict === 'other-replica') {
+      const { message } = new DivergedError(divergence);
+      for (const member of divergence.others) alarms.push({ kind: 'diverged', member, message });
+    }
+    for (const [member, problem] of this.#compatibility.layerMismatches(this.#membership)) {
+      const message = `${problem}; give all members the same layers`;
+      alarms.push({ kind: 'layers-differ', member, message });
+    }
+    this.#alarms.replace(alarms);
+  }
+
+  /** Tells the protocol which members should not lead, and returns the alarms about clocks. */
+  #checkClocks(): Alarm[] {
+    const { application, timings } = this.#options;
+    const ids = this.#membership.members.map(({ id }) => id);
+    const { skewed, spreadMs } = this.#quorumClock.report(ids, this.#quorum);
+    // The input is repeated, because a new configuration starts without this knowledge.
+    if (skewed.size > 0 || this.#hasSkewedMembers) {
+      this.#context.pushInput({ kind: 'clock-skew', skewed: [...skewed.keys()] });
+    }
+    this.#hasSkewedMembers = skewed.size > 0;
+    const alarms = [...skewed].map(([member, aheadMs]): Alarm => {
+      const distance = `${Math.abs(aheadMs)} ms ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
+      const message = `the clock of member ${member} is ${distance} a quorum; correct that clock`;
+      return { kind: 'clock-skew', member, message };
+    });
+    if (spreadMs !== undefined) {
+      const problem = `the members' clocks differ by up to ${spreadMs} ms, and no quorum agrees`;
+      alarms.push({ kind: 'clocks-disagree', message: `${problem}; correct the clocks` });
+      return alarms;
+    }
+    const aheadMs = application.progress.timeMs - (this.timestampMs() ?? Infinity);
+    if (aheadMs > timeAheadFactor * timings.clockSkewMsMax) {
+      const problem = `replicated time is ${aheadMs} ms ahead of the clocks, so timers do not fire`;
+      const advice = 'if the clocks are right, call resetTime (rsl-server: reset-time)';
+      alarms.push({ kind: 'time-ahead', message: `${problem}; ${advice}` });
+    }
+    return alarms;
+  }
+}
+
+function capabilitiesOf({ limits, support }: MemberMonitorOptions): Capabilities {
+  const { frameBytesMax, membersMax } = limits;
+  const { groupVersionMax: applicationVersion, layers } = support;
+  const payloadBytesMax = payloadBytesMaxOf(limits);
+  const supported = { protocolVersion, applicationVersion, payloadBytesMax };
+  return { supported, frameBytesMax, membersMax, layers };
+}
+
+const wholeMs = (ms: number): number => Math.max(0, Math.floor(ms));
