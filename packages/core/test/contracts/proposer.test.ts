@@ -97,7 +97,7 @@ testViolation('read-4 a read’s target is not below the leader’s barrier (Q1)
   const reads = {
     isIdle: false,
     startRound: () => false,
-    takeConfirmedRound: () => ({ requests: [], target: 4 }),
+    takeConfirmedRound: () => ({ requests: [], readIndex: 4 }),
   };
   const fakeProposer = { barrier: 5, reads } as unknown as Proposer;
   const readIndex = new ReadIndex(settingsOf(1), fakeProposer, new Executor(group(3), 0));
