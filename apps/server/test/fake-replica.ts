@@ -128,6 +128,7 @@ export class FakeReplica implements Replica {
       members: [{ id: 1, store, role: 'voter', addresses, connected: true }],
       firstSlot: 1,
       dispatchedThrough: this.#slot,
+      skippedSlots: [],
       executedThrough: this.#slot,
       timeMs: this.timeMs,
       pendingCommands: this.#pending.length,

@@ -63,6 +63,7 @@ test('omitted options take their defaults', async () => {
     bootstrap: false,
     renewLostStores: false,
     skipSlots: [],
+    unskipSlots: [],
     isolation: 'inline',
     allowPlaintext: false,
     logLevel: 'info',

@@ -35,11 +35,16 @@ export interface ReplicaOptions<C, R> {
   readonly slow?: Partial<SlowThresholds>;
   /**
    * Slots whose commands are not executed, at most 1,024: a last resort for a command that crashes
-   * every replica. List only slots that no replica has executed, and pass the same list to every
-   * replica on every start, or their states diverge. Skipped commands fail with RSL_SLOT_SKIPPED.
-   * See docs/guide/operations.md.
+   * every replica. List only slots that no replica has executed, and list them on every replica.
+   * Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
+   *
+   * The replica records the slots in its log, so later starts skip them without this option. Only
+   * a slot more than `slotsInFlightMax` past the end of the log is forgotten when it is omitted.
+   * A slot that the replica's snapshot shows as executed is refused with RSL_INVALID_OPTION.
    */
   readonly skip?: readonly Slot[];
+  /** Slots to remove from the recorded skipped slots, to correct a mistake in `skip`. */
+  readonly unskip?: readonly Slot[];
   /**
    * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Each wraps those after it, and
    * needs a distinct `channel` number. The list must be the same on every member.
@@ -141,6 +146,8 @@ export interface ReplicaStatus {
   /** The last slot that was decided and handed to the state machine. Execution may lag behind. */
   readonly dispatchedThrough: Slot;
   readonly executedThrough: Slot;
+  /** The slots that this replica does not execute, in ascending order; see the `skip` option. */
+  readonly skippedSlots: readonly Slot[];
   /** Replicated time (Unix ms, from the leaders' clocks) as of `executedThrough`; initially 0. */
   readonly timeMs: number;
   /** The number and total size of commands proposed on this replica that await a result. */

@@ -19,13 +19,18 @@ export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
 const driftMax = 0.25;
 /** The `skip` option is a last resort for a few slots whose commands crash every replica. */
-const skippedSlotsMax = 1_024;
+export const skippedSlotsMax = 1_024;
+
+export interface SkipOptions {
+  readonly skip: ReadonlySet<Slot>;
+  readonly unskip: ReadonlySet<Slot>;
+}
 
 export interface ResolvedOptions {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly slow: SlowThresholds;
-  readonly skip: ReadonlySet<Slot>;
+  readonly skips: SkipOptions;
 }
 
 export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOptions {
@@ -48,7 +53,7 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   }
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
-  return { limits, timings, slow, skip: resolveSkip(options.skip ?? []) };
+  return { limits, timings, slow, skips: resolveSkips(options.skip ?? [], options.unskip ?? []) };
 }
 
 export function checkGroup(group: unknown): void {
@@ -87,10 +92,16 @@ function checkLayers(layers: readonly Layer[]): void {
   }
 }
 
-function resolveSkip(slots: readonly Slot[]): ReadonlySet<Slot> {
-  checkInteger('skip.length', slots.length, 0, skippedSlotsMax);
-  for (const slot of slots) checkInteger('skip', slot, 1, Number.MAX_SAFE_INTEGER);
-  return new Set(slots);
+function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptions {
+  for (const [name, slots] of Object.entries({ skip, unskip })) {
+    checkInteger(`${name}.length`, slots.length, 0, skippedSlotsMax);
+    for (const slot of slots) checkInteger(name, slot, 1, Number.MAX_SAFE_INTEGER);
+  }
+  const conflict = unskip.find((slot) => skip.includes(slot));
+  if (conflict !== undefined) {
+    throw new InvalidOptionError('unskip', `slot ${conflict} is also in skip; remove it from one`);
+  }
+  return { skip: new Set(skip), unskip: new Set(unskip) };
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {

@@ -49,14 +49,11 @@ export async function startReplicaWith<C, R>(
   options: ReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
   const resolved = resolveOptions(options);
-  const { limits, skip } = resolved;
+  const { limits } = resolved;
   const { group, self, stateMachine } = options;
   const clock = options.clock ?? systemClock;
   const random = options.random ?? systemRandom;
   const logger = options.logger ?? silentLogger;
-  if (skip.size > 0) {
-    logger.warn({ skip: [...skip] }, 'skipping slots; every replica must skip the same slots');
-  }
   const context: OpenContext = { group, self, limits, clock, random, logger };
   const events = new ReplicaEventEmitter(logger, (run) => clock.defer(run));
   const sides = await start(options, resolved, context, events);
@@ -72,23 +69,23 @@ async function startInline<C, R>(
   events: ReplicaEventEmitter,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
-  const { timings, skip } = resolved;
+  const { timings, skips } = resolved;
   const { layers = [], stateMachine, lease, peers = [] } = options;
-  const resources = await openEngineResources({ ...options, layers }, context);
+  const resources = await openEngineResources({ ...options, layers }, context, skips);
   let applicationLayers: ApplicationLayers | undefined;
   const close = async (): Promise<void> => {
     await applicationLayers?.close();
     await resources.close();
   };
   try {
-    const { log, recovered } = resources;
+    const { log, recovered, skipPlan } = resources;
     const runId = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
       runId,
       limits,
-      skip,
+      skip: new Set(recovered.skippedSlots),
       clock,
       stateMachine,
       metrics: instrumentation.metrics,
@@ -108,7 +105,8 @@ async function startInline<C, R>(
     });
     application.attachLayers(applicationLayers);
     const source = applicationLayers.isEmpty ? undefined : applicationLayers;
-    await restoreStateMachine(log, recovered.restored, stateMachine, application.progress, source);
+    const { progress } = application;
+    await restoreStateMachine(log, recovered.restored, stateMachine, progress, source, skipPlan);
     startEngine(engine, context, resources, runId);
     return { application, engine, store: recovered.info.store, close };
   } catch (error) {

@@ -57,6 +57,7 @@ export class Cluster {
   shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
   /** The `skip` option for replicas that are started later. */
   skip: readonly number[] = [];
+  unskip: readonly number[] = [];
   readonly network = new MemoryNetwork({
     deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
   });
@@ -93,6 +94,7 @@ export class Cluster {
       limits: this.#options.limits ?? {},
       timings: this.#options.timings ?? {},
       skip: this.skip,
+      unskip: this.unskip,
       layers: this.#options.layers?.(id) ?? [],
       logger: this.#options.logger ?? silentLogger,
       ...(this.#options.lease === undefined ? {} : { lease: this.#options.lease }),

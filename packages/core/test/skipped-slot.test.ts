@@ -2,8 +2,8 @@
 import { Buffer } from 'node:buffer';
 import type { Batch, BatchResults } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
-import { afterEach, expect, test } from 'vitest';
-import { bytesOf, Cluster, proposeAll, until } from './cluster.ts';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { bytesOf, Cluster, clusterMode, proposeAll, until } from './cluster.ts';
 
 let cluster: Cluster;
 
@@ -66,7 +66,8 @@ test('skipping the slot of a poison command recovers the group with equal states
   expect(new Set(cluster.ids.map((id) => cluster.digest(id))).size).toBe(1);
   for (const id of cluster.ids) expect(cluster.replica(id).status().counters['skips']).toBe(1);
 
-  // The states still match after another restart with the same skip list.
+  // The states still match after another restart without the option.
+  cluster.skip = [];
   const before = cluster.digest(1);
   await restart();
   await cluster.replica(1).barrier('linearizable');
@@ -95,4 +96,90 @@ test('a command that is decided in a skipped slot fails with RSL_SLOT_SKIPPED', 
   expect(skipped.length).toBeGreaterThan(0);
   expect(new Set(skipped)).toEqual(new Set(['RSL_SLOT_SKIPPED not-executed']));
   expect(cluster.replica(1).status().pendingCommands).toBe(0);
+});
+
+describe.each(['inline', 'thread'])('the record of skipped slots, with isolation %s', (mode) => {
+  const usedWorker = clusterMode.useWorker;
+  let executed: number[];
+  let appliedThrough: number;
+  let failingSlot: number;
+
+  /** Lists the slots that it executes, and can claim that its own storage includes some slots. */
+  class ListingMachine extends DigestMachine {
+    open = async (): Promise<number> => appliedThrough;
+    override execute(batch: Batch, results: BatchResults): void {
+      if (batch.slot === failingSlot) throw new Error('injected failure');
+      executed.push(batch.slot);
+      super.execute(batch, results);
+    }
+  }
+
+  /** Restarts the only replica, and returns the slots that it reports as skipped. */
+  async function restartWith(skip: number[], unskip: number[] = []): Promise<readonly number[]> {
+    Object.assign(cluster, { skip, unskip });
+    executed = [];
+    await restart();
+    return cluster.replica(1).status().skippedSlots;
+  }
+
+  beforeEach(async () => {
+    clusterMode.useWorker = mode === 'thread';
+    [executed, appliedThrough, failingSlot] = [[], 0, 0];
+    cluster = await new Cluster({ replicas: 1, machine: () => new ListingMachine() }).bootstrap();
+    for (const command of 'abcdefgh') await cluster.replica(1).propose(bytesOf(command));
+  });
+
+  afterEach(() => {
+    clusterMode.useWorker = usedWorker;
+  });
+
+  test('accumulates over starts, and applies without the option', async () => {
+    expect(await restartWith([4])).toEqual([4]);
+    expect(await restartWith([2])).toEqual([2, 4]);
+    expect(await restartWith([])).toEqual([2, 4]);
+    expect(executed.filter((slot) => slot >= 2 && slot <= 5)).toEqual([3, 5]);
+  });
+
+  test('is durable before the replay', async () => {
+    failingSlot = 2;
+    await expect(restartWith([3])).rejects.toMatchObject({ code: 'RSL_STATE_MACHINE_FAILED' });
+    failingSlot = 0;
+    expect(await restartWith([])).toEqual([3]);
+  });
+
+  test('loses the slots in unskip for good', async () => {
+    await restartWith([3, 4]);
+    expect(await restartWith([], [3])).toEqual([4]);
+    expect(executed).toContain(3);
+    expect(await restartWith([])).toEqual([4]);
+  });
+
+  test('loses a slot far beyond the log once the option omits it, but not a near one', async () => {
+    expect(await restartWith([20, 47_110])).toEqual([20, 47_110]);
+    expect(await restartWith([47_110])).toEqual([20, 47_110]);
+    expect(await restartWith([])).toEqual([20]);
+    const record = cluster.disks.get(1)?.records.findLast(({ kind }) => kind === 'skipped-slots');
+    expect(record).toMatchObject({ slots: [20] });
+  });
+
+  test('refuses a new slot that the saved state includes, and records nothing', async () => {
+    await restartWith([2]);
+    appliedThrough = 4;
+    await expect(restartWith([4])).rejects.toThrow(/has executed slot 4/);
+    expect(await restartWith([2])).toEqual([2]);
+  });
+
+  test('ignores a new slot that is truncated', async () => {
+    await cluster.stop(1);
+    cluster.disks.get(1)?.truncate(4);
+    appliedThrough = 3;
+    expect(await restartWith([3, 4])).toEqual([4]);
+  });
+
+  test('holds at most 1,024 slots', async () => {
+    await restartWith([2]);
+    const slots = Array.from({ length: 1_024 }, (_, i) => i + 3);
+    await expect(restartWith(slots)).rejects.toThrow(/adds 1024 slots to the 1 that/);
+    expect(await restartWith([])).toEqual([2]);
+  });
 });

@@ -5,7 +5,8 @@
 import { crc32 } from 'node:zlib';
 import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
-import { decodeStoreVersions, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
+import { decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
+import { getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import { layout } from './layout.ts';
 
 const { lineBytes } = layout;
@@ -22,11 +23,12 @@ const kinds: readonly LogRecord['kind'][] = [
   'start',
   'store-versions',
   'lease',
+  'skipped-slots',
 ];
 const voteKind = 2;
 const decidedKind = 3;
 /** The kind of the record that holds the log's identity. It is stored outside the ring buffer. */
-export const identityKind = 10;
+export const identityKind = 11;
 
 /** The records of one append, with their serialized values and total size. */
 export interface PackedRecords {
@@ -181,6 +183,10 @@ export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | 
     }
     case 'lease':
       return { kind, leaseMs: slot };
+    case 'skipped-slots': {
+      const slots = decodeSkippedSlots(bytes);
+      return slots && { kind, slots };
+    }
     default:
       return undefined;
   }

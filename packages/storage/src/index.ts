@@ -16,6 +16,7 @@ export {
   statFileId,
   unknownFileId,
 } from './file-id.ts';
+export { decodeSkippedSlots } from './skipped-slots-codec.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';
 export { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
 export { generateStoreId } from './store-id.ts';

@@ -1,5 +1,6 @@
 /** Record encoding and replay logic that does not depend on a log's on-disk format. */
 import { type Ballot, compareBallots, type LogRecord, membershipToJson } from '@rsl/core/protocol';
+import { encodeSkippedSlots } from './skipped-slots-codec.ts';
 import { encodeStoreVersions } from './store-versions-codec.ts';
 
 /** Receives the records of a log during replay. */
@@ -19,6 +20,8 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
       return membershipToJson(record.membership);
     case 'store-versions':
       return encodeStoreVersions(record.storeVersions);
+    case 'skipped-slots':
+      return encodeSkippedSlots(record.slots);
     default:
       return noBytes;
   }

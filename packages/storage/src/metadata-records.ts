@@ -11,6 +11,7 @@ export class MetadataRecords {
   #storeVersions: RecordOf<'store-versions'> | undefined;
   #decidedThrough: RecordOf<'decided-through'> | undefined;
   #lease: RecordOf<'lease'> | undefined;
+  #skippedSlots: RecordOf<'skipped-slots'> | undefined;
 
   /** The highest ballot that the replica has promised or voted in. */
   get promise(): Ballot | undefined {
@@ -58,6 +59,9 @@ export class MetadataRecords {
       case 'lease':
         if (record.leaseMs >= (this.#lease?.leaseMs ?? 0)) this.#lease = record;
         break;
+      case 'skipped-slots':
+        this.#skippedSlots = record;
+        break;
       default:
     }
   }
@@ -72,6 +76,7 @@ export class MetadataRecords {
     if (this.#storeVersions !== undefined) records.push(this.#storeVersions);
     if (this.#decidedThrough !== undefined) records.push(this.#decidedThrough);
     if (this.#lease !== undefined) records.push(this.#lease);
+    if (this.#skippedSlots !== undefined) records.push(this.#skippedSlots);
     return records;
   }
 }

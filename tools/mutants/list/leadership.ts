@@ -7,6 +7,7 @@ const leadershipTests = [
 ];
 const leadershipTest = 'packages/core/test/leadership.test.ts';
 const eventsTest = 'packages/core/src/events.test.ts';
+const skipRecordTest = 'packages/core/test/skipped-slot.test.ts';
 const skippedSlotsTest = 'packages/core/test/application/skipped-slots.test.ts';
 const typedTest = 'packages/core/test/typed.test.ts';
 
@@ -96,6 +97,72 @@ const events = inFile(
 );
 
 const stateMachines = [
+  ...inFile(
+    'packages/core/src/engine/skipped-slots.ts',
+    [skipRecordTest],
+    [
+      {
+        name: 'forgets a recorded skipped slot that the option omits',
+        rule: 'P7',
+        find: '(skip.has(slot) || !isFarAhead(slot))',
+        replace: 'skip.has(slot)',
+      },
+      {
+        name: 'retains a skipped slot far beyond the log',
+        rule: 'P7',
+        find: 'slot > lastSlot + limits.slotsInFlightMax',
+        replace: 'slot > lastSlot + limits.slotsInFlightMax * Infinity',
+      },
+      {
+        name: 'does not record the removal of a skipped slot',
+        rule: 'P7',
+        find: 'added.length === 0 && removed.length === 0',
+        replace: 'added.length === 0',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/core/src/application/restore.ts',
+    [skipRecordTest],
+    [
+      {
+        name: 'replays without recording the skipped slots',
+        rule: 'P7',
+        find: 'await skipPlan?.record();',
+        replace: '',
+      },
+      {
+        name: 'skips a slot that the saved state includes',
+        rule: 'P7',
+        find: 'runner.hasApplied(added)',
+        replace: 'runner.hasApplied(added + 1)',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/core/src/worker/engine-worker.ts',
+    [skipRecordTest],
+    [
+      {
+        name: 'replays on a worker without recording the skipped slots',
+        rule: 'P7',
+        find: 'await skipPlan.record();',
+        replace: 'await Promise.resolve(skipPlan);',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/snapshot/src/offline/replay.ts',
+    ['packages/snapshot/test/offline/replay.test.ts'],
+    [
+      {
+        name: 'replays a recorded skipped slot offline',
+        rule: 'P7',
+        find: '[...log.skippedSlots, ...skip]',
+        replace: 'skip',
+      },
+    ],
+  ),
   ...inFile(
     'packages/core/src/application/state-machine-runner.ts',
     [skippedSlotsTest],

@@ -28,7 +28,7 @@ export interface ReplayOptions {
   readonly data: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: number;
-  /** The slots that the servers skipped with `--skip-slot`, which replay must skip too. */
+  /** Slots to skip in addition to those that the log records. */
   readonly skipSlot: readonly number[];
   /** If set, a snapshot of the resulting state is written to this directory. */
   readonly to?: string;
@@ -62,7 +62,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .description('Executes the log of a stopped replica without modifying its data.')
     .requiredOption('--data <directory>', 'data directory of the replica')
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
-    .option('--skip-slot <n>', 'skip this slot, as the servers did', collectSkipSlot, [])
+    .option('--skip-slot <n>', 'skip this slot, besides the recorded ones', collectSkipSlot, [])
     .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
     .action((options: ReplayOptions) => actions.replay(options));
   addRecoverCommand(root, actions);

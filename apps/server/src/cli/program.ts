@@ -27,14 +27,17 @@ export interface CliActions extends BackupActions, InspectActions, MembersAction
   status(client: HostPort): Promise<void>;
 }
 
+type SlotLists = 'skipSlots' | 'unskipSlots';
+
 /** The options as commander parses them, before `resolveSettings`. */
-interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | 'skipSlots'> {
+interface StartFlags extends Omit<StartSettings, 'listen' | 'members' | SlotLists> {
   readonly listen?: HostPort;
   readonly members?: readonly PeerAddress[];
   readonly skipSlot: readonly number[];
+  readonly unskipSlot: readonly number[];
 }
 
-type JoinFlags = Omit<JoinSettings, 'skipSlots'> & Pick<StartFlags, 'skipSlot'>;
+type JoinFlags = Omit<JoinSettings, SlotLists> & Pick<StartFlags, 'skipSlot' | 'unskipSlot'>;
 
 /** The returned program throws CommanderError or InvalidOptionError on an invalid argument. */
 export function createProgram(actions: CliActions): Command {
@@ -91,6 +94,7 @@ function addReplicaOptions(command: Command): Command {
     .option('--group <name>', 'group name, the same on all members', parseGroupName, 'default')
     .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
     .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
+    .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, [])
     .option('--lease <ms:drift>', 'serve leader reads under a lease; see README.md', parseLease)
     .addOption(
       new Option('--isolation <kind>', '"thread" keeps slow commands from delaying consensus')
@@ -113,7 +117,7 @@ function addReplicaOptions(command: Command): Command {
   return command;
 }
 
-function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
+function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartSettings {
   const { members = [] } = flags;
   const transport = flags.transport === 'rdma' ? 'rdma' : 'tcp';
   const ownAddress = members.find(({ id }) => id === flags.id)?.addresses[transport];
@@ -136,7 +140,7 @@ function resolveSettings({ skipSlot, ...flags }: StartFlags): StartSettings {
     requireLoopback('--client', flags.client);
     if (flags.sessionListen !== undefined) requireLoopback('--session-listen', flags.sessionListen);
   }
-  return { ...flags, members, listen, skipSlots: skipSlot };
+  return { ...flags, members, listen, skipSlots: skipSlot, unskipSlots: unskipSlot };
 }
 
 /** Checks only the syntax. `startReplica` checks the duration against the replica's timeouts. */

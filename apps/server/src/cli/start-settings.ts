@@ -37,6 +37,8 @@ export interface StartSettings {
   readonly allowPlaintext: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
+  /** Slots to remove from the skipped slots that the log records. */
+  readonly unskipSlots: readonly number[];
   readonly lease?: LeaseOptions;
   /** With `thread`, the protocol, log and transport run on a worker thread. */
   readonly isolation: 'inline' | 'thread';

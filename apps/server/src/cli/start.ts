@@ -78,6 +78,7 @@ function openReplica(
     transport: createTransportFactory(settings),
     peers: members.filter((member) => member.id !== id),
     skip: settings.skipSlots,
+    unskip: settings.unskipSlots,
     limits: {
       slotsInFlightMax: settings.window,
       batchCommandsMax: settings.batchCommands,

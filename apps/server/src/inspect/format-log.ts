@@ -70,6 +70,7 @@ function* formatStore(store: InspectedStore): Generator<string> {
     yield `  last reported by peer store ${peerStore}: start ${count}, position ${position}`;
   }
   if (store.leaseMs > 0) yield `  may have granted leases of up to ${store.leaseMs} ms`;
+  if (store.skippedSlots.length > 0) yield `  skips slots ${store.skippedSlots.join(', ')}`;
   yield `  position ${store.position}${store.copied ? ', in copied files' : ''}`;
   for (const { ballot, slot } of store.lost) {
     yield `  corrupt value: slot ${slot}, ballot ${formatBallot(ballot)}`;

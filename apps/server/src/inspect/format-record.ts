@@ -23,6 +23,8 @@ export function formatRecord(record: LogRecord): string {
       return `store versions of ${record.storeVersions.length} stores`;
     case 'lease':
       return `lease of ${record.leaseMs} ms`;
+    case 'skipped-slots':
+      return `skipped slots: ${record.slots.join(', ') || 'none'}`;
     // In a log that several groups share, this record identifies one of the replicas that use it.
     case 'owner':
       return `store ${record.owner.store} of replica ${record.owner.replica}`;

@@ -10,7 +10,7 @@ export interface RecoverOptions {
   /** `id` and `group` default to those of the surviving replica. */
   readonly id?: number;
   readonly group?: string;
-  /** The slots that the servers skipped with `--skip-slot`, which recovery must skip too. */
+  /** Slots to skip in addition to those that the log records. */
   readonly skipSlot: readonly number[];
   /** Skips the confirmation prompt. */
   readonly yes: boolean;
@@ -28,7 +28,7 @@ export function addRecoverCommand(root: Command, actions: RecoverActions): void 
     .requiredOption('--to <directory>', 'data directory of the new replica (empty or missing)')
     .option('--id <n>', 'ID of the new replica (default: unchanged)', parseReplicaId)
     .option('--group <name>', 'name of the new group (default: unchanged)', parseGroupName)
-    .option('--skip-slot <n>', 'skip this slot, as the servers did', collectSkipSlot, [])
+    .option('--skip-slot <n>', 'skip this slot, besides the recorded ones', collectSkipSlot, [])
     .option('--yes', 'do not ask for confirmation', false)
     .action((options: RecoverOptions) => actions.recover(options));
 }

@@ -1,5 +1,5 @@
 /** Restores the state machine at startup: loads the latest snapshot, then replays the log. */
-import { LogTruncatedError } from '../errors/errors.ts';
+import { InvalidOptionError, LogTruncatedError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -48,6 +48,17 @@ export async function openStateMachine(
   runner.begin(firstSlot - 1, appliedThrough);
 }
 
+/**
+ * Refuses to start skipping a slot that the restored state already includes. This replica executed
+ * such a slot, so skipping it in a later replay would discard commands that have taken effect.
+ */
+export function checkAddedSkips(addedSlots: readonly Slot[], runner: StateMachineRunner): void {
+  const slot = addedSlots.find((added) => runner.hasApplied(added));
+  if (slot === undefined) return;
+  const problem = `this replica has executed slot ${slot}, and its saved state includes that slot`;
+  throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
+}
+
 /** Opens the state machine and replays the decided slots that follow its snapshot. */
 export async function restoreStateMachine(
   log: Pick<LogStore, 'read'>,
@@ -55,8 +66,11 @@ export async function restoreStateMachine(
   stateMachine: StateMachine,
   runner: StateMachineRunner,
   snapshots?: SnapshotSource,
+  skipPlan?: { readonly addedSlots: readonly Slot[]; record(): Promise<void> },
 ): Promise<void> {
   await openStateMachine(restored, stateMachine, runner, snapshots);
+  checkAddedSkips(skipPlan?.addedSlots ?? [], runner);
+  await skipPlan?.record();
   if (!runner.isAwaitingSnapshot) await replay(log, restored.decidedThrough, runner, snapshots);
 }
 

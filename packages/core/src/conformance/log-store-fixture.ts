@@ -158,4 +158,5 @@ export const sampleRecords: readonly LogRecord[] = [
   },
   { kind: 'decided-through', slot: 2 },
   { kind: 'lease', leaseMs: 250 },
+  { kind: 'skipped-slots', slots: [2, 2 ** 40] },
 ];

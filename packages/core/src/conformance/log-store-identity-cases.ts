@@ -108,6 +108,30 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
+    name: 'retains the latest skipped slots after truncation and changeStoreId',
+    async run(open) {
+      // Append enough to force the store to reclaim space. The latest record omits slot 1.
+      const log = await openTestLog(open);
+      const slots = Array.from({ length: 1_024 }, (_, i) => 2 + i * 2 ** 40);
+      const latest: LogRecord = { kind: 'skipped-slots', slots };
+      await appendRecords(log, [{ kind: 'skipped-slots', slots: [1] }, latest]);
+      for (let slot = 1; slot <= 100; slot += 1) {
+        await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
+        log.truncate(slot);
+      }
+      await appendRecords(log, []);
+      const truncated = await reopenLog(log, open);
+      assert.deepEqual(lastRecordOfKind(truncated.records, 'skipped-slots'), latest);
+      await truncated.log.changeStoreId();
+      const renewed = await reopenLog(truncated.log, open);
+      assert.deepEqual(lastRecordOfKind(renewed.records, 'skipped-slots'), latest);
+      const empty: LogRecord = { kind: 'skipped-slots', slots: [] };
+      await appendRecords(renewed.log, [empty]);
+      const { records } = await reopenLog(renewed.log, open);
+      assert.deepEqual(lastRecordOfKind(records, 'skipped-slots'), empty);
+    },
+  },
+  {
     name: 'changeStoreId durably assigns a new store ID',
     async run(open) {
       const log = await openTestLog(open);

@@ -582,6 +582,7 @@ export class LocalEngine implements Engine, TransportEvents {
       }),
       firstSlot: view?.firstSlot ?? firstSlot,
       dispatchedThrough: view?.dispatchedThrough ?? this.executedThrough,
+      skippedSlots: this.#options.recovered.skippedSlots,
       log: { mode, bytesUsed, bytesFree },
       counters: this.counters(),
     };

@@ -22,6 +22,7 @@ test('closes the log even if the transport fails to close', async () => {
       layers: [],
     },
     { logger } as OpenContext,
+    { skip: new Set(), unskip: new Set() },
   );
   await opened.close();
   expect(events).toEqual(['failed to close the transport', 'the log is closed']);

@@ -2,6 +2,7 @@
 import type { LeaseOptions } from '../api.ts';
 import { LogTruncatedError } from '../errors/errors.ts';
 import type { Timings } from '../limits.ts';
+import type { SkipOptions } from '../options.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
 import type { EngineLayer, Layer } from '../ports/layer.ts';
@@ -12,6 +13,7 @@ import type { Application } from '../boundary.ts';
 import { LocalEngine } from './local-engine.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
+import { planSkips, type SkipPlan } from './skipped-slots.ts';
 
 export interface EngineFactories {
   readonly log: Factory<LogStore>;
@@ -23,6 +25,7 @@ export interface EngineFactories {
 export interface EngineResources {
   readonly log: LogStore;
   readonly recovered: RecoveredState;
+  readonly skipPlan: SkipPlan;
   readonly transport: Transport;
   /** Keyed by channel (the layer's ID in frame headers), in the order of the factories. */
   readonly layers: ReadonlyMap<number, EngineLayer>;
@@ -32,14 +35,17 @@ export interface EngineResources {
 export async function openEngineResources(
   factories: EngineFactories,
   context: OpenContext,
+  skips: SkipOptions,
 ): Promise<EngineResources> {
-  const { log, recovered } = await openLog(factories.log, context);
+  const { log, recovered: stored } = await openLog(factories.log, context);
   const warnOnFailure = (name: string, closing: Promise<void>): Promise<void> =>
     closing.catch((error: unknown) => {
       context.logger.warn({ err: error }, `failed to close the ${name}`);
     });
   const closeLog = (): Promise<void> => warnOnFailure('log', log.close());
   try {
+    const skipPlan = planSkips(log, stored, skips, context);
+    const recovered = { ...stored, skippedSlots: skipPlan.slots };
     const layers = new Map<number, EngineLayer>();
     for (const { channel, engine } of factories.layers)
       layers.set(channel, await engine.open(context));
@@ -48,7 +54,7 @@ export async function openEngineResources(
       await warnOnFailure('transport', transport.close());
       await closeLog();
     };
-    return { log, recovered, transport, layers, close };
+    return { log, recovered, skipPlan, transport, layers, close };
   } catch (error) {
     await closeLog();
     throw error;

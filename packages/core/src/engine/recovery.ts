@@ -23,6 +23,8 @@ export interface RecoveredState {
   readonly lastStartNonce: number; // The random nonce of the previous start, or 0 if none.
   /** Each peer's last reported start count and log position, to detect a rollback of its log. */
   readonly storeVersions: readonly StoreVersion[];
+  /** The slots that are not executed, ascending. `openEngineResources` applies the options. */
+  readonly skippedSlots: readonly Slot[];
 }
 
 const readBytesMax = 1024 * 1024;
@@ -58,6 +60,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
     startCount,
     lastStartNonce,
     storeVersions,
+    skippedSlots: scan.skippedSlots,
   };
 }
 
@@ -73,6 +76,7 @@ class RecoveryScan {
   lastStartNonce = 0;
   storeVersions: readonly StoreVersion[] = [];
   leaseMs = 0;
+  skippedSlots: readonly Slot[] = [];
 
   visit(record: LogRecord): void {
     switch (record.kind) {
@@ -103,6 +107,9 @@ class RecoveryScan {
         return;
       case 'lease':
         this.leaseMs = Math.max(this.leaseMs, record.leaseMs);
+        return;
+      case 'skipped-slots':
+        this.skippedSlots = record.slots;
         return;
       default:
         unreachable(record);

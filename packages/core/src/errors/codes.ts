@@ -213,7 +213,8 @@ export const errorCodes = {
     action:
       'Fix the state machine: the same command fails on every replica and on every restart. As a ' +
       'last resort, if no replica has executed the slot, start all replicas with `skip: [slot]` ' +
-      '(rsl-server: `--skip-slot`). Read docs/guide/operations.md first.',
+      '(rsl-server: `--skip-slot`). Each replica records the slot in its log. ' +
+      'Read docs/guide/operations.md first.',
   },
   RSL_LOAD_FAILED: {
     class: 'LoadFailedError',
@@ -232,7 +233,7 @@ export const errorCodes = {
   RSL_SLOT_SKIPPED: {
     class: 'SlotSkippedError',
     outcome: 'not-executed',
-    meaning: 'The command is in a slot listed in the `skip` option, so no replica executes it.',
+    meaning: 'An operator skipped the slot of the command, so no replica executes it.',
     action: 'Retry the command, unless it is the one that crashed the state machine.',
   },
   RSL_APPLICATION: {

@@ -229,7 +229,7 @@ export class StateMachineFailedError extends RslError {
     const message =
       `the state machine failed at slot ${slot}: ${messageOf(cause)}. This recurs on every ` +
       'restart. Fix the state machine or, if no replica has executed the slot, start all ' +
-      `replicas with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
+      `replicas once with skip: [${slot}] (rsl-server: --skip-slot ${slot}); see ` +
       'docs/guide/operations.md';
     super('RSL_STATE_MACHINE_FAILED', 'unknown', message, { cause });
     this.slot = slot;
@@ -259,7 +259,7 @@ export class EngineFailedError extends RslError {
   }
 }
 
-/** The command did not execute, because the `skip` option lists the slot it was decided in. */
+/** The command did not execute, because an operator skipped the slot it was decided in. */
 export class SlotSkippedError extends RslError {
   override readonly name = 'SlotSkippedError';
   readonly slot: number;

@@ -21,7 +21,9 @@ export type LogRecord =
   /** The `StoreVersion` that each peer last reported. Supersedes earlier records of this kind. */
   | { readonly kind: 'store-versions'; readonly storeVersions: readonly StoreVersion[] }
   /** The longest lease granted. After a restart, the replica makes no promise for this long. */
-  | { readonly kind: 'lease'; readonly leaseMs: number };
+  | { readonly kind: 'lease'; readonly leaseMs: number }
+  /** The slots that are not executed, ascending. Supersedes earlier records of this kind. */
+  | { readonly kind: 'skipped-slots'; readonly slots: readonly Slot[] };
 
 /**
  * The latest `start` record and log position of a store (one incarnation of a replica's log). Peers

@@ -19,6 +19,8 @@ export interface DecidedLog {
   readonly firstSlot: Slot;
   /** The last slot that this log shows to be decided. Other replicas may know of later ones. */
   readonly decidedThrough: Slot;
+  /** The slots that the replica has recorded as skipped, which a replay must not execute. */
+  readonly skippedSlots: readonly Slot[];
   /**
    * Calls `visit` in order for the slots `from` … `to`, which must be decided, and awaits each
    * call. `visit` may keep the value's bytes. Rejects with RSL_LOG_TRUNCATED if a slot is below

@@ -77,17 +77,17 @@ export interface LogStore {
    */
   read(from: Slot, to: Slot, bytesMax: number): Promise<readonly StoredValue[]>;
   /**
-   * Completes earlier appends, then assigns a new store ID and resolves once that is durable. Only
-   * decided values survive: `recover` and `read` no longer return promises or undecided votes.
+   * Completes earlier appends, then assigns a new store ID and resolves once that is durable. Then
+   * `recover` and `read` no longer return promises or undecided votes. Other records survive.
    * Called between `recover` and the first append, or as the last operation.
    */
   changeStoreId(): Promise<StoreId>;
   /**
    * Discards the slots below `before`, in constant time; `firstSlot` never decreases. Retains
    * promises (including the ballots of discarded votes), the longest lease, and the newest
-   * `configuration`, `bootstrap`, `start` and `store-versions` records. The truncation must become
-   * durable before or with the next append. Otherwise a crash could leave a `decided-through`
-   * record that covers slots that are neither stored nor truncated.
+   * `configuration`, `bootstrap`, `start`, `store-versions` and `skipped-slots` records. The
+   * truncation must become durable before or with the next append. Otherwise a crash could leave a
+   * `decided-through` record that covers slots that are neither stored nor truncated.
    */
   truncate(before: Slot): void;
   /** Returns the current state, counting only the appends that are durable. */

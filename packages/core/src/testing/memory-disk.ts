@@ -113,7 +113,9 @@ export class MemoryDisk {
     if (this.lastSlot < this.firstSlot) this.lastSlot = 0;
     const decidedThrough = this.#decidedThrough();
     const latestVersions = this.records.findLast(({ kind }) => kind === 'store-versions');
+    const latestSkips = this.records.findLast(({ kind }) => kind === 'skipped-slots');
     this.records = this.records.filter((record) => {
+      if (record.kind === 'skipped-slots') return record === latestSkips;
       if (record.kind === 'decided-through') return record.slot === decidedThrough;
       if (record.kind === 'store-versions') return record === latestVersions;
       return (record.kind !== 'vote' && record.kind !== 'decided') || record.slot >= this.firstSlot;

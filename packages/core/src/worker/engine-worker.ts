@@ -96,7 +96,7 @@ export class EngineWorker {
   async open(): Promise<void> {
     const { data, factories, send } = this.#options;
     try {
-      this.#opening = openEngineResources(factories, this.#context);
+      this.#opening = openEngineResources(factories, this.#context, data.skips);
       const resources = await this.#opening;
       this.#resources = resources;
       const { restored, info, membership } = resources.recovered;
@@ -107,7 +107,9 @@ export class EngineWorker {
       this.#events.flush();
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
-      send({ kind: 'opened', store: info.store, group, initialState, firstSlot, decidedThrough });
+      const { slots, addedSlots } = resources.skipPlan;
+      const state = { group, initialState, firstSlot, decidedThrough };
+      send({ kind: 'opened', store: info.store, ...state, skips: { slots, addedSlots } });
     } catch (error) {
       this.#fail(error);
       await this.close();
@@ -133,11 +135,8 @@ export class EngineWorker {
       case 'wake':
         return this.#pollMainThread();
       case 'begin':
-        this.#startReplay(
-          request.executedThrough,
-          (this.#resources as EngineResources).recovered.restored,
-        );
-        return this.#pollMainThread();
+        this.#begin(request.executedThrough).catch((error: unknown) => this.#fail(error));
+        return;
       case 'set-initial-state':
         return this.#engine?.bootstrapper.setInitialState(request.initialState);
       case 'set-membership':
@@ -159,6 +158,14 @@ export class EngineWorker {
       default:
         return unreachable(request);
     }
+  }
+
+  async #begin(executedThrough: Slot): Promise<void> {
+    const { recovered, skipPlan } = this.#resources as EngineResources;
+    await skipPlan.record();
+    if (this.#closing !== undefined) return;
+    this.#startReplay(executedThrough, recovered.restored);
+    this.#pollMainThread();
   }
 
   #startReplay(executedThrough: Slot, { decidedThrough, firstSlot }: RestoredState): void {

@@ -5,6 +5,8 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
+import type { SkipPlan } from '../engine/skipped-slots.ts';
+import type { SkipOptions } from '../options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -43,6 +45,7 @@ export interface EngineThreadData {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly slow: SlowThresholds;
+  readonly skips: SkipOptions;
   readonly peers: readonly PeerAddress[];
   readonly lease: LeaseOptions | undefined;
   /** A random number that changes each time the replica starts. */
@@ -79,6 +82,7 @@ export type WorkerResponse =
       readonly initialState: InitialState | undefined;
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
+      readonly skips: Pick<SkipPlan, 'addedSlots' | 'slots'>;
     }
   /** Replay has finished and the engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }

@@ -9,7 +9,7 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import { openStateMachine } from '../application/restore.ts';
+import { checkAddedSkips, openStateMachine } from '../application/restore.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { ReplicaSides } from '../running-replica.ts';
@@ -30,7 +30,7 @@ export async function startWorkerEngine<C, R>(
   launchThread: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
-  const { timings, skip } = resolved;
+  const { timings } = resolved;
   const { layers = [], stateMachine } = options;
   const data = createEngineData(options, resolved, context);
   const { runId, shared } = data;
@@ -42,13 +42,13 @@ export async function startWorkerEngine<C, R>(
     await handle.close();
   };
   try {
-    const { decidedThrough, firstSlot, initialState, group, store } = await handle.opened;
+    const { decidedThrough, firstSlot, initialState, group, store, skips } = await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
       runId,
       limits,
-      skip,
+      skip: new Set(skips.slots),
       clock,
       stateMachine,
       metrics,
@@ -71,6 +71,7 @@ export async function startWorkerEngine<C, R>(
     const restoreSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
     await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, restoreSource);
+    checkAddedSkips(skips.addedSlots, progress);
     const deps = { self, application, shared, limits, timings, clock, logger, counters };
     const send = (request: WorkerRequest): void => handle.send(request);
     const engine = new EngineProxy({ ...deps, send, onFailure }, progress.executedThrough);
@@ -86,7 +87,7 @@ export async function startWorkerEngine<C, R>(
 
 function createEngineData<C, R>(
   { peers = [], lease }: ReplicaOptions<C, R>,
-  { limits, slow, timings }: ResolvedOptions,
+  { limits, skips, slow, timings }: ResolvedOptions,
   { group, self, random }: OpenContext,
 ): EngineStartupData {
   const shared = {
@@ -97,5 +98,5 @@ function createEngineData<C, R>(
     releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.
   };
   const runId = random.nextInt(2 ** 47);
-  return { shared, group, self, limits, slow, timings, peers, lease, runId };
+  return { shared, group, self, limits, skips, slow, timings, peers, lease, runId };
 }

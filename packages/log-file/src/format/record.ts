@@ -4,7 +4,7 @@
  * multiple of 64 bytes:
  *
  *   write group header, 64 bytes       record header, 32 bytes, one per record
- *    0 u32 magic "RSLg"                  0 u8  kind (1 … 13, in the order of `kinds`)
+ *    0 u32 magic "RSLg"                  0 u8  kind (1 … 14, in the order of `kinds`)
  *    4 u32 checksum of bytes 8 … 63      1 u8  flags (1: relocated by compaction)
  *    8 u64 number: 1, 2, 3 …             2 u16 ballot: proposer
  *   16 u32 syncedSegment                 4 u32 ballot: configuration
@@ -30,7 +30,8 @@ import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
-import { decodeStoreVersions, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
+import { decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
+import { getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import { encodeOwner, type SharedRecord } from './shared-record.ts';
 
 /** Writes are aligned and padded to whole blocks, so a synced block is never rewritten. */
@@ -57,6 +58,7 @@ const kinds: readonly FileRecord['kind'][] = [
   'start',
   'store-versions',
   'lease',
+  'skipped-slots',
   'owner',
   'first-slot',
   'lost-vote', // This kind and the next stand in for a record whose value was found corrupt.
@@ -67,7 +69,7 @@ export const promiseKind = 1;
 export const voteKind = 2;
 export const decidedKind = 3;
 /** The highest LogRecord kind. Higher kinds occur only in logs that several replicas share. */
-export const logRecordKindMax = 9;
+export const logRecordKindMax = 10;
 
 export interface WriteGroupFields {
   readonly number: number;
@@ -353,6 +355,10 @@ export function decodeRecord(
     }
     case 'lease':
       return { kind, leaseMs: slot };
+    case 'skipped-slots': {
+      const slots = decodeSkippedSlots(value);
+      return slots && { kind, slots };
+    }
     default:
       return undefined;
   }

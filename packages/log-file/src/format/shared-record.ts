@@ -24,10 +24,10 @@ export type SharedRecord =
   | { readonly kind: 'lost-vote'; readonly slot: Slot; readonly ballot: Ballot }
   | { readonly kind: 'lost-decided'; readonly slot: Slot };
 
-export const ownerKind = 10;
-export const firstSlotKind = 11;
-export const lostVoteKind = 12;
-export const lostDecidedKind = 13;
+export const ownerKind = 11;
+export const firstSlotKind = 12;
+export const lostVoteKind = 13;
+export const lostDecidedKind = 14;
 
 export const encodeOwner = (entry: OwnerEntry): Uint8Array =>
   Buffer.from(JSON.stringify(entry), 'utf8');

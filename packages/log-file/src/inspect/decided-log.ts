@@ -137,6 +137,10 @@ export class FileDecidedLog implements DecidedLog {
     return this.#store.firstSlot;
   }
 
+  get skippedSlots(): readonly Slot[] {
+    return this.#store.skippedSlots;
+  }
+
   async read(from: Slot, to: Slot, consume: ValueConsumer): Promise<void> {
     if (from < this.firstSlot) throw new LogTruncatedError(from, this.firstSlot);
     if (to > this.decidedThrough) {

@@ -59,6 +59,8 @@ export interface InspectedStore {
   readonly storeVersions: readonly StoreVersion[];
   /** The longest lease that the replica may have granted, in milliseconds. */
   readonly leaseMs: number;
+  /** The slots that the replica does not execute, in ascending order. */
+  readonly skippedSlots: readonly Slot[];
   /** The number of this replica's last write group. Write groups are numbered from 1. */
   readonly position: number;
   /** True if the files were copied since the replica got this store ID. Shared logs only. */

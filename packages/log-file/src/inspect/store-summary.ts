@@ -122,6 +122,7 @@ export class StoreSummary {
       start: start && { count: start.count, nonce: start.nonce },
       storeVersions: findRecord('store-versions')?.storeVersions ?? [],
       leaseMs: findRecord('lease')?.leaseMs ?? 0,
+      skippedSlots: findRecord('skipped-slots')?.slots ?? [],
       position,
       copied: this.#wereFilesCopied,
       votes: this.#voteCount,

@@ -97,6 +97,7 @@ export function expectReportMatchesLog(
   expect(inspected?.configuration).toEqual(last('configuration')?.membership);
   expect(inspected?.bootstrap).toEqual(last('bootstrap')?.membership);
   expect(inspected?.storeVersions).toEqual(last('store-versions')?.storeVersions ?? []);
+  expect(inspected?.skippedSlots).toEqual(last('skipped-slots')?.slots ?? []);
   const decidedSlots = records.map((r) => (r.kind === 'decided-through' ? r.slot : 0));
   expect(inspected?.decidedThrough).toBe(Math.max(0, ...decidedSlots));
   if (incarnation === 'first') expect(inspected?.promise).toEqual(highestBallotOf(records));

@@ -33,7 +33,7 @@ export interface ReplayOptions {
   readonly snapshots?: string;
   /** The last slot to execute. Defaults to the last slot known to be decided. */
   readonly through?: Slot;
-  /** Slots whose commands must not be executed. Use the same list as for `startReplica`. */
+  /** Slots whose commands must not be executed, in addition to those that the log records. */
   readonly skip?: readonly Slot[];
   /** An empty or nonexistent directory in which to save a snapshot of the result. */
   readonly to?: string;
@@ -71,7 +71,7 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const files = await listSnapshots(options);
   const through = options.through ?? Math.max(log.decidedThrough, files[0]?.meta.slot ?? 0);
   validateLastSlot(through, log, files);
-  const offline = await OfflineState.open(stateMachine, new Set(skip));
+  const offline = await OfflineState.open(stateMachine, new Set([...log.skippedSlots, ...skip]));
   const baseSnapshot = await loadNewestSnapshot(offline, files, through, options);
   const next = offline.state.executedThrough + 1;
   if (next < log.firstSlot && next <= through) throw new LogTruncatedError(next, log.firstSlot);

@@ -22,6 +22,7 @@ export function toDecidedLog(log: StandaloneLog, group = 'feedfacefeedface'): De
     group,
     firstSlot,
     decidedThrough,
+    skippedSlots: [],
     read: async (from, to, onValue) => {
       for (const { slot, value } of await log.read(from, to)) await onValue(slot, value);
     },

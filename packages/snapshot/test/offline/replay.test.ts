@@ -153,6 +153,12 @@ describe('replay', () => {
     });
   });
 
+  test('does not execute the slots that the log records as skipped', async () => {
+    execute();
+    const log = { ...toDecidedLog(standalone.log), skippedSlots: [7] };
+    expect(await runReplay({ log, skip: [8] })).toMatchObject({ executed: [1, 2, 3, 4, 5, 6] });
+  });
+
   test('saves the same snapshot as the replica would have', async () => {
     execute(commands.slice(0, 5));
     const { meta } = await saveSnapshot();

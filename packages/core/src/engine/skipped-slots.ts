@@ -1,0 +1,63 @@
+/**
+ * Determines at startup which slots the replica skips (does not execute): the slots recorded in its
+ * log, changed by the `skip` and `unskip` options. See docs/decisions/0017-skipped-slots.md.
+ */
+import { InvalidOptionError } from '../errors/errors.ts';
+import { type SkipOptions, skippedSlotsMax } from '../options.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { OpenContext } from '../ports/factory.ts';
+import type { LogStore } from '../ports/log-store.ts';
+import type { RecoveredState } from './recovery.ts';
+
+export interface SkipPlan {
+  /** The slots to skip, in ascending order. */
+  readonly slots: readonly Slot[];
+  /** The slots that the `skip` option adds, and that are not beyond the end of the log. */
+  readonly addedSlots: readonly Slot[];
+  /** Makes `slots` durable, unless the log already lists them. Call it before replaying the log. */
+  record(): Promise<void>;
+}
+
+/** Throws RSL_INVALID_OPTION if the result has too many slots. Does not write to the log. */
+export function planSkips(
+  log: Pick<LogStore, 'append'>,
+  { info, restored, skippedSlots: recorded }: RecoveredState,
+  { skip, unskip }: SkipOptions,
+  { limits, logger }: Pick<OpenContext, 'limits' | 'logger'>,
+): SkipPlan {
+  const warn = (slots: readonly Slot[], message: string): void => {
+    if (slots.length > 0) logger.warn({ slots, lastSlot: info.lastSlot }, message);
+  };
+  const lastSlot = Math.max(info.lastSlot, restored.decidedThrough);
+  // The replica may have skipped a slot just past the end of its log, because a crash or a new
+  // store ID discards the newest votes. A slot further on has not been reached, and may be a typo.
+  const isFarAhead = (slot: Slot): boolean => slot > lastSlot + limits.slotsInFlightMax;
+  const isKept = (slot: Slot): boolean =>
+    !unskip.has(slot) && (skip.has(slot) || !isFarAhead(slot));
+  const kept = recorded.filter(isKept);
+  const removed = recorded.filter((slot) => !isKept(slot));
+  const requested = [...skip].filter((slot) => !recorded.includes(slot));
+  const added = requested.filter((slot) => slot >= restored.firstSlot);
+  const truncated = requested.filter((slot) => slot < restored.firstSlot);
+  const slots = [...kept, ...added].toSorted((a, b) => a - b);
+  if (slots.length > skippedSlotsMax) {
+    const problem = `adds ${added.length} slots to the ${kept.length} that the log records`;
+    const action = `list recorded slots below ${restored.firstSlot} in unskip to make room`;
+    throw new InvalidOptionError('skip', `${problem}; the limit is ${skippedSlotsMax}; ${action}`);
+  }
+  warn(truncated, 'ignoring slots in the skip option that are no longer in the log');
+  warn(removed, 'no longer skipping slots that are listed in unskip or were never reached');
+  warn(slots, 'skipping slots; every replica must skip the same slots');
+  warn(
+    slots.filter(isFarAhead),
+    'skipped slots are far beyond the end of the log; a start without the skip option forgets them',
+  );
+  const record = (): Promise<void> =>
+    new Promise((resolve, reject) => {
+      if (added.length === 0 && removed.length === 0) return resolve();
+      log.append([{ kind: 'skipped-slots', slots }], (error) =>
+        error === undefined ? resolve() : reject(error),
+      );
+    });
+  return { slots, addedSlots: added.filter((slot) => slot <= lastSlot), record };
+}
