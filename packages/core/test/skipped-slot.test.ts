@@ -127,6 +127,9 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
     [executed, appliedThrough, failingSlot] = [[], 0, 0];
     cluster = await new Cluster({ replicas: 1, machine: () => new ListingMachine() }).bootstrap();
     for (const command of 'abcdefgh') await cluster.replica(1).propose(bytesOf(command));
+    await cluster.stop(1);
+    // The replica writes this record lazily. With it, the slots are replayed during the start.
+    cluster.disks.get(1)?.persist([{ kind: 'decided-through', slot: 8 }]);
   });
 
   afterEach(() => {
@@ -170,7 +173,6 @@ describe.each(['inline', 'thread'])('the record of skipped slots, with isolation
   });
 
   test('ignores a new slot that is truncated', async () => {
-    await cluster.stop(1);
     cluster.disks.get(1)?.truncate(4);
     appliedThrough = 3;
     expect(await restartWith([3, 4])).toEqual([4]);

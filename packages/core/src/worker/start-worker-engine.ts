@@ -30,10 +30,9 @@ export async function startWorkerEngine<C, R>(
   launchThread: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
-  const { timings } = resolved;
   const { layers = [], stateMachine } = options;
   const data = createEngineData(options, resolved, context);
-  const { runId, shared } = data;
+  const { runId, shared, timings } = data;
   const handle = launchThread(data);
   let applicationLayers: ApplicationLayers | undefined;
   let startedEngine: EngineProxy | undefined;
