@@ -138,6 +138,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     startCount: 0,
     lastStartNonce: 0,
     storeVersions: [],
+    skippedSlots: [],
   };
   const merged = { ...defaultLimits, ...limits };
   const timings = defaultTimings;

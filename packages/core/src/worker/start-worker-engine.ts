@@ -32,7 +32,6 @@ export async function startWorkerEngine<C, R>(
   const { self, limits, clock, logger } = context;
   const { layers = [], stateMachine } = options;
   const data = createEngineData(options, resolved, context);
-  const { runId, shared, timings } = data;
   const handle = launchThread(data);
   let applicationLayers: ApplicationLayers | undefined;
   let startedEngine: EngineProxy | undefined;
@@ -45,7 +44,7 @@ export async function startWorkerEngine<C, R>(
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
-      runId,
+      runId: data.runId,
       limits,
       skip: new Set(skips.slots),
       clock,
@@ -71,7 +70,7 @@ export async function startWorkerEngine<C, R>(
     const { progress } = application;
     await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, restoreSource);
     checkAddedSkips(skips.addedSlots, progress);
-    const deps = { self, application, shared, limits, timings, clock, logger, counters };
+    const deps = { ...data, application, clock, logger, counters };
     const send = (request: WorkerRequest): void => handle.send(request);
     const engine = new EngineProxy({ ...deps, send, onFailure }, progress.executedThrough);
     startedEngine = engine;
