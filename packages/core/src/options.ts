@@ -21,7 +21,12 @@ export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
 const driftMax = 0.25;
 /** The `skip` option is a last resort for a few slots whose commands crash every replica. */
-const skippedSlotsMax = 1_024;
+export const skippedSlotsMax = 1_024;
+
+export interface SkipOptions {
+  readonly skip: ReadonlySet<Slot>;
+  readonly unskip: ReadonlySet<Slot>;
+}
 
 /** The facts about the state machine and the layers that a replica reports to its peers. */
 export interface Support {
@@ -35,7 +40,7 @@ export interface ResolvedOptions {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly slow: SlowThresholds;
-  readonly skip: ReadonlySet<Slot>;
+  readonly skips: SkipOptions;
   readonly support: Support;
 }
 
@@ -60,7 +65,8 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   if (options.lease !== undefined) checkLease(options.lease, timings);
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
   const support = resolveSupport(options);
-  return { limits, timings, slow, skip: resolveSkip(options.skip ?? []), support };
+  const skips = resolveSkips(options.skip ?? [], options.unskip ?? []);
+  return { limits, timings, slow, skips, support };
 }
 
 function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
@@ -107,10 +113,16 @@ function checkLayers(layers: readonly Layer[]): void {
   }
 }
 
-function resolveSkip(slots: readonly Slot[]): ReadonlySet<Slot> {
-  checkInteger('skip.length', slots.length, 0, skippedSlotsMax);
-  for (const slot of slots) checkInteger('skip', slot, 1, Number.MAX_SAFE_INTEGER);
-  return new Set(slots);
+function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptions {
+  for (const [name, slots] of Object.entries({ skip, unskip })) {
+    checkInteger(`${name}.length`, slots.length, 0, skippedSlotsMax);
+    for (const slot of slots) checkInteger(name, slot, 1, Number.MAX_SAFE_INTEGER);
+  }
+  const conflict = unskip.find((slot) => skip.includes(slot));
+  if (conflict !== undefined) {
+    throw new InvalidOptionError('unskip', `slot ${conflict} is also in skip; remove it from one`);
+  }
+  return { skip: new Set(skip), unskip: new Set(unskip) };
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {

@@ -9,7 +9,7 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
-import { openStateMachine } from '../application/restore.ts';
+import { checkAddedSkips, openStateMachine } from '../application/restore.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { OpenContext } from '../ports/factory.ts';
 import type { ReplicaSides } from '../running-replica.ts';
@@ -32,7 +32,6 @@ export async function startWorkerEngine<C, R>(
   const { self, limits, clock, logger } = context;
   const { layers = [], stateMachine } = options;
   const data = createEngineData(options, resolved, context);
-  const { runId, shared, timings } = data;
   const handle = launchThread(data);
   let applicationLayers: ApplicationLayers | undefined;
   let startedEngine: EngineProxy | undefined;
@@ -41,13 +40,13 @@ export async function startWorkerEngine<C, R>(
     await handle.close();
   };
   try {
-    const { decidedThrough, firstSlot, initialState, group, store } = await handle.opened;
+    const { decidedThrough, firstSlot, initialState, group, store, skips } = await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
-      runId,
+      runId: data.runId,
       limits,
-      skip: resolved.skip,
+      skip: new Set(skips.slots),
       clock,
       logger,
       stateMachine,
@@ -72,7 +71,8 @@ export async function startWorkerEngine<C, R>(
     const restoreSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
     await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, restoreSource);
-    const deps = { self, application, shared, limits, timings, clock, logger, counters };
+    checkAddedSkips(skips.addedSlots, progress);
+    const deps = { ...data, application, clock, logger, counters };
     const send = (request: WorkerRequest): void => handle.send(request);
     const engine = new EngineProxy({ ...deps, send, onFailure }, progress.executedThrough);
     startedEngine = engine;
@@ -87,7 +87,7 @@ export async function startWorkerEngine<C, R>(
 
 function createEngineData<C, R>(
   { peers = [], lease }: ReplicaOptions<C, R>,
-  { limits, slow, support, timings }: ResolvedOptions,
+  { limits, skips, slow, support, timings }: ResolvedOptions,
   { group, self, random }: OpenContext,
 ): EngineStartupData {
   const shared = {
@@ -98,5 +98,5 @@ function createEngineData<C, R>(
     releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.
   };
   const runId = random.nextInt(2 ** 47);
-  return { shared, group, self, limits, slow, timings, peers, lease, runId, support };
+  return { shared, group, self, limits, skips, slow, timings, peers, lease, runId, support };
 }
