@@ -66,7 +66,7 @@ export const membershipWithInitialState: Membership = {
 
 /** One message of each kind, with non-default values so that a dropped field is detected. */
 export const messages: readonly Message[] = [
-  { kind: '1a', ballot, fromSlot: 17, releasedLeaseBallot: lowerBallot, cookie },
+  { kind: '1a', bytesMax: 2 ** 31, ballot, fromSlot: 17, releasedLeaseBallot: lowerBallot, cookie },
   {
     kind: '1b',
     ballot,
