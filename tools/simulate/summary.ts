@@ -33,6 +33,11 @@ export interface RunSummary {
   readonly quiescentSamples: number;
   /** The number of configurations, by voter count. */
   readonly configurations: Readonly<Record<string, number>>;
+  /** Totals that show how often the rarer recoveries were exercised. See `SimulationReport`. */
+  readonly versionRises: number;
+  readonly incompatibleStops: number;
+  readonly timeResets: number;
+  readonly divergence: Readonly<Record<string, number>>;
   readonly frames: number;
   readonly operations: number;
   readonly inconclusive: number;
@@ -69,6 +74,10 @@ export function summarize(results: readonly SeedResult[]): RunSummary {
     configurations: mergeCounts(
       reports.flatMap((r) => r.voterCounts.map((size) => ({ [size]: 1 }))),
     ),
+    versionRises: sum(reports.map((r) => r.version - 1)),
+    incompatibleStops: sum(reports.map((r) => r.incompatibleStops)),
+    timeResets: sum(reports.map((r) => r.timeResets)),
+    divergence: mergeCounts(reports.map((r) => ({ ...r.divergence }))),
     frames: sum(reports.map((r) => r.frames)),
     operations: sum(results.map((r) => r.operations)),
     inconclusive: sum(results.map((r) => r.inconclusive)),
@@ -101,10 +110,10 @@ function mergeCounts(counts: readonly Readonly<Record<string, number>>[]): Recor
   return Object.fromEntries(Object.entries(totals).sort(([a], [b]) => a.localeCompare(b)));
 }
 
-/** Counts faults, except those that affect single frames. */
+/** Counts faults, except those that affect single frames or commands. */
 function countFaultEvents(faults: Readonly<Record<string, number>>): number {
   const events = Object.entries(faults).filter(
-    ([kind]) => !frameFaultKinds.some((f) => f === kind),
+    ([kind]) => kind !== 'throwingCommand' && !frameFaultKinds.some((f) => f === kind),
   );
   return sum(events.map(([, count]) => count));
 }

@@ -124,7 +124,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'start-replica.ts',
       'worker',
     ],
-    simulator: [...coreBase, 'client', 'start-replica.ts', 'testing'],
+    simulator: [...coreBase, 'client', 'start-replica.ts', 'testing', 'typed.ts'],
   },
   'packages/log-file': {
     format: [],

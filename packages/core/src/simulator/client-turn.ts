@@ -93,8 +93,7 @@ export class ClientTurn {
           return result;
         },
         (error: unknown) => {
-          if (this.#isReplicaAlive && error instanceof RslError)
-            outcomes.onError(id, error.outcome);
+          if (this.#isReplicaAlive && error instanceof RslError) outcomes.onError(id, error);
           throw error;
         },
       );
@@ -117,8 +116,8 @@ export class ClientTurn {
         };
         const result = (i: number): void =>
           onCommandFinished(() => reads.onAcknowledged(outcomes.onResult(ids[i] as number).slot));
-        const error = (i: number, { outcome }: RslError): void =>
-          onCommandFinished(() => outcomes.onError(ids[i] as number, outcome));
+        const error = (i: number, failure: RslError): void =>
+          onCommandFinished(() => outcomes.onError(ids[i] as number, failure));
         process.replica?.proposeMany(bytes, { result, error }, { timeoutMs });
       });
     });
@@ -188,7 +187,7 @@ export class ClientTurn {
     check(!isGone, () => `the result of command ${commandId} was evicted before it was delivered`);
     if (code !== 'RSL_SESSION_EXPIRED') return;
     for (const remaining of session.unanswered)
-      checkers.outcomes.onError(remaining.commandId, 'unknown');
+      checkers.outcomes.onError(remaining.commandId, { outcome: 'unknown' });
     session.id = undefined;
   }
 

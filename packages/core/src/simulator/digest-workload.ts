@@ -1,7 +1,48 @@
 /** The simulator's default workload. In each turn (step), a client reads or proposes commands. */
+import { RslError } from '../errors/errors.ts';
+import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
+import type { FaultProfile } from './faults/fault-profile.ts';
+import { largeCommandBytesMax } from './faults/upgrade-faults.ts';
+import { encodeInstruction } from './sim-machine.ts';
 
-export const digestWorkload: Workload = async (turn) => {
+export interface DigestWorkloadOptions {
+  readonly faultProfile: FaultProfile;
+  readonly groupVersion: () => number;
+  readonly onThrowingCommand: (replica: number) => void;
+}
+
+/** Mixes the ordinary calls with the commands that the enabled kinds of faults need. */
+export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
+  const { limitsChange, throwingCommand, versionChange } = options.faultProfile;
+  return async (turn) => {
+    const { random } = turn;
+    if (throwingCommand > 0 && random.chance(2 * throwingCommand)) {
+      options.onThrowingCommand(turn.replica);
+      await proposeThrowing(turn);
+    } else if (versionChange > 0 && random.chance(10)) {
+      const version = options.groupVersion() + random.nextInt(2);
+      await turn.propose(encodeInstruction({ kind: 'version', version }));
+    } else if (limitsChange > 0 && random.chance(3)) {
+      await turn.propose(Buffer.alloc(random.nextInt(largeCommandBytesMax)));
+    } else await makeOrdinaryCall(turn);
+  };
+}
+
+/** The caller must get the command's error, or an error that leaves the outcome open. */
+async function proposeThrowing(turn: ClientTurn): Promise<void> {
+  const kind = turn.random.pick(['throw', 'undecodable'] as const);
+  const command = encodeInstruction({ kind });
+  if (turn.random.chance(25)) return turn.proposeInSession(command, 5_000);
+  const error = await turn.propose(command).then(
+    () => undefined,
+    (rejection: unknown) => rejection,
+  );
+  check(error !== undefined, () => `a command that must fail (${kind}) returned a result`);
+  if (!(error instanceof RslError)) throw error;
+}
+
+const makeOrdinaryCall: Workload = async (turn) => {
   const { random } = turn;
   const roll = random.nextInt(100);
   if (roll < 20) await turn.read('linearizable');

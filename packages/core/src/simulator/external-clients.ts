@@ -153,7 +153,7 @@ export class ExternalClients {
       await client.propose(command, { timeoutMs });
     } catch (error) {
       if (!(error instanceof RslError)) throw error;
-      return checkers.runGuarded(() => outcomes.onError(commandId, error.outcome));
+      return checkers.runGuarded(() => outcomes.onError(commandId, error));
     }
     this.#acknowledgedCounts.set(index, (this.#acknowledgedCounts.get(index) ?? 0) + 1);
     checkers.runGuarded(() => reads.onAcknowledged(outcomes.onResult(commandId).slot));

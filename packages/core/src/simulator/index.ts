@@ -29,6 +29,7 @@ export {
   type SimProcessOptions,
 } from './process.ts';
 export type { SnapshotCounts } from './checkers/snapshots.ts';
+export type { DivergenceCounts } from './faults/divergence-faults.ts';
 export * from './world.ts';
 export type { ClockConfig } from './random-config.ts';
 export { Simulation, type SimulationOptions, type SimulationReport } from './simulation.ts';

@@ -53,16 +53,22 @@ export class LocalClients {
     scheduleNext();
   }
 
+  /** Runs one turn of another workload, as a client of its own. */
+  takeExtraTurn(process: SimProcess, random: SeededRandom, workload: Workload): void {
+    void this.#takeTurn(this.#sessions.length, random, process, new SimSession(), workload);
+  }
+
   #takeTurn(
     client: number,
     random: SeededRandom,
     process: SimProcess,
     session: SimSession,
+    workload = this.#options.workload,
   ): Promise<void> {
     const { world, checkers } = this.#options;
     const shared = { world, checkers, nextCommandId: this.nextCommandId };
     const turn = new ClientTurn({ ...shared, client, random, process, session });
-    return this.#options.workload(turn).catch((error: unknown) => this.#onTurnError(error));
+    return workload(turn).catch((error: unknown) => this.#onTurnError(error));
   }
 
   /** Faults explain a `ReplicaDownError` or a library error (which has an `outcome` field). */

@@ -56,8 +56,8 @@ export interface SimProcessOptions {
   /** Runs the engine through the worker-thread code path, but on this thread. Defaults to false. */
   readonly useWorker?: boolean;
   readonly layers?: SimLayerFactory | undefined;
-  /** Creates the state machine. Called each time the process starts. */
-  readonly stateMachine: () => StateMachine;
+  /** Creates the state machine, given `nextVersion`. Called each time the process starts. */
+  readonly stateMachine: (version: number) => StateMachine;
   /** Simulates disk latency: calls `run` when a write that starts now would become durable. */
   readonly scheduleWrite: (run: () => void) => void;
   readonly on: SimProcessEvents;
@@ -106,7 +106,11 @@ export const memoryAddress = (id: ReplicaId): string => `memory:${id}`;
 /** A process that can be paused, killed and restarted. Its disks and machine clock survive. */
 export class SimProcess {
   readonly id: ReplicaId;
-  readonly limits: Limits;
+  /** The limits of the latest start. */
+  limits: Limits;
+  /** The limits and the application version that the next start uses. */
+  nextLimits: Limits;
+  nextVersion = 1;
   readonly machineClock: MachineClock;
   readonly #options: SimProcessOptions;
   disk = new MemoryDisk();
@@ -135,6 +139,7 @@ export class SimProcess {
     this.id = options.id;
     this.#options = options;
     this.limits = { ...defaultLimits, ...options.limits };
+    this.nextLimits = this.limits;
     this.machineClock = new MachineClock(options.world, options.clockRate);
   }
 
@@ -155,7 +160,8 @@ export class SimProcess {
 
   /** Starts or restarts the process on its current disks. */
   start(): void {
-    const { world, network, random, peers, limits, timings, lease, on } = this.#options;
+    const { world, network, random, peers, timings, lease, on } = this.#options;
+    this.limits = this.nextLimits;
     const clock = new ProcessClock(world, this.machineClock);
     const useWorker = this.#options.useWorker === true;
     const applicationClock = useWorker ? new ProcessClock(world, this.machineClock) : clock;
@@ -166,7 +172,7 @@ export class SimProcess {
     this.startCount += 1;
     this.monotonicityChecker = new MonotonicityChecker();
     const startCount = this.startCount;
-    this.stateMachine = this.#options.stateMachine();
+    this.stateMachine = this.#options.stateMachine(this.nextVersion);
     const executed: OnExecuted = (batch, commands) => {
       on.beforeEffect(this, 'execute');
       on.executed(batch, commands);
@@ -184,7 +190,7 @@ export class SimProcess {
     const launch = (options: ReplicaOptions<Uint8Array, Uint8Array>): Promise<Replica> =>
       useWorker ? startReplicaWithInProcessWorker(options, clock) : startReplica(options);
     launch({
-      limits,
+      limits: this.limits,
       timings,
       clock: applicationClock,
       random,
@@ -306,13 +312,18 @@ export class SimProcess {
     const { on } = this.#options;
     return {
       ...silentLogger,
+      warn: (fields, message) => {
+        const { alarm } = fields as { readonly alarm?: string };
+        if (alarm !== 'diverged' || this.startCount !== startCount || !this.isUp) return;
+        if (!this.expectedErrorCodes.has('RSL_DIVERGED')) on.unexpectedError(this, message);
+      },
       error: (fields, message) => {
         const { err, what } = fields as { readonly err?: unknown; readonly what?: string };
         if (this.startCount !== startCount || !this.isUp) return;
         if (message === 'replica failed') {
           on.stopped(this, err);
           void this.close();
-        } else if (!this.#isExpected(err))
+        } else if (!this.#isExpected(err ?? fields))
           on.unexpectedError(this, `${message}: ${what ?? inspect(err ?? fields)}`);
       },
     };

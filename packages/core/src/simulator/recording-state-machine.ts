@@ -38,21 +38,33 @@ export class RecordingStateMachine implements StateMachine {
   slot = 0;
   /** A running checksum of every batch executed and every session ended so far. */
   digest = 0;
+  /** The group's application version in `slot`. */
+  groupVersion = 1;
+  readonly version: number;
+  readonly commandVersion?: NonNullable<StateMachine['commandVersion']>;
+  #timeResetSlot = 0;
 
   constructor(machine: StateMachine, onExecuted: OnExecuted, onState: OnState = () => {}) {
     this.#machine = machine;
     this.#onExecuted = onExecuted;
     this.#onState = onState;
+    this.version = machine.version ?? 1;
+    if (machine.commandVersion === undefined) return;
+    this.commandVersion = (bytes, start, end) =>
+      machine.commandVersion?.(bytes, start + commandIdBytes, end);
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    const { slot, timeMs } = batch;
+    const { slot, timeMs, version } = batch;
     const checksum = crc32(batch.bytes);
     this.slot = slot;
-    this.digest = crc32OfText(`${slot} ${timeMs} ${checksum}`, this.digest);
+    this.groupVersion = version;
+    const isTimeReset = this.#timeResetSlot === slot;
+    this.digest = crc32OfText(`${slot} ${timeMs} ${version} ${checksum}`, this.digest);
     const commandIds: number[] = [];
     for (let i = 0; i < batch.count; i += 1) commandIds.push(u32At(batch.bytes, batch.start(i)));
-    this.#onExecuted({ slot, timeMs, checksum, digest: this.digest }, commandIds);
+    const { digest } = this;
+    this.#onExecuted({ slot, timeMs, isTimeReset, version, checksum, digest }, commandIds);
     this.#batch.inner = batch;
     this.#machine.execute(this.#batch, results);
   }
@@ -61,6 +73,11 @@ export class RecordingStateMachine implements StateMachine {
     const { slot, timeMs } = context;
     this.digest = crc32OfText(`${session} ends in ${slot} at ${timeMs}`, this.digest);
     this.#machine.sessionEnded?.(session, context);
+  }
+
+  timeReset(previousTimeMs: number, context: SlotContext): void {
+    this.#timeResetSlot = context.slot;
+    this.#machine.timeReset?.(previousTimeMs, context);
   }
 
   query(query: Uint8Array): Uint8Array {
@@ -100,6 +117,7 @@ export class RecordingStateMachine implements StateMachine {
       withChecksum(prepend(head.subarray(headerBytes), rest), onChecksum),
       version,
     );
+    this.groupVersion = version;
     this.slot = head.readDoubleLE();
     this.digest = head.readUInt32LE(8);
     this.#onState('loaded', { slot: this.slot, digest: this.digest, stateChecksum });

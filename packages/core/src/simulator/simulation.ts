@@ -1,5 +1,5 @@
 /** Runs one seed: builds a group, alternates faults with recovery, and checks the outcome. */
-import type { RetiredError } from '../errors/errors.ts';
+import type { RetiredError, RslError } from '../errors/errors.ts';
 import { defaultTimings, type Limits, type Timings } from '../limits.ts';
 import { type Membership, votersOf } from '../paxos/membership.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
@@ -9,10 +9,13 @@ import { check, CheckFailedError } from './checkers/check.ts';
 import type { SnapshotCounts } from './checkers/snapshots.ts';
 import { checkStates } from './checkers/states.ts';
 import type { Workload } from './client-turn.ts';
-import { digestWorkload } from './digest-workload.ts';
-import { DigestMachine } from '../testing/digest-machine.ts';
+import { createDigestWorkload } from './digest-workload.ts';
+import { type Deviation, deviationOf, SimMachine } from './sim-machine.ts';
+import { ClockFaults } from './faults/clock-faults.ts';
+import { type DivergenceCounts, DivergenceFaults } from './faults/divergence-faults.ts';
+import { UpgradeFaults } from './faults/upgrade-faults.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
-import { faultIntervalMs, FaultContext } from './faults/fault-context.ts';
+import { faultIntervalMs, FaultContext, type RunUntil } from './faults/fault-context.ts';
 import { LossBudget } from './faults/loss-budget.ts';
 import { MembershipFaults } from './faults/membership-faults.ts';
 import { NetworkFaults } from './faults/network-faults.ts';
@@ -20,8 +23,7 @@ import { ProcessFaults } from './faults/process-faults.ts';
 import { LeaderChurnFaults } from './faults/leader-churn-faults.ts';
 import { MemoryNetwork } from '../testing/memory-transport.ts';
 import {
-  faultFreeProfile,
-  randomFaultProfile,
+  chooseFaultProfile,
   frameFaultKinds,
   hasDataLossFaults,
   type FaultProfile,
@@ -47,7 +49,7 @@ import { CheckerSet } from './checkers/checker-set.ts';
 /** Options for a `Simulation`. Those without a stated default are derived from the seed. */
 export interface SimulationOptions {
   readonly seed: number;
-  /** Creates the state machine each time a replica starts. Defaults to a `DigestMachine`. */
+  /** Creates the state machine each time a replica starts. The default hashes its commands. */
   readonly stateMachine?: () => StateMachine;
   /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
@@ -61,9 +63,12 @@ export interface SimulationOptions {
   readonly replicas?: number;
   /** Additional replicas that membership changes can bring in. Defaults to 0. */
   readonly spares?: number;
-  /** Overrides the intensity (0 to 3) of individual kinds of fault. `'none'` disables them all. */
+  /**
+   * Overrides the intensity (0 to 3) of individual kinds of fault. `'none'` disables them all. The
+   * constructor throws RSL_INVALID_OPTION for an unknown kind, or one that this run cannot inject.
+   */
   readonly faults?: Partial<FaultProfile> | 'none';
-  /** If true, a majority of the members may lose data, and liveness is not checked. */
+  /** If true, a majority of the members may lose data or diverge, and liveness is not checked. */
   readonly safetyOnly?: boolean;
   /**
    * Ends the run after the round (one cycle of faults and recovery) that reaches this simulated
@@ -114,6 +119,14 @@ export interface SimulationReport {
   readonly membershipChanges: number;
   /** The number of voters in each configuration, oldest first. */
   readonly voterCounts: readonly number[];
+  /** The group's application version at the end. */
+  readonly version: number;
+  /** How often a replica stopped because its version or its limits were too low. */
+  readonly incompatibleStops: number;
+  /** How often `resetTime` brought replicated time back after a quorum of clocks was ahead. */
+  readonly timeResets: number;
+  /** All zero without the `divergence` fault. */
+  readonly divergence: DivergenceCounts;
   readonly frames: number;
   readonly faults: Readonly<Record<string, number>>;
   /** All zero unless the replicas save snapshots. */
@@ -154,6 +167,9 @@ export class Simulation {
   readonly #diskFaults: DiskFaults;
   readonly #leaderChurn: LeaderChurnFaults;
   readonly #membershipFaults: MembershipFaults;
+  readonly #clockFaults: ClockFaults;
+  readonly #upgradeFaults: UpgradeFaults;
+  readonly #divergenceFaults: DivergenceFaults;
   readonly checkers: CheckerSet;
   readonly #localClients: LocalClients;
   readonly #externalClients: ExternalClients;
@@ -168,22 +184,19 @@ export class Simulation {
     this.#options = options;
     this.#random = new SeededRandom(options.seed);
     const groupRandom = this.#random.fork('group');
-    this.faultProfile =
-      options.faults === 'none'
-        ? faultFreeProfile
-        : { ...randomFaultProfile(this.#random.fork('mix')), ...options.faults };
+    this.faultProfile = faultProfileOf(options, this.#random.fork('mix'));
     this.#trace = new Trace(options.onTrace);
     this.world = new SimWorld({ settle: options.settle ?? 'as-needed' });
     const members = options.replicas ?? groupRandom.pick([3, 3, 5]);
-    this.safetyOnly =
-      options.safetyOnly ?? (hasDataLossFaults(this.faultProfile) && groupRandom.chance(15));
+    const canExceedQuorum =
+      hasDataLossFaults(this.faultProfile) || this.faultProfile.divergence > 0;
+    this.safetyOnly = options.safetyOnly ?? (canExceedQuorum && groupRandom.chance(15));
     this.checkers = new CheckerSet((error) => this.#fail(error));
     this.network = this.#createNetwork(groupRandom);
-    const { soakMsMax = 0, workload = digestWorkload } = options;
+    const { soakMsMax = 0, workload = this.#createWorkload() } = options;
     const isSoak = soakMsMax > 0;
-    const timings = { ...randomTimings(groupRandom, isSoak), ...options.timings };
-    timings.quiesceAfterMs ??= randomQuiescenceDelayMs(this.#random.fork('sleep'), timings);
-    const { quiesceAfterMs, statusIntervalMs } = { ...defaultTimings, ...timings };
+    const timings = this.#chooseTimings(groupRandom, isSoak);
+    const { quiesceAfterMs, statusIntervalMs } = timings;
     this.#positionExchangeMs = 4 * statusIntervalMs;
     this.clocks = options.clocks ?? randomClockConfig(this.#random.fork('clocks'), timings);
     const allProcesses = this.#createProcesses(members, timings, groupRandom);
@@ -201,10 +214,12 @@ export class Simulation {
     this.#leaderChurn = new LeaderChurnFaults(faultContext, this.#networkFaults);
     const group = { activeProcesses: processes, allProcesses, configurations, addressOf };
     this.#membershipFaults = new MembershipFaults({ ...group, faultContext, onDiskReplaced });
+    this.#clockFaults = new ClockFaults(faultContext, checkers.time, timings);
+    this.#upgradeFaults = new UpgradeFaults(faultContext, checkers);
+    this.#divergenceFaults = this.#createDivergenceFaults(statusIntervalMs);
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
     for (const process of allProcesses) checkers.attachDisks(process);
-    const onFailure = (error: unknown): void => this.#fail(error);
-    const shared = { world, processes, checkers, onFailure };
+    const shared = { world, processes, checkers, onFailure: (error: unknown) => this.#fail(error) };
     this.#localClients = new LocalClients({ ...shared, workload });
     this.#externalClients = new ExternalClients({
       ...shared,
@@ -220,6 +235,35 @@ export class Simulation {
     const soak = { ...phase, soakMsMax, heal: () => this.#endFaults() };
     this.#idlePhase = new IdlePhase({ ...idle, random: this.#random.fork('night') });
     this.#soakPhase = new SoakPhase({ ...soak, random: this.#random.fork('day') });
+  }
+
+  #chooseTimings(random: SeededRandom, isSoak: boolean): Timings {
+    const timings = { ...randomTimings(random, isSoak), ...this.#options.timings };
+    timings.quiesceAfterMs ??= randomQuiescenceDelayMs(this.#random.fork('sleep'), timings);
+    return { ...defaultTimings, ...timings };
+  }
+
+  #createWorkload(): Workload {
+    return createDigestWorkload({
+      faultProfile: this.faultProfile,
+      groupVersion: () => this.checkers.versions.version,
+      onThrowingCommand: (id) => this.#faultContext.recordFault('throwingCommand', id),
+    });
+  }
+
+  #createDivergenceFaults(statusIntervalMs: number): DivergenceFaults {
+    const random = this.#random.fork('divergence');
+    return new DivergenceFaults({
+      faultContext: this.#faultContext,
+      checkers: this.checkers,
+      safetyOnly: this.safetyOnly,
+      statusIntervalMs,
+      isMember: (process) => this.#membershipFaults.isMember(process),
+      takeTurn: (process, workload) => this.#localClients.takeExtraTurn(process, random, workload),
+      advance: (forMs) => this.#advance(forMs),
+      runUntil: this.#runUntil,
+      endFaults: () => this.#endFaults(),
+    });
   }
 
   #createNetwork(random: SeededRandom): MemoryNetwork {
@@ -266,6 +310,7 @@ export class Simulation {
       if (!this.safetyOnly && (await this.#soakPhase.run())) await this.#recover();
     }
     await checkStates(this.processes);
+    await this.#divergenceFaults.run();
     return this.#report();
   }
 
@@ -291,6 +336,7 @@ export class Simulation {
     this.#networkFaults.heal();
     this.#processFaults.heal();
     this.#diskFaults.heal();
+    this.#clockFaults.heal();
     for (const process of this.processes) if (!process.isUp) process.start();
   }
 
@@ -306,6 +352,8 @@ export class Simulation {
       this.#externalClients.acknowledgedCounts.every((count, i) => count > (countsBefore[i] ?? 0)),
     );
     await this.#awaitCatchUp();
+    await this.#clockFaults.recover(this.#runUntil);
+    await this.#upgradeFaults.recover(this.#runUntil);
     await this.#testRollback();
     const { nowMs } = this.world;
     await this.#runUntil('overdue calls to end', () => calls.hasNoOverdueCalls(nowMs));
@@ -341,15 +389,14 @@ export class Simulation {
     return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
 
-  /** Advances time until `isDone()`. With `giveUpMs`, a timeout returns instead of throwing. */
-  async #runUntil(goal: string, isDone: () => boolean, giveUpMs?: number): Promise<void> {
+  readonly #runUntil: RunUntil = async (goal, isDone, giveUpMs) => {
     const deadlineMs = this.world.nowMs + (giveUpMs ?? recoveryMsMax);
     while (!isDone()) {
       if (this.world.nowMs < deadlineMs) await this.#advance(100);
       else if (giveUpMs !== undefined) return;
       else throw new CheckFailedError('liveness', `timed out waiting for ${goal}`);
     }
-  }
+  };
 
   async #advance(durationMs: number): Promise<void> {
     await this.world.run(this.world.nowMs + durationMs);
@@ -381,24 +428,35 @@ export class Simulation {
         lease,
         useWorker: this.#options.useWorker ?? false,
         layers: this.#options.layers,
-        stateMachine: this.#options.stateMachine ?? (() => new DigestMachine()),
+        stateMachine: (version) => this.#createMachine(id, version),
         scheduleWrite: (run) => process.schedule(this.#diskFaults.writeLatencyMs(process), run),
         on: {
           executed: (executed, commands) => {
             this.#trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
-            this.checkers.onExecuted(id, executed, commands);
+            if (deviationOf(process.stateMachine)) this.#divergenceFaults.observe(process);
+            if (!hasChangedValue(process)) this.checkers.onExecuted(id, executed, commands);
           },
           started: () => this.#externalClients.serve(process),
           beforeEffect: (_, effect) => this.#processFaults.beforeEffect(process, effect),
           stopped: (_, error) => this.#onStopped(process, error),
-          exited: () =>
-            this.#faultContext.scheduleRestart(process, 20 + this.#random.nextInt(1_000)),
+          exited: () => {
+            if (this.#divergenceFaults.stopped.has(process)) return;
+            this.#faultContext.scheduleRestart(process, 20 + this.#random.nextInt(1_000));
+          },
           unexpectedError: (_, message) =>
             this.#fail(new CheckFailedError('safety', `replica ${id}: ${message}`)),
         },
       });
       return process;
     });
+  }
+
+  #createMachine(id: number, version: number): StateMachine {
+    const onDeviation = (deviation: Deviation): void =>
+      this.#divergenceFaults.onDeviation(id, deviation);
+    const machine = this.#options.stateMachine?.() ?? new SimMachine({ id, version, onDeviation });
+    this.checkers.versions.onStart(id, machine.version ?? 1);
+    return machine;
   }
 
   #createLossBudget(configurations: () => readonly Membership[]): LossBudget {
@@ -419,13 +477,19 @@ export class Simulation {
     if (code === 'RSL_STORE_ROLLBACK') this.#lossBudget.recordWipe(process.id);
     const retirement = code === 'RSL_RETIRED' ? (error as RetiredError) : undefined;
     if (retirement && this.#membershipFaults.handleRetirement(process, retirement)) return;
-    if ([...process.expectedErrorCodes].some((expected) => expected === code)) return;
+    if (this.#handleExpectedStop(process, error as RslError)) return;
     const kind =
       code === 'RSL_CONTRACT_VIOLATION' || code === 'RSL_INTERNAL' ? 'contract' : 'safety';
     const root = error instanceof Error ? (error.cause ?? error) : error;
     const stack = root instanceof Error ? root.stack : String(root);
     const message = `replica ${process.id} stopped: ${stack}`;
     this.#fail(new CheckFailedError(kind, message, { cause: error }));
+  }
+
+  #handleExpectedStop(process: SimProcess, error: RslError): boolean {
+    if (error.code === 'RSL_DIVERGED') return this.#divergenceFaults.handleStop(process);
+    if (error.code !== 'RSL_INCOMPATIBLE') return process.expectedErrorCodes.has(error.code);
+    return this.#upgradeFaults.handleIncompatible(process, error);
   }
 
   #onSend(from: number, to: number, frame: Uint8Array): readonly number[] {
@@ -442,8 +506,13 @@ export class Simulation {
     if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
     this.#processFaults.tick();
-    this.#diskFaults.tick();
-    this.#membershipFaults.tick();
+    this.#clockFaults.tick();
+    this.#upgradeFaults.tick();
+    // Replicas that diverge use up the failures that a quorum tolerates.
+    if (!this.#divergenceFaults.hasStarted) {
+      this.#diskFaults.tick();
+      this.#membershipFaults.tick();
+    }
     if (this.#faultContext.shouldInject('clientConnectionReset')) {
       const id = this.#externalClients.resetRandomConnections(this.#random);
       this.#faultContext.recordFault('clientConnectionReset', id);
@@ -454,17 +523,18 @@ export class Simulation {
     for (const { id, replica, limits, monotonicityChecker, disk } of this.processes) {
       if (replica === undefined) continue;
       const status = replica.status();
-      monotonicityChecker.onStatus(status);
+      monotonicityChecker.onStatus(status, this.checkers.time);
       const unwrittenBytes = disk.pendingBytes;
       const longestQueueBytes = this.network.longestQueueBytes(id);
       checkBounds({ status, limits, unwrittenBytes, longestQueueBytes });
     }
   }
 
-  /** The number of faults so far, not counting those that affect single frames. */
+  /** The number of faults so far, not counting those that affect single frames or commands. */
   get #faultCount(): number {
     return Object.entries(this.#faultContext.counts)
       .filter(([kind]) => !frameFaultKinds.some((frameKind) => frameKind === kind))
+      .filter(([kind]) => kind !== 'throwingCommand')
       .reduce((sum, [, count]) => sum + count, 0);
   }
 
@@ -492,6 +562,10 @@ export class Simulation {
       quiescentSamples: this.#idlePhase.quiescentSamples,
       membershipChanges: this.#membershipFaults.completedChanges,
       voterCounts: this.checkers.decisions.configurations.map((m) => votersOf(m).length),
+      version: this.checkers.versions.version,
+      incompatibleStops: this.#upgradeFaults.incompatibleStops,
+      timeResets: this.#clockFaults.timeResets,
+      divergence: this.#divergenceFaults.counts,
       frames: this.#trace.frameCount,
       faults: this.#faultContext.counts,
       snapshots: this.checkers.snapshots.counts,
@@ -499,6 +573,20 @@ export class Simulation {
     };
   }
 }
+
+const sizeLimits = ['commandBytesMax', 'frameBytesMax'];
+
+function faultProfileOf(options: SimulationOptions, random: SeededRandom): FaultProfile {
+  const { faults = {}, limits = {}, stateMachine, workload } = options;
+  return chooseFaultProfile(random, faults, {
+    builtInMachine: stateMachine === undefined && workload === undefined,
+    limitsChange: sizeLimits.every((name) => !(name in limits)),
+  });
+}
+
+/** After a changed value, a replica's execution history differs from that of the others. */
+const hasChangedValue = ({ stateMachine }: SimProcess): boolean =>
+  deviationOf(stateMachine)?.kind === 'value';
 
 const addressOf = (id: number): PeerAddress => {
   return { id, addresses: { memory: memoryAddress(id), client: clientAddress(id) } };

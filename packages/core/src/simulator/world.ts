@@ -133,6 +133,10 @@ export class MachineClock {
   #baseMs = 0;
   /** An offset that is added to the wall clock only. */
   wallOffsetMs = 0;
+  /** A second such offset, which belongs to the `wrongClock` fault and ends with it. */
+  wallErrorMs = 0;
+  /** The highest wall time that a process has read. */
+  highestWallMs = 0;
 
   constructor(world: SimWorld, rate = 1) {
     this.#world = world;
@@ -179,7 +183,7 @@ export class MachineClock {
 
   /** Returns the wall clock's reading at simulated time `worldMs`. */
   wallMs(worldMs: number = this.#world.nowMs): number {
-    return wallStartMs + Math.floor(this.nowMs(worldMs)) + this.wallOffsetMs;
+    return wallStartMs + Math.floor(this.nowMs(worldMs)) + this.wallOffsetMs + this.wallErrorMs;
   }
 }
 
@@ -206,7 +210,9 @@ export class ProcessClock implements Clock {
   }
 
   wallMs(): number {
-    return this.#machine.wallMs(this.#unblockedAtMs());
+    const wallMs = this.#machine.wallMs(this.#unblockedAtMs());
+    if (wallMs > this.#machine.highestWallMs) this.#machine.highestWallMs = wallMs;
+    return wallMs;
   }
 
   /** How much longer the process is paused, suspended, or blocked by synchronous work. */

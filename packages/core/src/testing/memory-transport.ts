@@ -205,7 +205,9 @@ export class MemoryEndpoint implements Endpoint {
     for (const part of parts) bytes += part.length;
     const queue = this.#queuedBytesByLane(to);
     const isFull = queue[lane] + bytes > limits.sendQueueBytesMax;
-    if (peer === undefined || isFull || bytes > limits.frameBytesMax) {
+    // As on a real connection, a frame must fit the limits of both ends.
+    const peerBytesMax = peer === undefined ? 0 : peer.#transport.limits.frameBytesMax;
+    if (peer === undefined || isFull || bytes > Math.min(limits.frameBytesMax, peerBytesMax)) {
       this.#awaitingDrain.add(to);
       if (peer !== undefined && queue[lane] === 0)
         network.schedule(0, clock, () => this.#dequeue(to, lane, 0));

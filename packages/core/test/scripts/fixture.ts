@@ -114,7 +114,7 @@ export class ScriptFixture {
       .then(
         () => onOutcome('done', () => outcomes.onResult(commandId)),
         (error: { readonly outcome: 'not-executed' | 'unknown' }) =>
-          onOutcome(error.outcome, () => outcomes.onError(commandId, error.outcome)),
+          onOutcome(error.outcome, () => outcomes.onError(commandId, error)),
       );
   }
 

@@ -6,6 +6,10 @@ import { check } from './check.ts';
 export interface ExecutedBatch {
   readonly slot: Slot;
   readonly timeMs: number;
+  /** True if the state machine was told that this slot moves replicated time back. */
+  readonly isTimeReset: boolean;
+  /** The group's application version. */
+  readonly version: number;
   /** CRC-32 of this batch's bytes. */
   readonly checksum: number;
   /** The digest of everything the replica has executed, including this batch. */
@@ -16,7 +20,6 @@ export class AgreementChecker {
   readonly #firstExecutions = new Map<Slot, ExecutedBatch>();
   /** The highest slot in which any replica has executed a batch. */
   lastSlot: Slot = 0;
-  #lastTimeMs = 0;
 
   get slotCount(): number {
     return this.#firstExecutions.size;
@@ -36,13 +39,8 @@ export class AgreementChecker {
     // Slots without a batch are not reported, so gaps are allowed, but slots must come in order.
     const { lastSlot } = this;
     check(slot > lastSlot, () => `agreement: slot ${slot} was executed after slot ${lastSlot}`);
-    check(
-      executed.timeMs >= this.#lastTimeMs,
-      () => `replicated time decreased in slot ${slot} (P10)`,
-    );
     this.#firstExecutions.set(slot, executed);
     this.lastSlot = slot;
-    this.#lastTimeMs = executed.timeMs;
     return true;
   }
 }

@@ -7,6 +7,8 @@ import { OutcomeChecker } from './outcomes.ts';
 import { ReadChecker } from './reads.ts';
 import { DurabilityChecker } from './durability.ts';
 import { SnapshotChecker } from './snapshots.ts';
+import { TimeChecker } from './time.ts';
+import { VersionChecker } from './versions.ts';
 import type { SimProcess } from '../process.ts';
 
 export class CheckerSet {
@@ -15,10 +17,14 @@ export class CheckerSet {
   readonly reads = new ReadChecker();
   readonly calls = new CallChecker();
   readonly decisions = new DecisionChecker();
+  readonly time = new TimeChecker();
+  readonly versions = new VersionChecker();
   readonly snapshots = new SnapshotChecker((id, { membership, slot }) =>
     this.decisions.checkSnapshotMembership(id, slot, membership),
   );
   readonly #durability = new DurabilityChecker(this.decisions);
+  /** The checksums of the decided values that the `divergence` fault has changed. */
+  readonly changedChecksums = new Set<number>();
   /** Called once per configuration, with the first process that persists it. */
   onNewConfiguration: (process: SimProcess) => void = () => {};
   readonly #onFailure: (error: unknown) => void;
@@ -37,9 +43,14 @@ export class CheckerSet {
 
   onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
     this.runGuarded(() => {
+      if (this.changedChecksums.has(executed.checksum)) return;
+      this.versions.checkSupport(id, executed);
       this.decisions.onExecuted(id, executed.slot, executed.checksum);
       // Record the commands only for the first replica that executes the slot.
       if (!this.agreement.onExecuted(id, executed)) return;
+      const quorum = this.decisions.quorumAt(executed.slot);
+      this.time.onExecuted(executed, quorum);
+      this.versions.onExecuted(executed, quorum);
       for (const [offset, command] of commands.entries()) {
         this.outcomes.onExecuted(command, { slot: executed.slot, offset });
       }
@@ -61,6 +72,7 @@ export class CheckerSet {
 
   #onRecord(process: SimProcess, store: string | undefined, record: LogRecord): void {
     const { id } = process;
+    if (record.kind === 'decided' && this.changedChecksums.has(record.value.checksum)) return;
     const isNewConfiguration =
       record.kind === 'configuration' &&
       record.membership.number > this.decisions.configurations.length;

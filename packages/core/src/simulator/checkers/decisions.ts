@@ -14,7 +14,7 @@ import {
   zeroBallot,
 } from '../../paxos/ballot.ts';
 import type { LogRecord } from '../../paxos/log-record.ts';
-import { type Member, type Membership, memberOf } from '../../paxos/membership.ts';
+import { emptyMembership, type Member, type Membership, memberOf } from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import { valueKindOf, type Value } from '../../paxos/value.ts';
 import type { Vote } from '../../paxos/vote.ts';
@@ -50,6 +50,13 @@ export class DecisionChecker {
   /** Every configuration that is durable on some replica, oldest first. */
   get configurations(): readonly Membership[] {
     return [...this.#memberships.values()];
+  }
+
+  /** The quorum of the configuration that decides `slot`, as far as it is known. */
+  quorumAt(slot: Slot): Quorum {
+    let number = this.#memberships.size;
+    while ((this.#memberships.get(number)?.firstSlot ?? 0) > slot) number -= 1;
+    return this.#quorums.get(number) ?? new Quorum(emptyMembership);
   }
 
   /** The member list of each stop that has a vote, and so could be adopted by a later leader. */

@@ -2,6 +2,7 @@
 import type { ReplicaStatus } from '../../api.ts';
 import { compareBallots, zeroBallot } from '../../paxos/ballot.ts';
 import { check } from './check.ts';
+import type { TimeChecker } from './time.ts';
 
 type Progress = Pick<
   ReplicaStatus,
@@ -20,7 +21,7 @@ const initialProgress: Progress = {
 export class MonotonicityChecker {
   #previous: Progress = initialProgress;
 
-  onStatus(status: ReplicaStatus): void {
+  onStatus(status: ReplicaStatus, time: TimeChecker): void {
     const { self } = status;
     const previous = this.#previous;
     // A replica that lost its snapshots is exempt: it restarts at slot 0 with a truncated log.
@@ -33,8 +34,9 @@ export class MonotonicityChecker {
     check(status.executedThrough <= status.dispatchedThrough, () => {
       return `replica ${self} executed slots that were not dispatched`;
     });
+    const wasTimeReset = time.wasResetBetween(previous.executedThrough, status.executedThrough);
     for (const name of ['firstSlot', 'dispatchedThrough', 'executedThrough', 'timeMs'] as const) {
-      check(status[name] >= previous[name], () => {
+      check(status[name] >= previous[name] || (name === 'timeMs' && wasTimeReset), () => {
         return `${name} of replica ${self} decreased from ${previous[name]} to ${status[name]}`;
       });
     }

@@ -2,7 +2,7 @@
  * Checks the outcomes reported to callers. No command may execute twice, an acknowledged command
  * must have executed, and a command that failed with the outcome `not-executed` must never execute.
  */
-import type { Outcome } from '../../errors/errors.ts';
+import type { RslError } from '../../errors/errors.ts';
 import { check } from './check.ts';
 
 export interface CommandPosition {
@@ -50,7 +50,14 @@ export class OutcomeChecker {
     return position as CommandPosition;
   }
 
-  onError(commandId: number, outcome: Outcome): void {
+  onError(commandId: number, error: Pick<RslError, 'outcome'> & { readonly code?: string }): void {
+    const { code, outcome } = error;
+    // An undecodable command reaches the state machine, which then refuses to execute it.
+    if (code === 'RSL_COMMAND_UNREADABLE' && this.#executed.has(commandId)) return;
+    if (code === 'RSL_COMMAND_EXCEPTION') {
+      const isExecuted = this.#executed.has(commandId);
+      return check(isExecuted, () => `command ${commandId} threw, but was not executed`);
+    }
     if (outcome !== 'not-executed') {
       this.unknown += 1;
       return;

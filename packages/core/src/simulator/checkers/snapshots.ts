@@ -9,6 +9,7 @@ import { check } from './check.ts';
 import { coversLogPrefix } from '../faults/snapshot-disk-faults.ts';
 import type { SimProcess } from '../process.ts';
 import type { OnState, StateSummary } from '../recording-state-machine.ts';
+import { deviationOf } from '../sim-machine.ts';
 
 /** Snapshot activity during one simulation. */
 export interface SnapshotCounts {
@@ -68,6 +69,7 @@ export class SnapshotChecker {
   #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {
     return (event, summary) =>
       runGuarded(() => {
+        if (deviationOf(process.stateMachine) !== undefined) return;
         if (event === 'saved') return this.#onSaved(process.id, summary);
         if (process.replica === undefined) this.counts.loads += 1;
         else this.counts.installs += 1;

@@ -5,11 +5,10 @@ import { check } from './check.ts';
 
 export async function checkStates(processes: readonly SimProcess[]): Promise<void> {
   const stateByHistory = new Map<string, string>();
-  for (const { id, stateMachine, recorder, replica } of processes) {
+  for (const { id, stateMachine, recorder } of processes) {
     if (stateMachine === undefined || recorder === undefined) continue;
-    const version = replica?.status().settings.applicationVersion ?? 1;
     let stateChecksum = 0;
-    for await (const chunk of stateMachine.save(version))
+    for await (const chunk of stateMachine.save(recorder.groupVersion))
       stateChecksum = crc32(chunk, stateChecksum);
     const history = `${recorder.slot} ${recorder.digest}`;
     const state = `${stateChecksum}`;

@@ -13,6 +13,9 @@ export const faultIntervalMs = 50;
 /** The probability of a fault per interval, in thousandths, indexed by `FaultLevel` (0 to 3). */
 const faultChancePerMille = [0, 3, 10, 30] as const;
 
+/** Advances time until `isDone()`. A timeout fails the run, or returns if `giveUpMs` is given. */
+export type RunUntil = (goal: string, isDone: () => boolean, giveUpMs?: number) => Promise<void>;
+
 export interface FaultContextOptions {
   readonly world: SimWorld;
   readonly network: MemoryNetwork;

@@ -1,4 +1,5 @@
 /** The kinds of faults, and the choice of their intensity for each seed. */
+import { InvalidOptionError } from '../../errors/errors.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 
 /** Every kind of fault. Reordering the keys changes which faults a given seed produces. */
@@ -43,6 +44,11 @@ export const faultKinds = {
   slowSnapshotDisk: 'a snapshot read or write takes up to 0.3 s longer',
   membershipChange: 'members are added, removed, replaced, promoted or demoted',
   replicaLoss: 'a replica and its disks are lost permanently',
+  wrongClock: 'one wall clock, or most of them, is years ahead or behind for a while',
+  limitsChange: 'replicas restart with another commandBytesMax and frameBytesMax',
+  versionChange: 'replicas restart with a newer or an older application version',
+  throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
+  divergence: 'some replicas get another result, error or decided value than the others',
 } as const;
 
 /** The name of a kind of fault. */
@@ -59,6 +65,13 @@ const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRoll
 
 /** These need spare replicas and a protocol extension (layer) that changes membership. */
 const membershipKinds: readonly FaultKind[] = ['membershipChange', 'replicaLoss'];
+
+/** These need the simulator's own state machine and workload. */
+const builtInMachineKinds: readonly FaultKind[] = [
+  'versionChange',
+  'throwingCommand',
+  'divergence',
+];
 
 export const hasDataLossFaults = (profile: FaultProfile): boolean =>
   dataLossKinds.some((kind) => profile[kind] > 0);
@@ -92,6 +105,32 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
   // Every seed needs frequent faults, but the excluded kinds may never cause one. So add crashes.
   const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
+  excluded.push('limitsChange', ...builtInMachineKinds);
   const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));
   return hasEvents ? profile : { ...profile, crash: 2 };
+}
+
+/** Applies the `faults` option. Throws RSL_INVALID_OPTION for an unknown kind or level. */
+export function chooseFaultProfile(
+  random: SeededRandom,
+  faults: Partial<FaultProfile> | 'none',
+  canInject: { readonly builtInMachine: boolean; readonly limitsChange: boolean },
+): FaultProfile {
+  if (faults === 'none') return faultFreeProfile;
+  const unavailable = canInject.builtInMachine ? [] : [...builtInMachineKinds];
+  if (!canInject.limitsChange) unavailable.push('limitsChange');
+  for (const [kind, level] of Object.entries(faults)) {
+    if (!Object.hasOwn(faultKinds, kind))
+      throw new InvalidOptionError(`faults.${kind}`, `is unknown; use ${kinds.join(', ')}`);
+    if (![0, 1, 2, 3].includes(level))
+      throw new InvalidOptionError(`faults.${kind}`, `must be 0, 1, 2 or 3, got ${String(level)}`);
+    if (level === 0 || !unavailable.includes(kind as FaultKind)) continue;
+    const reason =
+      kind === 'limitsChange'
+        ? 'cannot be combined with size limits in `limits`'
+        : 'needs the default state machine and workload';
+    throw new InvalidOptionError(`faults.${kind}`, reason);
+  }
+  const disabled = Object.fromEntries(unavailable.map((kind) => [kind, 0]));
+  return { ...randomFaultProfile(random), ...disabled, ...faults };
 }

@@ -98,6 +98,11 @@ export class LossBudget {
     });
   }
 
+  /** Returns true if the replica's current store has never lost data. */
+  isIntact(id: ReplicaId): boolean {
+    return !this.#lostStores.has(this.#currentKeyOf(id));
+  }
+
   recordLoss(id: ReplicaId): void {
     this.#lostStores.add(this.#currentKeyOf(id));
     this.#lastLossMs = this.#options.nowMs();

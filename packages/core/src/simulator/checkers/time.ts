@@ -1,0 +1,38 @@
+/**
+ * Checks replicated time: it never gets ahead of what the clocks of a quorum have shown, and it
+ * decreases only in a slot in which an operator's `resetTime` takes effect.
+ */
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Quorum } from '../../paxos/quorum.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { ExecutedBatch } from './agreement.ts';
+import { check } from './check.ts';
+
+export class TimeChecker {
+  readonly #resetSlots: Slot[] = [];
+  /** Replicated time in the last slot that any replica has executed. */
+  timeMs = 0;
+  isResetRequested = false;
+  /** Returns the highest time that a replica's clock justifies. By default there is no bound. */
+  timeMsMaxOf: (id: ReplicaId) => number = () => Infinity;
+
+  /** Called once per slot, in order. `quorum` belongs to the configuration of the slot. */
+  onExecuted({ slot, timeMs, isTimeReset }: ExecutedBatch, quorum: Quorum): void {
+    if (timeMs < this.timeMs) {
+      const isAllowed = isTimeReset && this.isResetRequested;
+      check(isAllowed, () => `replicated time decreased in slot ${slot} (P10)`);
+      this.#resetSlots.push(slot);
+    } else if (timeMs > this.timeMs) {
+      const aheadMs = timeMs - quorum.highestReached(this.timeMsMaxOf);
+      check(aheadMs <= 0, () => {
+        return `replicated time is ${aheadMs} ms ahead of a quorum of clocks in slot ${slot}`;
+      });
+    }
+    this.timeMs = timeMs;
+  }
+
+  /** True if time was reset in a slot that follows `after` and does not follow `through`. */
+  wasResetBetween(after: Slot, through: Slot): boolean {
+    return this.#resetSlots.some((slot) => after < slot && slot <= through);
+  }
+}

@@ -1,0 +1,41 @@
+/**
+ * Checks the group's application version: it never falls, it rises only to a version that every
+ * voter has supported, and no replica executes a slot of a version that it does not support.
+ */
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Quorum } from '../../paxos/quorum.ts';
+import type { ExecutedBatch } from './agreement.ts';
+import { check } from './check.ts';
+
+export class VersionChecker {
+  /** The version of each replica's latest start, and the highest of all its starts. */
+  readonly #supported = new Map<ReplicaId, { latest: number; highest: number }>();
+  /** The group's version in the last slot that any replica has executed. */
+  version = 1;
+
+  onStart(id: ReplicaId, latest: number): void {
+    const highest = Math.max(latest, this.#supported.get(id)?.highest ?? 1);
+    this.#supported.set(id, { latest, highest });
+  }
+
+  /** A voter may be rolled back after it has reported its version, so earlier starts count. */
+  versionMaxOf({ voters }: Quorum): number {
+    return Math.min(...voters.map((id) => this.#supported.get(id)?.highest ?? 1));
+  }
+
+  checkSupport(id: ReplicaId, { slot, version }: ExecutedBatch): void {
+    const latest = this.#supported.get(id)?.latest ?? 1;
+    check(version <= latest, () => {
+      return `replica ${id} supports version ${latest}, but executed slot ${slot} at ${version}`;
+    });
+  }
+
+  /** Called once per slot, in order. `quorum` belongs to the configuration of the slot. */
+  onExecuted({ slot, version }: ExecutedBatch, quorum: Quorum): void {
+    check(version >= this.version, () => `the group's version fell to ${version} in slot ${slot}`);
+    check(version === this.version || version <= this.versionMaxOf(quorum), () => {
+      return `the group's version rose to ${version} in slot ${slot}, which a voter never supported`;
+    });
+    this.version = version;
+  }
+}

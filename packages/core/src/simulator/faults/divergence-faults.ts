@@ -1,0 +1,219 @@
+/**
+ * Makes some replicas *deviate*: they get another result, error or decided value than the correct
+ * replicas. Then checks that no two replicas keep serving different states, and that a correct
+ * replica stops only if a quorum shares one deviation. The group may be unusable afterwards, so
+ * these faults have a round of their own at the end of a run.
+ */
+import { sealValue } from '../../codec/checksum.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+import { Quorum } from '../../paxos/quorum.ts';
+import type { StoredValue } from '../../ports/log-store.ts';
+import type { MemoryDisk } from '../../testing/memory-disk.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import { check } from '../checkers/check.ts';
+import type { CheckerSet } from '../checkers/checker-set.ts';
+import type { Workload } from '../client-turn.ts';
+import type { SimProcess } from '../process.ts';
+import { type Deviation, deviationOf, encodeInstruction } from '../sim-machine.ts';
+import type { FaultContext, RunUntil } from './fault-context.ts';
+
+export interface DivergenceFaultsOptions {
+  readonly faultContext: FaultContext;
+  readonly checkers: CheckerSet;
+  /** Lets any number of replicas deviate, instead of a minority. */
+  readonly safetyOnly: boolean;
+  readonly statusIntervalMs: number;
+  readonly isMember: (process: SimProcess) => boolean;
+  /** Runs one client turn on a replica. */
+  readonly takeTurn: (process: SimProcess, workload: Workload) => void;
+  readonly advance: (forMs: number) => Promise<void>;
+  readonly runUntil: RunUntil;
+  readonly endFaults: () => void;
+}
+
+/** What happened in the round in which replicas were made to diverge. */
+export interface DivergenceCounts {
+  /** The replicas that differed from the correct ones, by the kind of their first difference. */
+  readonly results: number;
+  readonly errors: number;
+  readonly values: number;
+  /** The replicas that had stopped with RSL_DIVERGED, or were refusing reads, at the end. */
+  readonly stopped: number;
+  readonly refusing: number;
+}
+
+/** Once the faults have ended, differing replicas have this many status intervals to react. */
+const detectionIntervalsMax = 16;
+
+const keyOf = (deviation: Deviation | undefined): string =>
+  deviation === undefined ? '' : `${deviation.source} ${deviation.slot}`;
+
+const refusesReads = ({ id, replica }: SimProcess): boolean =>
+  replica?.status().alarms.some(({ kind, member }) => kind === 'diverged' && member === id) ??
+  false;
+
+export class DivergenceFaults {
+  readonly #options: DivergenceFaultsOptions;
+  readonly #random: SeededRandom;
+  /** For each deviation, the replicas that have had it at some time. */
+  readonly #holders = new Map<string, Set<ReplicaId>>();
+  readonly #firstKinds = new Map<ReplicaId, Deviation['kind']>();
+  /** The replicas that stopped with RSL_DIVERGED after the faults. They are not restarted. */
+  readonly stopped = new Set<SimProcess>();
+  /** True from the start of the round until the end of the run. */
+  hasStarted = false;
+
+  constructor(options: DivergenceFaultsOptions) {
+    this.#options = options;
+    this.#random = options.faultContext.random.fork('divergence');
+  }
+
+  get counts(): DivergenceCounts {
+    const count = (kind: Deviation['kind']): number =>
+      [...this.#firstKinds.values()].filter((other) => other === kind).length;
+    return {
+      results: count('other-result'),
+      errors: count('other-error'),
+      values: count('value'),
+      stopped: this.stopped.size,
+      refusing: this.#options.faultContext.processes.filter(refusesReads).length,
+    };
+  }
+
+  /** Called when a command makes a replica deviate. Until then, every alarm is a false alarm. */
+  onDeviation(id: ReplicaId, { kind }: Deviation): void {
+    const { faultContext } = this.#options;
+    faultContext.recordFault('divergence', id);
+    if (!this.#firstKinds.has(id)) this.#firstKinds.set(id, kind);
+    for (const process of faultContext.allProcesses) process.expectedErrorCodes.add('RSL_DIVERGED');
+  }
+
+  /** Notes which deviation a replica has. It may have received it in a snapshot. */
+  observe({ id, stateMachine }: SimProcess): void {
+    const key = keyOf(deviationOf(stateMachine));
+    if (key !== '') this.#holders.set(key, (this.#holders.get(key) ?? new Set()).add(id));
+  }
+
+  /** Returns false if a replica that has stopped with RSL_DIVERGED had no reason to stop. */
+  handleStop(process: SimProcess): boolean {
+    const { checkers, faultContext } = this.#options;
+    for (const other of faultContext.processes) this.observe(other);
+    const isOutvoted = [...this.#holders.values()].some((ids) =>
+      checkers.decisions.configurations.some((membership) => new Quorum(membership).isMetBy(ids)),
+    );
+    if (deviationOf(process.stateMachine) === undefined && !isOutvoted) return false;
+    if (!faultContext.isFaultPhase) this.stopped.add(process);
+    return true;
+  }
+
+  async run(): Promise<void> {
+    const { advance, endFaults, faultContext, runUntil, statusIntervalMs } = this.#options;
+    const level = faultContext.faultProfile.divergence;
+    if (level === 0) return;
+    this.hasStarted = true;
+    const victims = this.#pickVictims();
+    if (victims.length === 0) return;
+    const kind = this.#random.pick(['other-result', 'other-error', 'value'] as const);
+    if (kind === 'value') await this.#changeDecidedValue(victims);
+    faultContext.isFaultPhase = true;
+    for (let i = 0; i < 2 * level; i += 1) {
+      if (kind !== 'value') this.#proposeDeviation(kind, victims);
+      await advance(this.#random.nextInt(1_000));
+    }
+    endFaults();
+    // Replicas first have to restart and to execute the slots that they have missed.
+    await advance((detectionIntervalsMax / 2) * statusIntervalMs);
+    const findPair = (): string | undefined => this.#findDivergentPair();
+    await runUntil('a verdict', () => !findPair(), (detectionIntervalsMax / 2) * statusIntervalMs);
+    check(findPair() === undefined, () => `replicas ${findPair()} keep serving different states`);
+    await this.#checkRefusals();
+    await this.#checkProgress();
+  }
+
+  get #members(): SimProcess[] {
+    return this.#options.faultContext.processes.filter(this.#options.isMember);
+  }
+
+  #pickVictims(): SimProcess[] {
+    const members = this.#members;
+    const minority = Math.floor((members.length - 1) / 2);
+    const countMax = this.#options.safetyOnly ? members.length : minority;
+    const count = Math.min(countMax, 1 + this.#random.nextInt(countMax));
+    while (members.length > count) members.splice(this.#random.nextInt(members.length), 1);
+    return members;
+  }
+
+  #proposeDeviation(kind: 'other-result' | 'other-error', victims: readonly SimProcess[]): void {
+    const running = this.#members.filter(({ replica }) => replica !== undefined);
+    if (running.length === 0) return;
+    const origin = this.#random.pick(running);
+    const ids = victims.map(({ id }) => id);
+    const command = encodeInstruction({ kind, victims: ids, origin: origin.id });
+    this.#options.takeTurn(origin, async (turn) => void (await turn.propose(command)));
+  }
+
+  /** Restarts the victims with another value, whose checksum is valid, in a decided slot. */
+  async #changeDecidedValue(victims: readonly SimProcess[]): Promise<void> {
+    const { checkers, faultContext, runUntil, takeTurn } = this.#options;
+    const command = encodeInstruction({ kind: 'value', copy: 0 });
+    takeTurn(this.#random.pick(this.#members), async (turn) => void (await turn.propose(command)));
+    await runUntil('a decision', () => victims.every((v) => findDecided(v.disk, command)), 1_000);
+    for (const victim of victims) {
+      faultContext.crash(victim, 20);
+      const stored = findDecided(victim.disk, command);
+      if (stored === undefined) continue;
+      // The changed command must have the same length, so the ID must have one digit.
+      const changed = encodeInstruction({ kind: 'value', copy: 1 + ((victim.id - 1) % 9) });
+      const bytes = Buffer.from(stored.value.bytes);
+      bytes.set(changed, bytes.indexOf(command));
+      const value = sealValue(bytes);
+      checkers.changedChecksums.add(value.checksum);
+      victim.disk.values.set(stored.slot, { ...stored, value });
+    }
+  }
+
+  /** Names two members that serve reads, although both have executed a slot in which they differ. */
+  #findDivergentPair(): string | undefined {
+    const serving = this.#members.filter((process) => process.replica && !refusesReads(process));
+    for (const a of serving) {
+      const deviation = deviationOf(a.stateMachine);
+      const b = serving.find(
+        ({ recorder, stateMachine }) =>
+          (recorder?.slot ?? 0) >= (deviation?.slot ?? Infinity) &&
+          keyOf(deviationOf(stateMachine)) !== keyOf(deviation),
+      );
+      if (b !== undefined) return `${a.id} and ${b.id}`;
+    }
+    return undefined;
+  }
+
+  /** A replica whose alarm says that it refuses reads must refuse even a local one. */
+  async #checkRefusals(): Promise<void> {
+    for (const { id, replica } of this.#members.filter(refusesReads)) {
+      const slot = await replica?.barrier('local').catch(() => undefined);
+      check(slot === undefined, () => `replica ${id} served a read despite its divergence alarm`);
+    }
+  }
+
+  /** A quorum of voters that have never deviated, nor lost data, must keep the group running. */
+  async #checkProgress(): Promise<void> {
+    const { checkers, faultContext, runUntil, safetyOnly } = this.#options;
+    const { decisions, outcomes } = checkers;
+    const deviating = [...this.#holders.values()].flatMap((ids) => [...ids]);
+    const correct = this.#members
+      .filter((process) => !deviating.includes(process.id) && !this.stopped.has(process))
+      .map(({ id }) => id)
+      .filter((id) => faultContext.lossBudget.isIntact(id));
+    if (safetyOnly || !decisions.quorumAt(Infinity).isMetBy(new Set(correct))) return;
+    const target = outcomes.acknowledged + 5;
+    await runUntil('the correct replicas to continue', () => outcomes.acknowledged >= target);
+  }
+}
+
+/** Returns the value that contains `command`, if the log records that the value is decided. */
+function findDecided({ records, values }: MemoryDisk, command: Buffer): StoredValue | undefined {
+  const decidedThrough = records.findLast((r) => r.kind === 'decided-through')?.slot ?? 0;
+  return [...values.values()].findLast(
+    ({ slot, value }) => slot <= decidedThrough && Buffer.from(value.bytes).includes(command),
+  );
+}

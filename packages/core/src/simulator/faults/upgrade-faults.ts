@@ -1,0 +1,109 @@
+/**
+ * Restarts replicas with other application versions and size limits, one replica or all in turn.
+ * It also acts as the operator who upgrades a replica that has stopped with RSL_INCOMPATIBLE.
+ */
+import { frameOverheadBytes, type Limits, payloadBytesMaxOf } from '../../limits.ts';
+import { Quorum } from '../../paxos/quorum.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import type { CheckerSet } from '../checkers/checker-set.ts';
+import type { SimProcess } from '../process.ts';
+import type { FaultContext, RunUntil } from './fault-context.ts';
+
+const KiB = 1024;
+/** The frames of a replica with a lower limit are too small for the largest commands. */
+export const largeCommandBytesMax = 128 * KiB;
+const commandBytesMaxChoices = [4 * KiB, 24 * KiB, largeCommandBytesMax, largeCommandBytesMax];
+
+function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
+  const payloadBytesMax = payloadBytesMaxOf({ ...limits, commandBytesMax });
+  const frameBytesMax = 2 * payloadBytesMax + frameOverheadBytes;
+  const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax);
+  const forwardedBytesMax = Math.max(limits.forwardedBytesMax, 2 * payloadBytesMax);
+  return { ...limits, commandBytesMax, frameBytesMax, sendQueueBytesMax, forwardedBytesMax };
+}
+
+export class UpgradeFaults {
+  readonly #context: FaultContext;
+  readonly #checkers: CheckerSet;
+  readonly #random: SeededRandom;
+  /** How often a replica has rightly stopped with RSL_INCOMPATIBLE. */
+  incompatibleStops = 0;
+
+  constructor(context: FaultContext, checkers: CheckerSet) {
+    this.#context = context;
+    this.#checkers = checkers;
+    this.#random = context.random.fork('upgrades');
+    if (context.faultProfile.limitsChange === 0) return;
+    const isHigh = this.#random.chance(70);
+    for (const process of context.allProcesses)
+      this.#setLimits(process, isHigh ? largeCommandBytesMax : undefined);
+  }
+
+  tick(): void {
+    const context = this.#context;
+    const random = this.#random;
+    if (context.shouldInject('versionChange', random)) {
+      // These are a rollback that is too late, a rollback that is in time, and an upgrade.
+      const version = Math.max(1, this.#checkers.versions.version + random.pick([-1, 0, 1, 1]));
+      this.#restartSome('versionChange', (process) => (process.nextVersion = version));
+    }
+    if (context.shouldInject('limitsChange', random)) {
+      const commandBytesMax = random.pick(commandBytesMaxChoices);
+      this.#restartSome('limitsChange', (process) => this.#setLimits(process, commandBytesMax));
+    }
+  }
+
+  /** Repairs a replica that has stopped with RSL_INCOMPATIBLE. False if it had no reason to stop. */
+  handleIncompatible(process: SimProcess, { message }: Error): boolean {
+    const { decisions, versions } = this.#checkers;
+    if (message.includes('application version')) {
+      // The replica may be the first to reach the slot that raises the group's version.
+      const possible = decisions.configurations.map((m) => versions.versionMaxOf(new Quorum(m)));
+      const version = process.stateMachine?.version ?? 1;
+      if (version >= Math.max(...possible)) return false;
+      process.nextVersion = Math.max(process.nextVersion, version + 1, versions.version);
+    } else {
+      const isLowered = process.limits.commandBytesMax < largeCommandBytesMax;
+      const canBeTooSmall = this.#context.faultProfile.limitsChange > 0 && isLowered;
+      if (!canBeTooSmall || !message.includes('frameBytesMax')) return false;
+      this.#setLimits(process, largeCommandBytesMax);
+    }
+    this.incompatibleStops += 1;
+    return true;
+  }
+
+  /** Waits until the group runs the highest version that all of its voters support. */
+  async recover(runUntil: RunUntil): Promise<void> {
+    const { processes } = this.#context;
+    const { decisions, versions } = this.#checkers;
+    await runUntil("the group's version to rise", () =>
+      decisions
+        .quorumAt(Infinity)
+        .voters.map((id) => processes.find((process) => process.id === id))
+        .some((voter) => (voter?.stateMachine?.version ?? 1) <= versions.version),
+    );
+  }
+
+  #setLimits(process: SimProcess, commandBytesMax: number | undefined): void {
+    const bytesMax = commandBytesMax ?? this.#random.pick(commandBytesMaxChoices);
+    process.nextLimits = withCommandLimit(process.nextLimits, bytesMax);
+  }
+
+  #restartSome(
+    kind: 'versionChange' | 'limitsChange',
+    change: (process: SimProcess) => unknown,
+  ): void {
+    const context = this.#context;
+    const victims = this.#random.chance(50) ? [context.pickVictim()] : [...context.processes];
+    const gapMs = this.#random.pick([0, 200, 800]);
+    for (const [i, victim] of victims.entries()) {
+      context.world.schedule(i * gapMs, () => {
+        if (!context.isFaultPhase) return;
+        context.recordFault(kind, victim.id);
+        change(victim);
+        if (this.#random.chance(50)) void victim.close();
+        else context.crash(victim, 20 + this.#random.nextInt(300));
+      });
+    }
+  }
+}

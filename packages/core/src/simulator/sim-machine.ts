@@ -1,0 +1,156 @@
+/**
+ * The simulator's default state machine: a `DigestMachine` with an application version, whose
+ * results come from the production `typed` helper. A command that starts with a marker holds an
+ * *instruction*, which makes the command throw, need a version, or differ between replicas.
+ */
+import type { ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
+import { DigestMachine } from '../testing/digest-machine.ts';
+import { type CommandContext, typed, type ValueCodec } from '../typed.ts';
+import { check } from './checkers/check.ts';
+
+export type Instruction =
+  /** Throws an exception, or cannot be decoded, on every replica. */
+  | { readonly kind: 'throw' | 'undecodable' }
+  | { readonly kind: 'version'; readonly version: number }
+  /** Gives each victim a result or an error of its own. `origin` proposes the command. */
+  | {
+      readonly kind: 'other-result' | 'other-error';
+      readonly victims: readonly ReplicaId[];
+      readonly origin: ReplicaId;
+    }
+  /** Has no effect, unless a fault has changed `copy` in one replica's log. */
+  | { readonly kind: 'value'; readonly copy: ReplicaId };
+
+/** The first execution in which a state differed from the correct one. Snapshots include it. */
+export interface Deviation {
+  readonly kind: 'other-result' | 'other-error' | 'value';
+  readonly slot: Slot;
+  /** The replica on which the difference arose. Others can get it from that replica's snapshot. */
+  readonly source: ReplicaId;
+}
+
+const marker = Buffer.from('\0instruction ');
+
+export const encodeInstruction = (instruction: Instruction): Buffer =>
+  Buffer.concat([marker, Buffer.from(JSON.stringify(instruction))]);
+
+function readInstruction(
+  bytes: Uint8Array,
+  start = 0,
+  end = bytes.length,
+): Instruction | undefined {
+  if (end - start < marker.length) return undefined;
+  for (let i = 0; i < marker.length; i += 1) if (bytes[start + i] !== marker[i]) return undefined;
+  const text = Buffer.from(bytes.subarray(start + marker.length, end)).toString();
+  return JSON.parse(text) as Instruction;
+}
+
+const codec: ValueCodec = {
+  encode: (text) => Buffer.from(String(text)),
+  decode: (bytes) => {
+    const instruction = readInstruction(bytes);
+    if (instruction?.kind === 'undecodable') throw new SyntaxError('an undecodable command');
+    return instruction;
+  },
+};
+
+const discardedResults: BatchResults = { isWanted: () => false, push() {}, recordError() {} };
+
+export interface SimMachineOptions {
+  readonly id: ReplicaId;
+  readonly version: number;
+  /** Called if this instance executes a command differently from the correct replicas. */
+  readonly onDeviation: (deviation: Deviation) => void;
+}
+
+export class SimMachine implements StateMachine {
+  readonly version: number;
+  readonly #options: SimMachineOptions;
+  readonly #digest = new DigestMachine();
+  readonly #typed: StateMachine;
+  #results = discardedResults;
+  deviation: Deviation | undefined;
+
+  constructor(options: SimMachineOptions) {
+    this.#options = options;
+    this.version = options.version;
+    const execute = (instruction: Instruction | undefined, context: CommandContext): string =>
+      `${context.slot}.${context.offset}${instruction ? this.#follow(instruction, context) : ''}`;
+    this.#typed = typed({ execute, snapshot: () => undefined, restore: () => {} }, codec);
+  }
+
+  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
+    const instruction = readInstruction(bytes, start, end);
+    if (instruction?.kind !== 'version') return 1;
+    return instruction.version <= this.version ? instruction.version : undefined;
+  }
+
+  execute(batch: Batch, results: BatchResults): void {
+    for (let i = 0; i < batch.count; i += 1) {
+      const instruction = readInstruction(batch.bytes, batch.start(i), batch.end(i));
+      const required = instruction?.kind === 'version' ? instruction.version : 1;
+      check(required <= batch.version, () => {
+        return `a command of version ${required} executed at version ${batch.version}`;
+      });
+    }
+    this.#digest.execute(batch, discardedResults);
+    this.#results = results;
+    this.#typed.execute(batch, results);
+  }
+
+  /** Returns the text to append to the command's result. */
+  #follow(instruction: Instruction, { slot, offset }: CommandContext): string {
+    const { id } = this.#options;
+    if (instruction.kind === 'throw') throw new TypeError('a command that throws');
+    if (instruction.kind === 'value' && instruction.copy !== 0)
+      this.#deviate({ kind: 'value', slot, source: instruction.copy });
+    if (!('victims' in instruction) || !instruction.victims.includes(id)) return '';
+    const { kind, origin } = instruction;
+    // Results are compared only in sampled slots. Those are the slots in which the result is
+    // wanted on a replica that has no caller for it.
+    if (kind === 'other-result' && (id === origin || !this.#results.isWanted(offset))) return '';
+    this.#deviate({ kind, slot, source: id });
+    if (kind === 'other-result') return ` on ${id}`;
+    throw Object.assign(new Error('a command that throws on one replica'), { name: `Error${id}` });
+  }
+
+  #deviate(deviation: Deviation): void {
+    this.deviation ??= deviation;
+    this.#options.onDeviation(deviation);
+  }
+
+  query(): Uint8Array {
+    return this.#digest.query();
+  }
+
+  /** Reads the state lazily, as `DigestMachine` does. */
+  *save(version: number): Iterable<Uint8Array> {
+    const { digest, slot } = this.#digest;
+    yield Buffer.from(JSON.stringify({ version, slot, digest, deviation: this.deviation }));
+  }
+
+  async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
+    const parts: Uint8Array[] = [];
+    for await (const chunk of chunks) parts.push(chunk);
+    const saved = JSON.parse(Buffer.concat(parts).toString()) as SavedState;
+    check(saved.version === version && version <= this.version, () => {
+      return `version ${this.version} loaded a state of version ${saved.version} as ${version}`;
+    });
+    this.#digest.slot = saved.slot;
+    this.#digest.digest = saved.digest;
+    this.deviation = saved.deviation;
+  }
+}
+
+interface SavedState {
+  readonly version: number;
+  readonly slot: Slot;
+  readonly digest: number;
+  readonly deviation?: Deviation;
+}
+
+/** Returns how a state differs from the correct one, if an injected fault has made it differ. */
+export const deviationOf = (machine: StateMachine | undefined): Deviation | undefined =>
+  machine instanceof SimMachine ? machine.deviation : undefined;
