@@ -50,7 +50,7 @@ export interface TypedStateMachine<C, R, S> {
   readonly version?: number;
   /** Returns the version that introduced a command. See `StateMachine.commandVersion`. */
   commandVersion?(command: C): number | undefined;
-  /** Returns the entire state (even if on disk) as plain data, in the format of the group's `version`. */
+  /** Returns the entire state, even if on disk, as plain data in the format of `version`. */
   snapshot(version: number): S;
   /** Replaces the entire state with a result of `snapshot` that was encoded and decoded again. */
   restore(state: S, version: number): void;

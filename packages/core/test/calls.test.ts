@@ -74,32 +74,39 @@ test('closing a replica rejects pending and later calls', async () => {
   expect(replica.status()).toMatchObject({ state: 'stopped', reason: undefined });
 });
 
-test('an exception in the state machine stops that replica and is logged', async () => {
-  // The machine is deliberately nondeterministic: only replica 1 throws, so the others continue.
-  const errors: string[] = [];
-  const logger: Logger = {
-    debug() {},
-    info() {},
-    warn() {},
-    error: (_, message) => errors.push(message),
-  };
-  const machine = (id: number) =>
-    typed({
-      execute: (n: number) => {
-        if (id === 1 && n === 13) throw new Error('unlucky');
-        return n;
-      },
-      snapshot: () => 0,
-      restore: () => {},
-    });
-  cluster = await new Cluster({ machine, logger }).bootstrap();
-  const healthy = cluster.replica(2) as unknown as Replica<number, number>;
-  expect(await healthy.propose(13)).toBe(13);
-  await until('replica 1 to stop', () => cluster.replica(1).status().state === 'stopped');
-  expect(cluster.replica(1).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
-  expect(errors).toContain('replica failed');
-  expect(await healthy.propose(14)).toBe(14);
-});
+test.each([
+  ['stop', 'RSL_STATE_MACHINE_FAILED'],
+  ['reject', 'RSL_DIVERGED'],
+] as const)(
+  'an exception on one replica stops it and is logged (%s)',
+  async (onException, code) => {
+    // The machine is deliberately nondeterministic: only replica 1 throws, so the others continue.
+    const errors: string[] = [];
+    const logger: Logger = {
+      debug() {},
+      info() {},
+      warn() {},
+      error: (_, message) => errors.push(message),
+    };
+    const machine = (id: number) =>
+      typed({
+        onException,
+        execute: (n: number) => {
+          if (id === 1 && n === 13) throw new Error('unlucky');
+          return n;
+        },
+        snapshot: () => 0,
+        restore: () => {},
+      });
+    cluster = await new Cluster({ machine, logger }).bootstrap();
+    const healthy = cluster.replica(2) as unknown as Replica<number, number>;
+    expect(await healthy.propose(13)).toBe(13);
+    await until('replica 1 to stop', () => cluster.replica(1).status().state === 'stopped');
+    expect(cluster.replica(1).status().reason?.code).toBe(code);
+    expect(errors).toContain('replica failed');
+    expect(await healthy.propose(14)).toBe(14);
+  },
+);
 
 test('a state machine that returns too few results stops its replica', async () => {
   const machine = () => ({ execute() {}, save: () => [], async load() {} });

@@ -2,6 +2,7 @@
 import { sealBatch } from '../src/codec/batch.ts';
 import { encodeSegment } from '../src/codec/segment.ts';
 import { sealValue } from '../src/codec/checksum.ts';
+import { ChecksumHistory } from '../src/codec/checksum-history.ts';
 import { type Envelope, FrameWriter } from '../src/codec/frame.ts';
 import {
   type EngineMessage,
@@ -30,14 +31,17 @@ const commands = ['one', '', 'three'].map((text) => new TextEncoder().encode(tex
 const origin = { origin: 2, runId: 2 ** 40 + 5 };
 export const segment = encodeSegment({ ...origin, firstSequence: 9 }, commands);
 const session = { slot: 2 ** 33 + 6, offset: 7, firstSequence: 2 ** 34 + 8, acknowledged: 2 ** 34 };
+const settings = { protocolVersion: 258, applicationVersion: 515, payloadBytesMax: 2 ** 20 + 4 };
 /** A plain segment, a session segment and a control segment. */
 const segments = Buffer.concat([
   segment,
-  encodeSegment({ ...origin, firstSequence: 12, session }, commands),
+  encodeSegment({ ...origin, firstSequence: 12, session, version: 515 }, commands),
   encodeSegment({ ...origin, firstSequence: 15, isControl: true }, [
     encodeControl({ kind: 'open', ttlMs: 30_000 }),
     encodeControl({ kind: 'close', key: session }),
     encodeControl({ kind: 'keep-alive', key: session, acknowledged: 2 ** 35 + 9 }),
+    encodeControl({ kind: 'settings', settings }),
+    encodeControl({ kind: 'reset-time' }),
   ]),
 ]);
 export const batch: Value = sealBatch(1_700_000_000_123, lowerBallot, [segment]);
@@ -96,12 +100,33 @@ export const messages: readonly Message[] = [
   { kind: 'read-reply', number: 2 ** 40, slot: 21 },
 ];
 
+const requestId = { runId: 2 ** 40 + 5, sentAtMs: 2 ** 33 + 2, sentAtWallMs: 1_700_000_000_123 };
+/** Slot 65,536 has an entry in every level of the history. */
+const checksums = new ChecksumHistory();
+checksums.restart(65_535, { values: 0x0102_0304, outcomes: 0xf1f2_f3f4 });
+checksums.add(batch.checksum, 7);
+
 export const engineMessages: readonly EngineMessage[] = [
   { kind: 'forward', ballot, number: 4, segments: new Uint8Array(segments) },
   { kind: 'forward-ack', ballot, runId: 2 ** 40 + 5, received: 4 },
   { kind: 'quiesce', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
   { kind: 'quiesce-ack', ballot, round: 2 ** 33 + 1 },
   { kind: 'wake', ballot },
+  { kind: 'status-request', id: requestId, checksumsThrough: 2 ** 33 + 3 },
+  {
+    kind: 'status-reply',
+    requestId,
+    runId: 2 ** 40 + 6,
+    wallMs: 1_700_000_000_456,
+    supported: { protocolVersion: 259, applicationVersion: 516, payloadBytesMax: 2 ** 21 + 5 },
+    settings,
+    frameBytesMax: 2 ** 23 + 6,
+    membersMax: 31,
+    firstSlot: 5,
+    unsentFrameBytes: 2 ** 24 + 7,
+    layers: ['snapshot', 'config-change'],
+    checksums,
+  },
   { kind: 'discover' },
   { kind: 'bootstrap-request', membership },
   { kind: 'bootstrap-accepted', group: envelope.group },

@@ -89,9 +89,9 @@ test('RecordingStateMachine reports the same summary on save and on load', async
   const source = createRecorder();
   Object.assign(source, { slot: 5, digest: 6 });
   const savedChunks = async function* (): AsyncGenerator<Uint8Array> {
-    yield* source.save();
+    yield* source.save(1);
   };
-  await createRecorder().load(savedChunks());
+  await createRecorder().load(savedChunks(), 1);
   expect(reports.map(([event]) => event)).toEqual(['saved', 'loaded']);
   expect(reports[1]?.[1]).toEqual(reports[0]?.[1]);
 });

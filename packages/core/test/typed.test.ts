@@ -49,12 +49,12 @@ class Account implements TypedStateMachine<Withdraw, number, unknown> {
   }
 }
 
-async function startAccountCluster() {
+async function startAccountCluster(onException: 'reject' | 'stop' = 'reject') {
   const machines = new Map<number, Account>();
   const machine = (id: number): StateMachine => {
     const account = new Account();
     machines.set(id, account);
-    return typed(account);
+    return typed(Object.assign(account, { onException }));
   };
   cluster = await new Cluster({ machine }).bootstrap();
   const replicaOf = (id: number): Replica<Withdraw, number> =>
@@ -96,6 +96,7 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
     {
       slot,
       timeMs: 5,
+      version: 1,
       live: true,
       count: commands.length,
       bytes: Buffer.concat(commands),
@@ -103,7 +104,7 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
       end: (i) => ends[i] ?? 0,
       session: () => undefined,
     },
-    { isWanted: (i) => i !== 1, push: (result) => results.push(result) },
+    { isWanted: (i) => i !== 1, push: (result) => results.push(result), recordError() {} },
   );
   return results;
 }
@@ -144,10 +145,10 @@ test('calls beginSlot and endSlot around every slot, even an empty one', () => {
   expect(recorder.calls).toEqual(expected);
 });
 
-test('does not call endSlot after an unexpected exception', () => {
+test('does not call endSlot after an exception that stops the replica', () => {
   // A machine that commits a transaction in endSlot must not commit half of a slot.
   const recorder = new HookRecorder();
-  const machine = typed(recorder);
+  const machine = typed(Object.assign(recorder, { onException: 'stop' as const }));
   const fault = machine.codec.encodeCommand('fault');
   expect(() => executeSlot(machine, 3, fault)).toThrow('a fault');
   expect(recorder.calls).toEqual(['begin 3 5 true']);
@@ -173,9 +174,9 @@ test('distinguishes a result from an identical-looking error, and omits unwanted
   );
 });
 
-test('any other exception stops every replica that executes the command', async () => {
+test('with onException stop, an exception stops every replica that executes it', async () => {
   // The third replica may never learn the decision, because the quorum is gone.
-  const { replicaOf, cluster: group } = await startAccountCluster();
+  const { replicaOf, cluster: group } = await startAccountCluster('stop');
   const call = replicaOf(1).propose('fault');
   const rejection = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
   const stopped = (): number[] =>

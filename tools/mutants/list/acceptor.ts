@@ -34,11 +34,9 @@ const voting = inFile(
     {
       name: 'sends 1b before the promise is durable',
       rule: 'P2',
-      find:
-        'out.persist(records, [this.#create1b(ballot, ' +
-        'fromSlot, this.#options.replyValueBytesMax)]);',
+      find: 'out.persist(records, [this.#create1b(ballot, fromSlot, replyBytesMax)]);',
       replace: `out.persist(records);
-    const { to, message } = this.#create1b(ballot, fromSlot, this.#options.replyValueBytesMax);
+    const { to, message } = this.#create1b(ballot, fromSlot, replyBytesMax);
     out.send(to, message as never);`,
     },
     {

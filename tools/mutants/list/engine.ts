@@ -224,19 +224,19 @@ const forwarding = inFile(
     {
       name: 'applies the segment size limit to a whole forwarded frame',
       rule: 'L6',
-      find: 'if (headers.some(({ bytes }) => bytes > bytesMax)) return;',
-      replace: 'if (segments.length > bytesMax) return;',
+      find: 'headers.some(({ bytes }) => bytes > bytesMax);',
+      replace: 'segments.length > bytesMax;',
     },
     {
       name: 'accepts a forwarded segment that is too large for a frame',
       rule: 'bounds',
-      find: 'if (headers.some(({ bytes }) => bytes > bytesMax)) return;',
+      find: 'if (isOversized) return;',
       replace: '',
     },
     {
       name: 'buffers forwarded commands without a limit',
       rule: 'L6',
-      find: 'if (this.#bytes + segments.length > this.#limits.forwardedBytesMax) return;',
+      find: 'if (!isOversized && this.#bytes + segments.length > forwardedBytesMax) return;',
       replace: '',
     },
   ],

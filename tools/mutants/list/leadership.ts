@@ -195,22 +195,22 @@ const stateMachines = [
       {
         name: 'treats any error from a typed state machine as a result',
         rule: 'P7',
-        find: 'if (!(error instanceof ApplicationError)) throw error;',
-        replace: 'if (!(error instanceof Error)) throw error;',
+        find: "!(exception instanceof ApplicationError) && machine.onException === 'stop'",
+        replace: "!(exception instanceof Error) && machine.onException === 'stop'",
       },
       {
         name: 'decodes an ApplicationError as a value',
         rule: 'P7',
-        find: 'const errorTag = 1;',
-        replace: 'const errorTag = 0;',
+        find: '{ value: 0, error: 1,',
+        replace: '{ value: 0, error: 0,',
       },
       {
         name: 'calls endSlot after a typed state machine fails',
         rule: 'P7',
-        find: 'if (!(error instanceof ApplicationError)) throw error;',
-        replace: `if (!(error instanceof ApplicationError)) {
-        machine.endSlot?.({ slot, timeMs, live });
-        throw error;
+        find: 'throw exception;',
+        replace: `{
+        machine.endSlot?.({ slot, timeMs, version, live });
+        throw exception;
       }`,
       },
       {

@@ -222,8 +222,8 @@ const leadershipTransfer = inFile(
     {
       name: 'attempts a leadership transfer on every tick',
       rule: 'L6',
-      find: '|| this.isInProgress(nowMs)) return;',
-      replace: ') return;',
+      find: 'if (this.isInProgress(nowMs)) return;',
+      replace: '',
     },
     {
       name: 'retries a leadership transfer without backoff',

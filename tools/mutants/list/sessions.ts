@@ -192,7 +192,7 @@ const slotPlan = inFile(
     {
       name: 'retains a result only on the replica whose caller awaits it',
       rule: 'P9',
-      find: 'return !this.#isSessionless && this.#runNumbers[this.positionOf(i)] !== 0;',
+      find: 'return !this.#executesAll && this.#runNumbers[this.positionOf(i)] !== 0;',
       replace: 'return false;',
     },
     {

@@ -123,8 +123,8 @@ const commands: readonly Mutant[] = [
       {
         name: 'does not flush the rest of a fragmented command',
         rule: 'P9',
-        find: 'if (ring.flush() && this.#sendProgress()',
-        replace: 'if (this.#sendProgress()',
+        find: 'if (!ring.flush() || !this.#sendProgress()',
+        replace: 'if (!this.#sendProgress()',
       },
       {
         name: 'does not report execution progress to the engine',

@@ -32,6 +32,7 @@ function setUp() {
     limits: defaultLimits,
     skip: new Set<number>(),
     clock,
+    logger: silentLogger,
     stateMachine: machine,
     metrics: createInstrumentation(settings, clock, silentLogger).metrics,
     emit: () => undefined,

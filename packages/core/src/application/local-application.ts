@@ -157,7 +157,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#closed !== undefined) throw closedError(this.#closed.failure);
   }
 
-  /** A replica that may be wrong serves no reads, and no commands, since their results are reads. */
+  /** A replica that may be wrong serves no reads, and no commands, whose results are reads too. */
   throwIfDiverged(): void {
     if (this.#divergences.size > 0) throw this.#divergences.values().next().value;
   }

@@ -1,5 +1,6 @@
 /** Tests waiting, deadlines and limits in `ReadBarriers`. */
 import { expect, test } from 'vitest';
+import { ClosedError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import { ReadBarriers } from './read-barriers.ts';
 
@@ -81,7 +82,7 @@ test('does not resolve an aborted read when its slot executes', async () => {
 test('rejects all waiters on close', async () => {
   const barriers = createBarriers();
   const read = barriers.waitForSlot(5, 1_000, undefined);
-  barriers.rejectAll(undefined);
+  barriers.rejectAll(new ClosedError('the replica was closed'));
   await expect(read).rejects.toMatchObject({ code: 'RSL_CLOSED' });
   expect(barriers.waiterCount).toBe(0);
 });

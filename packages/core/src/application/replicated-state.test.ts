@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { ResultListener } from '../api.ts';
 import { sealBatch } from '../codec/batch.ts';
+import { initialGroupSettings } from '../codec/group-settings.ts';
 import { encodeSegment } from '../codec/segment.ts';
 import { defaultLimits as limits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
@@ -15,6 +16,7 @@ import { LocalReplicatedState } from './replicated-state.ts';
 import { imageChunkBytes } from './image-stream.ts';
 
 const ballot = (round: number): Ballot => ({ configuration: 1, round, proposer: 1 });
+const defaultState = { settings: initialGroupSettings, checksums: undefined };
 
 async function collect(chunks: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const parts: Uint8Array[] = [];
@@ -154,21 +156,21 @@ describe('an invalid image leaves the state unchanged', () => {
     return error?.code;
   };
 
-  test('a wrong slot, an executed slot, an older time or a lower ballot', async () => {
+  test('a wrong slot, an executed slot, an older leader time or a lower ballot', async () => {
     const image = await collect(machineAfter('a', 'b', 'c').standalone.state.save());
     expect(await loadInvalid(image, 4)).toBe('RSL_FRAME_INVALID');
     const early = await collect(machineAfter('a').standalone.state.save());
     expect(await loadInvalid(early, 1)).toBe('RSL_FRAME_INVALID');
     const { standalone } = machineAfter('a', 'b');
-    standalone.executeValue(sealBatch(9_999, ballot(3), []));
+    standalone.executeValue(sealBatch(9_999, ballot(3), [], 70));
     expect((await errorOf(standalone.state.load(4, inPieces(image))))?.code).toBe(
       'RSL_FRAME_INVALID',
     );
-    const olderTime = await imageWith({ slot: 4, timeMs: 5, highestBatchBallot: ballot(9) });
+    const olderTime = await imageWith(4, 69, ballot(9));
     expect((await errorOf(standalone.state.load(4, inPieces(olderTime))))?.code).toBe(
       'RSL_FRAME_INVALID',
     );
-    const lowerBallot = await imageWith({ slot: 4, timeMs: 99_999, highestBatchBallot: ballot(2) });
+    const lowerBallot = await imageWith(4, 99_999, ballot(2));
     expect((await errorOf(standalone.state.load(4, inPieces(lowerBallot))))?.code).toBe(
       'RSL_FRAME_INVALID',
     );
@@ -214,14 +216,22 @@ describe('an invalid image leaves the state unchanged', () => {
   });
 });
 
-async function imageWith(header: { slot: number; timeMs: number; highestBatchBallot: Ballot }) {
+async function imageWith(slot: number, leaderTimeMs: number, highestBatchBallot: Ballot) {
   const machine = new DigestMachine();
   const proposals = new ProposalQueue({ self: 1, runId: 7, limits });
   const runner = new StateMachineRunner(machine, 1, proposals);
   const sessions = new StateMachineRunner(machine, 1, proposals).sessions;
-  runner.install(header.slot, { ...header, sessions });
+  sessions.advanceTime(leaderTimeMs);
+  runner.install(slot, { timeMs: 5, highestBatchBallot, ...defaultState, sessions });
   return collect(new LocalReplicatedState(runner, machine).save());
 }
+
+test('loads an image with an earlier replicated time, which a time reset can cause', async () => {
+  const { standalone } = machineAfter('a', 'b');
+  standalone.executeValue(sealBatch(9_999, ballot(3), [], 70));
+  await standalone.state.load(4, inPieces(await imageWith(4, 70, ballot(3))));
+  expect(standalone.state.timeMs).toBe(5);
+});
 
 test('throws RSL_LOAD_FAILED if the state machine fails to load', async () => {
   const image = await collect(machineAfter('a', 'b', 'c').standalone.state.save());
@@ -248,7 +258,7 @@ test('a command sent before a load has an unknown outcome and is not resent', as
   proposals.takeSegment(ballot(1), 1, 100);
   proposals.add([Uint8Array.of(2)], sink, Infinity);
   const { sessions } = new StateMachineRunner(new DigestMachine(), 1, proposals);
-  runner.install(9, { timeMs: 5, highestBatchBallot: ballot(4), sessions });
+  runner.install(9, { timeMs: 5, highestBatchBallot: ballot(4), ...defaultState, sessions });
   proposals.requeueFromOlderBallots(runner.highestBatchBallot);
   expect(outcomes).toEqual(['0 RSL_OUTCOME_UNKNOWN']);
   expect(proposals.queuedCount).toBe(1);

@@ -53,7 +53,7 @@ export class SlotPlan implements Batch {
   closedSessions: SessionState[] = []; // The sessions closed in this slot, in order.
   slot: Slot = 0;
   timeMs = 0;
-  /** The group's settings. They carry over from slot to slot, and a control command changes them. */
+  /** The group's settings. They carry over between slots, and a control command changes them. */
   settings = initialGroupSettings;
   /** True if this slot holds a `reset-time` command. */
   resetsTime = false;

@@ -40,7 +40,7 @@ export type ExecutingMachine = Pick<
   'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/** The outcomes hash of a skipped slot. It differs from that of a slot without errors, which is 0. */
+/** The outcomes hash of a skipped slot. It differs from 0, that of a slot without errors. */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {

@@ -44,7 +44,7 @@ const offsetOf = (level: number, multiple: number): number =>
   (level * entriesPerLevel + (multiple % entriesPerLevel)) * entryBytes;
 
 export class ChecksumHistory {
-  /** One ring of entries per level. An entry holds `values` and `outcomes`, as little-endian u32. */
+  /** One ring of entries per level. Each holds `values` and `outcomes`, as little-endian u32. */
   #entries: Uint8Array = new Uint8Array(historyBytes);
   #values = 0;
   #outcomes = 0;

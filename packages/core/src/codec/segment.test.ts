@@ -17,7 +17,7 @@ const textOf = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
 
 const plain: SegmentFields = { origin: 0x0102, runId: 0x0a0b0c0d0e0f, firstSequence: 2 ** 40 + 3 };
 const sessionFields = { slot: 2 ** 33 + 5, offset: 6, firstSequence: 7, acknowledged: 4 };
-const withSession: SegmentFields = { ...plain, session: sessionFields };
+const withSession: SegmentFields = { ...plain, session: sessionFields, version: 515 };
 const control: SegmentFields = { ...plain, isControl: true };
 const origins: readonly SegmentFields[] = [plain, withSession, control];
 const commands = ['first', '', 'third'].map(bytesOf);
@@ -31,8 +31,8 @@ const withEdit = (bytes: Uint8Array, edit: (view: DataView) => void): Uint8Array
 test.each(origins)('round-trips the header and commands: %j', (origin) => {
   const bytes = encodeSegment(origin, commands);
   const header = checkSegment(bytes);
-  const { isControl = false, session } = origin;
-  expect(header).toEqual({ ...origin, isControl, session, count: 3, bytes: bytes.length });
+  const { isControl = false, session, version = 0 } = origin;
+  expect(header).toEqual({ ...origin, isControl, session, version, count: 3, bytes: bytes.length });
   expect([...iterateCommands(bytes, header)].map(textOf)).toEqual(['first', '', 'third']);
 });
 
@@ -40,6 +40,7 @@ test('writes the session key, first sequence and acknowledgement at their offset
   const bytes = encodeSegment(withSession, commands);
   const view = new DataView(bytes.buffer);
   expect(view.getUint16(2, true)).toBe(1);
+  expect(view.getUint32(28, true)).toBe(515);
   expect([view.getBigUint64(32, true), view.getUint32(56, true)]).toEqual([2n ** 33n + 5n, 6]);
   expect(view.getBigUint64(40, true)).toBe(7n);
   expect(view.getBigUint64(48, true)).toBe(4n);

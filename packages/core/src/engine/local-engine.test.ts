@@ -154,6 +154,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     limits: merged,
     skip: new Set<number>(),
     clock,
+    logger: silentLogger,
     stateMachine: new DigestMachine(),
     metrics: instrumentation.metrics,
     emit: (event, payload) => {
@@ -177,6 +178,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     peers: [],
     runId: 1,
     detectSuspends: true,
+    support: { applicationVersion: 1, groupVersionMax: 1, layers: [] },
   });
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
   engine.start(() => endpoint, recovered.restored);

@@ -128,7 +128,7 @@ test('measures live slots but not replayed ones', () => {
   const machine = { execute: () => void wait(60) } as unknown as StateMachine;
   const instrumented = new InstrumentedStateMachine(machine, clock, metrics);
   const batch = { slot: 5, live: true, count: 3, bytes: new Uint8Array(90) } as unknown as Batch;
-  const results = { isWanted: () => false, push() {} };
+  const results = { isWanted: () => false, push() {}, recordError() {} };
   instrumented.execute({ ...batch, live: false } as Batch, results);
   instrumented.execute(batch, results);
   instrumented.execute({ ...batch, count: 0, bytes: new Uint8Array(32) } as Batch, results);

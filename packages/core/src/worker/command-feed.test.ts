@@ -36,6 +36,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
     limits,
     skip: new Set(),
     clock,
+    logger: silentLogger,
     stateMachine: new DigestMachine(),
     metrics: createInstrumentation(
       { slow: defaultSlowThresholds, limits, timings },

@@ -43,6 +43,7 @@ function createFixture() {
     limits: defaultLimits,
     skip: new Set(),
     clock,
+    logger: silentLogger,
     stateMachine: machine,
     metrics,
     emit: (event) => void events.push(event),

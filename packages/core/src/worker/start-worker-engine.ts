@@ -55,26 +55,24 @@ export async function startWorkerEngine<C, R>(
       engine: () => engine,
     });
     const onFailure = (error: RslError): void => handle.failStartup(error);
+    const send = (request: WorkerRequest): void => handle.send(request);
     applicationLayers = await ApplicationLayers.open(layers, context, {
       state: application.state,
       setDivergence: (error, channel) => application.setDivergence(error, channel),
       group,
       initialState,
-      setInitialState: (state) => handle.send({ kind: 'set-initial-state', initialState: state }),
-      setMembership: (membership) => handle.send({ kind: 'set-membership', membership }),
-      sendToEngine: (channel, response) =>
-        handle.send({ kind: 'layer-response', channel, response }),
-      fail: (error) =>
-        startedEngine === undefined ? onFailure(asRslError(error)) : startedEngine.fail(error),
+      setInitialState: (state) => send({ kind: 'set-initial-state', initialState: state }),
+      setMembership: (membership) => send({ kind: 'set-membership', membership }),
+      sendToEngine: (channel, response) => send({ kind: 'layer-response', channel, response }),
+      fail: (error) => (startedEngine ? startedEngine.fail(error) : onFailure(asRslError(error))),
     });
     application.attachLayers(applicationLayers);
     const restoreSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
     await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, restoreSource);
     checkAddedSkips(skips.addedSlots, progress);
-    const deps = { ...data, application, clock, logger, counters };
-    const send = (request: WorkerRequest): void => handle.send(request);
-    const engine = new EngineProxy({ ...deps, send, onFailure }, progress.executedThrough);
+    const deps = { ...data, application, clock, logger, counters, send, onFailure };
+    const engine = new EngineProxy(deps, progress.executedThrough);
     startedEngine = engine;
     handle.attachEngine(engine);
     await handle.running;

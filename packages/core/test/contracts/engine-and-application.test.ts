@@ -1,6 +1,7 @@
 /** Violates the contracts of the engine, the proposal queue and the application side. */
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../../src/api.ts';
+import { initialGroupSettings } from '../../src/codec/group-settings.ts';
 import { StorageError } from '../../src/errors/errors.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import { ExecutedSlots } from '../../src/application/executed-slots.ts';
@@ -79,11 +80,12 @@ testViolation('executed-6 no slot executes while a snapshot is awaited (S6)', ()
   runner.execute(1, noOp, true);
 });
 
-const snapshotState = (timeMs: number, round: number) => ({
-  timeMs,
-  highestBatchBallot: ballot(round, 1),
-  sessions: new SessionTable(),
-});
+function snapshotState(leaderTimeMs: number, round: number) {
+  const sessions = new SessionTable();
+  sessions.advanceTime(leaderTimeMs);
+  const state = { timeMs: 0, settings: initialGroupSettings, checksums: undefined };
+  return { ...state, highestBatchBallot: ballot(round, 1), sessions };
+}
 
 testViolation('executed-4 snapshots only move forward (P7)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
@@ -91,7 +93,7 @@ testViolation('executed-4 snapshots only move forward (P7)', () => {
   runner.install(5, snapshotState(10, 1));
 });
 
-testViolation('executed-5 a snapshot never lowers replicated time or the ballot (P10)', () => {
+testViolation('executed-5 a snapshot never lowers leader time or the ballot (P10)', () => {
   const runner = new StateMachineRunner(new DigestMachine(), 1, createQueue());
   runner.install(5, snapshotState(10, 1));
   runner.install(6, snapshotState(9, 1));

@@ -4,6 +4,7 @@ import {
   allocateSharedStatus,
   type StatusUpdate,
 } from '../../src/worker/shared-status.ts';
+import { initialGroupSettings } from '../../src/codec/group-settings.ts';
 import { encodeProgress } from '../../src/worker/ring-records.ts';
 import { ApplicationProxy } from '../../src/worker/application-proxy.ts';
 import { RingReader, allocateRing, RingWriter } from '../../src/worker/ring.ts';
@@ -101,7 +102,8 @@ function reportProgress(...executedThrough: readonly number[]): void {
   for (const through of executedThrough) {
     const sessions = { nextExpiryInMs: undefined };
     const progress = { timeMs: 0, highestBatchBallot: zeroBallot, wakeAtMs: undefined, sessions };
-    ring.tryWrite(progressRecordKind, encodeProgress({ ...progress, executedThrough: through }));
+    const record = { ...progress, executedThrough: through, settings: initialGroupSettings };
+    ring.tryWrite(progressRecordKind, encodeProgress(record));
   }
   application.drainRing();
 }

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { BatchReader, sealBatch } from '../../src/codec/batch.ts';
 import { encodeSegment } from '../../src/codec/segment.ts';
 import type { EngineMessage } from '../../src/codec/engine-codec.ts';
-import { Batcher } from '../../src/engine/batcher.ts';
+import { Batcher, type GroupView } from '../../src/engine/batcher.ts';
 import { StateMachineRunner } from '../../src/application/state-machine-runner.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { defaultLimits } from '../../src/limits.ts';
@@ -24,7 +24,14 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   const sent: { to: number; message: EngineMessage }[] = [];
   const clock = { nowMs: () => 0, wallMs: () => wallMs, everyMs: () => () => {}, defer: () => {} };
   const send = (to: number, message: EngineMessage): void => void sent.push({ to, message });
-  const batcher = new Batcher({ limits, clock, execution, proposals, send });
+  const group: GroupView = {
+    timestampMs: () => wallMs,
+    estimateTimeMs: () => wallMs,
+    hasStatusOf: () => true,
+    targetSettings: (current) => current,
+    frameBytesMax: limits.frameBytesMax,
+  };
+  const batcher = new Batcher({ group, limits, clock, execution, proposals, send });
   const proposed: Value[] = [];
   let freeSlots = 0;
   let wallMs = 0;

@@ -80,7 +80,7 @@ export const noCookie = new Uint8Array(0);
 
 export const phase1a = (ballot: Ballot, fromSlot: Slot = 1): Phase1a => ({
   kind: '1a',
-  bytesMax: 2 ** 31,
+  bytesMax: defaultLimits.replyValueBytesMax,
   ballot,
   fromSlot,
   releasedLeaseBallot: zeroBallot,

@@ -1,6 +1,8 @@
-/** fast-check generators for every Paxos message. */
+/** fast-check generators for every Paxos message, and for the status messages. */
 import fc, { type Arbitrary } from 'fast-check';
 import { sealValue } from '../../src/codec/checksum.ts';
+import { ChecksumHistory } from '../../src/codec/checksum-history.ts';
+import type { StatusReply, StatusRequest } from '../../src/codec/status-codec.ts';
 import type { Ballot } from '../../src/paxos/ballot.ts';
 import type { Message, SlotReport } from '../../src/paxos/messages.ts';
 import type { Value } from '../../src/paxos/value.ts';
@@ -54,6 +56,7 @@ export const message: Arbitrary<Message> = fc.oneof(
     ballot,
     fromSlot: u64,
     releasedLeaseBallot: ballot,
+    bytesMax: u32,
     cookie: bytes(200),
   }),
   phase1b,
@@ -98,4 +101,38 @@ export const message: Arbitrary<Message> = fc.oneof(
   }),
   fc.record({ kind: kind('read-request'), number: u64 }),
   fc.record({ kind: kind('read-reply'), number: u64, slot: fc.option(u64, { nil: undefined }) }),
+);
+
+const requestId = fc.record({ runId: u64, sentAtMs: u64, sentAtWallMs: u64 });
+const settings = fc.record({ protocolVersion: u16, applicationVersion: u16, payloadBytesMax: u32 });
+
+const checksumHistory: Arbitrary<ChecksumHistory> = fc
+  .record({
+    from: integer(2 ** 52),
+    sums: fc.option(fc.record({ values: u32, outcomes: u32 }), { nil: undefined }),
+    slots: fc.array(fc.tuple(u32, u32), { maxLength: 20 }),
+  })
+  .map(({ from, slots, sums }) => {
+    const history = new ChecksumHistory();
+    history.restart(from, sums);
+    for (const [valueChecksum, outcomesHash] of slots) history.add(valueChecksum, outcomesHash);
+    return history;
+  });
+
+export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
+  fc.record({ kind: kind('status-request'), id: requestId, checksumsThrough: u64 }),
+  fc.record({
+    kind: kind('status-reply'),
+    requestId,
+    runId: u64,
+    wallMs: u64,
+    supported: settings,
+    settings,
+    frameBytesMax: u32,
+    membersMax: u32,
+    firstSlot: u64,
+    unsentFrameBytes: u64,
+    layers: fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }),
+    checksums: fc.option(checksumHistory, { nil: undefined }),
+  }),
 );

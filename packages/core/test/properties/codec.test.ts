@@ -2,12 +2,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Envelope, FrameWriter, readFrame } from '../../src/codec/frame.ts';
-import { readEngineMessage } from '../../src/codec/engine-codec.ts';
+import { type EngineMessage, readEngineMessage } from '../../src/codec/engine-codec.ts';
 import { messageKinds, readMessage, writeMessage } from '../../src/codec/message-codec.ts';
 import { FrameError } from '../../src/errors/errors.ts';
 import { defaultLimits } from '../../src/limits.ts';
 import type { Message } from '../../src/paxos/messages.ts';
-import { message } from './arbitrary-messages.ts';
+import { frameOfEngineMessage } from '../frame-samples.ts';
+import { message, statusMessage } from './arbitrary-messages.ts';
 import { encodeReferenceFrame, recomputeChecksum } from './reference-encoder.ts';
 import { propertyTimeoutMs, propertyRuns } from './runs.ts';
 
@@ -177,6 +178,45 @@ test(
       }),
       propertyRuns(204, 100),
     );
+  },
+  propertyTimeoutMs,
+);
+
+const decodeStatus = (frame: Uint8Array): EngineMessage | undefined =>
+  readEngineMessage(readFrame(frame), defaultLimits.membersMax);
+
+test(
+  'a status message round-trips, even if a later version has appended fields',
+  () => {
+    fc.assert(
+      fc.property(statusMessage, fc.uint8Array({ maxLength: 20 }), (input, appended) => {
+        const frame = Buffer.from(frameOfEngineMessage(input));
+        const extended = withLengths(Buffer.concat([frame, appended]), appended.length);
+        const decoded = decodeStatus(recomputeChecksum(extended)) as EngineMessage;
+        expect(decoded).toEqual(input);
+        // The entries of a checksum history are private, so only the bytes reveal a difference.
+        expect(frame.equals(frameOfEngineMessage(decoded))).toBe(true);
+      }),
+      propertyRuns(205, 200),
+    );
+  },
+  propertyTimeoutMs,
+);
+
+test(
+  'a mutated status message either throws a FrameError or decodes',
+  () => {
+    const mutations = fc.array(arbitraryMutation, { minLength: 1, maxLength: 3 });
+    const outcomes = new Set<unknown>();
+    fc.assert(
+      fc.property(statusMessage, mutations, (input, changes) => {
+        const before = frameOfEngineMessage(input);
+        const frame = changes.reduce(mutate, Uint8Array.from(before));
+        outcomes.add(decode(recomputeChecksum(withLengths(frame, frame.length - before.length))));
+      }),
+      propertyRuns(206, 600),
+    );
+    expect([...outcomes]).toEqual(expect.arrayContaining(['rejected', 'not a Paxos message']));
   },
   propertyTimeoutMs,
 );

@@ -42,8 +42,10 @@ const value = ({ bytes }: Value): Buffer => Buffer.concat([u32(bytes.length), u3
 
 function fieldsOf(m: Message): Buffer[] {
   switch (m.kind) {
-    case '1a':
-      return [ballot(m.ballot), u64(m.fromSlot), ballot(m.releasedLeaseBallot), cookie(m.cookie)];
+    case '1a': {
+      const head = [ballot(m.ballot), u64(m.fromSlot), ballot(m.releasedLeaseBallot)];
+      return [...head, u32(m.bytesMax), cookie(m.cookie)];
+    }
     case '1b': {
       const head = [ballot(m.ballot), u64(m.fromSlot), u64(m.nextSlot ?? 0)];
       const states = { voted: 0, decided: 1, lost: 2 };

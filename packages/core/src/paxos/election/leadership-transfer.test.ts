@@ -34,7 +34,7 @@ function createFixture(
   const transfer = new LeadershipTransfer(leader as unknown as Proposer, stallMs);
   const targetsAt = (nowMs: number, isDiskFull = false): readonly ReplicaId[] => {
     const out = new Outbox();
-    transfer.onTick(isDiskFull, nowMs, out);
+    transfer.onTick(isDiskFull, [], nowMs, out);
     const effects = out.drain();
     return [2, 3].filter((id) =>
       sentMessagesOf(effects, id).some(({ kind }) => kind === 'timeout-now'),
