@@ -78,7 +78,8 @@ export interface ReplicaOptions<C, R> {
 export interface LeaseOptions {
   /**
    * How long a member that grants the lease refuses to help elect another leader. At most 4,000 ms,
-   * less than `electionTimeoutMsMin` of every member, and long enough to span a heartbeat interval.
+   * less than `electionTimeoutMsMin`, and long enough to span a heartbeat interval. A member with
+   * a shorter election timeout grants no lease, so reads may then need a quorum round trip.
    */
   readonly durationMs: number;
   /** The maximum rate error of any member's monotonic clock, as a fraction: 0.00001 to 0.25. */

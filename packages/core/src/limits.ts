@@ -92,7 +92,7 @@ export const defaultTimings = {
   discoveryIntervalMs: 500,
   /**
    * A group that is idle for this long suspends heartbeats and ticks until there is work; 0 turns
-   * this off. Must be at least `electionTimeoutMsMin` and the same on every member.
+   * this off. Must be at least `electionTimeoutMsMin` and takes effect once all members set it.
    */
   quiesceAfterMs: 0,
 } as const;

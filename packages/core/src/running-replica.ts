@@ -13,7 +13,7 @@ import type {
   Session,
   SessionOptions,
 } from './api.ts';
-import { ClosedError, InvalidOptionError, RslError } from './errors/errors.ts';
+import { ClosedError, InvalidOptionError } from './errors/errors.ts';
 import type { ReplicaEventEmitter } from './events.ts';
 import { ProposalApi, type SessionTag } from './proposals/proposal-api.ts';
 import { controlMarker } from './proposals/proposal-ring.ts';
@@ -149,9 +149,6 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   }
 
   async resetTime(options: CallOptions = {}): Promise<void> {
-    const alarm = this.#context.engine.status().alarms.find((a) => a.kind === 'clocks-disagree');
-    if (alarm !== undefined)
-      throw new RslError('RSL_CLOCKS_DISAGREE', 'not-executed', alarm.message);
     const encode = (): Uint8Array => encodeControl({ kind: 'reset-time' });
     const tag = (): SessionTag => ({ session: controlMarker });
     return this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);

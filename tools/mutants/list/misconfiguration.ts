@@ -48,8 +48,8 @@ export const misconfigurationMutants: readonly Mutant[] = [
       {
         name: 'rejects all commands of a segment when one cannot be decoded',
         rule: 'P9',
-        find: 'const hasUnreadable = count > 1 &&',
-        replace: 'const hasUnreadable = false &&',
+        find: 'if (isCommandInvalid && count > 1)',
+        replace: 'if (isCommandInvalid && count < 1)',
       },
     ],
   ),

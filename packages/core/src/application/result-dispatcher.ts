@@ -177,6 +177,10 @@ function rejectionError(reason: RejectionReason, groupVersion: number): RslError
         `the command is not part of application version ${groupVersion}, which the group runs; ` +
           'retry once every voter has been upgraded',
       );
+    case 'clocks': {
+      const message = "no quorum of the members' clocks agrees; correct the clocks, then retry";
+      return new RslError('RSL_CLOCKS_DISAGREE', 'not-executed', message);
+    }
     case 'gone':
       return new ResultGoneError('the command executed earlier, but its result was discarded');
     case 'too-many-sessions': {

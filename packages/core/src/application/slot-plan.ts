@@ -19,8 +19,15 @@ import type { SessionTable } from '../sessions/session-table.ts';
  * Why a command was not executed; all replicas agree on the reason. `gone`: it is a duplicate whose
  * result was discarded. `expired`: its session ended. `window-full`: its session has too many
  * results that the client has not acknowledged. `version`: the group's version is too low for it.
+ * `clocks`: it resets the time, but no quorum of clocks agreed on the batch's timestamp.
  */
-export type RejectionReason = 'expired' | 'gone' | 'window-full' | 'too-many-sessions' | 'version';
+export type RejectionReason =
+  | 'expired'
+  | 'gone'
+  | 'window-full'
+  | 'too-many-sessions'
+  | 'version'
+  | 'clocks';
 export type CommandOutcome = Uint8Array | RejectionReason;
 
 /** A run: adjacent commands of one session, numbered consecutively starting at `sequence`. */
@@ -197,6 +204,7 @@ export class SlotPlan implements Batch {
       return emptyResult;
     }
     if (control.kind === 'reset-time') {
+      if (this.#reader.isTimeDisputed) return 'clocks';
       this.resetsTime = true;
       return emptyResult;
     }

@@ -146,12 +146,15 @@ export class GatewayConnection implements ClientConnectionEvents {
       this.#context.replica.relay.propose(range, commands, results, clampTimeout(timeoutMs));
     } catch (error) {
       const count = commandCountOf(commands);
-      // If any command is undecodable, propose each one separately. Reporting the valid commands as
-      // `not-executed` could be wrong, because the client may be resending commands that executed.
-      const hasUnreadable = count > 1 && toWireError(error).code === 'RSL_COMMAND_UNREADABLE';
+      // If any command is undecodable or too large, propose each one separately. Reporting the
+      // others as `not-executed` could be wrong, because the client may be resending them.
+      const { code } = toWireError(error);
+      const isCommandInvalid =
+        code === 'RSL_COMMAND_UNREADABLE' || code === 'RSL_COMMAND_TOO_LARGE';
       for (let i = 0; i < count; i += 1) {
         const single = { ...session, firstSequence: firstSequence + i };
-        if (hasUnreadable) this.#propose(single, [commandAt(commands, i)], timeoutMs);
+        if (isCommandInvalid && count > 1)
+          this.#propose(single, [commandAt(commands, i)], timeoutMs);
         else results.error(i, error);
       }
     }

@@ -8,7 +8,7 @@
  *    4  u32  command count
  *    8  u64  timestamp, ms since the Unix epoch
  *   16       ballot of the leader that built it: u32 configuration, u32 round, u16 proposer
- *   26  u16  reserved, 0
+ *   26  u16  1 if no quorum of clocks agreed on the timestamp, else 0
  *   28  u32  ms that the leader was able to propose since the last batch; used to expire sessions
  *   32  …    command segments
  */
@@ -28,6 +28,7 @@ export function sealBatch(
   ballot: Ballot,
   segments: readonly Uint8Array[],
   leaderTimeMs = 0,
+  isTimeDisputed = false,
 ): Value {
   let size = batchHeaderBytes;
   for (const segment of segments) size += segment.length;
@@ -47,6 +48,7 @@ export function sealBatch(
   put32(bytes, 16, ballot.configuration);
   put32(bytes, 20, ballot.round);
   put16(bytes, 24, ballot.proposer);
+  put16(bytes, 26, isTimeDisputed ? 1 : 0);
   put32(bytes, 28, leaderTimeMs);
   return sealValue(bytes);
 }
@@ -56,6 +58,7 @@ export class BatchReader {
   segments: SegmentHeader[] = [];
   count = 0;
   timestampMs = 0;
+  isTimeDisputed = false;
   leaderTimeMs = 0;
   ballot: Ballot = zeroBallot;
   bytes: Uint8Array = new Uint8Array(0);
@@ -71,7 +74,7 @@ export class BatchReader {
     const count = reader.u32();
     this.timestampMs = reader.u64();
     this.ballot = reader.ballot();
-    reader.u16();
+    this.isTimeDisputed = reader.u16() === 1;
     this.leaderTimeMs = reader.u32();
     if (4 * count > reader.remaining) throw new FrameError('batch command count is too high');
     this.bytes = bytes;

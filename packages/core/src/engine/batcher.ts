@@ -30,14 +30,18 @@ import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 export interface GroupView {
   /** Returns the time for a batch, in Unix ms, or undefined until a quorum of clocks is known. */
   timestampMs(): number | undefined;
+  /** True if no quorum of clocks agrees, so that `timestampMs` may be far too low. */
+  readonly isTimeDisputed: boolean;
   /** Estimates `timestampMs` without recent replies, as in an idle group. */
   estimateTimeMs(): number;
   /** True if the peer has reported its limits since it last connected. */
   hasStatusOf(id: ReplicaId): boolean;
   /** Returns the settings that the group should change to, or `current` itself. */
   targetSettings(current: GroupSettings): GroupSettings;
-  /** The lowest `frameBytesMax` of the members. */
-  readonly frameBytesMax: number;
+  /** True if `hasStatusOf` holds for every other member. */
+  readonly areMembersKnown: boolean;
+  /** Returns a frame size that every member can receive. */
+  frameBytesMax(current: GroupSettings): number;
 }
 
 export interface BatcherOptions {
@@ -53,6 +57,8 @@ export interface BatcherOptions {
 const leaderTimeStepMsMax = 500;
 /** A batch stores its segment count in 16 bits. */
 const segmentsMax = 65_535;
+/** How long the first batch of a new group waits for the versions and limits of all members. */
+const firstBatchWaitMsMax = 1_000;
 
 export class Batcher {
   readonly #options: BatcherOptions;
@@ -66,8 +72,9 @@ export class Batcher {
   #preferForwarded = false;
   #leaderTimeMs = 0; // The leader time accumulated since the last batch.
   #lastTickMs = 0;
-  /** The slot of the last change of settings that this replica has proposed in `#lastBallot`. */
+  /** The last slot that may change the settings. The next change waits until it has executed. */
   #settingsSlot: Slot = 0;
+  #firstBatchDueAtMs: number | undefined;
 
   constructor(options: BatcherOptions) {
     this.#options = options;
@@ -145,19 +152,30 @@ export class Batcher {
 
   #nextBatch(view: ReplicaView): Value | undefined {
     const { ballot } = view;
-    const timestampMs = this.#options.group.timestampMs();
-    if (timestampMs === undefined) return undefined;
+    const { group } = this.#options;
+    const timestampMs = group.timestampMs();
+    if (timestampMs === undefined || this.#isAwaitingMembers()) return undefined;
     const segments = this.#dropOversized(this.#takeSegments(ballot));
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
-    if (isFirst) this.#settingsSlot = 0;
+    // A change that is derived from outdated settings could raise the limit of an absent member.
+    if (isFirst) this.#settingsSlot = group.areMembersKnown ? 0 : view.proposedThrough;
     this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
-    return sealBatch(timestampMs, ballot, segments, leaderTimeMs);
+    return sealBatch(timestampMs, ballot, segments, leaderTimeMs, group.isTimeDisputed);
+  }
+
+  /** Lets a new group execute its very first command with the settings that its members support. */
+  #isAwaitingMembers(): boolean {
+    const { clock, execution, group } = this.#options;
+    if (group.areMembersKnown || !sameBallot(execution.highestBatchBallot, zeroBallot))
+      return false;
+    this.#firstBatchDueAtMs ??= clock.nowMs() + firstBatchWaitMsMax;
+    return clock.nowMs() < this.#firstBatchDueAtMs;
   }
 
   /** Puts a change of the group's settings first in the batch, unless one is in flight. */
@@ -183,7 +201,8 @@ export class Batcher {
    */
   #dropOversized(segments: Uint8Array[]): Uint8Array[] {
     if (segments.length === 0) return segments;
-    const bytesMax = segmentBytesMaxOf(this.#options.group.frameBytesMax);
+    const { execution, group } = this.#options;
+    const bytesMax = segmentBytesMaxOf(group.frameBytesMax(execution.settings));
     const fits = ({ length }: Uint8Array): boolean => length <= bytesMax;
     return segments.every(fits) ? segments : segments.filter(fits);
   }

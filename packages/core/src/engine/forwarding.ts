@@ -15,7 +15,7 @@ import {
 } from '../codec/segment.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { FrameError } from '../errors/errors.ts';
-import { frameOverheadBytes, type Limits } from '../limits.ts';
+import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { decodeControl } from '../sessions/control.ts';
@@ -25,9 +25,12 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 
 type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 
-/** The size of a segment that holds the largest command that a frame of this size allows. */
+/**
+ * The size of the largest segment that may join a batch. The rest of the batch is smaller than
+ * `payloadBytesMax`, which leaves half of `frameOverheadBytes` for the headers of the frame.
+ */
 export const segmentBytesMaxOf = (frameBytesMax: number): number =>
-  segmentHeaderBytesMax + encodedCommandBytesOf((frameBytesMax - frameOverheadBytes) / 2);
+  segmentHeaderBytesMax + encodedCommandBytesOf(frameBytesMax / 2);
 
 const resendDelayMsMin = 200;
 const resendDelayMsMax = 2_000;

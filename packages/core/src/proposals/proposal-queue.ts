@@ -162,6 +162,12 @@ export class ProposalQueue {
     if (bytesMax === this.#groupBytesMax) return;
     this.#groupBytesMax = bytesMax;
     this.#isHeld = false;
+    this.#failOversized();
+  }
+
+  #failOversized(): void {
+    const bytesMax = this.#groupBytesMax;
+    if (bytesMax === undefined) return;
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const index = this.#ring.indexOf(s);
       const bytes = this.#ring.byteLengthAt(index);
@@ -186,12 +192,14 @@ export class ProposalQueue {
     this.#seekQueued();
     const from = this.#cursor;
     const header = this.#headerAt(from);
+    const isLimitKnown = this.#groupBytesMax !== undefined || !this.#options.awaitsGroupLimit;
+    const segmentBytesMax = isLimitKnown ? bytesMax : Math.min(bytesMax, alwaysFitsBytes);
     let bytes = segmentHeaderBytesOf(header);
     while (this.#cursor < this.#tail && this.#cursor - from < commandsMax) {
       const index = this.#ring.indexOf(this.#cursor);
       if (!isQueued(this.#ring.states[index]) || !this.#canShareSegment(this.#cursor, from)) break;
       bytes += encodedCommandBytesOf(this.#ring.byteLengthAt(index));
-      if (this.#cursor > from && bytes > bytesMax) break;
+      if (this.#cursor > from && bytes > segmentBytesMax) break;
       this.#ring.states[index] = stateSent;
       this.#cursor += 1;
     }
@@ -340,6 +348,7 @@ export class ProposalQueue {
     for (const sent of stale) {
       for (let s = Math.max(sent.from, this.#head); s < sent.to; s += 1) this.#requeueOne(s, state);
     }
+    this.#failOversized();
   }
 
   #requeueOne(sequence: number, state: number): void {

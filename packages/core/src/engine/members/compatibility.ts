@@ -4,6 +4,7 @@
  */
 import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply } from '../../codec/status-codec.ts';
+import { frameOverheadBytes } from '../../limits.ts';
 import type { Membership, ReplicaId } from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -24,7 +25,7 @@ export class Compatibility {
   #lowest: GroupSettings;
   #areVotersKnown = false;
   #areMembersKnown = false;
-  frameBytesMax: number;
+  #frameBytesMax: number;
 
   /** `applicationVersion` is the state machine's. `local` may hold the group at a lower one. */
   constructor(
@@ -38,7 +39,7 @@ export class Compatibility {
     this.#applicationVersion = applicationVersion;
     this.#statuses = statuses;
     this.#lowest = local.supported;
-    this.frameBytesMax = local.frameBytesMax;
+    this.#frameBytesMax = local.frameBytesMax;
   }
 
   /** Must be called whenever the membership or a status has changed. */
@@ -55,9 +56,19 @@ export class Compatibility {
       applicationVersion: lowest(voters, ({ supported }) => supported.applicationVersion),
       payloadBytesMax: lowest(peers, ({ supported }) => supported.payloadBytesMax),
     };
-    this.frameBytesMax = lowest(peers, ({ frameBytesMax }) => frameBytesMax);
+    this.#frameBytesMax = lowest(peers, ({ frameBytesMax }) => frameBytesMax);
     this.#areVotersKnown = voters.every(({ id }) => this.#statuses.get(id)?.isCurrent);
     this.#areMembersKnown = peers.every(({ id }) => this.#statuses.get(id)?.isCurrent);
+  }
+
+  get areMembersKnown(): boolean {
+    return this.#areMembersKnown;
+  }
+
+  /** For a member that is not connected, only the group's settings show what it can receive. */
+  frameBytesMax(current: GroupSettings): number {
+    if (this.#areMembersKnown) return this.#frameBytesMax;
+    return Math.min(this.#frameBytesMax, 2 * current.payloadBytesMax + frameOverheadBytes);
   }
 
   /**

@@ -18,7 +18,7 @@ import type { EngineContext } from '../engine-context.ts';
 import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
 import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
-import { QuorumClock } from './quorum-clock.ts';
+import { QuorumClock, readWallMs } from './quorum-clock.ts';
 
 export type MemberMonitorContext = Pick<
   EngineContext,
@@ -69,8 +69,11 @@ export class MemberMonitor implements GroupView {
   #refusesCalls = false;
   #hasSkewedMembers = false;
   #checkedAtMs = -Infinity;
-  /** How far the last timestamp was ahead of the local wall clock. */
-  #correctionMs = 0;
+  #clockAlarms: readonly Alarm[] = [];
+  #clocksCheckedAtMs = -Infinity;
+  /** How far the last timestamp was ahead of each local clock. */
+  #wallOffsetMs = 0;
+  #monotonicOffsetMs = 0;
 
   constructor(context: MemberMonitorContext, options: MemberMonitorOptions) {
     const { applicationVersion } = options.support;
@@ -97,28 +100,39 @@ export class MemberMonitor implements GroupView {
   timestampMs(): number | undefined {
     const { clock } = this.#context;
     const nowMs = clock.nowMs();
-    const wallMs = clock.wallMs();
-    const timeMs = this.#quorumClock.isLocalClockConfirmed(this.#quorum, nowMs, wallMs)
-      ? wallMs
-      : this.#timeWithoutLocalClock(nowMs, wallMs);
-    if (timeMs === undefined) return undefined;
-    this.#correctionMs = timeMs - wallMs;
-    return Math.max(0, Math.floor(timeMs));
-  }
-
-  /** Waits briefly for missing readings, since the only peer that has replied may be wrong. */
-  #timeWithoutLocalClock(nowMs: number, wallMs: number): number | undefined {
-    for (const id of this.#quorum.voters) {
-      const poll = this.#polls.get(id);
-      if (poll === undefined || this.#quorumClock.hasRecentReading(id, nowMs, wallMs)) continue;
-      const waitedMs = nowMs - (poll.unansweredSinceMs ?? nowMs);
-      if (waitedMs < this.#options.timings.electionTimeoutMsMin) return undefined;
+    const wallMs = readWallMs(clock);
+    let timeMs: number | undefined = wallMs;
+    if (!this.#quorumClock.isLocalClockConfirmed(this.#quorum, nowMs, wallMs)) {
+      if (this.#isAwaitingReadings(nowMs, wallMs)) return undefined;
+      timeMs = this.#quorumClock.quorumTimeMs(this.#quorum, nowMs, wallMs);
+      if (timeMs === undefined) return undefined;
     }
-    return this.#quorumClock.quorumTimeMs(this.#quorum, nowMs, wallMs);
+    this.#wallOffsetMs = timeMs - wallMs;
+    this.#monotonicOffsetMs = timeMs - nowMs;
+    return timeMs;
   }
 
+  /** Missing readings are awaited briefly, since the only peer that has replied may be wrong. */
+  #isAwaitingReadings(nowMs: number, wallMs: number): boolean {
+    return this.#quorum.voters.some((id) => {
+      const poll = this.#polls.get(id);
+      if (poll === undefined || this.#quorumClock.hasRecentReading(id, nowMs, wallMs)) return false;
+      return nowMs - (poll.unansweredSinceMs ?? nowMs) < this.#options.timings.electionTimeoutMsMin;
+    });
+  }
+
+  get isTimeDisputed(): boolean {
+    const { clock } = this.#context;
+    return !this.#quorumClock.hasAgreement(this.#quorum, clock.nowMs(), readWallMs(clock));
+  }
+
+  /** Takes the later estimate: a wall clock can be set back, and a suspend stops the other clock. */
   estimateTimeMs(): number {
-    return this.#context.clock.wallMs() + this.#correctionMs;
+    const { clock } = this.#context;
+    return Math.max(
+      readWallMs(clock) + this.#wallOffsetMs,
+      clock.nowMs() + this.#monotonicOffsetMs,
+    );
   }
 
   hasStatusOf(id: ReplicaId): boolean {
@@ -129,8 +143,12 @@ export class MemberMonitor implements GroupView {
     return this.#compatibility.targetSettings(current);
   }
 
-  get frameBytesMax(): number {
-    return this.#compatibility.frameBytesMax;
+  get areMembersKnown(): boolean {
+    return this.#compatibility.areMembersKnown;
+  }
+
+  frameBytesMax(current: GroupSettings): number {
+    return this.#compatibility.frameBytesMax(current);
   }
 
   /** What a peer supported when it last replied. */
@@ -186,11 +204,18 @@ export class MemberMonitor implements GroupView {
   /** Throws the error that must stop this replica, if there is one. */
   onTick(nowMs: number): void {
     const { heartbeatMs, statusIntervalMs } = this.#options.timings;
-    const wallMs = this.#context.clock.wallMs();
+    const wallMs = readWallMs(this.#context.clock);
     for (const [id, poll] of this.#polls) {
       const isKnown = this.hasStatusOf(id) && this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
       const intervalMs = isKnown ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
+    }
+    // After an idle period, the old alarms remain until new readings have arrived.
+    const areClocksDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
+    if (areClocksDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
+      this.#clocksCheckedAtMs = nowMs;
+      this.#clockAlarms = this.#checkClocks();
+      this.#updateAlarms();
     }
     if (nowMs - this.#checkedAtMs < statusIntervalMs) return;
     this.#checkedAtMs = nowMs;
@@ -205,7 +230,7 @@ export class MemberMonitor implements GroupView {
   #request(to: ReplicaId, poll: Poll): void {
     if (this.#membership === emptyMembership) return;
     const { clock, send } = this.#context;
-    const [nowMs, sentAtWallMs] = [clock.nowMs(), wholeMs(clock.wallMs())];
+    const [nowMs, sentAtWallMs] = [clock.nowMs(), readWallMs(clock)];
     poll.requestedAtMs = nowMs;
     poll.unansweredSinceMs ??= nowMs;
     const id = { runId: this.#options.runId, sentAtMs: wholeMs(nowMs), sentAtWallMs };
@@ -221,7 +246,7 @@ export class MemberMonitor implements GroupView {
       ...this.#capabilities,
       requestId: id,
       runId,
-      wallMs: wholeMs(this.#context.clock.wallMs()),
+      wallMs: readWallMs(this.#context.clock),
       settings,
       firstSlot: this.#context.log.info().firstSlot,
       unsentFrameBytes: this.#polls.get(from)?.unsentFrameBytes ?? 0,
@@ -291,7 +316,7 @@ export class MemberMonitor implements GroupView {
   }
 
   #updateAlarms(): void {
-    const alarms = this.#checkClocks();
+    const alarms = [...this.#clockAlarms];
     const divergence = this.#divergence;
     if (divergence?.verdict === 'other-replica') {
       const { message } = new DivergedError(divergence);

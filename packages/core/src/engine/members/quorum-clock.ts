@@ -1,21 +1,24 @@
 /**
  * Bounds the leader's timestamps by the wall clocks of a quorum, so that a minority of wrong clocks
  * cannot move replicated time. As in Cristian's algorithm, a request and its reply give an interval
- * that contains a peer's clock, however long the messages were delayed.
+ * that contains a peer's clock, however long the messages were delayed. The interval then advances
+ * with the local monotonic clock, so it does not depend on the local wall clock.
  */
 import type { StatusRequestId } from '../../codec/status-codec.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import type { Quorum } from '../../paxos/quorum.ts';
 import type { Clock } from '../../ports/clock.ts';
 
-/** How far a member's wall clock is ahead of the local one. Negative if it is behind. */
+/** Bounds on the difference between a member's wall clock and the local monotonic clock. */
 interface Offset {
-  readonly aheadMsMin: number;
-  readonly aheadMsMax: number;
+  readonly offsetMsMin: number;
+  readonly offsetMsMax: number;
 }
 
 interface Reading extends Offset {
   readonly request: StatusRequestId;
+  /** True if the local wall clock had jumped between the previous request and this one. */
+  readonly followsJump: boolean;
 }
 
 export interface QuorumClockOptions {
@@ -35,7 +38,14 @@ export interface ClockReport {
   readonly spreadMs: number | undefined;
 }
 
-const noOffset: Offset = { aheadMsMin: 0, aheadMsMax: 0 };
+/** The latest time that a `Date` can hold. */
+const wallMsMax = 8.64e15;
+
+/** Reads the wall clock. A value that no message can hold counts as a clock that is decades slow. */
+export function readWallMs(clock: Clock): number {
+  const wallMs = clock.wallMs();
+  return Math.floor(wallMs >= 0 && wallMs <= wallMsMax ? wallMs : clock.nowMs());
+}
 
 export class QuorumClock {
   readonly #options: QuorumClockOptions;
@@ -47,12 +57,14 @@ export class QuorumClock {
 
   /** Records that a peer's clock read `peerWallMs` between the sending of `request` and now. */
   record(peer: ReplicaId, request: StatusRequestId, peerWallMs: number): void {
-    if (request.sentAtMs < (this.#readings.get(peer)?.request.sentAtMs ?? 0)) return;
-    const aheadMsMin = peerWallMs - this.#options.clock.wallMs();
+    const { sentAtMs, sentAtWallMs } = request;
+    const previous = this.#readings.get(peer)?.request;
+    if (previous !== undefined && sentAtMs <= previous.sentAtMs) return;
     this.#readings.set(peer, {
       request,
-      aheadMsMin,
-      aheadMsMax: peerWallMs - request.sentAtWallMs,
+      followsJump: previous !== undefined && this.#hasJumped(previous, sentAtMs, sentAtWallMs),
+      offsetMsMin: peerWallMs - this.#options.clock.nowMs(),
+      offsetMsMax: peerWallMs - sentAtMs,
     });
   }
 
@@ -66,61 +78,74 @@ export class QuorumClock {
 
   /** True if a quorum of clocks, which may include the local one, agrees with the local clock. */
   isLocalClockConfirmed(quorum: Quorum, nowMs: number, wallMs: number): boolean {
-    return this.#countAgreeing(noOffset, quorum, nowMs, wallMs) >= quorum.size;
+    return this.#isConfirmed(this.#options.self, quorum, nowMs, wallMs);
+  }
+
+  /** True if a quorum of clocks agrees with the clock of some voter. */
+  hasAgreement(quorum: Quorum, nowMs: number, wallMs: number): boolean {
+    return quorum.voters.some((id) => this.#isConfirmed(id, quorum, nowMs, wallMs));
   }
 
   /** Returns the highest time that a quorum of clocks has reached, if enough of them are known. */
   quorumTimeMs(quorum: Quorum, nowMs: number, wallMs: number): number | undefined {
-    const aheadMs = quorum.highestReached(
-      (id) => this.#offsetOf(id, nowMs, wallMs)?.aheadMsMin ?? -Infinity,
+    const offsetMs = quorum.highestReached(
+      (id) => this.#offsetOf(id, nowMs, wallMs)?.offsetMsMin ?? -Infinity,
     );
-    return aheadMs === -Infinity ? undefined : wallMs + aheadMs;
+    return offsetMs === -Infinity ? undefined : Math.round(nowMs + offsetMs);
   }
 
   report(members: readonly ReplicaId[], quorum: Quorum): ClockReport {
     const { clock } = this.#options;
-    const [nowMs, wallMs] = [clock.nowMs(), clock.wallMs()];
+    const [nowMs, wallMs] = [clock.nowMs(), readWallMs(clock)];
     const known = members.flatMap((id) => {
       const offset = this.#offsetOf(id, nowMs, wallMs);
       if (offset === undefined) return [];
-      const isConfirmed = this.#countAgreeing(offset, quorum, nowMs, wallMs) >= quorum.size;
-      return { id, isConfirmed, aheadMs: Math.round((offset.aheadMsMin + offset.aheadMsMax) / 2) };
+      const offsetMs = Math.round((offset.offsetMsMin + offset.offsetMsMax) / 2);
+      return { id, offsetMs, isConfirmed: this.#isConfirmed(id, quorum, nowMs, wallMs) };
     });
     const voters = known.filter(({ id }) => quorum.voters.includes(id));
-    const reference = voters.find(({ isConfirmed }) => isConfirmed);
+    const reference = voters.find(({ isConfirmed }) => isConfirmed)?.offsetMs;
     if (reference !== undefined) {
       const skewed = known.filter(({ isConfirmed }) => !isConfirmed);
-      const entries = skewed.map(({ id, aheadMs }) => [id, aheadMs - reference.aheadMs] as const);
+      const entries = skewed.map(({ id, offsetMs }) => [id, offsetMs - reference] as const);
       return { skewed: new Map(entries), spreadMs: undefined };
     }
-    const offsets = voters.map(({ aheadMs }) => aheadMs);
+    const offsets = voters.map(({ offsetMs }) => offsetMs);
     const isQuorumKnown = voters.length >= quorum.size;
     const spreadMs = isQuorumKnown ? Math.max(...offsets) - Math.min(...offsets) : undefined;
     return { skewed: new Map(), spreadMs };
   }
 
-  #countAgreeing(offset: Offset, quorum: Quorum, nowMs: number, wallMs: number): number {
+  #isConfirmed(id: ReplicaId, quorum: Quorum, nowMs: number, wallMs: number): boolean {
     const { skewMsMax } = this.#options;
+    const offset = this.#offsetOf(id, nowMs, wallMs);
+    if (offset === undefined) return false;
     let count = 0;
     for (const voter of quorum.voters) {
-      const other = this.#offsetOf(voter, nowMs, wallMs);
-      if (other === undefined || other.aheadMsMin - offset.aheadMsMax > skewMsMax) continue;
-      if (offset.aheadMsMin - other.aheadMsMax <= skewMsMax) count += 1;
+      const other = voter === id ? offset : this.#offsetOf(voter, nowMs, wallMs);
+      if (other === undefined || other.offsetMsMin - offset.offsetMsMax > skewMsMax) continue;
+      if (offset.offsetMsMin - other.offsetMsMax <= skewMsMax) count += 1;
     }
-    return count;
+    return count >= quorum.size;
   }
 
   /**
-   * A reading is relative to the local wall clock. It is discarded if that clock has since been
-   * set, or the machine was suspended: the wall and monotonic clocks then show different ages.
+   * A jump of the local wall clock invalidates a reading, because the machine may have been
+   * suspended, which stops its monotonic clock. If the wall clock jumps after every reading, it is
+   * the wall clock that is wrong, and a leader that discarded them all could never propose.
    */
   #offsetOf(id: ReplicaId, nowMs: number, wallMs: number): Offset | undefined {
-    const { readingAgeMsMax, self, skewMsMax } = this.#options;
-    if (id === self) return noOffset;
+    const { readingAgeMsMax, self } = this.#options;
+    if (id === self) return { offsetMsMin: wallMs - nowMs, offsetMsMax: wallMs - nowMs };
     const reading = this.#readings.get(id);
-    if (reading === undefined) return undefined;
-    const ageMs = nowMs - reading.request.sentAtMs;
-    const stepMs = wallMs - reading.request.sentAtWallMs - ageMs;
-    return ageMs <= readingAgeMsMax && Math.abs(stepMs) <= skewMsMax ? reading : undefined;
+    if (reading === undefined || nowMs - reading.request.sentAtMs > readingAgeMsMax)
+      return undefined;
+    const isValid = reading.followsJump || !this.#hasJumped(reading.request, nowMs, wallMs);
+    return isValid ? reading : undefined;
+  }
+
+  /** True if the local wall and monotonic clocks show different times since `request` was sent. */
+  #hasJumped({ sentAtMs, sentAtWallMs }: StatusRequestId, nowMs: number, wallMs: number): boolean {
+    return Math.abs(wallMs - sentAtWallMs - (nowMs - sentAtMs)) > this.#options.skewMsMax;
   }
 }
