@@ -9,7 +9,7 @@ import type {
 } from '@rsl/core/protocol';
 import type { ChangeCallOptions, ChangeResult, GroupStatus, MembersEdit } from './api.ts';
 import { ChangeService, type RetireOptions } from './change-service.ts';
-import { changeChannel } from './messages.ts';
+import { changeChannel, changeLayerName } from './messages.ts';
 import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/engine-layer.ts';
 
 /** Options for `configChange()`. */
@@ -66,7 +66,7 @@ export const configChangeWorkerEntry = (options: ChangeEngineOptions): Factory<E
 });
 
 class ConfigChangeLayer implements ConfigChange {
-  readonly name = 'config-change';
+  readonly name = changeLayerName;
   readonly channel = changeChannel;
   readonly isLast = true;
   readonly engine: Factory<EngineLayer>;

@@ -7,6 +7,8 @@ import type { LaggingMember, MembersEdit } from './api.ts';
 
 /** The channel number that marks a network frame as a reconfiguration message. */
 export const changeChannel = 17;
+/** The name by which replicas report that they have this layer. */
+export const changeLayerName = 'config-change';
 
 /** Identifies a `change` call within one replica. */
 export type ChangeRequestId = number;

@@ -17,6 +17,7 @@ import { applyEdit, isRefusal } from '../src/protocol/change-rules.ts';
 import { ConfigurationChain } from '../src/protocol/configuration-chain.ts';
 import { LagTracker } from '../src/protocol/lag-tracker.ts';
 import { PeerTracker } from '../src/protocol/peer-tracker.ts';
+import { allCompatible } from './protocol/capabilities.ts';
 import { member, membershipOf, memberAddressOf, storeOf } from './protocol/fixture.ts';
 
 const [limits, timings] = [defaultLimits, defaultTimings];
@@ -28,6 +29,7 @@ const layerContext: LayerContext = {
   limits,
   timings,
   randomInt,
+  ...allCompatible,
 };
 
 /** A chain of stubs. The nth stub has dispatched through `slots[n]`; each step emits `effects`. */

@@ -1,5 +1,12 @@
 /** Reconfigurable replicas in one process, with simulated time and in-memory ports. */
-import { type Limits, type Replica, silentLogger, startReplica, type Timings } from '@rsl/core';
+import {
+  type Limits,
+  type Replica,
+  type ReplicaOptions,
+  silentLogger,
+  startReplica,
+  type Timings,
+} from '@rsl/core';
 import {
   DigestMachine,
   MemoryDisk,
@@ -33,6 +40,8 @@ export class Group {
   });
   /** Overrides the address that a replica listens on. */
   readonly addresses = new Map<number, string>();
+  /** Replaces options of a replica, from its next start on. */
+  readonly overrides = new Map<number, Partial<ReplicaOptions>>();
   readonly disks = new Map<number, MemoryDisk>();
   readonly replicas = new Map<number, Replica>();
   readonly machines = new Map<number, DigestMachine>();
@@ -64,6 +73,7 @@ export class Group {
       timings: this.#options.timings ?? {},
       logger: silentLogger,
       layers: [layer],
+      ...this.overrides.get(id),
     });
     this.replicas.set(id, replica);
     return replica;

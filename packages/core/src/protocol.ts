@@ -12,6 +12,8 @@ export {
   createStopValue,
   type Stop,
 } from './codec/membership-codec.ts';
+export type { GroupSettings } from './codec/group-settings.ts';
+export type { Capabilities } from './codec/status-codec.ts';
 export {
   membershipFromJson,
   membershipToJson,

@@ -101,8 +101,7 @@ async function startInline<C, R>(
       deps,
     );
     applicationLayers = await ApplicationLayers.open(layers, context, {
-      state: application.state,
-      setDivergence: (error, channel) => application.setDivergence(error, channel),
+      ...application.layerServices,
       group: recovered.membership?.group,
       initialState: recovered.membership?.initialState,
       setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),

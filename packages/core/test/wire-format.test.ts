@@ -12,7 +12,6 @@ import {
 } from '../src/codec/membership-codec.ts';
 import { crc32 } from '../src/codec/checksum.ts';
 import { messageKinds, readMessage } from '../src/codec/message-codec.ts';
-import { defaultLimits } from '../src/limits.ts';
 import {
   batch,
   engineMessages,
@@ -78,7 +77,7 @@ describe('engine messages match their golden frames', () => {
       expect(hex(frameOfEngineMessage(message))).toBe(golden[kind]);
       const frame = readFrame(goldenBytes(kind));
       expect([frame.channel, frame.kind]).toEqual(engineMessageKinds[kind]);
-      expect(readEngineMessage(frame, defaultLimits.membersMax)).toEqual(message);
+      expect(readEngineMessage(frame)).toEqual(message);
     },
   );
 });
@@ -100,12 +99,10 @@ test('a batch matches its golden bytes', () => {
 test('a membership matches its golden bytes, and its fingerprint ignores addresses', () => {
   const bytes = goldenBytes('membership (no frame)');
   expect(hex(encodeMembership(membership))).toBe(hex(bytes));
-  expect(decodeMembership(bytes, defaultLimits.membersMax)).toEqual(membership);
+  expect(decodeMembership(bytes)).toEqual(membership);
   const restoredBytes = goldenBytes('membership that began with a backup (no frame)');
   expect(hex(encodeMembership(membershipWithInitialState))).toBe(hex(restoredBytes));
-  expect(decodeMembership(restoredBytes, defaultLimits.membersMax)).toEqual(
-    membershipWithInitialState,
-  );
+  expect(decodeMembership(restoredBytes)).toEqual(membershipWithInitialState);
   const moved = membership.members.map((m) => ({ ...m, addresses: { tcp: 'moved:1' } }));
   expect(fingerprintOf({ ...membership, members: moved })).toBe(fingerprintOf(membership));
   const renewed = membership.members.map((m) => ({ ...m, store: 'ffffffffffffffff' }));

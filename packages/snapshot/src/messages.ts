@@ -22,6 +22,24 @@ export interface StateDigest {
  */
 export type DivergenceVerdict = 'this-replica' | 'other-replica' | 'unknown';
 
+/** The state after `slot` differs between this replica and the members in `others`. */
+export interface StateDifference {
+  readonly slot: Slot;
+  readonly verdict: DivergenceVerdict;
+  readonly others: readonly ReplicaId[];
+}
+
+/** Replaces all that the receiver knows about the sender's state, which a restart may change. */
+export interface DigestsMessage {
+  readonly kind: 'digests';
+  /** The sender's latest digests, oldest first. */
+  readonly digests: readonly StateDigest[];
+  /** The slot whose digest the sender is computing; 0 if none. */
+  readonly hashingSlot: Slot;
+  /** If true, the receiver replies with its own digests. */
+  readonly isRequest: boolean;
+}
+
 /** A message between replicas. */
 export type SnapshotMessage =
   /**
@@ -53,8 +71,7 @@ export type SnapshotMessage =
   | { readonly kind: 'unavailable'; readonly digest: string }
   /** The sender needs no more chunks of this snapshot. */
   | { readonly kind: 'done'; readonly digest: string }
-  /** The sender's state digest at a slot divisible by `compareEverySlots`, to detect divergence. */
-  | ({ readonly kind: 'digest' } & StateDigest);
+  | DigestsMessage;
 
 /** From the protocol to `SnapshotService`. To "copy" is to download a peer's snapshot. */
 export type SnapshotRequest =
@@ -92,13 +109,12 @@ export type SnapshotRequest =
   | { readonly kind: 'suspend-copy' }
   /** A peer needs a snapshot that covers `neededSlot`. The slot has executed but is not saved. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
-  /** The state after `slot` differs between this replica and the replicas in `others`. */
-  | {
-      readonly kind: 'diverged';
-      readonly slot: Slot;
-      readonly verdict: DivergenceVerdict;
-      readonly others: readonly ReplicaId[];
-    }
+  /** Sent when a difference is found, and whenever it changes. No response. */
+  | ({ readonly kind: 'diverged' } & StateDifference)
+  /** The verdict is still `unknown`, and no more digests are expected. No response. */
+  | { readonly kind: 'verdict-overdue' }
+  /** No member is known to differ any more. No response. */
+  | { readonly kind: 'divergence-ended' }
   /** Logs a warning: for `giveUpMs`, no peer has served a snapshot that covers `neededSlot`. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot }
   /** Replaces the state with this snapshot. Response: `installed` or `install-failed`. */
@@ -118,7 +134,9 @@ export type SnapshotResponse =
    * the amount replayed since the previous report. The last 1 MiB or less may go unreported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
-  /** The digest of a snapshot saved by this replica at a slot divisible by `compareEverySlots`. */
+  /** The digest for `slot` is being computed. 0 if the computation ended without a result. */
+  | { readonly kind: 'hashing'; readonly slot: Slot }
+  /** The digest of this replica's state, at a slot where members compare their states. */
   | ({ readonly kind: 'state-digest' } & StateDigest)
   | { readonly kind: 'read'; readonly requestId: number; readonly bytes: Uint8Array }
   | { readonly kind: 'read-failed'; readonly requestId: number; readonly code: string }

@@ -37,8 +37,8 @@ export interface Snapshots extends Layer {
   /**
    * Saves the state as of the last executed slot, even while saving is paused, and resolves once
    * the snapshot is durable. Rejects with RSL_CLOSED if the replica is not running, RSL_OVERLOADED
-   * if 1,024 calls are pending, or RSL_STORAGE_FULL or RSL_STORAGE_FAILED if the save fails. A
-   * failed save does not stop the replica.
+   * if 1,024 calls are pending, RSL_DIVERGED while the replica's state may be wrong, or
+   * RSL_STORAGE_FULL or RSL_STORAGE_FAILED if the save fails. A failed save is not fatal.
    */
   saveNow(): Promise<SavedSnapshot>;
   /** Pauses automatic saves, and aborts any automatic save in progress. */
@@ -49,7 +49,8 @@ export interface Snapshots extends Layer {
   readonly list: readonly SnapshotMeta[];
   /**
    * Opens a snapshot, for example to back it up while the replica runs. The reader works until it
-   * is closed, even if the snapshot is deleted. Rejects with RSL_SNAPSHOT_GONE or RSL_CLOSED.
+   * is closed, even if the snapshot is deleted. Rejects with RSL_SNAPSHOT_GONE, RSL_CLOSED, or
+   * RSL_DIVERGED while the replica's state may be wrong.
    */
   open(meta: SnapshotMeta): Promise<SnapshotReader>;
 }

@@ -1,9 +1,9 @@
 /** Tests that a replica whose state differs from a quorum's is detected and stopped (P7). */
-import type { Batch, BatchResults } from '@rsl/core';
+import type { Batch, BatchResults, StateMachine } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import type { SnapshotProgress } from '../src/index.ts';
-import { Group, until } from './group.ts';
+import { clock, Group, until } from './group.ts';
 
 let group: Group;
 
@@ -38,6 +38,17 @@ class DivergingMachine extends DigestMachine {
 
 type DivergedEvent = Extract<SnapshotProgress, { readonly kind: 'diverged' }>;
 
+/** The members that a replica's `diverged` alarms name. */
+const alarmsOf = (id: number): string => {
+  const alarms = group
+    .replica(id)
+    .status()
+    .alarms.filter(({ kind }) => kind === 'diverged');
+  return alarms.map(({ member }) => member).join();
+};
+
+const isStopped = (id: number): boolean => group.replica(id).status().state === 'stopped';
+
 /** Collects the `diverged` events of all replicas. Call before starting them. */
 function collectDivergences(): DivergedEvent[] {
   const events: DivergedEvent[] = [];
@@ -64,12 +75,14 @@ test('a diverged replica quarantines its snapshots and stops; a restart repairs 
   expect(reason).toBe('RSL_DIVERGED');
   expect(events.find(({ verdict }) => verdict === 'this-replica')?.others).toEqual([1, 2]);
   expect(events.filter(({ slot }) => slot < divergesAt)).toEqual([]);
-  expect(group.snapshotDisk(3).snapshots.size).toBe(0);
   await group.stop(3);
+  expect(group.snapshotDisk(3).snapshots.size).toBe(0);
+  await until('the others report replica 3', () => [1, 2].every((id) => alarmsOf(id) === '3'));
   divergesAt = Infinity;
   await group.proposeCommands(30);
   await group.start(3);
   await group.waitForConvergence();
+  await until('the alarms end', () => group.ids.every((id) => alarmsOf(id) === ''));
 });
 
 test('replicas that execute the same commands never report a divergence', async () => {
@@ -98,4 +111,117 @@ test('with onDiverged set to warn, a diverged replica reports it and continues',
   expect(events.some(({ verdict }) => verdict === 'other-replica')).toBe(true);
   expect(group.replica(3).status().state).not.toBe('stopped');
   expect(group.snapshotDisk(3).snapshots.size).toBeGreaterThan(0);
+});
+
+async function wait(ms: number): Promise<void> {
+  const endMs = clock.nowMs() + ms;
+  await until(`${ms} ms pass`, () => clock.nowMs() >= endMs);
+}
+
+test('quarantines the snapshots if the results of commands differ from a quorum', async () => {
+  let isFaulty = false;
+  class FaultyMachine extends DigestMachine {
+    override execute(batch: Batch, results: BatchResults): void {
+      if (isFaulty) results.recordError('faulty');
+      super.execute(batch, results);
+    }
+  }
+  const machine = (id: number) => (id === 3 ? new FaultyMachine() : new DigestMachine());
+  group = await new Group({ snapshots: { ...options, compareEverySlots: 0 }, machine }).bootstrap();
+  await group.proposeCommands(50);
+  expect(group.snapshotDisk(3).snapshots.size).toBeGreaterThan(0);
+  isFaulty = true;
+  await group.proposeCommands(1);
+  await until('replica 3 stops', () => isStopped(3));
+  expect(group.replica(3).status().reason?.code).toBe('RSL_DIVERGED');
+  await group.stop(3);
+  expect(group.snapshotDisk(3).snapshots.size).toBe(0);
+  isFaulty = false;
+  await group.start(3);
+  await group.waitForConvergence();
+});
+
+test('without a quorum, both sides reject reads until the third member decides', async () => {
+  const machine = (id: number) => (id === 2 ? new DivergingMachine(10) : new DigestMachine());
+  const snapshots = { compareEverySlots: 10, digestWaitMs: 500 };
+  group = await new Group({ snapshots, machine }).bootstrap();
+  await group.stop(3);
+  await group.leader();
+  while (group.replica(1).executedThrough < 10) await group.proposeCommands(1);
+  await until('both raise the alarm', () => alarmsOf(1) === '1' && alarmsOf(2) === '2');
+  await expect(group.replica(1).barrier('local')).rejects.toMatchObject({ code: 'RSL_DIVERGED' });
+  await group.start(3);
+  await until('replica 2 is outvoted', () => isStopped(2) && alarmsOf(1) === '2');
+  await group.replica(1).barrier('linearizable');
+});
+
+test('the right replica serves reads while the third member is slow to hash', async () => {
+  const { promise: released, resolve: release } = promiseWithResolver();
+  const slow = new DigestMachine();
+  const save = async function* (chunks: Uint8Array[]) {
+    await released;
+    yield* chunks;
+  };
+  const machines = [
+    new DigestMachine(),
+    new DivergingMachine(10),
+    {
+      execute: slow.execute.bind(slow),
+      load: slow.load.bind(slow),
+      save: () => save([...slow.save()]),
+    },
+  ];
+  const snapshots = { compareEverySlots: 10, digestWaitMs: 300, queryIntervalMs: 50 };
+  group = new Group({ snapshots, machine: (id) => machines[id - 1] as StateMachine });
+  const events = collectDivergences();
+  await group.bootstrap();
+  while (group.replica(1).executedThrough < 10) await group.proposeCommands(1);
+  await until('the difference is found', () => events.length > 0);
+  await wait(1_000);
+  const alarms = alarmsOf(1);
+  release();
+  expect(alarms).toBe('');
+  await until('replica 2 stops', () => isStopped(2));
+  expect(group.replica(1).status().counters['divergences']).toBe(0);
+});
+
+function promiseWithResolver(): { promise: Promise<void>; resolve: () => void } {
+  let resolve = (): void => {};
+  const promise = new Promise<void>((resolvePromise) => (resolve = resolvePromise));
+  return { promise, resolve };
+}
+
+test('members compare by time in the same slots, after an install and a restart', async () => {
+  // A digest is the only reason to save here, apart from `saveNow` and a peer's need.
+  const hashedSlots = new Map<number, number[]>();
+  const machine = (id: number) => {
+    const slots: number[] = [];
+    hashedSlots.set(id, slots);
+    const digestMachine = new DigestMachine();
+    const save = digestMachine.save.bind(digestMachine);
+    return Object.assign(digestMachine, { save: () => (slots.push(digestMachine.slot), save()) });
+  };
+  const snapshots = { ...options, everySlots: 0, compareEverySlots: 0, compareEveryMs: 500 };
+  group = new Group({ snapshots: { ...snapshots, followersOnly: true, retainSlots: 0 }, machine });
+  const run = async (slots: number): Promise<void> => {
+    for (let i = 0; i < slots; i += 1) {
+      await wait(120);
+      await group.proposeCommands(1);
+    }
+    await group.waitForConvergence();
+  };
+  await group.bootstrap();
+  await group.stop(3);
+  await run(10);
+  for (const id of [1, 2]) await group.layer(id).saveNow();
+  await group.stop(2);
+  for (const slots of hashedSlots.values()) slots.length = 0;
+  await group.start(2);
+  await group.start(3);
+  await group.waitForConvergence();
+  expect(group.layer(3).list).toHaveLength(1);
+  await run(15);
+  expect(hashedSlots.get(1)?.length).toBeGreaterThanOrEqual(3);
+  expect(hashedSlots.get(1)?.length).toBeLessThan(8);
+  for (const id of [2, 3]) expect(hashedSlots.get(id)).toEqual(hashedSlots.get(1));
 });

@@ -1,5 +1,5 @@
 /** Replicas with snapshots in one process, with simulated time and in-memory ports. */
-import { type Limits, type Replica, startReplica } from '@rsl/core';
+import { type Limits, type Replica, type ReplicaOptions, startReplica } from '@rsl/core';
 import type { Factory, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import {
   DigestMachine,
@@ -44,6 +44,8 @@ export class Group {
   readonly ids = [1, 2, 3];
   /** Applies to replicas that are started after it is set. */
   onProgress: ((progress: SnapshotProgress) => void) | undefined;
+  /** Replaces options of a replica, from its next start on. */
+  readonly overrides = new Map<number, Partial<ReplicaOptions>>();
   readonly disks = new Map(this.ids.map((id) => [id, new MemoryDisk()]));
   readonly snapshotDisks = new Map(this.ids.map((id) => [id, new MemorySnapshotDisk()]));
   readonly replicas = new Map<number, Replica>();
@@ -79,6 +81,7 @@ export class Group {
       peers: this.ids.filter((other) => other !== id).map(memberAt),
       limits: this.#options.limits ?? {},
       layers: [layer],
+      ...this.overrides.get(id),
     });
     this.replicas.set(id, replica);
     return replica;

@@ -34,6 +34,9 @@ async function setUp(options: Options = {}) {
       setMembership: noop,
       sendToEngine: noop,
       fail: noop,
+      setDivergence: noop,
+      setDivergedPeers: noop,
+      divergence: () => undefined,
     };
     await standalone.start({
       loadLatest: (firstSlot) => service.start(context, firstSlot),

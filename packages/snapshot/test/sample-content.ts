@@ -1,6 +1,7 @@
 /** Deterministic snapshot content and metadata for tests. */
 import { createHash } from 'node:crypto';
 import type { Membership, Slot, SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+import { imageLayout } from '../src/image-layout.ts';
 
 const membership: Membership = {
   group: 'feedfacefeedface',
@@ -10,7 +11,11 @@ const membership: Membership = {
   previous: [],
 };
 
-export const descriptorOf = (slot: Slot): SnapshotDescriptor => ({ slot, membership, layout: 1 });
+export const descriptorOf = (slot: Slot): SnapshotDescriptor => ({
+  slot,
+  membership,
+  layout: imageLayout,
+});
 
 export function sampleBytes(length: number): Uint8Array {
   const bytes = new Uint8Array(length);

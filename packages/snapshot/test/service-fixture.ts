@@ -1,4 +1,5 @@
 /** A replica without an engine: a state machine, a log, and a `SnapshotService`. */
+import type { RslError } from '@rsl/core';
 import type {
   Clock,
   Logger,
@@ -82,6 +83,8 @@ export class ServiceFixture<M extends StateMachine> {
   readonly warnings: string[] = [];
   readonly log: StandaloneLog;
   membership: Membership = membershipOf(1);
+  /** The error with which the replica rejects reads. */
+  divergence: RslError | undefined;
   #service: SnapshotService | undefined;
   #hasSentMembership = false;
   /** The result of the service's `start`. */
@@ -120,6 +123,9 @@ export class ServiceFixture<M extends StateMachine> {
       setMembership: () => {},
       sendToEngine: (response: object) => void this.responses.push(response as SnapshotResponse),
       fail: (error: Error) => void this.failures.push(error),
+      setDivergence: () => {},
+      setDivergedPeers: () => {},
+      divergence: () => this.divergence,
     };
     try {
       await this.standalone.start({

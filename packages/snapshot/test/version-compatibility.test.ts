@@ -2,6 +2,7 @@
 import { crc32 } from 'node:zlib';
 import { DigestMachine, MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
+import { imageLayout } from '../src/image-layout.ts';
 import { inspectSnapshots } from '../src/inspect/index.ts';
 import { readBytesAt, nodeFileSystem } from '../src/store/file-system.ts';
 import { descriptorOf, sampleBytes } from './sample-content.ts';
@@ -54,7 +55,7 @@ test('does not let the log be truncated for a snapshot with an unsupported layou
   await first.run(25);
   await first.close();
   const store = await memorySnapshots(disk).open(createPortContext());
-  const writer = await store.create({ slot: 20, membership: membershipOf(1), layout: 2 });
+  const writer = await store.create({ slot: 20, membership: membershipOf(1), layout: 1 });
   await writer.write(sampleBytes(900));
   await writer.commit();
   await store.close();
@@ -62,4 +63,20 @@ test('does not let the log be truncated for a snapshot with an unsupported layou
   expect(fixture.responsesOf('snapshots')).toMatchObject([{ snapshots: [] }]);
   expect(fixture.slots).toEqual([20]);
   await fixture.close();
+});
+
+test('does not start from an older snapshot if the newest has a later layout', async () => {
+  const disk = new MemorySnapshotDisk();
+  const first = await new ServiceFixture(new DigestMachine()).start(disk);
+  await first.run(5);
+  await first.service.saveNow();
+  await first.run(20);
+  await first.close();
+  const store = await memorySnapshots(disk).open(createPortContext());
+  const layout = imageLayout + 1;
+  await (await store.create({ slot: 20, membership: membershipOf(1), layout })).commit();
+  await store.close();
+  const started = new ServiceFixture(new DigestMachine(), first.log).start(disk);
+  await expect(started).rejects.toMatchObject({ code: 'RSL_INCOMPATIBLE' });
+  expect(disk.snapshots.size).toBe(2);
 });

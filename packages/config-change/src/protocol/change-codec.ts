@@ -31,7 +31,7 @@ const textBytesMax = 1_024;
 /** The wire value for a lag (`behindSlots`) that is unknown. No real lag is this large. */
 const unknownLag = Number.MAX_SAFE_INTEGER;
 
-export const createChangeCodec = (membersMax: number): LayerCodec => ({
+export const changeCodec: LayerCodec = {
   kindOf: (message) => messageCodes[(message as ConfigMessage).kind],
   // Of the two streams (lanes) to a peer, `votes` carries small messages such as these.
   laneOf: () => 'votes',
@@ -39,12 +39,12 @@ export const createChangeCodec = (membersMax: number): LayerCodec => ({
   read(frame) {
     const kind = kindsByCode.get(frame.kind);
     if (kind === undefined) return undefined;
-    const message = readMessage(kind, frame, membersMax);
+    const message = readMessage(kind, frame);
     frame.fields.end();
     frame.values.end();
     return message;
   },
-});
+};
 
 function writeMessage(message: ConfigMessage, out: FrameWriter): void {
   const { fields } = out;
@@ -76,11 +76,11 @@ function writeMessage(message: ConfigMessage, out: FrameWriter): void {
   }
 }
 
-function readMessage(kind: ConfigMessage['kind'], frame: Frame, membersMax: number): ConfigMessage {
+function readMessage(kind: ConfigMessage['kind'], frame: Frame): ConfigMessage {
   const { fields, values } = frame;
   switch (kind) {
     case 'announce':
-      return { kind, membership: decodeMembership(values.nextBytes(fields), membersMax) };
+      return { kind, membership: decodeMembership(values.nextBytes(fields)) };
     case 'status':
     case 'poll': {
       const number = fields.u32();
@@ -93,14 +93,14 @@ function readMessage(kind: ConfigMessage['kind'], frame: Frame, membersMax: numb
       const requestId = fields.u64();
       const isForced = fields.u8();
       if (isForced > 1) throw new FrameError(`invalid isForced flag ${isForced}`);
-      const target = decodeMembership(values.nextBytes(fields), membersMax);
+      const target = decodeMembership(values.nextBytes(fields));
       return { kind, requestId, target, isForced: isForced === 1 };
     }
     case 'progress':
-      return { kind, requestId: fields.u64(), lagging: readLagging(frame, membersMax) };
+      return { kind, requestId: fields.u64(), lagging: readLagging(frame) };
     case 'change-status': {
-      const target = decodeMembership(values.nextBytes(fields), membersMax);
-      return { kind, target, lagging: readLagging(frame, membersMax) };
+      const target = decodeMembership(values.nextBytes(fields));
+      return { kind, target, lagging: readLagging(frame) };
     }
     case 'refused': {
       const requestId = fields.u64();
@@ -117,9 +117,8 @@ function writeLagging(lagging: readonly LaggingMember[], { fields }: FrameWriter
   }
 }
 
-function readLagging({ fields }: Frame, membersMax: number): LaggingMember[] {
+function readLagging({ fields }: Frame): LaggingMember[] {
   const count = fields.u16();
-  if (count > membersMax) throw new FrameError(`too many lagging members (${count})`);
   return Array.from({ length: count }, () => {
     const id = fields.u16();
     const behindSlots = fields.u64();

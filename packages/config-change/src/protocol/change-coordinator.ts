@@ -22,11 +22,12 @@ import {
   type Refusal,
   validateMembership,
 } from './change-rules.ts';
+import { checkCompatibility, type CompatibilityContext } from './compatibility-rule.ts';
 import { LagTracker } from './lag-tracker.ts';
 import type { PeerTracker } from './peer-tracker.ts';
 import { type ChangeRequestKey, RefusalCache } from './refusal-cache.ts';
 
-export interface ChangeCoordinatorContext {
+export interface ChangeCoordinatorContext extends CompatibilityContext {
   readonly self: ReplicaId;
   readonly membersMax: number;
   readonly peers: PeerTracker;
@@ -144,7 +145,8 @@ export class ChangeCoordinator {
   }
 
   #advance(change: MembershipChange, context: ChangeContext, isQuorumCaughtUp: boolean): void {
-    const { nowMs } = context;
+    const { current, nowMs } = context;
+    if (this.refuseIfIncompatible(current, context.freeSlots, nowMs)) return;
     this.#lagging = change.laggingMembers(context);
     const refusal = change.checkQuorum(context);
     // Wait before refusing: an idle group sends no heartbeats, so live peers may appear to be down.
@@ -155,7 +157,7 @@ export class ChangeCoordinator {
       nowMs - Math.max(this.#leaderSinceMs, change.firstRequestedMs) >= graceMs;
     if (refusal !== undefined && canRefuse) return this.#refuse(change, refusal, nowMs);
     const isReady = this.#lagging.length === 0 && refusal === undefined && isQuorumCaughtUp;
-    if (isReady && context.freeSlots > 0) {
+    if (isReady && context.freeSlots > 0 && !this.#isAwaitingCapabilities(change, context)) {
       return this.#context.propose(change.createStopValue(context), nowMs);
     }
     if (nowMs - this.#progressSentAtMs < progressIntervalMs) return;
@@ -163,6 +165,31 @@ export class ChangeCoordinator {
     for (const [to, requestId] of change.requesters) {
       this.#context.send(to, { kind: 'progress', requestId, lagging: this.#lagging }, nowMs);
     }
+  }
+
+  /**
+   * Returns true if it refused the current change. Must also be called between ticks, because a new
+   * replica that is incompatible stops, and so disconnects, soon after it has reported.
+   */
+  refuseIfIncompatible(current: Membership, freeSlots: number, nowMs: number): boolean {
+    const change = this.#change;
+    // If `freeSlots` is 0, a stop may be in flight and could still be decided.
+    if (change === undefined || freeSlots === 0) return false;
+    const refusal = checkCompatibility(current, change.target, this.#context);
+    if (refusal !== undefined) this.#refuse(change, refusal, nowMs);
+    return refusal !== undefined;
+  }
+
+  /** True if a replica that the change concerns is up, but has not yet said what it supports. */
+  #isAwaitingCapabilities(
+    { target }: MembershipChange,
+    { current, nowMs }: ChangeContext,
+  ): boolean {
+    const { capabilitiesOf, peers } = this.#context;
+    return [...current.members, ...target.members].some(
+      ({ id }) =>
+        peers.isConnected(id) && peers.isUp(id, nowMs) && capabilitiesOf(id) === undefined,
+    );
   }
 
   #refuse(change: MembershipChange, refusal: Refusal, nowMs: number): void {
@@ -200,7 +227,7 @@ export class ChangeCoordinator {
     });
     if (member === undefined) return;
     const target = applyEdit(current, { renew: [member.id] }, this.#context.membersMax);
-    if (isRefusal(target)) return;
+    if (isRefusal(target) || checkCompatibility(current, target, this.#context)) return;
     this.#begin(new MembershipChange({ target, isForced: false, isAutomatic: true }), current);
     this.#change?.addRequester(self, 0, nowMs);
   }

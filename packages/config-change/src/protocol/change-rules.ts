@@ -30,6 +30,7 @@ export const changeRules = {
   'is-change': 'the new configuration must differ from the current one',
   'follows-the-newest': 'a change must be based on the latest configuration',
   'one-at-a-time': 'only one change can be in progress at a time',
+  'members-compatible': 'members must have the layers, limits and versions that the change needs',
   'quorum-is-up': 'a quorum of the next configuration must be up and caught up, unless forced',
 } as const;
 

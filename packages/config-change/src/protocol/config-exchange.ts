@@ -70,7 +70,7 @@ export class ConfigExchange {
 
   constructor(context: ConfigExchangeContext) {
     const { layerContext, membership, outbox, renewsLostStores } = context;
-    const { limits, self, store, timings } = layerContext;
+    const { capabilitiesOf, groupSettings, limits, self, store, timings } = layerContext;
     this.#context = context;
     this.#peers = new PeerTracker(timings);
     this.#membership = membership;
@@ -80,6 +80,8 @@ export class ConfigExchange {
     this.#coordinator = new ChangeCoordinator({
       self,
       membersMax: limits.membersMax,
+      capabilitiesOf,
+      groupSettings,
       peers: this.#peers,
       renewsLostStores,
       send: (to, message, nowMs) => this.#send(to, message, nowMs),
@@ -258,7 +260,8 @@ export class ConfigExchange {
 
   /** Runs after each event loop pass. A leader notifies non-members of new decisions at once. */
   onTurnEnd(nowMs: number): void {
-    const { dispatchedThrough, role } = this.#context.view();
+    const { dispatchedThrough, freeSlots, role } = this.#context.view();
+    this.#coordinator.refuseIfIncompatible(this.#membership, freeSlots, nowMs);
     if (role !== 'phase2' || !this.#coordinator.checkForNewDecisions(dispatchedThrough)) return;
     for (const id of this.#peers.nonMembers) {
       if (this.#peers.isUp(id, nowMs)) this.#sendLeaderInfo(id);

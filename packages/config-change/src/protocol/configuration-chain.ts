@@ -152,8 +152,8 @@ export class ConfigurationChain implements Protocol {
 
   /** Starts the configuration that the stop describes. */
   #onStop({ slot, value, wasLeader }: DispatchedStop, nowMs: number): void {
-    const { limits, self, timings } = this.#options.layerContext;
-    const { cookie, nextLeader, members } = readStop(value, limits.membersMax);
+    const { self, timings } = this.#options.layerContext;
+    const { cookie, nextLeader, members } = readStop(value);
     const { initialState, group, members: previous, number } = this.#membership;
     const hasRecentLeader = nowMs - this.#lastHeartbeatMs < timings.electionTimeoutMsMin;
     const next: Membership = {

@@ -1,6 +1,6 @@
 /** Plugs reconfiguration into the engine (the Paxos driver) by wrapping its protocol. */
 import type { EngineLayer } from '@rsl/core/protocol';
-import { createChangeCodec } from './change-codec.ts';
+import { changeCodec } from './change-codec.ts';
 import { ConfigurationChain } from './configuration-chain.ts';
 
 export interface ChangeEngineOptions {
@@ -11,11 +11,8 @@ export interface ChangeEngineOptions {
   readonly renewsLostStores: boolean;
 }
 
-/** The codec rejects configurations with more members. */
-const membersMax = 255;
-
 export const createChangeEngineLayer = (options: ChangeEngineOptions): EngineLayer => ({
-  codec: createChangeCodec(membersMax),
+  codec: changeCodec,
   wrap: (createProtocol, layerContext) => (membership, restored) =>
     new ConfigurationChain({ ...options, createProtocol, membership, restored, layerContext }),
 });

@@ -62,6 +62,10 @@ export class PeerTracker {
     if (peer !== undefined) peer.isStale = true;
   }
 
+  isConnected(id: ReplicaId): boolean {
+    return this.#connected.has(id);
+  }
+
   isConnectedOrUp(id: ReplicaId, nowMs: number): boolean {
     return this.#connected.has(id) || this.isUp(id, nowMs);
   }

@@ -5,6 +5,7 @@ import {
   fingerprintOf,
   type Input,
   isVoter,
+  type Capabilities,
   type LayerContext,
   type LogRecord,
   type Membership,
@@ -23,6 +24,7 @@ import type { ChangeNotification, ConfigMessage } from '../../src/messages.ts';
 import { storeOf, textOf } from './fixture.ts';
 import { check, type SafetyChecker } from './safety-checker.ts';
 import { FakeDisk, type Snapshot } from './fake-disk.ts';
+import { allCompatible, capabilities } from './capabilities.ts';
 
 /** A message, with the sender's store and configuration at the time of sending. */
 export interface Packet {
@@ -66,6 +68,8 @@ export class ChainNode {
   readonly reads = new Map<ReadId, Slot>();
   readonly completedReads = new Set<ReadId>();
   /** The replica became a voter, and must confirm that its store was not rolled back (S2a). */
+  /** What every replica has reported to this one. */
+  peerCapabilities: Capabilities | undefined = capabilities;
   isAwaitingAdmission = false;
   /** The store was created by the current run. */
   #isNewStore = true;
@@ -119,7 +123,16 @@ export class ChainNode {
         new MultiPaxos(configuration, state, { self, store, limits, timings, random }, this.#nowMs),
       membership,
       restored,
-      layerContext: { self, store, isNewStore: this.#isNewStore, limits, timings, randomInt },
+      layerContext: {
+        self,
+        store,
+        isNewStore: this.#isNewStore,
+        limits,
+        timings,
+        randomInt,
+        ...allCompatible,
+        capabilitiesOf: () => this.peerCapabilities,
+      },
       renewsLostStores: this.#options.renewsLostStores,
     });
   }

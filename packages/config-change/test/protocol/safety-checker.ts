@@ -68,7 +68,7 @@ export class SafetyChecker {
     if (stop === undefined) return;
     const isStop = valueKindOf(stop) === 'stop';
     check(isStop, () => `configuration ${number} starts at slot ${firstSlot}, not after a stop`);
-    const decided = formatMembers(readStop(stop, 255).members);
+    const decided = formatMembers(readStop(stop).members);
     check(
       decided === formatMembers(members),
       () => `configuration ${number} does not match its stop`,

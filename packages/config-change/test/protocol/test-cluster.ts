@@ -12,7 +12,7 @@ import {
   type Slot,
 } from '@rsl/core/protocol';
 import { FrameWriter, readFrame } from '@rsl/core/testing';
-import { createChangeCodec } from '../../src/protocol/change-codec.ts';
+import { changeCodec as codec } from '../../src/protocol/change-codec.ts';
 import type { MembersEdit } from '../../src/api.ts';
 import {
   changeChannel,
@@ -32,8 +32,6 @@ export interface PacketFilter {
   readonly from?: ReplicaId;
   readonly to?: ReplicaId;
 }
-
-const codec = createChangeCodec(255);
 
 /** Encodes and decodes a message, so that every layer message in a test exercises the codec. */
 function roundTrip(message: ConfigMessage): ConfigMessage {

@@ -18,7 +18,7 @@ function proposeStop(cluster: TestCluster): number {
   cluster.tick();
   const stop = cluster.findPackets('2a')[0]?.message;
   if (stop?.kind !== '2a') throw new Error('no stop was proposed');
-  return readStop(stop.value, 31).nextLeader;
+  return readStop(stop.value).nextLeader;
 }
 
 test('the next configuration starts at the slot after the stop', () => {
@@ -92,6 +92,7 @@ test('an early 1a from a non-member is ignored', () => {
     ballot,
     fromSlot: 1,
     releasedLeaseBallot: zero,
+    bytesMax: 1_000_000,
     cookie: new Uint8Array(),
   } as const;
   const envelope = {

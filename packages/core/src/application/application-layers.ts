@@ -1,5 +1,5 @@
 /** A layer (protocol plug-in) has an engine side and an application side. This runs the latter. */
-import type { RslError } from '../errors/errors.ts';
+import type { DivergedError, RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type {
@@ -14,7 +14,8 @@ import type { OpenContext } from '../ports/factory.ts';
 import type { SnapshotSource } from './restore.ts';
 
 export interface ApplicationLayersOptions
-  extends Omit<ApplicationLayerContext, 'sendToEngine' | 'setDivergence'> {
+  extends Omit<ApplicationLayerContext, 'sendToEngine' | 'setDivergedPeers' | 'setDivergence'> {
+  setDivergedPeers(error: DivergedError | undefined, channel: number): void;
   setDivergence(error: RslError | undefined, channel: number): void;
   sendToEngine(channel: number, response: LayerResponse): void;
 }
@@ -66,6 +67,8 @@ export class ApplicationLayers implements SnapshotSource {
         sendToEngine: (response) => options.sendToEngine(channel, response),
         fail: (error) => options.fail(error),
         setDivergence: (error) => options.setDivergence(error, channel),
+        setDivergedPeers: (error) => options.setDivergedPeers(error, channel),
+        divergence: () => options.divergence(),
       };
       result = (await layer.start(context, firstSlot)) ?? result;
     }

@@ -5,6 +5,7 @@ import { applicationVersionMax } from '../codec/group-settings.ts';
 import {
   ClosedError,
   CommandUnreadableError,
+  type DivergedError,
   type RslError,
   StorageError,
 } from '../errors/errors.ts';
@@ -19,7 +20,7 @@ import type { LayerRequest } from '../ports/layer.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { SlotContext, StateMachine } from '../ports/state-machine.ts';
 import { ReadBarriers } from './read-barriers.ts';
-import type { ApplicationLayers } from './application-layers.ts';
+import type { ApplicationLayers, ApplicationLayersOptions } from './application-layers.ts';
 import type { ProposalSink } from '../proposals/proposal-api.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import type { Application, Engine } from '../boundary.ts';
@@ -61,6 +62,8 @@ export class LocalApplication implements Application, ProposalSink {
   #layers: ApplicationLayers | undefined;
   /** The unresolved divergences, by the channel of the layer that found each. The engine's is 0. */
   readonly #divergences = new Map<number, RslError>();
+  /** The members that a layer found to differ from a quorum, by the layer's channel. */
+  readonly #divergedPeers = new Map<number, DivergedError>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   #exceptionLoggedAtMs = -Infinity;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
@@ -179,7 +182,27 @@ export class LocalApplication implements Application, ProposalSink {
   get alarms(): readonly Alarm[] {
     const [error] = this.#divergences.values();
     const member = this.#options.self;
-    return error === undefined ? [] : [{ kind: 'diverged', member, message: error.message }];
+    const peerAlarms = [...this.#divergedPeers.values()].flatMap(({ message, others }) =>
+      others.map((peer): Alarm => ({ kind: 'diverged', member: peer, message })),
+    );
+    if (error === undefined) return peerAlarms;
+    return [{ kind: 'diverged', member, message: error.message }, ...peerAlarms];
+  }
+
+  /** The part of a layer's context that does not involve the engine. */
+  get layerServices(): Pick<
+    ApplicationLayersOptions,
+    'divergence' | 'setDivergedPeers' | 'setDivergence' | 'state'
+  > {
+    return {
+      state: this.state,
+      divergence: () => this.#divergences.values().next().value,
+      setDivergence: (error, channel) => this.setDivergence(error, channel),
+      setDivergedPeers: (error, channel) => {
+        if (error === undefined) this.#divergedPeers.delete(channel);
+        else this.#divergedPeers.set(channel, error);
+      },
+    };
   }
 
   #onException(err: unknown, code: string, { live, slot }: SlotContext): void {

@@ -1,6 +1,7 @@
 /** Restores the state machine at startup: loads the latest snapshot, then replays the log. */
-import { InvalidOptionError, LogTruncatedError } from '../errors/errors.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
+import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -39,12 +40,14 @@ export async function openStateMachine(
     // the library tracks for it: the sessions, and the timestamp and ballot of the latest batch.
     const { executedThrough } = runner;
     if (executedThrough >= firstSlot - 1) return;
-    if (result !== 'awaiting-snapshot') throw new LogTruncatedError(executedThrough + 1, firstSlot);
+    if (result !== 'awaiting-snapshot')
+      throw missingSnapshotLayerError(executedThrough + 1, firstSlot);
     runner.awaitSnapshot(decidedThrough);
     return;
   }
   // Without snapshots, the state machine itself must have applied every truncated slot.
-  if (appliedThrough < firstSlot - 1) throw new LogTruncatedError(appliedThrough + 1, firstSlot);
+  if (appliedThrough < firstSlot - 1)
+    throw missingSnapshotLayerError(appliedThrough + 1, firstSlot);
   runner.begin(firstSlot - 1, appliedThrough);
 }
 

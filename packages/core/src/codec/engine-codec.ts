@@ -204,16 +204,16 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
 }
 
 /** Returns undefined if the frame is not an engine message. Throws FrameError if malformed. */
-export function readEngineMessage(frame: Frame, membersMax: number): EngineMessage | undefined {
+export function readEngineMessage(frame: Frame): EngineMessage | undefined {
   const kind = kindOfCode.get(frame.channel * 256 + frame.kind);
   if (kind === undefined) return undefined;
-  const message = readFields(kind, frame, membersMax);
+  const message = readFields(kind, frame);
   frame.fields.end();
   frame.values.end();
   return message;
 }
 
-function readFields(kind: EngineMessageKind, frame: Frame, membersMax: number): EngineMessage {
+function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
   const { fields, values } = frame;
   switch (kind) {
     case 'forward': {
@@ -239,7 +239,7 @@ function readFields(kind: EngineMessageKind, frame: Frame, membersMax: number): 
     case 'bootstrap-request':
     case 'reconfiguration-complete':
     case 'bootstrapped':
-      return { kind, membership: decodeMembership(values.nextBytes(fields), membersMax) };
+      return { kind, membership: decodeMembership(values.nextBytes(fields)) };
     case 'bootstrap-accepted':
       return { kind, group: Buffer.from(fields.raw(8)).toString('hex') };
     case 'bootstrap-refused': {

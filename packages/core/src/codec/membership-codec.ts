@@ -32,8 +32,14 @@ const rowsOf = (members: readonly Member[]): unknown[] =>
     return [id, store, role, entries];
   });
 
-/** Decodes a membership of at most `membersMax` members. Throws FrameError if it is malformed. */
-export function decodeMembership(bytes: Uint8Array, membersMax: number): Membership {
+/**
+ * The number of replica IDs. Decoding ignores the local `membersMax`, so that a replica can report
+ * that its limit is too low for a valid membership.
+ */
+const idCount = 65_535;
+
+/** Decodes a membership. Throws FrameError if it is malformed. */
+export function decodeMembership(bytes: Uint8Array): Membership {
   const row = unpack(bytes);
   if (!Array.isArray(row) || row.length < 5 || row.length > 7) {
     throw new FrameError('malformed membership');
@@ -44,15 +50,15 @@ export function decodeMembership(bytes: Uint8Array, membersMax: number): Members
     group: toId(group),
     number: toInteger(number, 1, 2 ** 32 - 1),
     firstSlot: toInteger(firstSlot, 1, Number.MAX_SAFE_INTEGER),
-    members: toUniqueMembers(members, membersMax),
-    previous: toList(previous, membersMax).map(toMember),
+    members: toUniqueMembers(members),
+    previous: toList(previous, idCount).map(toMember),
     ...(cookie === undefined ? {} : { cookie: toCookie(cookie) }),
     ...(hasState ? { initialState: toInitialState(state) } : {}),
   };
 }
 
-function toUniqueMembers(rows: unknown, membersMax: number): readonly Member[] {
-  const members = toList(rows, membersMax).map(toMember);
+function toUniqueMembers(rows: unknown): readonly Member[] {
+  const members = toList(rows, idCount).map(toMember);
   const ids = new Set(members.map(({ id }) => id));
   if (ids.size === 0 || ids.size < members.length) {
     throw new FrameError('member list is empty or has duplicate IDs');
@@ -76,11 +82,11 @@ export function createStopValue({ cookie, nextLeader, members }: Stop): Value {
 }
 
 /** Decodes a stop. Throws FrameError if the value is not a valid stop. */
-export function readStop({ bytes }: Pick<Value, 'bytes'>, membersMax: number): Stop {
+export function readStop({ bytes }: Pick<Value, 'bytes'>): Stop {
   if (bytes[0] !== stopByte) throw new FrameError('value is not a stop');
   const [members, nextLeader, cookie] = toList(unpack(bytes.subarray(1)), 3);
   return {
-    members: toUniqueMembers(members, membersMax),
+    members: toUniqueMembers(members),
     nextLeader: toInteger(nextLeader, 0, 65_535),
     cookie: cookie === undefined ? undefined : toCookie(cookie),
   };

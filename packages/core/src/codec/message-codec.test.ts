@@ -2,7 +2,6 @@
 import fc, { type Arbitrary } from 'fast-check';
 import { expect, test } from 'vitest';
 import { FrameError } from '../errors/errors.ts';
-import { defaultLimits } from '../limits.ts';
 import type { Member, Membership } from '../paxos/membership.ts';
 import type { Message, SlotReport } from '../paxos/messages.ts';
 import { ballot, message } from '../../test/properties/arbitrary-messages.ts';
@@ -19,7 +18,6 @@ import {
 import { decodeMembership, encodeMembership } from './membership-codec.ts';
 import { messageKinds, readMessage, writeMessage } from './message-codec.ts';
 
-const { membersMax } = defaultLimits;
 const envelope: Envelope = { group: 'fedcba9876543210', configuration: 2, fingerprint: 77 };
 
 const slot = fc.oneof(fc.nat({ max: 1_000 }), fc.nat({ max: Number.MAX_SAFE_INTEGER }));
@@ -102,7 +100,7 @@ function engineFrameOf(original: EngineMessage): Uint8Array {
 /** Decodes a frame the way the engine does. */
 function readAny(frame: Uint8Array): Message | EngineMessage | undefined {
   const parsed = readFrame(frame);
-  return readMessage(parsed) ?? readEngineMessage(parsed, membersMax);
+  return readMessage(parsed) ?? readEngineMessage(parsed);
 }
 
 /** Asserts that untrusted bytes cause no exception other than FrameError. */
@@ -127,7 +125,7 @@ test('round-trips every Paxos message', () => {
 test('round-trips engine messages', () => {
   fc.assert(
     fc.property(engineMessage, (original) => {
-      expect(readEngineMessage(readFrame(engineFrameOf(original)), membersMax)).toEqual(original);
+      expect(readEngineMessage(readFrame(engineFrameOf(original)))).toEqual(original);
     }),
   );
 });
@@ -226,7 +224,7 @@ test('throws only FrameError when decoding a corrupt membership', () => {
   fc.assert(
     fc.property(fc.oneof(bytes(80), corrupt), (input) => {
       try {
-        decodeMembership(input, membersMax);
+        decodeMembership(input);
       } catch (error) {
         expect(error).toBeInstanceOf(FrameError);
       }

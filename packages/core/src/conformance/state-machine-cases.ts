@@ -153,9 +153,12 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
       // Read the saved state as a replica does: the first chunk immediately, the rest later.
       const view = new ImageStream(new Uint8Array(0), a.machine.save(versionOf(a.machine)));
       executeAll(a.machine, a.commands.slice(half), commandsPerSlot, half + 1);
+      // A replica may start a second save meanwhile, to compare its state with other members.
+      const later = await saveState(a.machine);
       const chunks: Buffer[] = [];
       for await (const chunk of view) chunks.push(Buffer.from(chunk));
       assert.deepEqual(Buffer.concat(chunks), await saveState(b.machine));
+      assert.deepEqual(later, await saveState(a.machine));
     },
   },
   {

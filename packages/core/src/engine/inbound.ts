@@ -29,12 +29,11 @@ export function routeFrame(
   bytes: Uint8Array,
   envelope: Envelope,
   membership: Membership,
-  membersMax: number,
   layers: ReadonlyMap<number, LayerCodec> = noLayers,
 ): RoutedFrame {
   const frame = readFrame(bytes);
   if (frame.channel === channels.bootstrap) {
-    const message = readEngineMessage(frame, membersMax);
+    const message = readEngineMessage(frame);
     if (message !== undefined) return { to: 'engine', message };
     return { to: 'none', reason: 'framesDroppedUnknownKind' };
   }
@@ -60,7 +59,7 @@ export function routeFrame(
       return { to: 'none', reason: 'framesDroppedWrongProposer' };
     return { to: 'protocol', message };
   }
-  const engineMessage = readEngineMessage(frame, membersMax);
+  const engineMessage = readEngineMessage(frame);
   if (engineMessage !== undefined) return { to: 'engine', message: engineMessage };
   return { to: 'none', reason: 'framesDroppedUnknownKind' };
 }

@@ -40,6 +40,7 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { routeFrame } from './inbound.ts';
+import { checkMemberCount } from './members/member-count.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
 import { carriesValues, Outbound } from './outbound.ts';
@@ -181,8 +182,10 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#application.progress.executedThrough;
   }
 
+  /** See `LayerContext.capabilitiesOf`. */
   capabilitiesOf(id: ReplicaId): Capabilities | undefined {
-    return this.#memberMonitor.capabilitiesOf(id);
+    const isCurrent = id === this.#options.self || this.#memberMonitor.hasStatusOf(id);
+    return isCurrent ? this.#memberMonitor.capabilitiesOf(id) : undefined;
   }
 
   get isStopped(): boolean {
@@ -239,10 +242,10 @@ export class LocalEngine implements Engine, TransportEvents {
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#stopped) return;
-    const { counters, layers, limits } = this.#options;
+    const { counters, layers } = this.#options;
     const { envelope } = this.#outbound;
     const { membership } = this.#membershipTracker;
-    const routed = routeFrame(from, bytes, envelope, membership, limits.membersMax, layers);
+    const routed = routeFrame(from, bytes, envelope, membership, layers);
     if (routed.to === 'none') return counters.increment(routed.reason);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
@@ -532,6 +535,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #setMembership(membership: Membership): void {
+    checkMemberCount(membership, this.#options.limits);
     this.#outbound.setMembership(membership);
     this.#membershipTracker.setMembership(membership);
     this.#memberMonitor.onMembership(membership);
@@ -617,7 +621,8 @@ export class LocalEngine implements Engine, TransportEvents {
       configuration: membership.number,
       members: membership.members.map(({ addresses, id, role, store }) => {
         const connected = id === this.#options.self || this.#connected.get(id)?.store === store;
-        const applicationVersion = this.capabilitiesOf(id)?.supported.applicationVersion;
+        const applicationVersion =
+          this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
         return { id, store, addresses, role, connected, applicationVersion };
       }),
       firstSlot: view?.firstSlot ?? firstSlot,

@@ -1,6 +1,6 @@
 /** Opens the log, transport and layers (protocol plug-ins), then starts the engine (event loop). */
 import type { LeaseOptions } from '../api.ts';
-import { LogTruncatedError } from '../errors/errors.ts';
+import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import type { Timings } from '../limits.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
@@ -106,7 +106,7 @@ export function createEngine(
   const makePaxos: ProtocolFactory = (membership, restored) => {
     // The log's first slots are gone and no snapshot replaces them. A snapshot layer would have
     // fetched one before this call, so none is installed. Starting from empty state would diverge.
-    if (restored.isAwaitingSnapshot) throw new LogTruncatedError(1, restored.firstSlot);
+    if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
     const baseSettings = { self, store: storeId, limits, timings, random };
     const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
     return new MultiPaxos(membership, restored, settings, clock.nowMs());
@@ -121,6 +121,7 @@ export function createEngine(
     timings,
     randomInt,
     capabilitiesOf,
+    groupSettings: () => deps.application.progress.settings,
   };
   const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
     (inner, layer) => layer.wrap(inner, layerContext),

@@ -96,8 +96,9 @@ export class BootstrapError extends RslError {
 export class LogTruncatedError extends RslError {
   override readonly name = 'LogTruncatedError';
   readonly firstSlot: number;
-  constructor(slot: number, firstSlot: number) {
-    super('RSL_LOG_TRUNCATED', 'none', `slot ${slot} is truncated; the log starts at ${firstSlot}`);
+  constructor(slot: number, firstSlot: number, advice?: string) {
+    const problem = `slot ${slot} is truncated; the log starts at ${firstSlot}`;
+    super('RSL_LOG_TRUNCATED', 'none', advice === undefined ? problem : `${problem}; ${advice}`);
     this.firstSlot = firstSlot;
   }
 }

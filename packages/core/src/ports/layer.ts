@@ -1,7 +1,8 @@
 /** The interface for layers: middleware that adds features such as snapshots to the protocol. */
 import type { Frame, FrameWriter } from '../codec/frame.ts';
+import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
-import type { RslError } from '../errors/errors.ts';
+import type { DivergedError, RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
@@ -46,8 +47,13 @@ export interface LayerContext {
   readonly timings: Timings;
   /** Returns a random integer in [0, limit), for choices that may differ between replicas. */
   readonly randomInt: (limit: number) => number;
-  /** Returns what this replica or a peer supports, or undefined if the peer has not replied. */
+  /**
+   * Returns what this replica or a peer supports. Undefined unless the peer is connected and has
+   * reported since it connected, because it may have restarted with other capabilities.
+   */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
+  /** Returns the group's versions and size limit, as of the last executed slot. */
+  readonly groupSettings: () => GroupSettings;
 }
 
 /** A message between instances of a layer on different replicas. Opaque to everything else. */
@@ -94,6 +100,16 @@ export interface ApplicationLayerContext {
    * state differs from a member's and no quorum agrees. Undefined ends this layer's alarm.
    */
   setDivergence(error: RslError | undefined): void;
+  /**
+   * Raises the `diverged` alarm for each of `error.others`. Call it when those members differ from
+   * a quorum that includes this replica. Undefined ends this layer's alarms about other members.
+   */
+  setDivergedPeers(error: DivergedError | undefined): void;
+  /**
+   * Returns the error with which the replica rejects reads, because the library or a layer found
+   * that its state may be wrong. A layer must not pass the state on while there is such an error.
+   */
+  divergence(): RslError | undefined;
 }
 
 /** The application side of a layer. Calls to it are ordered relative to slot execution. */
@@ -139,8 +155,9 @@ export interface ReplicatedState {
   /**
    * Replaces the state with one that was saved at `slot`, which must be above `executedThrough`.
    * Reads `chunks` on demand; no slot executes meanwhile. If the saved state's header is invalid
-   * (FrameError) or unreadable, the state is unchanged. A failure after the header rejects with
-   * RSL_LOAD_FAILED: the state is then indeterminate, and nothing more may be executed.
+   * (FrameError), unreadable or too new (RSL_INCOMPATIBLE), the state is unchanged. A failure after
+   * the header rejects with RSL_LOAD_FAILED: the state is then indeterminate, and nothing more may
+   * be executed.
    */
   load(slot: Slot, chunks: AsyncIterable<Uint8Array>): Promise<void>;
 }

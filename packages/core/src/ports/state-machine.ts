@@ -76,7 +76,8 @@ export interface StateMachine {
    *
    * The replica requests the first chunk synchronously, so `save` may be a generator, provided that
    * it captures all of its state (by copy, or copy-on-write) before its first `yield` or `await`.
-   * If the replica stops reading early, it calls the iterator's `return`.
+   * If the replica stops reading early, it calls the iterator's `return`. The replica may call
+   * `save` again before it has read an earlier result to the end, so results must be independent.
    *
    * `version` is the group's application version. Replicas that support no later version must be
    * able to load the state, and all replicas must save the same bytes.

@@ -56,8 +56,7 @@ export async function startWorkerEngine<C, R>(
     });
     const onFailure = (error: RslError): void => handle.failStartup(error);
     applicationLayers = await ApplicationLayers.open(layers, context, {
-      state: application.state,
-      setDivergence: (error, channel) => application.setDivergence(error, channel),
+      ...application.layerServices,
       group,
       initialState,
       setInitialState: (state) => handle.send({ kind: 'set-initial-state', initialState: state }),

@@ -22,7 +22,7 @@ function route(message: Message, overrides: Partial<Envelope> = {}, from = sende
   writer.begin(channel, kind, { ...envelope, ...overrides });
   writeMessage(message, writer);
   const bytes = new Uint8Array(Buffer.concat(writer.end()));
-  const routed = routeFrame(from, bytes, envelope, membership, 16);
+  const routed = routeFrame(from, bytes, envelope, membership);
   return routed.to === 'none' ? routed.reason : routed.to;
 }
 

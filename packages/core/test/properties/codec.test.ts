@@ -5,7 +5,6 @@ import { type Envelope, FrameWriter, readFrame } from '../../src/codec/frame.ts'
 import { readEngineMessage } from '../../src/codec/engine-codec.ts';
 import { messageKinds, readMessage, writeMessage } from '../../src/codec/message-codec.ts';
 import { FrameError } from '../../src/errors/errors.ts';
-import { defaultLimits } from '../../src/limits.ts';
 import type { Message } from '../../src/paxos/messages.ts';
 import { message } from './arbitrary-messages.ts';
 import { encodeReferenceFrame, recomputeChecksum } from './reference-encoder.ts';
@@ -27,7 +26,7 @@ function decode(frame: Uint8Array): Message | 'rejected' | 'not a Paxos message'
     const parsedFrame = readFrame(frame);
     const input = readMessage(parsedFrame);
     if (input !== undefined) return input;
-    readEngineMessage(parsedFrame, defaultLimits.membersMax);
+    readEngineMessage(parsedFrame);
     return 'not a Paxos message';
   } catch (error) {
     if (error instanceof FrameError) return 'rejected';

@@ -13,7 +13,7 @@ import {
 } from '@rsl/core/protocol';
 import { toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
-import { imageLayout } from '../image-layout.ts';
+import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
 import { streamContent } from '../stream-content.ts';
 import {
   writeInitialState,
@@ -63,8 +63,9 @@ export interface ReplayResult {
  * slot. Does not contact other replicas, and modifies neither the log nor the snapshots.
  *
  * Rejects with RSL_INVALID_OPTION if `through` is not known to be decided, RSL_LOG_TRUNCATED if
- * slots are missing between the snapshot and the log, or RSL_WRONG_STORE if the snapshots belong to
- * another group. Errors from the log, the snapshots and the state machine are passed on.
+ * slots are missing between the snapshot and the log, RSL_WRONG_STORE if the snapshots belong to
+ * another group, or RSL_INCOMPATIBLE if the library or the state machine is too old for the state.
+ * Errors from the log, the snapshots and the state machine are passed on.
  */
 export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const { log, skip = [], stateMachine, to } = options;
@@ -74,7 +75,10 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
   const offline = await OfflineState.open(stateMachine, new Set([...log.skippedSlots, ...skip]));
   const baseSnapshot = await loadNewestSnapshot(offline, files, through, options);
   const next = offline.state.executedThrough + 1;
-  if (next < log.firstSlot && next <= through) throw new LogTruncatedError(next, log.firstSlot);
+  const advice = `pass a snapshot of a slot from ${log.firstSlot - 1} to ${through}`;
+  if (next < log.firstSlot && next <= through) {
+    throw new LogTruncatedError(next, log.firstSlot, through < log.firstSlot ? undefined : advice);
+  }
   if (next <= through) await log.read(next, through, (slot, value) => offline.execute(slot, value));
   const { executedThrough: slot, timeMs } = offline.state;
   const saved = to === undefined ? undefined : await saveState(offline, to, baseSnapshot, log);
@@ -132,6 +136,7 @@ async function loadNewestSnapshot(
 ): Promise<SnapshotMeta | undefined> {
   for (const { file, meta } of files) {
     if (meta.slot > through || meta.slot <= state.executedThrough) continue;
+    checkLayoutIsKnown(meta);
     if (meta.layout !== imageLayout) {
       logger?.warn({ file, layout: meta.layout }, 'skipping a snapshot with an unsupported layout');
       continue;

@@ -1,79 +1,149 @@
 /**
- * Detects replicas whose states differ. Every `compareEverySlots` slots, each member saves a
- * snapshot and broadcasts its digest, unless the member is already saving, has paused saving, or is
- * the leader and `followersOnly` is set. Snapshots downloaded from a peer are not compared.
+ * Detects members whose states differ. All members compute a digest of their state at the same
+ * slots and broadcast it. A quorum with equal digests determines which state is right.
  */
 import { type Membership, Quorum, type ReplicaId, type Slot } from '@rsl/core/protocol';
-import type { DivergenceVerdict, StateDigest } from '../messages.ts';
+import type {
+  DigestsMessage,
+  DivergenceVerdict,
+  StateDifference,
+  StateDigest,
+} from '../messages.ts';
+import type { SnapshotProtocolOptions } from './protocol-options.ts';
+import { digestsMax } from './snapshot-codec.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 
-/** How many recent digests are retained per replica. */
-const digestsMax = 4;
-/** How many replicas are tracked at most. No group is this large. */
-const replicasMax = 256;
+/** How many peers are tracked at most. No group is this large. */
+const peersMax = 256;
 
 export interface DivergenceDetectorContext {
   readonly self: ReplicaId;
+  readonly options: Pick<SnapshotProtocolOptions, 'digestWaitMs' | 'queryIntervalMs'>;
   readonly peers: () => Iterable<ReplicaId>;
   readonly membership: () => Membership;
 }
 
 export class DivergenceDetector {
   readonly #context: DivergenceDetectorContext;
-  readonly #digests = new Map<ReplicaId, StateDigest[]>();
-  readonly #lastVerdicts = new Map<Slot, DivergenceVerdict>();
+  #localDigests: readonly StateDigest[] = [];
+  readonly #peerDigests = new Map<ReplicaId, readonly StateDigest[]>();
+  /** The slot whose digest this replica is computing; 0 if none. */
+  #hashingSlot: Slot = 0;
+  #difference: StateDifference | undefined;
+  /** While the verdict is `unknown`: when to stop waiting for more digests. */
+  #deadlineMs: number | undefined;
+  #isOverdue = false;
+  #requestedAtMs = -Infinity;
 
   constructor(context: DivergenceDetectorContext) {
     this.#context = context;
   }
 
-  onLocalDigest(local: StateDigest, out: SnapshotOutbox): void {
-    this.#record(this.#context.self, local);
-    for (const peer of this.#context.peers()) out.send(peer, { kind: 'digest', ...local });
-    this.#compare(local.slot, out);
+  get isIdle(): boolean {
+    return this.#deadlineMs === undefined || this.#isOverdue;
   }
 
-  onPeerDigest(from: ReplicaId, { digest, layout, slot }: StateDigest, out: SnapshotOutbox): void {
-    this.#record(from, { slot, layout, digest });
-    this.#compare(slot, out);
+  onHashing(slot: Slot): void {
+    this.#hashingSlot = slot;
   }
 
-  /** Resends the local digests, which the peer missed while it was disconnected. */
+  onLocalDigest(local: StateDigest, nowMs: number, out: SnapshotOutbox): void {
+    this.#hashingSlot = 0;
+    this.#localDigests = [...this.#localDigests, local].slice(-digestsMax);
+    this.#send(this.#context.peers(), { isRequest: false }, out);
+    this.#compare(nowMs, out);
+  }
+
+  /** The local digests describe a state that the installed snapshot has replaced. */
+  onInstalled(nowMs: number, out: SnapshotOutbox): void {
+    if (this.#localDigests.length === 0) return;
+    this.#localDigests = [];
+    this.#send(this.#context.peers(), { isRequest: false }, out);
+    this.#compare(nowMs, out);
+  }
+
+  onMessage(from: ReplicaId, message: DigestsMessage, nowMs: number, out: SnapshotOutbox): void {
+    if (message.isRequest) this.#send([from], { isRequest: false }, out);
+    if (!this.#peerDigests.has(from) && this.#peerDigests.size >= peersMax) return;
+    this.#peerDigests.set(from, message.digests);
+    // A member that is still computing its digest may yet confirm this replica, however slow it is.
+    if (this.#deadlineMs !== undefined && message.hashingSlot === this.#difference?.slot) {
+      this.#deadlineMs = nowMs + this.#context.options.digestWaitMs;
+    }
+    this.#compare(nowMs, out);
+  }
+
+  /** Exchanges digests, since either side may have missed some, or restarted with a new state. */
   onConnected(peer: ReplicaId, out: SnapshotOutbox): void {
-    for (const local of this.#digests.get(this.#context.self) ?? []) {
-      out.send(peer, { kind: 'digest', ...local });
+    if (this.#localDigests.length === 0 && !this.#peerDigests.has(peer)) return;
+    this.#send([peer], { isRequest: true }, out);
+  }
+
+  /** Compares again, since the members may have changed, and requests digests that may be lost. */
+  onTick(nowMs: number, out: SnapshotOutbox): void {
+    if (this.#difference === undefined) return;
+    if (nowMs - this.#requestedAtMs < this.#context.options.queryIntervalMs) return;
+    this.#requestedAtMs = nowMs;
+    this.#compare(nowMs, out);
+    if (this.#deadlineMs !== undefined) this.#send(this.#context.peers(), { isRequest: true }, out);
+  }
+
+  #send(peers: Iterable<ReplicaId>, { isRequest }: { isRequest: boolean }, out: SnapshotOutbox) {
+    const [digests, hashingSlot] = [this.#localDigests, this.#hashingSlot];
+    for (const peer of peers) out.send(peer, { kind: 'digests', digests, hashingSlot, isRequest });
+  }
+
+  #compare(nowMs: number, out: SnapshotOutbox): void {
+    const difference = this.#findDifference();
+    if (!isSameDifference(difference, this.#difference)) {
+      out.toApplication(
+        difference ? { kind: 'diverged', ...difference } : { kind: 'divergence-ended' },
+      );
     }
-  }
-
-  #record(id: ReplicaId, entry: StateDigest): void {
-    const previous = this.#digests.get(id) ?? [];
-    const isNewPeer = previous.length === 0 && id !== this.#context.self;
-    if (isNewPeer && this.#digests.size >= replicasMax) return;
-    const others = previous.filter(({ slot }) => slot !== entry.slot);
-    this.#digests.set(id, [...others, entry].slice(-digestsMax));
-  }
-
-  #compare(slot: Slot, out: SnapshotOutbox): void {
-    const local = this.#digestAt(this.#context.self, slot);
-    if (local === undefined) return;
-    const { agreeing, differing } = this.#partition(local);
-    if (differing.length === 0) return;
-    const verdict = this.#verdictOf(agreeing, differing);
-    if (this.#lastVerdicts.get(slot) === verdict) return;
-    this.#lastVerdicts.set(slot, verdict);
-    for (const [oldest] of this.#lastVerdicts) {
-      if (this.#lastVerdicts.size <= digestsMax) break;
-      this.#lastVerdicts.delete(oldest);
+    this.#difference = difference;
+    if (difference?.verdict !== 'unknown') {
+      this.#deadlineMs = undefined;
+      this.#isOverdue = false;
+      return;
     }
-    const others = differing.map(([id]) => id).sort((a, b) => a - b);
-    out.toApplication({ kind: 'diverged', slot, verdict, others });
+    this.#deadlineMs ??= nowMs + this.#context.options.digestWaitMs;
+    const { voters } = new Quorum(this.#context.membership());
+    const isComplete = voters.every((id) => this.#digestAt(id, difference.slot) !== undefined);
+    if (this.#isOverdue || (nowMs < this.#deadlineMs && !isComplete)) return;
+    this.#isOverdue = true;
+    out.toApplication({ kind: 'verdict-overdue' });
   }
 
-  /** Splits replicas by whether their digest equals `local`, ignoring digests of other layouts. */
+  /**
+   * Returns the latest difference that no later comparison with the same members has superseded.
+   * A quorum that agrees with this replica also settles the verdicts for all earlier slots.
+   */
+  #findDifference(): StateDifference | undefined {
+    const quorum = new Quorum(this.#context.membership());
+    const compared = new Set<ReplicaId>();
+    let isConfirmed = false;
+    let latest: StateDifference | undefined;
+    for (const local of this.#localDigests.toReversed()) {
+      const { slot } = local;
+      const { agreeing, differing } = this.#partition(local);
+      const ids = differing.map(([id]) => id).sort((a, b) => a - b);
+      isConfirmed ||= quorum.isMetBy(agreeing);
+      const verdict: DivergenceVerdict = isConfirmed
+        ? 'other-replica'
+        : verdictOf(differing, quorum);
+      if (verdict === 'this-replica') return { slot, verdict, others: ids };
+      const others = ids.filter((id) => !compared.has(id));
+      if (others.length > 0) latest ??= { slot, verdict, others };
+      for (const id of [...agreeing, ...ids]) compared.add(id);
+    }
+    return latest;
+  }
+
+  /** Splits members by whether their digest equals `local`, ignoring digests of other layouts. */
   #partition(local: StateDigest): { agreeing: Set<ReplicaId>; differing: [ReplicaId, string][] } {
     const agreeing = new Set<ReplicaId>();
     const differing: [ReplicaId, string][] = [];
-    for (const id of this.#digests.keys()) {
+    for (const { id } of this.#context.membership().members) {
       const other = this.#digestAt(id, local.slot);
       if (other?.layout !== local.layout) continue;
       if (other.digest === local.digest) agreeing.add(id);
@@ -82,21 +152,20 @@ export class DivergenceDetector {
     return { agreeing, differing };
   }
 
-  #verdictOf(
-    agreeing: ReadonlySet<ReplicaId>,
-    differing: readonly [ReplicaId, string][],
-  ): DivergenceVerdict {
-    const quorum = new Quorum(this.#context.membership());
-    if (quorum.isMetBy(agreeing)) return 'other-replica';
-    const digests = new Set(differing.map(([, digest]) => digest));
-    for (const digest of digests) {
-      const ids = differing.filter(([, other]) => other === digest).map(([id]) => id);
-      if (quorum.isMetBy(new Set(ids))) return 'this-replica';
-    }
-    return 'unknown';
-  }
-
   #digestAt(id: ReplicaId, slot: Slot): StateDigest | undefined {
-    return this.#digests.get(id)?.find((entry) => entry.slot === slot);
+    const digests = id === this.#context.self ? this.#localDigests : this.#peerDigests.get(id);
+    return digests?.find((entry) => entry.slot === slot);
   }
 }
+
+/** The verdict if no quorum agrees with this replica. */
+function verdictOf(differing: readonly [ReplicaId, string][], quorum: Quorum): DivergenceVerdict {
+  for (const [, digest] of differing) {
+    const ids = differing.filter(([, other]) => other === digest).map(([id]) => id);
+    if (quorum.isMetBy(new Set(ids))) return 'this-replica';
+  }
+  return 'unknown';
+}
+
+const isSameDifference = (a?: StateDifference, b?: StateDifference): boolean =>
+  a?.slot === b?.slot && a?.verdict === b?.verdict && a?.others.join() === b?.others.join();

@@ -9,6 +9,10 @@ const GiB = 1024 * MiB;
 /** The largest chunk on the wire, whatever size the peer requests. */
 export const wireChunkBytesMax = MiB;
 
+/** The largest chunk that a replica with these limits requests or sends. */
+export const chunkBytesMaxOf = ({ frameBytesMax }: Pick<Limits, 'frameBytesMax'>): number =>
+  Math.min(wireChunkBytesMax, Math.floor(frameBytesMax / 2));
+
 /** The defaults for `SnapshotProtocolOptions`. */
 export const defaultProtocolOptions = {
   // ---- log retention below the newest snapshot
@@ -36,7 +40,7 @@ export const defaultProtocolOptions = {
    * `windowChunks * chunkBytes`, which is itself capped at three quarters of `sendQueueBytesMax`.
    */
   windowChunks: 12,
-  /** How often a replica that needs a snapshot asks all its peers which snapshots they have. */
+  /** How often a replica that needs a snapshot or a digest asks all its peers for theirs. */
   queryIntervalMs: 1_000,
   /** How long to collect those replies before choosing the source: the peer to download from. */
   offerWaitMs: 250,
@@ -73,6 +77,14 @@ export const defaultProtocolOptions = {
 
   /** The most protocol inputs queued during an install. Beyond that, client reads are dropped. */
   bufferedInputsMax: 65_536,
+
+  // ---- comparing states
+
+  /**
+   * If digests differ and no quorum agrees, a replica waits this long for missing digests before it
+   * rejects reads. The wait restarts whenever a member reports that it is still computing one.
+   */
+  digestWaitMs: 30_000,
 } as const;
 
 /** Options for log truncation and snapshot transfer. See docs/reference/limits.md for ranges. */
@@ -102,6 +114,7 @@ const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
   pinMs: [1, 2 ** 31],
   pinsMax: [1, 1_024],
   bufferedInputsMax: [1, 2 ** 31],
+  digestWaitMs: [1, 2 ** 31],
 };
 
 /** Applies the defaults. Throws RSL_INVALID_OPTION for invalid or inconsistent options. */
@@ -121,7 +134,7 @@ export function clampToLimits(
   options: SnapshotProtocolOptions,
   { frameBytesMax, sendQueueBytesMax }: Pick<Limits, 'frameBytesMax' | 'sendQueueBytesMax'>,
 ): SnapshotProtocolOptions {
-  const chunkBytes = Math.min(options.chunkBytes, Math.floor(frameBytesMax / 2));
+  const chunkBytes = Math.min(options.chunkBytes, chunkBytesMaxOf({ frameBytesMax }));
   const queuedChunks = Math.floor((3 * sendQueueBytesMax) / (4 * chunkBytes));
   return { ...options, chunkBytes, windowChunks: Math.min(options.windowChunks, queuedChunks) };
 }

@@ -9,10 +9,12 @@ import {
   membershipToJson,
   type SnapshotMeta,
 } from '@rsl/core/protocol';
-import type { SnapshotMessage } from '../messages.ts';
+import type { DigestsMessage, SnapshotMessage, StateDigest } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
 
 export const offeredSnapshotsMax = 16;
+/** How many recent digests a replica retains and sends. */
+export const digestsMax = 4;
 /** The limit on a membership's JSON size. A group of 31 members needs about a tenth of this. */
 const membershipBytesMax = 256 * 1024;
 
@@ -24,7 +26,7 @@ export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
   chunk: 4,
   unavailable: 5,
   done: 6,
-  digest: 7,
+  digests: 7,
 };
 
 const kindsByCode = new Map(
@@ -53,11 +55,9 @@ function write(message: SnapshotMessage, out: FrameWriter): void {
     return fields.u8(message.purpose === 'state' ? 1 : 0);
   }
   if (message.kind === 'offer') return writeOffer(message, out);
+  if (message.kind === 'digests') return writeDigests(message, out);
   fields.raw(Buffer.from(message.digest, 'hex'));
-  if (message.kind === 'digest') {
-    fields.u64(message.slot);
-    fields.u16(message.layout);
-  } else if (message.kind === 'get') {
+  if (message.kind === 'get') {
     fields.u64(message.offset);
     fields.u32(message.bytesMax);
   } else if (message.kind === 'chunk') {
@@ -70,9 +70,9 @@ function read(kind: SnapshotMessage['kind'], frame: Frame): SnapshotMessage {
   const { fields, values } = frame;
   if (kind === 'query') return readQuery(frame);
   if (kind === 'offer') return readOffer(frame);
+  if (kind === 'digests') return readDigests(frame);
   const digest = Buffer.from(fields.raw(32)).toString('hex');
   if (kind === 'unavailable' || kind === 'done') return { kind, digest };
-  if (kind === 'digest') return { kind, digest, slot: fields.slot(), layout: fields.u16() };
   const offset = fields.u64();
   if (kind === 'get') {
     const bytesMax = fields.u32();
@@ -84,6 +84,31 @@ function read(kind: SnapshotMessage['kind'], frame: Frame): SnapshotMessage {
     throw new FrameError(`expected 1 to ${wireChunkBytesMax} chunk bytes, got ${bytes.length}`);
   }
   return { kind, digest, offset, bytes };
+}
+
+function writeDigests(message: DigestsMessage, { fields }: FrameWriter): void {
+  fields.u8(message.isRequest ? 1 : 0);
+  fields.u64(message.hashingSlot);
+  fields.u8(message.digests.length);
+  for (const { digest, layout, slot } of message.digests) {
+    fields.u64(slot);
+    fields.u16(layout);
+    fields.raw(Buffer.from(digest, 'hex'));
+  }
+}
+
+function readDigests({ fields }: Frame): DigestsMessage {
+  const [requestFlag, hashingSlot, count] = [fields.u8(), fields.u64(), fields.u8()];
+  if (requestFlag > 1) throw new FrameError(`invalid isRequest flag ${requestFlag}`);
+  if (count > digestsMax)
+    throw new FrameError(`expected at most ${digestsMax} digests, got ${count}`);
+  const readDigest = (): StateDigest => ({
+    slot: fields.slot(),
+    layout: fields.u16(),
+    digest: Buffer.from(fields.raw(32)).toString('hex'),
+  });
+  const digests = Array.from({ length: count }, readDigest);
+  return { kind: 'digests', digests, hashingSlot, isRequest: requestFlag === 1 };
 }
 
 function readQuery({ fields }: Frame): SnapshotMessage {

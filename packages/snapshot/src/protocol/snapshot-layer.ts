@@ -19,7 +19,7 @@ import { type SnapshotResponse, snapshotChannel, type SnapshotMessage } from '..
 import { DivergenceDetector } from './divergence-detector.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
 import { InputBuffer } from './input-buffer.ts';
-import type { SnapshotProtocolOptions } from './protocol-options.ts';
+import { chunkBytesMaxOf, type SnapshotProtocolOptions } from './protocol-options.ts';
 import { SnapshotOutbox } from './snapshot-outbox.ts';
 import { LogSizeIndex } from './log-size-index.ts';
 import { SnapshotServer } from './snapshot-server.ts';
@@ -48,9 +48,10 @@ export class SnapshotLayer implements Protocol {
     this.#inner = inner;
     this.#context = context;
     this.#options = options;
-    this.#server = new SnapshotServer(options);
+    this.#server = new SnapshotServer(options, chunkBytesMaxOf(context.limits));
     this.#divergence = new DivergenceDetector({
       self: context.self,
+      options,
       peers: () => this.#peers(),
       membership: () => this.#inner.view.membership,
     });
@@ -70,7 +71,9 @@ export class SnapshotLayer implements Protocol {
   }
 
   get isIdle(): boolean {
-    return this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle;
+    return (
+      this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle && this.#divergence.isIdle
+    );
   }
 
   get fetchState(): SnapshotFetcher['state'] {
@@ -165,6 +168,7 @@ export class SnapshotLayer implements Protocol {
     this.#deliver({ kind: 'tick' }, nowMs);
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
+    this.#divergence.onTick(nowMs, this.#out);
     if (nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
   }
 
@@ -179,7 +183,9 @@ export class SnapshotLayer implements Protocol {
 
   #onMessage(from: ReplicaId, message: SnapshotMessage, nowMs: number): void {
     if (from === this.#context.self) return;
-    if (message.kind === 'digest') return this.#divergence.onPeerDigest(from, message, this.#out);
+    if (message.kind === 'digests') {
+      return this.#divergence.onMessage(from, message, nowMs, this.#out);
+    }
     const { executedThrough, role } = this.#inner.view;
     const local = { executedThrough, isLeader: role === 'phase2' };
     this.#server.onMessage(from, message, local, nowMs, this.#out);
@@ -203,8 +209,9 @@ export class SnapshotLayer implements Protocol {
     if (response.kind === 'installed') return this.#onInstalled(response, nowMs);
     if (response.kind === 'state-digest') {
       const { digest, layout, slot } = response;
-      return this.#divergence.onLocalDigest({ slot, layout, digest }, this.#out);
+      return this.#divergence.onLocalDigest({ slot, layout, digest }, nowMs, this.#out);
     }
+    if (response.kind === 'hashing') return this.#divergence.onHashing(response.slot);
     if (response.kind === 'replayed') return this.#onReplayed(response);
     const wasInstalling = this.#fetcher.isInstalling;
     this.#server.onResponse(response, nowMs, this.#out);
@@ -230,6 +237,7 @@ export class SnapshotLayer implements Protocol {
       () => this.#inner.view.dispatchedThrough >= slot,
       'snap-6 the protocol continues after the installed snapshot (R8)',
     );
+    this.#divergence.onInstalled(nowMs, this.#out);
     this.#flushBuffered(nowMs);
     this.#truncateLog(nowMs);
   }

@@ -32,6 +32,7 @@ export interface LocalReplicaState {
 
 export class SnapshotServer {
   readonly #options: Options;
+  readonly #chunkBytesMax: number;
   readonly #tokenBucket: TokenBucket;
   readonly #pins: SnapshotPins;
   /** Durable local snapshots, newest first. */
@@ -45,7 +46,9 @@ export class SnapshotServer {
   /** When this server last asked the local replica to save a snapshot. */
   #saveRequestedAtMs = -Infinity;
 
-  constructor(options: Options) {
+  /** `chunkBytesMax` bounds the chunks that this replica sends, whatever size a peer requests. */
+  constructor(options: Options, chunkBytesMax = wireChunkBytesMax) {
+    this.#chunkBytesMax = chunkBytesMax;
     this.#options = options;
     this.#tokenBucket = new TokenBucket(options.bytesPerSecondMax);
     this.#pins = new SnapshotPins(options);
@@ -124,7 +127,7 @@ export class SnapshotServer {
     const meta = this.#metaOf(digest);
     if (meta === undefined) return out.send(peer, { kind: 'unavailable', digest });
     if (offset >= meta.bytes || bytesMax === 0) return;
-    const bytes = Math.min(bytesMax, wireChunkBytesMax, meta.bytes - offset);
+    const bytes = Math.min(bytesMax, this.#chunkBytesMax, meta.bytes - offset);
     const pending = [...this.#queue, ...this.#reads.values()].filter(
       (other) => other.peer === peer,
     );

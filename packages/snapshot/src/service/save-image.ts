@@ -1,4 +1,5 @@
-/** Streams an image (the serialized state of the state machine) into a new snapshot. */
+/** Streams an image (the serialized state of the state machine) into a snapshot or a hash. */
+import { createHash } from 'node:crypto';
 import type {
   SnapshotDescriptor,
   SnapshotMeta,
@@ -40,8 +41,29 @@ export async function saveImage(
   }
 }
 
+/** Returns the digest that a snapshot of `image` would have. Always closes `image`. */
+export async function hashImage(
+  image: AsyncIterableIterator<Uint8Array, undefined, undefined>,
+  hooks: SaveImageHooks,
+): Promise<string> {
+  const hash = createHash('sha256');
+  const writer = {
+    bytes: 0,
+    async write(chunk: Uint8Array): Promise<void> {
+      hash.update(chunk);
+      writer.bytes += chunk.length;
+    },
+  };
+  try {
+    await writeAll(writer, withFreezeCheck(image), hooks);
+    return hash.digest('hex');
+  } finally {
+    await image.return?.();
+  }
+}
+
 async function writeAll(
-  writer: SnapshotWriter,
+  writer: Pick<SnapshotWriter, 'bytes' | 'write'>,
   image: AsyncIterable<Uint8Array>,
   { isAborted, throttle, onWritten }: SaveImageHooks,
 ): Promise<void> {

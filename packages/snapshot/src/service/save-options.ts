@@ -11,13 +11,18 @@ export const defaultSaveOptions = {
   everySlots: 1_000_000,
   /** Saves after this many bytes of log values have been executed. 0 disables this trigger. */
   everyBytes: 512 * MiB,
-  /** Saves after this much time, by the timestamps of executed slots. 0 disables this trigger. */
+  /**
+   * Saves after this much leader time: the time for which the group has had a leader, as recorded
+   * in executed slots. Wall clocks do not affect it. 0 disables this trigger.
+   */
   everyMs: 0,
   /**
-   * Members save at each slot that is a multiple of this number, and compare digests (0 disables).
-   * A member skips the slot if it is saving, has paused saving, or is a `followersOnly` leader.
+   * Members compare digests of their states at each slot that is a multiple of this number. It must
+   * be the same on all members. 0 disables this trigger.
    */
   compareEverySlots: 10_000_000,
+  /** Like `compareEverySlots`, but at the first slot after each multiple of this leader time. */
+  compareEveryMs: 3_600_000,
   /** How many snapshots are retained. The oldest is deleted once a new one is durable. */
   keep: 2,
   /** The delay before retrying a save that failed, for example because the disk was full. */
@@ -25,6 +30,7 @@ export const defaultSaveOptions = {
   /**
    * Limits the disk and CPU load of a save. 0 means unlimited. A slower save uses more memory,
    * because if data changes during the save, its old value stays in memory until it is written.
+   * The limit also applies, separately, to computing a digest.
    */
   saveBytesPerSecondMax: 32 * MiB,
   /** How many snapshots can be open at once for peers to copy. */
@@ -41,9 +47,10 @@ export interface SaveOptions extends NumericOptions {
    */
   readonly followersOnly: boolean;
   /**
-   * What to do when this replica's state differs from a quorum's. `stop`, the default, sets the
-   * replica's snapshots aside and stops the replica with RSL_DIVERGED. `warn` only logs, which
-   * suits state machines that may serialize equal states to different bytes.
+   * What to do when state digests differ. With `stop`, the default, a replica that differs from a
+   * quorum sets its snapshots aside and stops with RSL_DIVERGED. If no quorum agrees, the replica
+   * rejects reads and new commands. `warn` only logs, which suits state machines that may serialize
+   * equal states to different bytes. It does not affect the library's check of command results.
    */
   readonly onDiverged: 'stop' | 'warn';
   /** Receives events about saves, copies and loads. Exceptions that it throws are logged. */
@@ -55,6 +62,7 @@ const ranges: Readonly<Record<keyof NumericOptions, Range>> = {
   everyBytes: [0, Number.MAX_SAFE_INTEGER],
   everyMs: [0, 2 ** 40],
   compareEverySlots: [0, Number.MAX_SAFE_INTEGER],
+  compareEveryMs: [0, 2 ** 40],
   keep: [1, 64],
   saveRetryMs: [1, 2 ** 31],
   saveBytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],

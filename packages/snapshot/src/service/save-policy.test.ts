@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { type SavePolicyOptions, SavePolicy } from './save-policy.ts';
 
 const disabled: SavePolicyOptions = {
-  compareEverySlots: 0,
   everyBytes: 0,
   everyMs: 0,
   everySlots: 0,
@@ -30,7 +29,7 @@ describe('save triggers', () => {
     expect(collectSaves(createPolicy({}), 1_000)).toEqual([]);
   });
 
-  test('saves at the configured interval of slots, bytes or replicated time', () => {
+  test('saves at the configured interval of slots, bytes or leader time', () => {
     expect(collectSaves(createPolicy({ everySlots: 30 }), 100)).toEqual([30, 60, 90]);
     expect(collectSaves(createPolicy({ everyBytes: 250 }), 100)).toEqual([25, 50, 75, 100]);
     expect(collectSaves(createPolicy({ everyMs: 40 }), 100)).toEqual([40, 80]);
@@ -39,24 +38,7 @@ describe('save triggers', () => {
     ]);
   });
 
-  test('every member saves exactly at a comparison slot, and never a slot later', () => {
-    const options = { compareEverySlots: 40, everySlots: 1_000 };
-    for (const index of [0, 1, 2]) {
-      const policy = createPolicy(options);
-      policy.stagger(index, 3);
-      expect(collectSaves(policy, 100)).toEqual([40, 80]);
-    }
-    const late = createPolicy(options);
-    late.onExecuted(40, 10, 1_040);
-    expect([late.isStateComparisonSlot(40), late.isDue]).toEqual([true, true]);
-    late.onExecuted(41, 10, 1_041);
-    expect([late.isStateComparisonSlot(41), late.isDue]).toEqual([false, false]);
-    late.setPaused(true);
-    late.onExecuted(80, 10, 1_080);
-    expect(late.isDue).toBe(false);
-  });
-
-  test('ignores replicated time before the first executed slot', () => {
+  test('ignores leader time before the first executed slot', () => {
     const policy = createPolicy({ everyMs: 1_000 });
     policy.onExecuted(1, 1, 1_700_000_000_500);
     expect(policy.isDue).toBe(false);

@@ -1,6 +1,6 @@
 /**
- * Decides when a snapshot is due. Slots and replicated time (the clock recorded in the log) are the
- * same on all members, so each member offsets its intervals. Otherwise all would save at once.
+ * Decides when a snapshot is due. Slots and leader time (how long the group has had a leader) are
+ * the same on all members, so each member offsets its intervals. Otherwise all would save at once.
  */
 import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '@rsl/core/protocol';
@@ -8,10 +8,10 @@ import type { SaveOptions } from './save-options.ts';
 
 export type SavePolicyOptions = Pick<
   SaveOptions,
-  'compareEverySlots' | 'everyBytes' | 'everyMs' | 'everySlots' | 'followersOnly'
+  'everyBytes' | 'everyMs' | 'everySlots' | 'followersOnly'
 >;
 
-/** Fires once per interval of a growing value: the slot number or the replicated time. */
+/** Fires once per interval of a growing value: the slot number or the leader time. */
 class IntervalTrigger {
   readonly #interval: number;
   #offset = 0;
@@ -58,7 +58,6 @@ export class SavePolicy {
   #memberCount = 1;
   #isLeader = false;
   #isPaused = false;
-  #isAtStateComparisonSlot = false;
   /** The last save failed, or its snapshot was lost or corrupt. */
   #isSnapshotMissing = false;
   #isNeededByPeer = false;
@@ -93,26 +92,16 @@ export class SavePolicy {
     this.#isPaused = isPaused;
   }
 
-  onExecuted(slot: Slot, bytes: number, timeMs: number): void {
+  onExecuted(slot: Slot, bytes: number, leaderTimeMs: number): void {
     this.#slotTrigger.advance(slot);
-    this.#timeTrigger.advance(timeMs);
+    this.#timeTrigger.advance(leaderTimeMs);
     this.#bytesSinceSave += bytes;
-    this.#isAtStateComparisonSlot = this.isStateComparisonSlot(slot);
-  }
-
-  /**
-   * Whether members save at this slot in order to compare their states. A member does not save if
-   * it is already saving, has paused saving, or is the leader and `followersOnly` is set.
-   */
-  isStateComparisonSlot(slot: Slot): boolean {
-    const { compareEverySlots: interval } = this.#options;
-    return interval > 0 && slot % interval === 0;
   }
 
   /** Called when a save starts, and when a snapshot is loaded. */
-  restartIntervals(slot: Slot, timeMs: number): void {
+  restartIntervals(slot: Slot, leaderTimeMs: number): void {
     this.#slotTrigger.onSaved(slot);
-    this.#timeTrigger.onSaved(timeMs);
+    this.#timeTrigger.onSaved(leaderTimeMs);
     if (this.#bytesSinceSave > 0) {
       this.#hasSaved = true;
       this.#bytesThreshold = this.#options.everyBytes;
@@ -120,7 +109,6 @@ export class SavePolicy {
     this.#bytesSinceSave = 0;
     this.#isSnapshotMissing = false;
     this.#isNeededByPeer = false;
-    this.#isAtStateComparisonSlot = false;
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
   }
 
@@ -138,7 +126,7 @@ export class SavePolicy {
     if (this.#isNeededByPeer) return true;
     const { everyBytes, followersOnly } = this.#options;
     if (followersOnly && this.#isLeader && this.#memberCount > 1) return false;
-    if (this.#isSnapshotMissing || this.#isAtStateComparisonSlot) return true;
+    if (this.#isSnapshotMissing) return true;
     if (this.#slotTrigger.isDue || this.#timeTrigger.isDue) return true;
     return everyBytes > 0 && this.#bytesSinceSave >= this.#bytesThreshold;
   }

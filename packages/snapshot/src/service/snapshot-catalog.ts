@@ -74,6 +74,13 @@ export class SnapshotCatalog {
     this.#onChanged(this.loadable);
   }
 
+  /** Takes every snapshot out of use, so that a restart rebuilds the state from the log or a peer. */
+  async quarantineAll(error: Error): Promise<void> {
+    // The store retains only the file that was quarantined last. Quarantine the newest snapshot
+    // last, because it is the most useful for diagnosis.
+    for (const meta of (await this.refresh()).toReversed()) await this.quarantine(meta, error);
+  }
+
   /** Takes a corrupt or diverged snapshot out of use. */
   async quarantine(meta: SnapshotMeta, error: Error): Promise<void> {
     const { slot } = meta;

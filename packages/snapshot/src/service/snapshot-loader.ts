@@ -10,7 +10,7 @@ import {
   type SnapshotMeta,
 } from '@rsl/core/protocol';
 import { toError, errorCodeOf } from '../errors.ts';
-import { imageLayout } from '../image-layout.ts';
+import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
 import { streamContent } from '../stream-content.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { ProgressReporter } from './progress.ts';
@@ -41,9 +41,10 @@ export class SnapshotLoader {
 
   /**
    * Loads the newest snapshot that passes verification. `firstSlot` is the log's first slot.
-   * Rejects with RSL_WRONG_STORE if a snapshot and the log belong to different groups. If the log
-   * has been truncated, no snapshot loads, and the last attempt failed with an I/O error, rejects
-   * with that error, because the snapshot may be readable after a restart.
+   * Rejects with RSL_WRONG_STORE if a snapshot and the log belong to different groups, and with
+   * RSL_INCOMPATIBLE if this replica is too old for the snapshot. If the log has been truncated,
+   * no snapshot loads, and the last attempt failed with an I/O error, rejects with that error,
+   * because the snapshot may be readable after a restart.
    */
   async loadNewest(firstSlot: Slot, log: LogIdentity): Promise<LoadResult> {
     const { catalog, logger } = this.#context;
@@ -54,7 +55,7 @@ export class SnapshotLoader {
         await this.install(meta, 'verify');
         return { kind: 'loaded', meta };
       } catch (error) {
-        if (errorCodeOf(error) === 'RSL_LOAD_FAILED') throw error;
+        if (isFatal(error)) throw error;
         lastError = toError(error);
         // If the log has no group yet, the snapshot is a restored backup. Do not quarantine it (set
         // it aside), or the next start would silently begin with an empty state.
@@ -84,6 +85,7 @@ export class SnapshotLoader {
   /** Loads a snapshot into the state machine. Pass 'verified' if it was checked when it arrived. */
   async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
     const { catalog, logger, state, reporter } = this.#context;
+    checkLayoutIsKnown(meta);
     if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);
     try {
@@ -100,6 +102,13 @@ export class SnapshotLoader {
 }
 
 export const isCorrupt = (error: unknown): boolean => errorCodeOf(error) === 'RSL_SNAPSHOT_CORRUPT';
+
+/**
+ * True if a failed load must stop the replica. Either the state machine is partially loaded, or the
+ * snapshot is intact but too new. An older snapshot would only lead to slots that are too new.
+ */
+export const isFatal = (error: unknown): boolean =>
+  errorCodeOf(error) === 'RSL_LOAD_FAILED' || errorCodeOf(error) === 'RSL_INCOMPATIBLE';
 
 const layoutError = ({ layout, slot }: SnapshotMeta): FrameError =>
   new FrameError(
@@ -124,7 +133,11 @@ function checkSameGroup(
 }
 
 function stateLostError(firstSlot: Slot, newestSlot: Slot, cause: Error | undefined): Error {
-  if (cause === undefined) return new LogTruncatedError(newestSlot + 1, firstSlot);
+  if (cause === undefined) {
+    const missing = `there is no snapshot of slot ${firstSlot - 1} or later`;
+    const advice = 'check the snapshot directory, or start a member that has such a snapshot';
+    return new LogTruncatedError(newestSlot + 1, firstSlot, `${missing}; ${advice}`);
+  }
   const { file = 'the snapshots', offset = 0 } = cause as Partial<SnapshotCorruptError>;
   const problem = `there is no valid snapshot, and the log starts at slot ${firstSlot}`;
   return new SnapshotCorruptError(file, offset, `${problem}: ${cause.message}`);

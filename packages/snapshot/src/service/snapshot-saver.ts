@@ -5,7 +5,7 @@ import type { Clock, Logger, Membership, ReplicatedState, SnapshotMeta } from '@
 import { toError } from '../errors.ts';
 import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
-import { WriteThrottle } from './write-throttle.ts';
+import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
 import type { ProgressReporter } from './progress.ts';
 import type { SavePolicy } from './save-policy.ts';
 import { saveAbortedError, saveImage } from './save-image.ts';
@@ -35,14 +35,14 @@ export interface SnapshotSaverContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
-  /** Called after a save at a slot where members compare digests (see `compareEverySlots`). */
-  readonly onSavedForComparison: (meta: SnapshotMeta) => void;
+  /**
+   * Returns an error while the state may be wrong. Nothing is saved then, because a new snapshot
+   * would replace the older snapshots and the log, from which a correct state can be rebuilt.
+   */
+  readonly divergence: () => Error | undefined;
   /** Stops the replica after an unexpected error. */
   readonly fail: (error: Error) => void;
 }
-
-/** A throttled save sleeps at most this long at a time, so that it notices an abort quickly. */
-const sleepMsMax = 50;
 
 export class SnapshotSaver {
   readonly #context: SnapshotSaverContext;
@@ -81,6 +81,11 @@ export class SnapshotSaver {
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
     if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
+    const divergence = this.#context.divergence();
+    if (divergence !== undefined) {
+      for (const { reject } of waiters) reject(divergence);
+      return;
+    }
     this.#runningSave = this.#runSave(membership, waiters)
       .then(() => {
         this.#runningSave = undefined;
@@ -120,21 +125,16 @@ export class SnapshotSaver {
   /** Captures the state before the first `await`, so that no later slot can affect the snapshot. */
   async #runSave(membership: Membership, waiters: readonly Waiter[]): Promise<void> {
     const { clock, catalog, policy, state } = this.#context;
-    const { executedThrough: slot, timeMs } = state;
+    const { executedThrough: slot, leaderTimeMs } = state;
     const existing = catalog.findBySlot(slot);
-    const shouldCompare = policy.isStateComparisonSlot(slot) && state.isComparable;
-    policy.restartIntervals(slot, timeMs);
+    policy.restartIntervals(slot, leaderTimeMs);
     this.#isAborted = false;
     this.#runningSaveHasWaiters = waiters.length > 0;
     try {
       const startMs = clock.nowMs();
       const meta = existing ?? (await this.#write({ slot, membership, layout: imageLayout }));
       const location = catalog.store.locationOf(meta);
-      if (existing === undefined) {
-        this.#reportSaved(meta, location, clock.nowMs() - startMs);
-        // Compare only a new save with peers. An existing snapshot may have come from a peer.
-        if (shouldCompare) this.#context.onSavedForComparison(meta);
-      }
+      if (existing === undefined) this.#reportSaved(meta, location, clock.nowMs() - startMs);
       for (const { resolve } of waiters) resolve({ meta, location });
     } catch (cause) {
       this.#onFailure(slot, toError(cause), waiters);
@@ -142,7 +142,7 @@ export class SnapshotSaver {
   }
 
   async #write(descriptor: { slot: number; membership: Membership; layout: number }) {
-    const { catalog, saveBytesPerSecondMax, state, reporter } = this.#context;
+    const { catalog, clock, divergence, saveBytesPerSecondMax, state, reporter } = this.#context;
     const { slot } = descriptor;
     requires(
       () => state.executedThrough === slot,
@@ -150,24 +150,15 @@ export class SnapshotSaver {
     );
     const chunks = state.save();
     const throttle = new WriteThrottle(saveBytesPerSecondMax);
+    const isAborted = (): boolean => this.#isAborted || divergence() !== undefined;
     reporter.report({ kind: 'saving', slot, bytes: 0 });
     const meta = await saveImage(catalog.store, descriptor, chunks, {
-      isAborted: () => this.#isAborted,
+      isAborted,
       onWritten: (bytes) => reporter.report({ kind: 'saving', slot, bytes }),
-      throttle: (bytes) => this.#waitForThrottle(throttle, bytes),
+      throttle: (bytes) => waitForThrottle(throttle, bytes, clock, isAborted),
     });
     await catalog.onAdded();
     return meta;
-  }
-
-  /** Yields to the event loop at least once, and for as long as the rate limit requires. */
-  async #waitForThrottle(throttle: WriteThrottle, bytes: number): Promise<void> {
-    const { clock } = this.#context;
-    throttle.recordWrite(bytes, clock.nowMs());
-    do {
-      const waitMs = Math.min(Math.ceil(throttle.waitMs(clock.nowMs())), sleepMsMax);
-      await (waitMs === 0 ? yieldToEventLoop(clock) : sleep(clock, waitMs));
-    } while (throttle.waitMs(clock.nowMs()) > 0 && !this.#isAborted);
   }
 
   #reportSaved(meta: SnapshotMeta, location: string, ms: number): void {
@@ -196,16 +187,5 @@ const overloadedError = (): OverloadedError => {
   const reason = `too many pending saveNow calls (saveCallersMax = ${saveCallersMax}); retry later`;
   return new OverloadedError('saveCallersMax', reason);
 };
-
-const yieldToEventLoop = (clock: Clock): Promise<void> =>
-  new Promise((resolve) => clock.defer(resolve));
-
-const sleep = (clock: Clock, ms: number): Promise<void> =>
-  new Promise((resolve) => {
-    const stop = clock.everyMs(ms, () => {
-      stop();
-      resolve();
-    });
-  });
 
 const closedError = (): ClosedError => new ClosedError('cannot save: the replica is closed');

@@ -3,7 +3,7 @@
  * saves one when due. Also serves, in order, the I/O requests of the engine (which runs Paxos).
  */
 import { invariant } from '@rsl/contracts';
-import { DivergedError } from '@rsl/core';
+import type { RslError } from '@rsl/core';
 import {
   type ApplicationLayerContext,
   type ApplicationLayer,
@@ -21,14 +21,16 @@ import {
 import { toError, errorCodeOf } from '../errors.ts';
 import type { SnapshotResponse, SnapshotRequest } from '../messages.ts';
 import { CopyWriter } from './copy-writer.ts';
+import { DivergenceHandler } from './divergence-handler.ts';
 import { AppliedMembership } from './applied-membership.ts';
 import { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { SaveOptions } from './save-options.ts';
-import { isCorrupt, SnapshotLoader } from './snapshot-loader.ts';
+import { isCorrupt, isFatal, SnapshotLoader } from './snapshot-loader.ts';
 import { ProgressReporter } from './progress.ts';
 import { ReaderPool } from './reader-pool.ts';
 import { SavePolicy } from './save-policy.ts';
 import { SnapshotSaver, type SavedSnapshot } from './snapshot-saver.ts';
+import { StateHasher } from './state-hasher.ts';
 
 /** An upper bound on the engine's outstanding requests. Only an assertion checks it. */
 const queuedRequestsMax = 4_096;
@@ -39,6 +41,9 @@ const immediateKinds = [
   'leadership-changed',
   'no-source', // No peer is serving a snapshot that this replica needs.
   'save-needed',
+  'diverged',
+  'verdict-overdue',
+  'divergence-ended',
 ] as const;
 
 type ImmediateRequest = Extract<SnapshotRequest, { kind: (typeof immediateKinds)[number] }>;
@@ -53,6 +58,8 @@ interface Components {
   readonly replica: ApplicationLayerContext;
   readonly catalog: SnapshotCatalog;
   readonly saver: SnapshotSaver;
+  readonly hasher: StateHasher;
+  readonly divergence: DivergenceHandler;
   readonly loader: SnapshotLoader;
   readonly readers: ReaderPool;
   readonly copyWriter: CopyWriter;
@@ -106,10 +113,11 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   onExecuted(slot: Slot, value: Value): void {
-    const { replica, saver } = this.#startedComponents;
+    const { hasher, replica, saver } = this.#startedComponents;
     this.#countReplayed(slot, value.bytes.length);
-    this.#policy.onExecuted(slot, value.bytes.length, replica.state.timeMs);
+    this.#policy.onExecuted(slot, value.bytes.length, replica.state.leaderTimeMs);
     this.#appliedMembership.onExecuted(slot, value);
+    hasher.onExecuted(slot);
     saver.saveIfDue();
   }
 
@@ -130,8 +138,8 @@ export class SnapshotService implements ApplicationLayer {
       });
   }
 
-  close(): Promise<void> {
-    this.#closing ??= this.#close();
+  close(failure?: RslError): Promise<void> {
+    this.#closing ??= this.#close(failure);
     return this.#closing;
   }
 
@@ -159,6 +167,8 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   open(meta: SnapshotMeta): Promise<SnapshotReader> {
+    const error = this.#components?.divergence.error;
+    if (error !== undefined) return Promise.reject(error);
     return this.#store.open(meta);
   }
 
@@ -177,6 +187,10 @@ export class SnapshotService implements ApplicationLayer {
       // rely on them to truncate the log.
       if (this.#isStartupLoadDone) this.#respond({ kind: 'snapshots', snapshots });
     });
+    const options = this.#options;
+    const divergence = new DivergenceHandler({ ...options, replica, logger, reporter });
+    const respond = (response: SnapshotResponse): void => this.#respond(response);
+    const hasher = new StateHasher({ state, options, clock, logger, respond });
     const saver = new SnapshotSaver({
       appliedMembership: this.#appliedMembership,
       catalog,
@@ -187,14 +201,13 @@ export class SnapshotService implements ApplicationLayer {
       clock,
       logger,
       reporter,
-      onSavedForComparison: ({ digest, layout, slot }) =>
-        this.#respond({ kind: 'state-digest', slot, layout, digest }),
+      divergence: () => divergence.error,
       fail: (error) => replica.fail(error),
     });
     const loader = new SnapshotLoader({ catalog, state, logger, reporter });
     const readers = new ReaderPool(catalog, readersMax);
     const copyWriter = new CopyWriter(catalog, reporter);
-    return { replica, catalog, saver, loader, readers, copyWriter, reporter };
+    return { replica, catalog, saver, hasher, divergence, loader, readers, copyWriter, reporter };
   }
 
   #respond(response: SnapshotResponse | undefined): void {
@@ -203,7 +216,7 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   #handleImmediate(request: ImmediateRequest): void {
-    const { catalog, reporter, saver } = this.#startedComponents;
+    const { catalog, divergence, reporter, saver } = this.#startedComponents;
     switch (request.kind) {
       case 'membership-changed':
         this.#appliedMembership.onMembershipChanged(request);
@@ -215,6 +228,14 @@ export class SnapshotService implements ApplicationLayer {
       case 'save-needed':
         if (catalog.loadable.some(({ slot }) => slot >= request.neededSlot)) return;
         this.#policy.markNeededByPeer();
+        return saver.saveIfDue();
+      case 'diverged':
+        divergence.onDifference(request);
+        return saver.saveIfDue();
+      case 'verdict-overdue':
+        return divergence.onVerdictOverdue();
+      case 'divergence-ended':
+        divergence.onDifferenceEnded();
         return saver.saveIfDue();
       case 'no-source': {
         const { neededSlot } = request;
@@ -234,7 +255,8 @@ export class SnapshotService implements ApplicationLayer {
   #onLoaded({ digest, membership, slot }: SnapshotMeta, replica: ApplicationLayerContext): void {
     const isBackup = membership.number === emptyMembership.number;
     this.#appliedMembership.onLoaded(slot, isBackup ? undefined : membership);
-    this.#policy.restartIntervals(slot, replica.state.timeMs);
+    this.#policy.restartIntervals(slot, replica.state.leaderTimeMs);
+    this.#startedComponents.hasher.onLoaded();
     if (!isBackup) return this.#staggerSaves(membership);
     const { group: from } = membership; // The group that the backup was taken from.
     replica.setInitialState({ slot, digest, ...(from === noGroup ? {} : { from }) });
@@ -257,8 +279,6 @@ export class SnapshotService implements ApplicationLayer {
         return this.#commit();
       case 'suspend-copy':
         return copyWriter.suspend();
-      case 'diverged':
-        return this.#onDiverged(request);
       case 'install':
         return this.#install(request.meta);
     }
@@ -272,27 +292,13 @@ export class SnapshotService implements ApplicationLayer {
     this.#replayedBytes = 0;
   }
 
-  /** Handles a state that differs between replicas. A restart must not load a diverged snapshot. */
-  async #onDiverged(request: SnapshotRequest & { kind: 'diverged' }): Promise<void> {
-    const { others, slot, verdict } = request;
-    const { replica, catalog, saver, reporter } = this.#startedComponents;
-    const { logger } = this.#context;
-    const error = new DivergedError({ slot, of: 'state', verdict, others });
-    const shouldStop = verdict === 'this-replica' && this.#options.onDiverged === 'stop';
-    const level = this.#options.onDiverged === 'stop' ? 'error' : 'warn';
-    logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
-    reporter.report({ kind: 'diverged', slot, verdict, others, error });
-    if (!shouldStop) return;
-    await saver.suspend();
-    // The store retains only the file that was quarantined last. Quarantine the newest snapshot
-    // last, because it is the most useful for diagnosis.
-    for (const meta of catalog.snapshots.toReversed()) await catalog.quarantine(meta, error);
-    replica.fail(error);
-  }
-
   async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
     const { digest, requestId } = request;
-    const { readers } = this.#startedComponents;
+    const { divergence, readers } = this.#startedComponents;
+    // A peer that loaded a wrong state would form a quorum with this replica, against a right one.
+    const refusal = divergence.error?.code;
+    if (refusal !== undefined)
+      return this.#respond({ kind: 'read-failed', requestId, code: refusal });
     try {
       this.#respond({ kind: 'read', requestId, bytes: await readers.read(request) });
     } catch (error) {
@@ -325,20 +331,19 @@ export class SnapshotService implements ApplicationLayer {
   }
 
   async #install({ digest }: SnapshotMeta): Promise<void> {
-    const { replica, catalog, loader, saver } = this.#startedComponents;
+    const { replica, catalog, hasher, loader, saver } = this.#startedComponents;
     const meta = catalog.findByDigest(digest);
     if (meta === undefined) {
       return this.#respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });
     }
-    await saver.suspend();
+    await Promise.all([saver.suspend(), hasher.abort()]);
     try {
       // A snapshot copied from a peer was verified on commit. But a replica that is awaiting a
       // snapshot may be retrying a local file that failed to load at startup, so verify that one.
       await loader.install(meta, this.#isAwaitingSnapshot ? 'verify' : 'verified');
     } catch (cause) {
       const error = toError(cause);
-      // The state machine may be partially loaded, so nothing more may be executed on it.
-      if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return replica.fail(error);
+      if (isFatal(error)) return replica.fail(error);
       // An I/O error may be transient and this may be the only snapshot, so do not quarantine it.
       if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
       this.#respond({ kind: 'install-failed', code: errorCodeOf(error) });
@@ -350,12 +355,13 @@ export class SnapshotService implements ApplicationLayer {
     saver.resume();
   }
 
-  async #close(): Promise<void> {
+  async #close(failure: RslError | undefined): Promise<void> {
     const { logger } = this.#context;
     const components = this.#components;
     try {
-      await components?.saver.close();
+      await Promise.all([components?.saver.close(), components?.hasher.abort()]);
       await this.#queue;
+      if (failure?.code === 'RSL_DIVERGED') await components?.catalog.quarantineAll(failure);
       await components?.copyWriter.suspend();
       await components?.readers.close();
     } catch (err) {

@@ -1,4 +1,5 @@
 /** Limits the rate at which a snapshot is written to disk. */
+import type { Clock } from '@rsl/core/protocol';
 
 /** A delayed writer may catch up on at most this much time, which prevents large bursts. */
 const catchUpMsMax = 20;
@@ -22,3 +23,31 @@ export class WriteThrottle {
     return Math.max(0, this.#nextWriteAtMs - nowMs);
   }
 }
+
+/** A throttled save sleeps at most this long at a time, so that it notices an abort quickly. */
+const sleepMsMax = 50;
+
+/** Yields to the event loop at least once, and for as long as the rate limit requires. */
+export async function waitForThrottle(
+  throttle: WriteThrottle,
+  bytes: number,
+  clock: Clock,
+  isAborted: () => boolean,
+): Promise<void> {
+  throttle.recordWrite(bytes, clock.nowMs());
+  do {
+    const waitMs = Math.min(Math.ceil(throttle.waitMs(clock.nowMs())), sleepMsMax);
+    await (waitMs === 0 ? yieldToEventLoop(clock) : sleep(clock, waitMs));
+  } while (throttle.waitMs(clock.nowMs()) > 0 && !isAborted());
+}
+
+const yieldToEventLoop = (clock: Clock): Promise<void> =>
+  new Promise((resolve) => clock.defer(resolve));
+
+const sleep = (clock: Clock, ms: number): Promise<void> =>
+  new Promise((resolve) => {
+    const stop = clock.everyMs(ms, () => {
+      stop();
+      resolve();
+    });
+  });

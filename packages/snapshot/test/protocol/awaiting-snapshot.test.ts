@@ -84,6 +84,7 @@ test('ignores peers, rejects proposals and requests a snapshot while it has no s
         ballot: ballot(9),
         fromSlot: 1,
         releasedLeaseBallot: ballot(0),
+        bytesMax: 1_000_000,
         cookie: new Uint8Array(),
       },
     },

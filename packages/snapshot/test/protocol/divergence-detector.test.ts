@@ -1,10 +1,17 @@
 /** Tests the verdicts of `DivergenceDetector`, and how it exchanges digests with peers. */
-import type { Effect, ReplicaId, Slot } from '@rsl/core/protocol';
+import type { Effect, Membership, ReplicaId, Slot } from '@rsl/core/protocol';
 import { expect, test } from 'vitest';
 import { DivergenceDetector } from '../../src/protocol/divergence-detector.ts';
 import { SnapshotOutbox } from '../../src/protocol/snapshot-outbox.ts';
-import type { SnapshotRequest, StateDigest, SnapshotMessage } from '../../src/messages.ts';
+import type {
+  DigestsMessage,
+  SnapshotRequest,
+  StateDigest,
+  SnapshotMessage,
+} from '../../src/messages.ts';
 import { membershipOf } from './test-cluster.ts';
+
+const options = { digestWaitMs: 1_000, queryIntervalMs: 100 };
 
 /** The detector of replica 1, in a group of the given size. */
 class Fixture {
@@ -12,21 +19,46 @@ class Fixture {
   readonly #detector: DivergenceDetector;
   sent: { to: ReplicaId; message: SnapshotMessage }[] = [];
   requests: SnapshotRequest[] = [];
+  membership: Membership;
+  readonly #peerDigests = new Map<ReplicaId, StateDigest[]>();
+  #nowMs = 0;
 
   constructor(members: number) {
     const ids = Array.from({ length: members }, (_, i) => i + 1);
-    const membership = membershipOf(ids);
+    this.membership = membershipOf(ids);
     const peers = () => ids.slice(1);
-    this.#detector = new DivergenceDetector({ self: 1, peers, membership: () => membership });
+    this.#detector = new DivergenceDetector({
+      self: 1,
+      peers,
+      options,
+      membership: () => this.membership,
+    });
   }
 
   saveLocal(slot: Slot, digest: string): this {
-    this.#detector.onLocalDigest(toStateDigest(slot, digest), this.#out);
+    this.#detector.onLocalDigest(toStateDigest(slot, digest), this.#nowMs, this.#out);
     return this.#collectEffects();
   }
 
   receive(from: ReplicaId, slot: Slot, digest: string, layout = 1): this {
-    this.#detector.onPeerDigest(from, toStateDigest(slot, digest, layout), this.#out);
+    const digests = [...(this.#peerDigests.get(from) ?? []), toStateDigest(slot, digest, layout)];
+    this.#peerDigests.set(from, digests);
+    return this.receiveMessage(from, { digests });
+  }
+
+  receiveMessage(from: ReplicaId, fields: Partial<DigestsMessage>): this {
+    this.#detector.onMessage(from, { ...noDigests, ...fields }, this.#nowMs, this.#out);
+    return this.#collectEffects();
+  }
+
+  wait(ms: number): this {
+    this.#nowMs += ms;
+    this.#detector.onTick(this.#nowMs, this.#out);
+    return this.#collectEffects();
+  }
+
+  install(): this {
+    this.#detector.onInstalled(this.#nowMs, this.#out);
     return this.#collectEffects();
   }
 
@@ -36,8 +68,8 @@ class Fixture {
   }
 
   get verdicts(): unknown[] {
-    return this.requests.map(
-      (request) => request.kind === 'diverged' && [request.verdict, request.others],
+    return this.requests.map((request) =>
+      request.kind === 'diverged' ? [request.verdict, request.others] : request.kind,
     );
   }
 
@@ -51,6 +83,8 @@ class Fixture {
     return this;
   }
 }
+
+const noDigests = { kind: 'digests', digests: [], hashingSlot: 0, isRequest: false } as const;
 
 const toStateDigest = (slot: Slot, digest: string, layout = 1): StateDigest => ({
   slot,
@@ -91,9 +125,10 @@ test('reports the verdict elsewhere, once, if this replica agrees with a quorum'
 test('reports the verdict unknown if no quorum agrees', () => {
   expect(new Fixture(2).saveLocal(10, 'a').receive(2, 10, 'b').verdicts).toEqual([
     ['unknown', [2]],
+    'verdict-overdue',
   ]);
   const three = new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b').receive(3, 10, 'c');
-  expect(three.verdicts).toEqual([['unknown', [2]]]);
+  expect(three.verdicts).toEqual([['unknown', [2]], ['unknown', [2, 3]], 'verdict-overdue']);
   const five = new Fixture(5)
     .saveLocal(10, 'a')
     .receive(2, 10, 'b')
@@ -104,9 +139,17 @@ test('reports the verdict unknown if no quorum agrees', () => {
 
 test('reports non-voters that differ, but does not count them toward a quorum', () => {
   const fixture = new Fixture(3).saveLocal(10, 'a');
+  const observers = membershipOf([7, 8, 9]).members.map((m) => ({
+    ...m,
+    role: 'observer' as const,
+  }));
+  const { membership } = fixture;
+  fixture.membership = { ...membership, members: [...membership.members, ...observers] };
   for (const observer of [7, 8, 9]) fixture.receive(observer, 10, 'b');
   expect(fixture.receive(2, 10, 'a').verdicts.at(-1)).toEqual(['other-replica', [7, 8, 9]]);
   expect(fixture.verdicts.flat()).not.toContain('this-replica');
+  fixture.membership = membership;
+  expect(fixture.wait(100).verdicts.at(-1)).toBe('divergence-ended');
 });
 
 test('does not compare digests of different slots or layouts', () => {
@@ -114,23 +157,46 @@ test('does not compare digests of different slots or layouts', () => {
   expect(fixture.requests).toEqual([]);
 });
 
-test('broadcasts the local digest, and resends it when a peer reconnects', () => {
-  const fixture = new Fixture(3).saveLocal(10, 'a');
-  const message = { kind: 'digest', slot: 10, layout: 1, digest: 'a' };
-  expect(fixture.sent).toEqual([2, 3].map((to) => ({ to, message })));
-  fixture.connect(3);
-  expect(fixture.sent.at(-1)).toEqual({ to: 3, message });
+test('waits for a missing digest, for as long as its member is computing it', () => {
+  const fixture = new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b');
+  for (let i = 0; i < 5; i += 1) fixture.wait(900).receiveMessage(3, { hashingSlot: 10 });
+  expect(fixture.sent.at(-1)).toMatchObject({ to: 3, message: { isRequest: true } });
+  expect(fixture.wait(900).verdicts).toEqual([['unknown', [2]]]);
+  expect(fixture.wait(100).wait(100).verdicts.slice(1)).toEqual(['verdict-overdue']);
+  expect(fixture.receive(3, 10, 'a').verdicts.at(-1)).toEqual(['other-replica', [2]]);
 });
 
-test('retains only the latest digests, and tolerates digests from hundreds of peers', () => {
+test('a quorum that agrees in a later slot settles an earlier difference', () => {
+  const fixture = new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b').saveLocal(20, 'c');
+  expect(fixture.verdicts).toEqual([['unknown', [2]]]);
+  expect(fixture.receive(3, 20, 'c').verdicts.at(-1)).toEqual(['other-replica', [2]]);
+  expect(fixture.receive(2, 20, 'c').verdicts.at(-1)).toBe('divergence-ended');
+});
+
+test('a difference ends when either side has replaced its state', () => {
+  const differ = () => new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b');
+  expect(differ().receiveMessage(2, {}).verdicts.at(-1)).toBe('divergence-ended');
+  const installed = differ().install();
+  expect(installed.verdicts.at(-1)).toBe('divergence-ended');
+  expect(installed.sent.at(-1)?.message).toEqual(noDigests);
+});
+
+test('sends its digests when one is new, when a peer reconnects, and on request', () => {
+  const fixture = new Fixture(3).saveLocal(10, 'a');
+  const message = { ...noDigests, digests: [toStateDigest(10, 'a')] };
+  expect(fixture.sent).toEqual([2, 3].map((to) => ({ to, message })));
+  fixture.connect(3).receiveMessage(2, { isRequest: true });
+  expect(fixture.sent.slice(2)).toEqual([
+    { to: 3, message: { ...message, isRequest: true } },
+    { to: 2, message },
+  ]);
+});
+
+test('retains only the latest digests, and ignores the digests of non-members', () => {
   const fixture = new Fixture(3);
   for (let slot = 1; slot <= 9; slot += 1) fixture.saveLocal(slot, 'a');
-  fixture.sent = [];
-  fixture.connect(2);
-  expect(fixture.sent.map(({ message }) => message.kind === 'digest' && message.slot)).toEqual([
-    6, 7, 8, 9,
-  ]);
+  const digests = [6, 7, 8, 9].map((slot) => toStateDigest(slot, 'a'));
+  expect(fixture.sent.at(-1)?.message).toMatchObject({ digests });
   for (let peer = 1_000; peer < 1_600; peer += 1) fixture.receive(peer, 9, 'b');
-  const last = fixture.requests.at(-1);
-  expect(last?.kind === 'diverged' && last.verdict).toBe('unknown');
+  expect(fixture.requests).toEqual([]);
 });

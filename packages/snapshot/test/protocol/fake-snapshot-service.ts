@@ -1,6 +1,7 @@
 /** An in-memory fake of the snapshot layer's application side, for protocol tests. */
 import { createHash } from 'node:crypto';
 import type { Membership, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import { imageLayout } from '../../src/image-layout.ts';
 import type { SnapshotResponse, SnapshotRequest } from '../../src/messages.ts';
 
 export interface FakeSnapshot {
@@ -17,7 +18,10 @@ export function createFakeSnapshot(
 ): FakeSnapshot {
   const bytes = new Uint8Array(size);
   for (let i = 0; i < size; i += 1) bytes[i] = (i * 31 + slot * 7 + seed + (i >> 8)) & 255;
-  return { bytes, meta: { slot, membership, layout: 1, bytes: size, digest: digestOf(bytes) } };
+  return {
+    bytes,
+    meta: { slot, membership, layout: imageLayout, bytes: size, digest: digestOf(bytes) },
+  };
 }
 
 export const digestOf = (bytes: Uint8Array): string =>
@@ -90,6 +94,8 @@ export class FakeSnapshotService {
       case 'leadership-changed':
       case 'no-source':
       case 'diverged':
+      case 'verdict-overdue':
+      case 'divergence-ended':
       case 'save-needed':
         return;
       case 'read':

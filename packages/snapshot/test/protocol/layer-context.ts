@@ -13,4 +13,6 @@ export const createLayerContext = (
   limits: defaultLimits,
   timings: defaultTimings,
   randomInt,
+  capabilitiesOf: () => undefined,
+  groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20 }),
 });

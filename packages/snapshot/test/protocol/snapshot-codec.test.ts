@@ -53,10 +53,12 @@ const messageArbitrary: fc.Arbitrary<SnapshotMessage> = fc.oneof(
   }),
   fc.record({ kind: fc.constantFrom('unavailable' as const, 'done' as const), digest }),
   fc.record({
-    kind: fc.constant('digest' as const),
-    digest,
-    slot,
-    layout: fc.integer({ min: 1, max: 65_535 }),
+    kind: fc.constant('digests' as const),
+    digests: fc.array(fc.record({ digest, slot, layout: fc.integer({ min: 1, max: 65_535 }) }), {
+      maxLength: 4,
+    }),
+    hashingSlot: slot,
+    isRequest: fc.boolean(),
   }),
 );
 

@@ -1,4 +1,5 @@
-/** Tests what makes `SnapshotService` save, and which saves it reports for comparison. */
+/** Tests what makes `SnapshotService` save, and when it reports a digest for comparison. */
+import { DivergedError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { MemorySnapshotDisk } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
@@ -57,35 +58,52 @@ test('stops offering the newest snapshot if it disappears, and saves a replaceme
   await fixture.close();
 });
 
-test('reports digests only at comparison slots, and never for copied snapshots', async () => {
-  const options = { compareEverySlots: 10, everySlots: 7 };
-  const source = await new ServiceFixture(new KeyValueMachine()).start(
-    new MemorySnapshotDisk(),
-    options,
-  );
-  await source.run(25);
-  await source.until('saved', () => source.slots[0] === 21);
-  const digests = source.responsesOf('state-digest');
+test('reports the digest of its own state at comparison slots, even during a save', async () => {
+  const fixture = new ServiceFixture(new KeyValueMachine());
+  await fixture.start(new MemorySnapshotDisk(), { compareEverySlots: 10 });
+  await fixture.run(9);
+  const running = fixture.service.saveNow();
+  fixture.execute('10=10');
+  await running;
+  const { meta } = await fixture.service.saveNow();
+  fixture.service.pauseSaving();
+  await fixture.run(15);
+  const digests = fixture.responsesOf('state-digest');
   expect(digests.map(({ slot }) => slot)).toEqual([10, 20]);
-  const meta = source.service.snapshots.find(({ slot }) => slot === 20) as SnapshotMeta;
-  expect(digests[1]).toMatchObject({ digest: meta.digest, layout: meta.layout });
-  const other = await new ServiceFixture(new KeyValueMachine()).start(
-    new MemorySnapshotDisk(),
-    options,
-  );
-  await other.run(19);
-  await other.copyFrom(source, meta);
-  await other.run(6);
-  expect(other.responsesOf('state-digest').map(({ slot }) => slot)).toEqual([10]);
-  for (const fixture of [source, other]) await fixture.close();
+  expect(digests[0]).toMatchObject({ slot: meta.slot, digest: meta.digest, layout: meta.layout });
+  await fixture.close();
+});
+
+test('neither saves nor serves snapshots while the state may be wrong', async () => {
+  const fixture = new ServiceFixture(new KeyValueMachine());
+  await fixture.start(new MemorySnapshotDisk(), { everySlots: 5 });
+  await fixture.run(7);
+  const [meta] = fixture.service.snapshots as [SnapshotMeta];
+  const read = { kind: 'read', digest: meta.digest, offset: 0, bytesMax: 9, requestId: 1 } as const;
+  const diverged = { code: 'RSL_DIVERGED' };
+  const expectWithheld = async (): Promise<void> => {
+    await fixture.run(10);
+    expect(await fixture.request(read, 'read', 'read-failed')).toMatchObject(diverged);
+    await expect(fixture.service.saveNow()).rejects.toMatchObject(diverged);
+    await expect(fixture.service.open(meta)).rejects.toMatchObject(diverged);
+    expect(fixture.slots).toEqual([5]);
+  };
+  const difference = { slot: 7, verdict: 'unknown', others: [2] } as const;
+  fixture.divergence = new DivergedError({ ...difference, of: 'outcomes' });
+  await expectWithheld();
+  fixture.sendRequest({ kind: 'diverged', ...difference });
+  fixture.divergence = undefined;
+  await expectWithheld();
+  fixture.sendRequest({ kind: 'diverged', ...difference, verdict: 'other-replica' });
+  await fixture.until('saved', () => fixture.slots[0] === 27);
+  expect((await fixture.request(read, 'read', 'read-failed')).kind).toBe('read');
+  await fixture.close();
 });
 
 test('reports no digest while it lacks session results that other replicas have', async () => {
   const options = { compareEverySlots: 5 };
-  const source = await new ServiceFixture(new KeyValueMachine()).start(
-    new MemorySnapshotDisk(),
-    options,
-  );
+  const persistent = Object.assign(new KeyValueMachine(), { open: async () => 0 });
+  const source = await new ServiceFixture(persistent).start(new MemorySnapshotDisk(), options);
   source.setMembership(source.membership);
   const session = source.standalone.openSession(60_000);
   source.standalone.executeInSession({ ...session, firstSequence: 1, acknowledged: 0 }, 'a=1');
@@ -106,9 +124,7 @@ test('reports no digest while it lacks session results that other replicas have'
   await other.until('compared', () =>
     other.responsesOf('state-digest').some(({ slot }) => slot === 10),
   );
-  const [first, second] = source.responsesOf('state-digest');
-  const otherSnapshot = other.service.snapshots.find(({ slot }) => slot === 5);
-  expect(otherSnapshot?.digest).not.toBe(first?.digest);
+  const [, second] = source.responsesOf('state-digest');
   expect(other.responsesOf('state-digest')).toEqual([second]);
   for (const fixture of [source, other]) await fixture.close();
 });

@@ -250,7 +250,7 @@ export class MemberMonitor implements GroupView {
   onSnapshotNeeded(slot: Slot): void {
     if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
     const problem = `this replica needs slot ${slot}, which the other members have compacted`;
-    throw new IncompatibleError(`${problem}; add the snapshot layer, which they have`);
+    throw new IncompatibleError(`${problem}; add the snapshots layer, which they have`);
   }
 
   #isMember(id: ReplicaId): boolean {

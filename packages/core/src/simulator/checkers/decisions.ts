@@ -58,7 +58,7 @@ export class DecisionChecker {
       .filter(
         ({ slot, value }) => (this.decidedChecksumOf(slot) ?? value.checksum) === value.checksum,
       )
-      .map(({ value }) => readStop(value, Infinity).members);
+      .map(({ value }) => readStop(value).members);
   }
 
   /** The highest ballot that the member has ever durably promised or voted in. */

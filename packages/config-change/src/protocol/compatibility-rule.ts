@@ -1,0 +1,52 @@
+/** Checks that no running replica would have to stop with RSL_INCOMPATIBLE because of a change. */
+import type { Capabilities, GroupSettings, LayerContext, Membership } from '@rsl/core/protocol';
+import { changeLayerName } from '../messages.ts';
+import type { Refusal } from './change-rules.ts';
+
+export type CompatibilityContext = Pick<LayerContext, 'capabilitiesOf' | 'groupSettings'>;
+
+/** Members that are down are not checked, so that an unsuitable one can be stopped and removed. */
+export function checkCompatibility(
+  current: Membership,
+  target: Membership,
+  { capabilitiesOf, groupSettings }: CompatibilityContext,
+): Refusal | undefined {
+  const running = current.members.flatMap(({ id }) => capabilitiesOf(id) ?? []);
+  const sharedLayers = (running[0]?.layers ?? []).filter((name) =>
+    running.every(({ layers }) => layers.includes(name)),
+  );
+  for (const { id } of [...current.members, ...target.members]) {
+    const capabilities = capabilitiesOf(id);
+    if (capabilities === undefined) continue;
+    const isNew = !current.members.some((member) => member.id === id);
+    const problem =
+      layerProblemOf(capabilities, [changeLayerName, ...sharedLayers]) ??
+      sizeProblemOf(capabilities, target) ??
+      (isNew ? versionProblemOf(capabilities.supported, groupSettings()) : undefined);
+    if (problem !== undefined)
+      return { rule: 'members-compatible', reason: `replica ${id} ${problem}` };
+  }
+  return undefined;
+}
+
+function layerProblemOf({ layers }: Capabilities, required: readonly string[]): string | undefined {
+  const missing = required.find((name) => !layers.includes(name));
+  return missing && `lacks the ${missing} layer; restart it with that layer`;
+}
+
+function sizeProblemOf({ membersMax }: Capabilities, { members }: Membership): string | undefined {
+  if (members.length <= membersMax) return undefined;
+  const problem = `has membersMax ${membersMax}, but the group would have ${members.length} members`;
+  return `${problem}; restart it with a higher limit`;
+}
+
+function versionProblemOf(supported: GroupSettings, group: GroupSettings): string | undefined {
+  const describe = (what: string, own: number, required: number): string =>
+    `supports only ${what} version ${own}, but the group runs version ${required}; upgrade it`;
+  if (supported.protocolVersion < group.protocolVersion) {
+    return describe('protocol', supported.protocolVersion, group.protocolVersion);
+  }
+  if (supported.applicationVersion >= group.applicationVersion) return undefined;
+  const problem = describe('application', supported.applicationVersion, group.applicationVersion);
+  return `${problem}, or raise its groupVersionMax`;
+}

@@ -1,0 +1,136 @@
+/** Tests groups whose replicas differ in their layers, limits or versions. */
+import type { ReplicaOptions } from '@rsl/core';
+import { DigestMachine } from '@rsl/core/testing';
+import { afterEach, expect, test } from 'vitest';
+import { Group, memberAt, until } from './group.ts';
+
+let group: Group;
+
+afterEach(async () => {
+  await group.close();
+});
+
+const timeoutMs = 10_000;
+const noLayers = { layers: [] };
+const atVersion2 = () => ({ stateMachine: Object.assign(new DigestMachine(), { version: 2 }) });
+
+function bootstrap(overrides: Record<number, Partial<ReplicaOptions>> = {}): Promise<Group> {
+  group = new Group();
+  for (const [id, options] of Object.entries(overrides)) group.overrides.set(Number(id), options);
+  return group.bootstrap([1, 2, 3]);
+}
+
+async function restart(id: number, options: Partial<ReplicaOptions> = {}): Promise<void> {
+  await group.stop(id);
+  group.overrides.set(id, options);
+  await group.start(id);
+}
+
+async function expectIncompatible(id: number, problem: string): Promise<void> {
+  await until(`replica ${id} stops`, () => group.replica(id).status().state === 'stopped');
+  expect(group.replica(id).status().reason).toEqual({
+    code: 'RSL_INCOMPATIBLE',
+    message: expect.stringContaining(problem),
+  });
+}
+
+async function expectAdditionRefused(problem: string): Promise<void> {
+  await group.start(4);
+  await expect(group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs })).rejects.toMatchObject({
+    code: 'RSL_ILLEGAL_CHANGE',
+    rule: 'members-compatible',
+    message: expect.stringContaining(problem),
+  });
+  await group.proposeCommands(1, 1);
+  expect(group.replica(1).status().configuration).toBe(1);
+}
+
+test('refuses to add a replica that lacks the layer', async () => {
+  await bootstrap({ 4: noLayers });
+  await expectAdditionRefused('replica 4 lacks the config-change layer');
+});
+
+test.each([3, 4])('refuses a change that exceeds the membersMax of replica %i', async (id) => {
+  await bootstrap({ [id]: { limits: { membersMax: 3 } } });
+  await expectAdditionRefused('4 members');
+});
+
+test('refuses to add a replica that is too old, and adds it after an upgrade', async () => {
+  await bootstrap({ 1: atVersion2(), 2: atVersion2(), 3: atVersion2() });
+  const hasVersion2 = (id: number) => group.replica(id).status().settings.applicationVersion === 2;
+  await group.proposeCommands(1, 1);
+  await until('the group runs version 2', () => [1, 2, 3].every(hasVersion2));
+  await expectAdditionRefused('replica 4 supports only application version 1');
+  await restart(4, atVersion2());
+  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  await group.proposeCommands(4, 1);
+});
+
+test('a member that restarts without the layer stops, and can then be removed', async () => {
+  await bootstrap();
+  await restart(3, noLayers);
+  await expectIncompatible(3, 'config-change layer');
+  const { membership } = await group.layer(1).change({ remove: [3] }, { timeoutMs });
+  expect(membership.members.map(({ id }) => id)).toEqual([1, 2]);
+});
+
+test('a replica without the layer stops when it joins', async () => {
+  await bootstrap({ 4: noLayers });
+  await group.start(4, [1, 2, 3]);
+  await expectIncompatible(4, 'config-change layer');
+});
+
+test('a rolling restart adds the layer, and changes are refused until it is done', async () => {
+  await bootstrap({ 1: noLayers, 2: noLayers, 3: noLayers });
+  for (const id of [1, 2]) {
+    await restart(id);
+    await group.leader([1, 2, 3]);
+    await group.proposeCommands(id, 2);
+  }
+  // Only a leader with the layer can refuse. Replica 3 keeps running, but is cut off to lose its role.
+  group.shouldDeliver = (from, to) => from !== 3 && to !== 3;
+  await group.leader([1, 2]);
+  group.shouldDeliver = () => true;
+  await group.leader([1, 2, 3]);
+  await expectAdditionRefused('replica 3 lacks the config-change layer');
+  await restart(3);
+  await group.leader([1, 2, 3]);
+  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  await group.proposeCommands(4, 2);
+  await group.waitForConvergence([1, 2, 3, 4]);
+});
+
+test('a member without the layer stops when it finds that it missed a change', async () => {
+  await bootstrap();
+  await group.stop(3);
+  await group.layer(1).change({ cookie: 'changed' }, { timeoutMs: 3_000 });
+  // With replica 2 down, replica 3 cannot tell from the members' layers that it needs this one.
+  await group.stop(2);
+  group.overrides.set(3, noLayers);
+  await group.start(3);
+  await expectIncompatible(3, 'config-change layer');
+});
+
+test('a replica whose membersMax is below the size of its group says so', async () => {
+  const limits = { membersMax: 2 };
+  const problem = 'has 3 members, but membersMax is 2';
+  await bootstrap({ 4: { limits } });
+  await group.start(4, [1]);
+  await expectIncompatible(4, problem);
+  await expect(restart(3, { limits })).rejects.toMatchObject({
+    code: 'RSL_INCOMPATIBLE',
+    message: expect.stringContaining(problem),
+  });
+});
+
+test('a member that was down while the group outgrew its membersMax says so', async () => {
+  await bootstrap({ 3: { limits: { membersMax: 3 } } });
+  await group.stop(3);
+  await group.start(4);
+  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs: 3_000 });
+  await group.start(3);
+  await expectIncompatible(3, 'has 4 members, but membersMax is 3');
+  await restart(3);
+  await group.proposeCommands(3, 1);
+  await group.waitForConvergence([1, 2, 3, 4]);
+});

@@ -1,0 +1,12 @@
+/** The capabilities of replicas in protocol tests, where all replicas are compatible. */
+import { defaultLimits } from '@rsl/core';
+import type { CompatibilityContext } from '../../src/protocol/compatibility-rule.ts';
+
+const supported = { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 1024 * 1024 };
+const { frameBytesMax, membersMax } = defaultLimits;
+export const capabilities = { supported, frameBytesMax, membersMax, layers: ['config-change'] };
+
+export const allCompatible: CompatibilityContext = {
+  capabilitiesOf: () => capabilities,
+  groupSettings: () => supported,
+};

@@ -1,0 +1,54 @@
+/** Acts on the result of comparing state digests: raises alarms, or stops the replica. */
+import { DivergedError, type RslError } from '@rsl/core';
+import type { ApplicationLayerContext, Logger } from '@rsl/core/protocol';
+import type { StateDifference } from '../messages.ts';
+import type { ProgressReporter } from './progress.ts';
+import type { SaveOptions } from './save-options.ts';
+
+export interface DivergenceHandlerContext {
+  readonly replica: ApplicationLayerContext;
+  readonly onDiverged: SaveOptions['onDiverged'];
+  readonly logger: Logger;
+  readonly reporter: ProgressReporter;
+}
+
+export class DivergenceHandler {
+  readonly #context: DivergenceHandlerContext;
+  /** Set while this replica's digest differs from a member's, and no quorum confirms it. */
+  #unconfirmed: DivergedError | undefined;
+
+  constructor(context: DivergenceHandlerContext) {
+    this.#context = context;
+  }
+
+  /** Set while the state may be wrong, according to the digests or to the library's checksums. */
+  get error(): RslError | undefined {
+    return this.#unconfirmed ?? this.#context.replica.divergence();
+  }
+
+  onDifference({ others, slot, verdict }: StateDifference): void {
+    const { logger, onDiverged, replica, reporter } = this.#context;
+    const error = new DivergedError({ slot, of: 'state', verdict, others });
+    const level = onDiverged === 'stop' && verdict !== 'unknown' ? 'error' : 'warn';
+    logger[level]({ err: error, code: error.code, slot, verdict, others }, 'states have diverged');
+    reporter.report({ kind: 'diverged', slot, verdict, others, error });
+    if (onDiverged === 'warn') return;
+    const isConfirmed = verdict === 'other-replica';
+    this.#unconfirmed = isConfirmed ? undefined : error;
+    replica.setDivergedPeers(isConfirmed ? error : undefined);
+    if (isConfirmed) replica.setDivergence(undefined);
+    if (verdict === 'this-replica') replica.fail(error);
+  }
+
+  onVerdictOverdue(): void {
+    this.#context.replica.setDivergence(this.#unconfirmed);
+  }
+
+  onDifferenceEnded(): void {
+    const { logger, replica } = this.#context;
+    logger.info({}, 'state digests no longer differ');
+    this.#unconfirmed = undefined;
+    replica.setDivergedPeers(undefined);
+    replica.setDivergence(undefined);
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * Computes the digest of the whole state at the slots where members compare their states. It writes
+ * nothing, so it does not depend on the disk, on the replica's role or on when snapshots are saved.
+ */
+import type { Clock, Logger, ReplicatedState, Slot } from '@rsl/core/protocol';
+import { imageLayout } from '../image-layout.ts';
+import type { SnapshotResponse } from '../messages.ts';
+import { hashImage, saveAbortedError } from './save-image.ts';
+import type { SaveOptions } from './save-options.ts';
+import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
+
+export interface StateHasherContext {
+  readonly state: ReplicatedState;
+  readonly options: Pick<
+    SaveOptions,
+    'compareEveryMs' | 'compareEverySlots' | 'saveBytesPerSecondMax'
+  >;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly respond: (response: SnapshotResponse) => void;
+}
+
+export class StateHasher {
+  readonly #context: StateHasherContext;
+  /** The leader time after the previous slot. It is replicated, so all members pick the same slot. */
+  #leaderTimeMs = 0;
+  #running: Promise<void> | undefined;
+  #isAborted = false;
+
+  constructor(context: StateHasherContext) {
+    this.#context = context;
+  }
+
+  onLoaded(): void {
+    this.#leaderTimeMs = this.#context.state.leaderTimeMs;
+  }
+
+  onExecuted(slot: Slot): void {
+    const { options, state } = this.#context;
+    const previousMs = this.#leaderTimeMs;
+    this.#leaderTimeMs = state.leaderTimeMs;
+    const isDue =
+      crossesMultiple(slot - 1, slot, options.compareEverySlots) ||
+      crossesMultiple(previousMs, this.#leaderTimeMs, options.compareEveryMs);
+    if (!isDue || this.#running !== undefined || !state.canSave || !state.isComparable) return;
+    this.#isAborted = false;
+    this.#running = this.#hash(slot).finally(() => {
+      this.#running = undefined;
+    });
+  }
+
+  /** Resolves once the state machine's data is no longer being read. */
+  async abort(): Promise<void> {
+    this.#isAborted = true;
+    await this.#running;
+  }
+
+  /** Captures the state before the first `await`, so that no later slot can affect the digest. */
+  async #hash(slot: Slot): Promise<void> {
+    const { clock, logger, options, respond, state } = this.#context;
+    const throttle = new WriteThrottle(options.saveBytesPerSecondMax);
+    const isAborted = (): boolean => this.#isAborted;
+    respond({ kind: 'hashing', slot });
+    try {
+      const digest = await hashImage(state.save(), {
+        isAborted,
+        onWritten: () => {},
+        throttle: (bytes) => waitForThrottle(throttle, bytes, clock, isAborted),
+      });
+      respond({ kind: 'state-digest', slot, layout: imageLayout, digest });
+    } catch (err) {
+      if (err !== saveAbortedError) logger.warn({ err, slot }, 'failed to compute a state digest');
+      respond({ kind: 'hashing', slot: 0 });
+    }
+  }
+}
+
+const crossesMultiple = (from: number, to: number, interval: number): boolean =>
+  interval > 0 && Math.floor(to / interval) > Math.floor(from / interval);
