@@ -67,6 +67,13 @@ export function createJobQueue() {
       const expiries = jobs.flatMap(({ claimedUntilMs }) => claimedUntilMs ?? []);
       return expiries.length === 0 ? undefined : Math.min(...expiries);
     },
+
+    // If an operator sets replicated time back, each claim keeps its remaining time.
+    timeReset(previousTimeMs, { timeMs }) {
+      for (const job of jobs) {
+        if (job.claimedUntilMs !== undefined) job.claimedUntilMs -= previousTimeMs - timeMs;
+      }
+    },
     snapshot: () => ({ jobs, lastId }),
     restore: (saved) => {
       ({ jobs, lastId } = saved);

@@ -27,14 +27,23 @@ export class MalformedError extends Error {
 
 /** Reads fields sequentially. Throws MalformedError instead of reading past `end`. */
 export class Cursor {
-  bytes: Buffer = Buffer.alloc(0);
+  #source: Uint8Array = Buffer.alloc(0);
+  /** `#source` as a Buffer. It is created on demand, so that reading numbers allocates nothing. */
+  #buffer: Buffer | undefined;
   offset = 0;
   end = 0;
 
+  get bytes(): Buffer {
+    const source = this.#source;
+    this.#buffer ??= Buffer.isBuffer(source)
+      ? source
+      : Buffer.from(source.buffer, source.byteOffset, source.byteLength);
+    return this.#buffer;
+  }
+
   reset(bytes: Uint8Array, offset: number, end: number): this {
-    this.bytes = Buffer.isBuffer(bytes)
-      ? bytes
-      : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    if (bytes !== this.#source) this.#buffer = undefined;
+    this.#source = bytes;
     this.offset = offset;
     this.end = end;
     return this;
@@ -42,7 +51,7 @@ export class Cursor {
 
   readByte(): number {
     if (this.offset >= this.end) throw new MalformedError('unexpected end of data');
-    return this.bytes[this.offset++] as number;
+    return this.#source[this.offset++] as number;
   }
 
   readVarint(): number {

@@ -2,20 +2,23 @@
  * The key-value store as a replicated state machine. Each replicated command is a bundle: a
  * sequence of Redis commands from one client. The bundle's result is the RESP-encoded replies.
  */
-import type { Batch, BatchResults, StateMachine } from '@rsl/core';
+import type { Batch, BatchResults, SlotContext, StateMachine } from '@rsl/core';
+import { bundleVersionOf } from './bundle/bundle-version.ts';
 import { executeNext } from './bundle/execute.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
-import { Cursor, MalformedError } from './encoding.ts';
+import { Cursor } from './encoding.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
 import { ReplyWriter } from './resp/reply-writer.ts';
 import { Slab } from './resp/slab.ts';
+import { applicationVersion } from './state/application-version.ts';
 import { Keyspace } from './state/keyspace.ts';
 import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
 
 /**
- * The size limit for one bundle's replies. Results are cached in the replicated state to answer
- * retries, so this limit and the text of every reply must be the same on all replicas and versions.
+ * The size limit for one bundle's replies. Replicas compare results, and cache them in the
+ * replicated state to answer retries. A change to this limit or to the text of a reply therefore
+ * needs a new application version.
  */
 const resultBytesMax = 64 * 1024 * 1024;
 
@@ -23,8 +26,11 @@ const resultBytesMax = 64 * 1024 * 1024;
 const noResult = Buffer.alloc(0);
 
 export class KeyValueMachine implements StateMachine {
+  readonly version = applicationVersion;
   #keyspace = new Keyspace();
   readonly #cursor = new Cursor();
+  /** Separate from `#cursor`, so that proposing never disturbs execution. */
+  readonly #versionCursor = new Cursor();
   readonly #writer: ReplyWriter;
   readonly #queryWriter: ReplyWriter;
 
@@ -38,12 +44,25 @@ export class KeyValueMachine implements StateMachine {
     return this.#keyspace;
   }
 
+  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
+    const cursor = this.#versionCursor.reset(bytes, start, end);
+    cursor.readByte(); // The RESP version.
+    return bundleVersionOf(cursor);
+  }
+
   execute(batch: Batch, results: BatchResults): void {
+    this.#keyspace.groupVersion = batch.version;
     this.#keyspace.advanceTime(batch.timeMs);
     for (let i = 0; i < batch.count; i++) {
       this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
-      results.push(results.isWanted(i) ? this.#executeWithResult() : this.#executeWithoutResult());
+      const isWanted = results.isWanted(i);
+      this.#executeBundle(isWanted ? this.#writer : nullReplySink, results);
+      results.push(isWanted ? this.#takeResult() : noResult);
     }
+  }
+
+  timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
+    this.#keyspace.resetTime(previousTimeMs, timeMs);
   }
 
   /** Executes the next command of a read-only bundle. */
@@ -69,43 +88,28 @@ export class KeyValueMachine implements StateMachine {
     }
   }
 
-  /** Returns the next expiry time, or `timeMs + 1` if expired keys are still awaiting removal. */
   wakeAtMs(): number | undefined {
-    const { expiries, timeMs } = this.#keyspace;
-    const first = expiries.first;
-    return first === undefined ? undefined : Math.max(first.expireAtMs, timeMs + 1);
+    return this.#keyspace.nextExpiryMs;
   }
 
-  save(): Iterable<Uint8Array> {
-    return saveKeyspace(this.#keyspace);
+  save(version: number): Iterable<Uint8Array> {
+    return saveKeyspace(this.#keyspace, version);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
     this.#keyspace = await loadKeyspace(chunks);
   }
 
-  #executeWithResult(): Uint8Array {
-    this.#executeBundle(this.#writer);
+  #takeResult(): Uint8Array {
     if (!this.#writer.overflowed) return this.#writer.take();
     this.#writer.clear();
     return noResult;
   }
 
-  #executeWithoutResult(): Uint8Array {
-    this.#executeBundle(nullReplySink);
-    return noResult;
-  }
-
-  /** A remote client can propose a malformed bundle. All replicas then return the same error. */
-  #executeBundle(reply: ReplySink): void {
+  /** The commands have the same effects and errors whether or not `reply` keeps their replies. */
+  #executeBundle(reply: ReplySink, results: BatchResults): void {
     const cursor = this.#cursor;
-    try {
-      this.#writer.version = cursor.readByte() === 3 ? 3 : 2;
-      while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, reply);
-    } catch (error) {
-      if (!(error instanceof MalformedError)) throw error;
-      // This text means "not a valid command". Replies are replicated state, so it cannot change.
-      reply.error(`ERR the log holds a command that is none: ${error.message}`);
-    }
+    if (cursor.offset < cursor.end) this.#writer.version = cursor.readByte() === 3 ? 3 : 2;
+    while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, reply, results);
   }
 }

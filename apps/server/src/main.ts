@@ -3,6 +3,7 @@
 import { backupActions } from './backup/backup-actions.ts';
 import { fetchStatus, joinGroup } from './cli/join.ts';
 import { createProgram } from './cli/program.ts';
+import { resetTime } from './cli/reset-time.ts';
 import { startServer } from './cli/start.ts';
 import { exitCodeOf, formatFailure } from './cli-common/failure.ts';
 import { printLine } from './cli-common/output.ts';
@@ -15,6 +16,7 @@ try {
     start: startServer,
     join: joinGroup,
     status: async (address) => printLine(JSON.stringify(await fetchStatus(address), null, 2)),
+    resetTime,
     ...membersActions,
     ...snapshotActions,
     ...backupActions,

@@ -89,7 +89,7 @@ test('the state machine survives a malformed bundle', async () => {
   const { machine, query, replica } = setUp();
   for (const bytes of [[], [2, 5], [2, 3, 1, 0, 9], [3, 2, 200, 1], [2, 1, 0]]) {
     const result = Buffer.from(await replica.propose(Uint8Array.from(bytes)));
-    expect(String(result)).toMatch(/^(\*9\r\n)?-ERR the log holds |^$/);
+    expect(String(result)).toMatch(/^-ERR malformed command: [^\r\n]+\r\n|^$/);
     expect(() => machine.query(Uint8Array.from(bytes))).toThrow(/./);
   }
   expect(query(['PING'])).toBe('PONG');

@@ -4,6 +4,8 @@ import { BundleWriter } from '../src/bundle/bundle-writer.ts';
 import { allCommands } from '../src/server-commands/command-table.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import type { RespVersion } from '../src/resp/reply-writer.ts';
+import type { StateCommand } from '../src/state-commands/command.ts';
+import { stateCommandById } from '../src/state-commands/state-commands.ts';
 import { FakeReplica } from './fake-replica.ts';
 import { RespReader, type RespValue } from './resp-reader.ts';
 
@@ -34,6 +36,21 @@ export class Database {
     return value;
   }
 }
+
+/** Encodes a bundle. An array of commands in place of a command is a transaction. */
+export function bundleOf(...commands: readonly (string | readonly string[])[]): Buffer {
+  const bundle = new BundleWriter(2, 0);
+  for (const command of commands) {
+    const target = typeof command === 'string' ? bundle : new BundleWriter(2, 0);
+    for (const line of [command].flat()) target.add(...parseStateCommand(line.split(' ')));
+    if (target !== bundle) bundle.addExec(new Map([['watched', 0]]), target);
+  }
+  return bundle.bytes;
+}
+
+/** Returns a state command, so that a test can replace its version or its behavior. */
+export const stateCommandNamed = (name: string): StateCommand =>
+  stateCommandById[parseStateCommand([name])[0]] as StateCommand;
 
 /** Returns the ID and arguments of a state command, as `BundleWriter.add` takes them. */
 export function parseStateCommand(words: readonly (string | number)[]): [id: number, args: Args] {

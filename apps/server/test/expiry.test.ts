@@ -1,6 +1,7 @@
 /** Key expiry in the state machine. */
+import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { Database } from './database.ts';
+import { bundleOf, Database } from './database.ts';
 import { respError } from './resp-reader.ts';
 
 test('keys expire by replicated time, not by the local clock', () => {
@@ -113,4 +114,58 @@ test('repeatedly changing the expiry of a key does not grow the expiry heap', ()
   const database = new Database();
   for (let i = 1; i <= 1_000; i++) database.run('SET', 'a', 1, 'EX', 1 + (i % 7));
   expect(database.machine.keyspace.expiries.size).toBe(1);
+});
+
+const yearMs = 365 * 86_400_000;
+
+test('after time is set back, a key keeps its time to live and expires on time', () => {
+  const database = new Database();
+  const nowMs = database.replica.timeMs;
+  database.advanceTime(yearMs);
+  database.run('SET', 'a', 1, 'PX', 100);
+  database.advanceTime(30);
+  database.replica.setTimeBack(nowMs);
+  expect(database.run('PTTL', 'a')).toBe(70);
+  expect(database.machine.wakeAtMs()).toBe(nowMs + 70);
+  database.advanceTime(69);
+  expect(database.run('PTTL', 'a')).toBe(1);
+  database.advanceTime(1);
+  expect(database.run('DBSIZE')).toBe(0);
+});
+
+test('setting time back revives no key, even one that has expired but is not yet removed', () => {
+  const database = new Database();
+  const nowMs = database.replica.timeMs;
+  const keys = Array.from({ length: 20_001 }, (_, i) => `key-${i}`);
+  database.replica.executeNow(bundleOf(...keys.map((key) => `SET ${key} 1 PX 100`)));
+  // The reset is the first that the state machine sees of the later time.
+  database.replica.timeMs += yearMs;
+  database.replica.setTimeBack(nowMs);
+  expect(database.machine.keyspace.size).toBeGreaterThan(0);
+  expect(database.machine.wakeAtMs()).toBe(nowMs + 1);
+  expect(database.run('EXISTS', ...keys)).toBe(0);
+});
+
+test('snapshots from before and after a reset of time both lead to the same state', async () => {
+  const original = new Database();
+  const nowMs = original.replica.timeMs;
+  original.advanceTime(yearMs);
+  original.run('SET', 'a', 1, 'PX', 100);
+  const load = async (chunks: Iterable<Uint8Array>, timeMs: number): Promise<Database> => {
+    const copy = new Database();
+    await copy.machine.load(Readable.from(chunks));
+    copy.replica.timeMs = timeMs;
+    return copy;
+  };
+  // This view is read only after the reset.
+  const openView = original.machine.save(1);
+  original.replica.setTimeBack(nowMs);
+  const earlier = await load(openView, nowMs + yearMs);
+  earlier.replica.setTimeBack(nowMs);
+  const later = await load(original.machine.save(1), nowMs);
+  for (const copy of [earlier, later]) {
+    expect([...copy.machine.save(1)]).toEqual([...original.machine.save(1)]);
+    copy.advanceTime(40);
+    expect(copy.run('PTTL', 'a')).toBe(60);
+  }
 });

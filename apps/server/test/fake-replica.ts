@@ -1,5 +1,6 @@
 /** A single-member replica without a log or a network. */
 import {
+  type Alarm,
   ClosedError,
   defaultLimits,
   type ResultListener,
@@ -10,9 +11,13 @@ import {
   type ReplicaStatus,
   type RslError,
   type StateMachine,
+  VersionNotActiveError,
 } from '@rsl/core';
 
 type Proposal = { readonly commands: readonly Uint8Array[]; readonly results: ResultListener };
+
+/** The time on the members' clocks. */
+const clockMs = 1_700_000_000_000;
 
 /**
  * Executes proposals in order, in the next event loop turn. `pause` defers proposals and barriers
@@ -22,7 +27,14 @@ export class FakeReplica implements Replica {
   readonly id = 1;
   readonly limits = defaultLimits;
   /** Replicated time, which only the test advances. */
-  timeMs = 1_700_000_000_000;
+  timeMs = clockMs;
+  /** The group's application version. */
+  version = 1;
+  alarms: readonly Alarm[] = [];
+  /** If false, the state machine is told that no result is needed, as on another replica. */
+  wantsResults = true;
+  /** The arguments of every `recordError` call. */
+  readonly recordedErrors: { readonly code: string; readonly exception: unknown }[] = [];
   /** The proposals and barriers so far, in order. */
   readonly calls: ('propose' | ReadLevel)[] = [];
   readonly #machine: StateMachine;
@@ -53,6 +65,20 @@ export class FakeReplica implements Replica {
   advanceTime(byMs: number): void {
     this.timeMs += byMs;
     this.#execute([]);
+  }
+
+  /** Sets replicated time back to `timeMs`, as an operator's `resetTime` does. */
+  setTimeBack(timeMs: number): void {
+    const context = { slot: this.#slot + 1, timeMs, version: this.version, live: true };
+    this.#machine.timeReset?.(this.timeMs, context);
+    this.timeMs = timeMs;
+    this.#execute([]);
+  }
+
+  async resetTime(): Promise<void> {
+    const failure = this.#failures.shift();
+    if (failure !== undefined) throw failure;
+    this.setTimeBack(clockMs);
   }
 
   /** Executes one command synchronously. */
@@ -121,11 +147,17 @@ export class FakeReplica implements Replica {
       store,
       state: 'leader',
       reason: undefined,
+      alarms: this.alarms,
+      settings: {
+        protocolVersion: 1,
+        applicationVersion: this.version,
+        payloadBytesMax: 1_048_576,
+      },
       isQuiescent: false,
       leader: 1,
       ballot: { configuration: 1, round: 1, proposer: 1 },
       configuration: 1,
-      members: [{ id: 1, store, role: 'voter', addresses, connected: true }],
+      members: [{ id: 1, store, role: 'voter', addresses, connected: true, applicationVersion: 1 }],
       firstSlot: 1,
       dispatchedThrough: this.#slot,
       skippedSlots: [],
@@ -178,7 +210,11 @@ export class FakeReplica implements Replica {
   }
 
   #executeProposal({ commands, results }: Proposal): void {
-    for (const [i, bytes] of this.#execute(commands).entries()) results.result(i, bytes);
+    for (const [i, command] of commands.entries()) {
+      const version = this.#machine.commandVersion?.(command, 0, command.length) ?? 1;
+      if (version > this.version) results.error(i, new VersionNotActiveError('too new'));
+      else results.result(i, this.executeNow(command));
+    }
   }
 
   #execute(commands: readonly Uint8Array[]): Uint8Array[] {
@@ -189,6 +225,7 @@ export class FakeReplica implements Replica {
       {
         slot: ++this.#slot,
         timeMs: this.timeMs,
+        version: this.version,
         live: true,
         count: commands.length,
         bytes: Buffer.concat(commands),
@@ -196,7 +233,11 @@ export class FakeReplica implements Replica {
         end: (i) => ends[i] ?? 0,
         session: () => undefined,
       },
-      { isWanted: () => true, push: (result) => results.push(result) },
+      {
+        isWanted: () => this.wantsResults,
+        push: (result) => results.push(result),
+        recordError: (code, exception) => this.recordedErrors.push({ code, exception }),
+      },
     );
     return results;
   }

@@ -83,8 +83,8 @@ class ViewReader {
   readonly #actual: Uint8Array[] = [];
 
   constructor(machine: KeyValueMachine) {
-    this.#expected = bytesOf(machine.save());
-    this.#chunks = machine.save()[Symbol.iterator]();
+    this.#expected = bytesOf(machine.save(1));
+    this.#chunks = machine.save(1)[Symbol.iterator]();
     this.advance(1);
   }
 
@@ -114,7 +114,7 @@ test('a large collection that has shrunk retains its representation after a load
   original.run('HDEL', 'hash', ...fields.slice(20));
   original.run('SREM', 'set', ...fields.slice(20));
   const restored = new Database();
-  await restored.machine.load(toAsyncIterable([...original.machine.save()]));
+  await restored.machine.load(toAsyncIterable([...original.machine.save(1)]));
   for (const field of makeItems(1_000, 20)) {
     original.run('HSET', 'hash', field, '2');
     restored.run('HSET', 'hash', field, '2');
@@ -136,8 +136,8 @@ test('a view is unaffected by commands that execute while it is being read', () 
       database.run('SET', `${name}-${n}`, largeValue, 'PX', 1_000_000);
     }
   }
-  const expected = bytesOf(database.machine.save());
-  const view = database.machine.save()[Symbol.iterator]();
+  const expected = bytesOf(database.machine.save(1));
+  const view = database.machine.save(1)[Symbol.iterator]();
   const chunks: Uint8Array[] = [];
   for (let i = 0; ; i++) {
     const next = view.next();
@@ -170,9 +170,9 @@ test('a key still expires if it is modified while a view is open', () => {
   const database = new Database();
   database.run('SET', 'a', '1', 'PX', 50);
   database.run('SET', 'b', '1', 'PX', 70);
-  const view = database.machine.save()[Symbol.iterator]();
+  const view = database.machine.save(1)[Symbol.iterator]();
   view.next();
-  const second = database.machine.save()[Symbol.iterator]();
+  const second = database.machine.save(1)[Symbol.iterator]();
   database.run('PEXPIRE', 'a', 90);
   database.run('APPEND', 'b', '2');
   second.next();
@@ -201,8 +201,8 @@ test('views capture the state when they are opened and do not affect later state
       }
       for (const reader of readers) expect(reader.advance(Infinity)).toBe(true);
 
-      const bytes = bytesOf(withViews.machine.save());
-      expect(bytes.equals(bytesOf(reference.machine.save()))).toBe(true);
+      const bytes = bytesOf(withViews.machine.save(1));
+      expect(bytes.equals(bytesOf(reference.machine.save(1)))).toBe(true);
       const loaded = new Database();
       await loaded.machine.load(toAsyncIterable([bytes]));
       loaded.replica.timeMs = reference.replica.timeMs;
@@ -210,7 +210,7 @@ test('views capture the state when they are opened and do not affect later state
       for (const command of laterCommands) {
         expect(run(loaded, command)).toEqual(run(reference, command));
       }
-      expect(bytesOf(loaded.machine.save()).equals(bytesOf(reference.machine.save()))).toBe(true);
+      expect(bytesOf(loaded.machine.save(1)).equals(bytesOf(reference.machine.save(1)))).toBe(true);
     },
   );
   await fc.assert(property, { seed: 8, numRuns: 60 });

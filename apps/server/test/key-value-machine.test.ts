@@ -30,7 +30,7 @@ const history = fc.array(command, { size: 'max', maxLength: 120 });
 
 const textOf = (chunks: Iterable<Uint8Array>): string =>
   Buffer.concat([...chunks].map((chunk) => Buffer.from(chunk))).toString('latin1');
-const saveToText = (machine: KeyValueMachine): string => textOf(machine.save());
+const saveToText = (machine: KeyValueMachine): string => textOf(machine.save(1));
 
 function execute(database: Database, commands: readonly Words[]): unknown[] {
   return commands.map((words) => {
@@ -92,7 +92,7 @@ test('a saved state is unaffected by later commands', () => {
   const database = new Database();
   database.run('RPUSH', 'l', 'a');
   const before = saveToText(database.machine);
-  const view = database.machine.save();
+  const view = database.machine.save(1);
   database.run('RPUSH', 'l', 'b');
   expect(textOf(view)).toBe(before);
 });
@@ -105,7 +105,7 @@ test('a large state is saved in chunks of about 64 KiB', async () => {
     database.run('HSET', 'hash', `field-${i}`, i);
   }
   database.run('SET', 'large', 'x'.repeat(200_000));
-  const chunks = [...database.machine.save()];
+  const chunks = [...database.machine.save(1)];
   expect(chunks.length).toBeGreaterThan(4);
   expect(Math.max(...chunks.map(({ length }) => length))).toBeLessThan(300_000);
   const copy = await loadDatabase(chunks);
@@ -159,7 +159,14 @@ test('a command whose result is not needed still executes, and returns an empty 
   const { bytes } = bundle;
   const results: Uint8Array[] = [];
   const machine = new KeyValueMachine(1_000);
-  const batch = { slot: 1, timeMs: 5, live: true, count: 2, bytes: Buffer.concat([bytes, bytes]) };
+  const batch = {
+    slot: 1,
+    timeMs: 5,
+    version: 1,
+    live: true,
+    count: 2,
+    bytes: Buffer.concat([bytes, bytes]),
+  };
   machine.execute(
     {
       ...batch,
@@ -167,7 +174,7 @@ test('a command whose result is not needed still executes, and returns an empty 
       end: (i) => (i + 1) * bytes.length,
       session: () => undefined,
     },
-    { isWanted: (i) => i === 1, push: (result) => results.push(result) },
+    { isWanted: (i) => i === 1, push: (result) => results.push(result), recordError: () => {} },
   );
   expect(results.map((result) => Buffer.from(result).toString())).toEqual(['', ':2\r\n']);
 });

@@ -33,6 +33,7 @@ async function parse(...args: readonly string[]): Promise<StartSettings | string
         settings = { ...options, bootstrap: false, members: [], member };
       },
       status: async () => undefined,
+      resetTime: async () => undefined,
       inspectLog: async () => undefined,
       inspectSnapshots: async () => undefined,
       ...membersActions,
@@ -259,4 +260,11 @@ test('reports a missing option or command', async () => {
     "2 rsl-server: RSL_INVALID_OPTION: required option '--client <host:port>' not specified",
   );
   expect(await parse()).toContain('missing command; see --help');
+});
+
+test('--group-version-max accepts only versions that this server supports', async () => {
+  const parseMax = (max: string) =>
+    parse(...startArgs, ...requiredArgs, '--group-version-max', max);
+  expect(await parseMax('1')).toMatchObject({ groupVersionMax: 1 });
+  expect(await parseMax('2')).toContain('from 1 to 1 (the version of this server)');
 });

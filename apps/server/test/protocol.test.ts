@@ -1,5 +1,10 @@
 /** Connection behaviour over a real socket: pipelining, read levels, transactions and closing. */
-import { OutcomeUnknownError, OverloadedError, NotLeaderError } from '@rsl/core';
+import {
+  CommandTooLargeError,
+  OutcomeUnknownError,
+  OverloadedError,
+  NotLeaderError,
+} from '@rsl/core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RedisClient } from './redis-client.ts';
 import { respError } from './resp-reader.ts';
@@ -355,4 +360,13 @@ test('a closing server answers pending commands and refuses new connections', as
   await client.waitForClose();
   await closed;
   await expect(server.client()).rejects.toThrow('ECONNREFUSED');
+});
+
+test('a command that is too large for the group fails alone', async () => {
+  const error = new CommandTooLargeError(100_000, 70_000, 'the size that every member can handle');
+  server.replica.failNext(error);
+  expect(await client.pipeline(['SET', 'a', 'x'.repeat(100_000)], ['INCR', 'a'])).toEqual([
+    respError(`RSL_COMMAND_TOO_LARGE ${error.message}`),
+    1,
+  ]);
 });

@@ -45,6 +45,7 @@ test('the process exits if the replica stops before clients are served', async (
   // Resolving `localhost` delays listening until after the replica has stopped.
   await createProgram({
     start: startServer,
+    resetTime: async () => {},
     ...otherActions,
     ...membersActions,
     ...snapshotActions,

@@ -53,9 +53,9 @@ test('the state depends on every command and on their order', async () => {
     const machine = new ChecksumStateMachine();
     const bytes = new Uint8Array(new Uint32Array(commandIds).buffer);
     const offsets = { start: (i: number) => 4 * i, end: (i: number) => 4 * i + 4 };
-    const slotContext = { slot: 1, timeMs: 0, live: true, session: () => undefined };
+    const slotContext = { slot: 1, timeMs: 0, version: 1, live: true, session: () => undefined };
     const batch = { ...slotContext, ...offsets, bytes, count: commandIds.length };
-    machine.execute(batch, { isWanted: () => true, push: () => {} });
+    machine.execute(batch, { isWanted: () => true, push: () => {}, recordError: () => {} });
     return Buffer.concat(machine.save());
   };
   expect(stateAfter([1, 2]).equals(stateAfter([2, 1]))).toBe(false);

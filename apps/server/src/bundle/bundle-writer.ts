@@ -2,6 +2,7 @@
 import type { Args } from '../args.ts';
 import { varintLength, writeVarint } from '../encoding.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
+import { stateCommandById } from '../state-commands/state-commands.ts';
 import { execCommandId } from './execute.ts';
 
 const capacityMin = 256;
@@ -18,6 +19,8 @@ const capacityMin = 256;
 export class BundleWriter {
   readonly version: RespVersion;
   count = 0; // The number of commands. A transaction counts as one.
+  /** The highest application version that a command in the bundle needs. */
+  applicationVersion = 1;
   #bytes: Buffer;
   #offset = 1; // Byte 0 holds the RESP version.
 
@@ -51,6 +54,7 @@ export class BundleWriter {
       offset += args.length(i);
     }
     this.#offset = offset;
+    this.applicationVersion = Math.max(this.applicationVersion, stateCommandById[id]?.version ?? 1);
     this.count++;
   }
 
@@ -68,6 +72,7 @@ export class BundleWriter {
     }
     offset = writeVarint(this.#bytes, offset, queued.count);
     this.#offset = offset + queued.#bytes.copy(this.#bytes, offset, 1, queued.#offset);
+    this.applicationVersion = Math.max(this.applicationVersion, queued.applicationVersion);
     this.count++;
   }
 

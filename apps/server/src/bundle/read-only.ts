@@ -2,7 +2,7 @@
 import type { Cursor } from '../encoding.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId } from './execute.ts';
+import { enterCommand, execCommandId, skipWatchedKeys } from './execute.ts';
 
 /** A `pure` command, such as PING, uses no state at all. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>
@@ -30,11 +30,7 @@ function isNextReadOnly(cursor: Cursor, isNested: boolean): boolean {
 }
 
 function isReadOnlyTransaction(cursor: Cursor): boolean {
-  for (let watchedKeys = cursor.readVarint(); watchedKeys > 0; watchedKeys -= 1) {
-    cursor.readString();
-    cursor.readVarint();
-  }
-  const commandCount = cursor.readVarint();
+  const commandCount = skipWatchedKeys(cursor);
   for (let i = 0; i < commandCount; i += 1) if (!isNextReadOnly(cursor, true)) return false;
   return true;
 }

@@ -29,9 +29,15 @@ function warnIfNonVoter(replica: Replica, logger: Logger): void {
   const { state, store, members, self } = replica.status();
   if (state !== 'non-voter') return;
   const memberStore = members.find(({ id }) => id === self)?.store;
+  // The configuration lists this store, so the replica is an observer, which never votes.
+  if (memberStore === store) return;
+  if (memberStore === undefined) {
+    const message = 'this replica is not a member; to make it one, run `rsl-server members add`';
+    return logger.info({ event: 'non-voter', store }, message);
+  }
   logger.warn(
     { event: 'non-voter', store, memberStore },
-    'the configuration does not list the store in --data as a voter, so this replica does not ' +
+    'the configuration does not list the store in --data, so this replica does not ' +
       'vote; if its data was lost or copied, run `rsl-server members renew`',
   );
 }

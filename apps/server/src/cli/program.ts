@@ -16,6 +16,7 @@ import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
 import { requireLoopback } from '../require-loopback.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
+import { applicationVersion } from '../state/application-version.ts';
 import { serverVersion } from '../version.ts';
 import { parseNvmLogPath } from './log-store.ts';
 import { numberOptions } from './number-options.ts';
@@ -25,6 +26,7 @@ export interface CliActions extends BackupActions, InspectActions, MembersAction
   start(settings: StartSettings): Promise<void>;
   join(settings: JoinSettings): Promise<void>;
   status(client: HostPort): Promise<void>;
+  resetTime(client: HostPort): Promise<void>;
 }
 
 type SlotLists = 'skipSlots' | 'unskipSlots';
@@ -66,6 +68,11 @@ export function createProgram(actions: CliActions): Command {
     .description('Prints the status of a running server and its replica as JSON.')
     .addOption(clientOption())
     .action(({ client }: { client: HostPort }) => actions.status(client));
+  root
+    .command('reset-time')
+    .description('Sets replicated time back after a majority of clocks was ahead; see README.md.')
+    .addOption(clientOption('client address of any server in the group'))
+    .action(({ client }: { client: HostPort }) => actions.resetTime(client));
   addMembersCommands(root, actions);
   addSnapshotCommands(root, actions);
   addBackupCommands(root, actions);
@@ -95,6 +102,11 @@ function addReplicaOptions(command: Command): Command {
     .option('--renew-lost-stores', 'automatically rejoin as a voter after losing the disk', false)
     .option('--skip-slot <n>', 'skip this slot; see docs/guide/operations.md', collectSkipSlot, [])
     .option('--unskip-slot <n>', 'undo a mistaken --skip-slot', collectSkipSlot, [])
+    .option(
+      '--group-version-max <n>',
+      'keep the group at or below this application version; see docs/guide/upgrades.md',
+      (text) => parseBoundedInteger(text, 1, applicationVersion, ' (the version of this server)'),
+    )
     .option('--lease <ms:drift>', 'serve leader reads under a lease; see README.md', parseLease)
     .addOption(
       new Option('--isolation <kind>', '"thread" keeps slow commands from delaying consensus')

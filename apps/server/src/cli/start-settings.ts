@@ -39,6 +39,8 @@ export interface StartSettings {
   readonly skipSlots: readonly number[];
   /** Slots to remove from the skipped slots that the log records. */
   readonly unskipSlots: readonly number[];
+  /** Keeps the group at or below this application version, so that a rollback stays possible. */
+  readonly groupVersionMax?: number;
   readonly lease?: LeaseOptions;
   /** With `thread`, the protocol, log and transport run on a worker thread. */
   readonly isolation: 'inline' | 'thread';

@@ -68,7 +68,7 @@ function openReplica(
   layers: readonly Layer[],
   logger: Logger,
 ): Promise<Replica> {
-  const { id, group, lease, members } = settings;
+  const { id, group, groupVersionMax, lease, members } = settings;
   return startReplica({
     group,
     self: id,
@@ -87,6 +87,7 @@ function openReplica(
     timings: scaleTimings(settings.electionTimeoutMs),
     slow: scaleSlowThresholds(settings.electionTimeoutMs),
     isolation: settings.isolation,
+    ...(groupVersionMax === undefined ? {} : { groupVersionMax }),
     ...(lease === undefined ? {} : { lease }),
     logger,
   });

@@ -32,6 +32,8 @@ export type CommandRun =
       readonly level: ReadLevel;
       /** The offset in `bundle` of the next command to execute. */
       offset: number;
+      /** The number of commands before `offset`. */
+      answered: number;
     }
   /** A reply that is already encoded, and only waits for the earlier replies to be sent. */
   | { readonly kind: 'reply'; readonly bytes: Uint8Array }

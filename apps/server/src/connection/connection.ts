@@ -15,9 +15,9 @@ import type {
   ServerContext,
 } from '../server-commands/command-types.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
-import { CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { WatchedKeys } from './command-run.ts';
-import { formatUnknownCommand } from './error-reply.ts';
+import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
 import { OutputBuffer } from './output-buffer.ts';
 import { Pipeline } from './pipeline.ts';
 
@@ -184,11 +184,11 @@ export class Connection implements ClientContext {
     const { args } = this.#parser;
     switch (command.kind) {
       case 'write':
-        return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
+        return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       // TTL and PTTL need the current time, so they are replicated like writes to get a timestamp.
       case 'timed-read':
         if (this.readLevel !== 'linearizable') return this.#enqueueRead(command);
-        return this.#pipeline.enqueueWrite(command.id, args, this.respVersion);
+        return this.#pipeline.enqueueWrite(command, args, this.respVersion);
       case 'read':
         return this.#enqueueRead(command);
       case 'pure':
@@ -308,11 +308,12 @@ export class Connection implements ClientContext {
     const isIdle = this.#pipeline.isIdle;
     const writer = isIdle ? this.#output.reply : this.#deferredWriter;
     writer.version = this.respVersion;
+    const replyStart = writer.length;
     try {
       write(writer);
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
-      writer.error(error.message);
+      writer.truncate(replyStart);
+      writer.error(formatErrorReply(error));
     }
     if (writer.overflowed) return this.#destroy();
     if (isIdle) this.#output.scheduleFlush();

@@ -11,6 +11,7 @@ import { Cursor } from '../encoding.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
+import type { StateCommand } from '../state-commands/command.ts';
 import { type CommandRun, memoryBytesOf, replyCountOf, type WatchedKeys } from './command-run.ts';
 import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
@@ -69,8 +70,9 @@ export class Pipeline implements ResultListener {
     return this.#pendingCommands < pendingCommandsMax && this.#pendingBytes < pendingBytesMax;
   }
 
-  enqueueWrite(commandId: number, args: Args, version: RespVersion): void {
-    this.#addCommand(this.#writeBundleFor(version, commandLength(args)), commandId, args);
+  enqueueWrite(command: StateCommand, args: Args, version: RespVersion): void {
+    const bundle = this.#writeBundleFor(version, commandLength(args), command.version);
+    this.#addCommand(bundle, command.id, args);
   }
 
   enqueueRead(commandId: number, args: Args, level: ReadLevel, version: RespVersion): void {
@@ -99,7 +101,7 @@ export class Pipeline implements ResultListener {
 
   enqueueExec(queued: BundleWriter, watches: WatchedKeys, version: RespVersion): void {
     if (watches.isEmpty) {
-      const bundle = this.#writeBundleFor(version, queued.length);
+      const bundle = this.#writeBundleFor(version, queued.length, queued.applicationVersion);
       const capacityBefore = bundle.capacity;
       bundle.addExec(watches.versions, queued);
       this.#pendingBytes += bundle.capacity - capacityBefore;
@@ -134,7 +136,10 @@ export class Pipeline implements ResultListener {
   onOutputDrained(): void {
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
-    if (run !== undefined) this.#executeReads(run);
+    // The replica may have diverged or stopped during the pause, so it must allow the read again.
+    if (run !== undefined) {
+      this.#whenReadable('local', performance.now(), () => this.#executeReads(run));
+    }
     this.advance();
   }
 
@@ -160,12 +165,23 @@ export class Pipeline implements ResultListener {
   }
 
   /** Returns the last queued run's bundle if the write fits in it, or else queues a new run. */
-  #writeBundleFor(version: RespVersion, length: number): BundleWriter {
+  #writeBundleFor(version: RespVersion, length: number, applicationVersion: number): BundleWriter {
     const last = this.#runs.at(-1);
-    if (last?.kind === 'write' && this.#fits(last.bundle, version, length)) return last.bundle;
+    const canJoin = last?.kind === 'write' && this.#isRefusedAlike(last.bundle, applicationVersion);
+    if (canJoin && this.#fits(last.bundle, version, length)) return last.bundle;
     const bundle = this.#newBundle(version, length);
     this.#addRun({ kind: 'write', receivedAtMs: performance.now(), bundle });
     return bundle;
+  }
+
+  /**
+   * The group refuses a whole bundle if one command is too new, so such a command must not share a
+   * bundle with older ones. It is still proposed, since this replica may be behind the group.
+   */
+  #isRefusedAlike(bundle: BundleWriter, applicationVersion: number): boolean {
+    const { groupVersion } = this.#machine.keyspace;
+    const needed = Math.max(groupVersion, applicationVersion);
+    return needed === Math.max(groupVersion, bundle.applicationVersion);
   }
 
   #readBundleFor(level: ReadLevel, version: RespVersion, length: number): BundleWriter {
@@ -173,7 +189,8 @@ export class Pipeline implements ResultListener {
     const isSameLevel = last?.kind === 'read' && last.level === level;
     if (isSameLevel && this.#fits(last.bundle, version, length)) return last.bundle;
     const bundle = this.#newBundle(version, length);
-    this.#addRun({ kind: 'read', receivedAtMs: performance.now(), bundle, level, offset: 1 });
+    const receivedAtMs = performance.now();
+    this.#addRun({ kind: 'read', receivedAtMs, bundle, level, offset: 1, answered: 0 });
     return bundle;
   }
 
@@ -248,6 +265,7 @@ export class Pipeline implements ResultListener {
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !this.#output.isFull) {
       this.#machine.read(cursor, reply);
+      run.answered += 1;
       if (reply.overflowed) return this.#callbacks.onReplyOverflow();
       this.#output.scheduleFlush();
     }
@@ -306,13 +324,14 @@ export class Pipeline implements ResultListener {
     return Math.max(1, Math.ceil(this.#limits.timeoutMs - (performance.now() - receivedAtMs)));
   }
 
-  /** Answers every command of the current run with the error. */
+  /** Answers every remaining command of the current run with the error. */
   #failRun(error: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
     if (run.kind === 'watch') run.watches.hasFailed = true;
     const text = formatErrorReply(error);
-    for (let i = replyCountOf(run); i > 0; i--) this.#output.reply.error(text);
+    const answered = run.kind === 'read' ? run.answered : 0;
+    for (let i = replyCountOf(run); i > answered; i--) this.#output.reply.error(text);
     this.#output.scheduleFlush();
     this.#finishRun();
   }

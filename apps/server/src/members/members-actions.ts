@@ -6,7 +6,7 @@ import type { HostPort } from '@rsl/transport-tcp';
 import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
 import { printJson, printLine, printToStderr } from '../cli-common/output.ts';
 import { formatReplicaAddress } from './member-list.ts';
-import type { MembersState } from './members-admin.ts';
+import type { MembersReport } from './members-admin.ts';
 import type { MembersActions } from './members-command.ts';
 import { formatMembersTable } from './members-table.ts';
 
@@ -94,5 +94,5 @@ function warnIfCatchingUp(reply: string): void {
   process.exitCode = 3;
 }
 
-const fetchState = (server: AdminClient): Promise<MembersState | null> =>
+const fetchState = (server: AdminClient): Promise<MembersReport | null> =>
   server.requestJson('RSL.MEMBERS', 'LIST');

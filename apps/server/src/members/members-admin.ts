@@ -9,13 +9,21 @@ import {
   type GroupStatus,
   type MembersEdit,
 } from '@rsl/config-change';
-import type { Logger } from '@rsl/core';
+import type { Logger, ReplicaStatus } from '@rsl/core';
 
-/** The reply to RSL.MEMBERS LIST. */
+/** The members as the membership layer knows them. */
 export interface MembersState extends GroupStatus {
   readonly members: readonly (GroupMember & { readonly lagSlots: number })[];
   /** The members that must catch up before the pending membership change can take effect. */
   readonly changeWaitingFor: readonly LaggingMember[];
+}
+
+/** The reply to RSL.MEMBERS LIST. */
+export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms' | 'settings'> {
+  readonly members: readonly (MembersState['members'][number] & {
+    /** The highest version that the member agrees to, if it has reported one. */
+    readonly applicationVersion: number | undefined;
+  })[];
 }
 
 export class MembersAdmin {

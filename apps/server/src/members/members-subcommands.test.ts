@@ -1,14 +1,16 @@
 /** Tests parsing of membership changes and formatting of the members table. */
 import type { GroupStatus } from '@rsl/config-change';
 import { expect, test } from 'vitest';
-import type { MembersState } from './members-admin.ts';
+import type { MembersReport } from './members-admin.ts';
 import { findMembersSubcommand } from './members-subcommands.ts';
 import { formatMembersTable } from './members-table.ts';
 
 const voter = { id: 1, role: 'voter', store: '00000000000000aa' } as const;
-const state: MembersState = {
+const state: MembersReport = {
   number: 3,
   firstSlot: 17,
+  settings: { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 1_048_576 },
+  alarms: [{ kind: 'clock-skew', member: 1, message: 'correct that clock' }],
   members: [
     {
       ...voter,
@@ -16,6 +18,7 @@ const state: MembersState = {
       through: 90,
       silentMs: 0,
       lagSlots: 0,
+      applicationVersion: 2,
     },
     {
       id: 12,
@@ -25,6 +28,7 @@ const state: MembersState = {
       through: 0,
       silentMs: undefined,
       lagSlots: 90,
+      applicationVersion: undefined,
     },
   ],
   cookie: 'east',
@@ -74,12 +78,14 @@ test.each([
 test('formats the members as an aligned table', () => {
   expect(formatMembersTable(state).split('\n')).toEqual([
     'configuration 3, from slot 17',
-    'id  role        address         lag (slots)  last contact  store',
-    '1   voter       127.0.0.1:7401  0            0.0 s         00000000000000aa',
-    '12  non-member                  90           never         00000000000000bb',
+    'id  role        address         lag (slots)  last contact  version  store',
+    '1   voter       127.0.0.1:7401  0            0.0 s         2        00000000000000aa',
+    '12  non-member                  90           never         unknown  00000000000000bb',
     'cookie: "east"',
     'changing to: 1, 12',
     'change is waiting for: 12',
     'still catching up: 1',
+    'the group runs application version 1',
+    'alarm clock-skew: correct that clock',
   ]);
 });

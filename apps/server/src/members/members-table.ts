@@ -1,20 +1,23 @@
 /** Formats the table that `rsl-server members list` prints. */
 import { formatReplicaAddress } from './member-list.ts';
-import type { MembersState } from './members-admin.ts';
+import type { MembersReport } from './members-admin.ts';
 
-const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'store'] as const;
+const headings = ['id', 'role', 'address', 'lag (slots)', 'last contact', 'version', 'store'];
 
 /** The `store` column is the random ID of a member's log. `cookie` is free-form text. */
-export function formatMembersTable(state: MembersState): string {
+export function formatMembersTable(state: MembersReport): string {
   const { waitingFor, change, cookie, firstSlot, members, number, changeWaitingFor } = state;
-  const rows = members.map(({ addresses, lagSlots, id, role, silentMs, store }) => [
-    String(id),
-    role,
-    formatReplicaAddress(addresses),
-    String(lagSlots),
-    silentMs === undefined ? 'never' : `${(silentMs / 1_000).toFixed(1)} s`,
-    store,
-  ]);
+  const rows = members.map(
+    ({ addresses, applicationVersion, lagSlots, id, role, silentMs, store }) => [
+      String(id),
+      role,
+      formatReplicaAddress(addresses),
+      String(lagSlots),
+      silentMs === undefined ? 'never' : `${(silentMs / 1_000).toFixed(1)} s`,
+      String(applicationVersion ?? 'unknown'),
+      store,
+    ],
+  );
   const widths = headings.map((heading, i) =>
     Math.max(heading.length, ...rows.map((row) => row[i]?.length ?? 0)),
   );
@@ -31,5 +34,7 @@ export function formatMembersTable(state: MembersState): string {
     ...(change === undefined ? [] : [`changing to: ${change.members.join(', ')}`]),
     ...(laggingIds.length === 0 ? [] : [`change is waiting for: ${laggingIds.join(', ')}`]),
     ...(waitingFor.length === 0 ? [] : [`still catching up: ${waitingFor.join(', ')}`]),
+    `the group runs application version ${state.settings.applicationVersion}`,
+    ...state.alarms.map(({ kind, message }) => `alarm ${kind}: ${message}`),
   ].join('\n');
 }

@@ -3,6 +3,10 @@
  * set header is followed by its items. Strings are latin1, one character per byte.
  */
 export interface ReplySink {
+  /** The number of bytes written so far. */
+  readonly length: number;
+  /** Discards what was written since `length` had this value, such as the start of a reply. */
+  truncate(length: number): void;
   simple(text: string): void;
   /** An error reply. The first word of `text` is the error code, such as `WRONGTYPE`. */
   error(text: string): void;
@@ -22,6 +26,8 @@ export interface ReplySink {
 
 /** Discards all replies. Used when a command is executed but its result is not needed. */
 export const nullReplySink: ReplySink = {
+  length: 0,
+  truncate() {},
   simple() {},
   error() {},
   integer() {},

@@ -34,6 +34,10 @@ export class ReplyWriter implements ReplySink {
     return this.#offset - this.#start;
   }
 
+  truncate(length: number): void {
+    this.#offset = this.#start + length;
+  }
+
   take(): Buffer {
     const taken = this.#bytes.subarray(this.#start, this.#offset);
     this.#slab.resize(this.#bytes, this.#end, this.#offset);

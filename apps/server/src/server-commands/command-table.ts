@@ -8,6 +8,7 @@ import { connectionCommands, slotCommand } from './connection-commands.ts';
 import { infoCommands } from './info.ts';
 import { commandCommand } from './introspection.ts';
 import { membersCommand } from './members.ts';
+import { resetTimeCommand } from './reset-time.ts';
 import { immediateSnapshotCommands, asyncSnapshotCommands } from './snapshots.ts';
 import { transactionCommands } from './transactions.ts';
 
@@ -59,6 +60,7 @@ export const allCommands = new CommandTable([
   ...immediateSnapshotCommands,
   ...asyncSnapshotCommands,
   membersCommand,
+  resetTimeCommand,
   clientCommand,
   commandCommand,
   configCommand,

@@ -1,5 +1,5 @@
 /** The commands that report server state: INFO, ROLE, RSL.STATUS and RSL.METRICS. */
-import type { ReplicaStatus } from '@rsl/core';
+import type { Alarm, ReplicaStatus } from '@rsl/core';
 import { formatReplicaAddress } from '../members/member-list.ts';
 import type { MembersState } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -49,7 +49,13 @@ export const infoCommands: readonly ConnectionCommand[] = [
     run({ server }, _, reply) {
       const { counters, address, machine, snapshots } = server;
       const keys = machine.keyspace.size;
-      const serverStatus = { address, keys, ...counters, snapshots: snapshots?.status };
+      const serverStatus = {
+        address,
+        applicationVersion: machine.version,
+        keys,
+        ...counters,
+        snapshots: snapshots?.status,
+      };
       jsonReply({ ...server.replica.status(), server: serverStatus })(reply);
     },
   },
@@ -112,7 +118,7 @@ const sections: Readonly<
     connected_slaves: status.members.filter((m) => m.connected && m.id !== status.self).length,
     master_repl_offset: status.executedThrough,
   }),
-  Rsl: (_, status) => ({
+  Rsl: ({ machine }, status) => ({
     rsl_group: status.group,
     rsl_id: status.self,
     rsl_store: status.store,
@@ -125,10 +131,16 @@ const sections: Readonly<
     rsl_pending_commands: status.pendingCommands,
     rsl_pending_bytes: status.pendingBytes,
     rsl_log_mode: status.log.mode,
+    rsl_server_application_version: machine.version,
+    rsl_group_application_version: status.settings.applicationVersion,
+    rsl_group_protocol_version: status.settings.protocolVersion,
+    rsl_group_payload_bytes_max: status.settings.payloadBytesMax,
+    ...alarmInfoFields(status.alarms),
     ...Object.fromEntries(
       status.members.map(({ id, ...member }) => [
         `rsl_member_${id}`,
-        `store=${member.store},role=${member.role},connected=${member.connected ? 1 : 0}`,
+        `store=${member.store},role=${member.role},connected=${member.connected ? 1 : 0},` +
+          `application_version=${member.applicationVersion ?? 'unknown'}`,
       ]),
     ),
   }),
@@ -139,6 +151,15 @@ const sections: Readonly<
     return size === 0 ? {} : { db0: `keys=${size},expires=${expiries.size},avg_ttl=0` };
   },
 };
+
+/** The message comes last in each line, because it may contain commas. */
+function alarmInfoFields(alarms: readonly Alarm[]): InfoFields {
+  const lines = alarms.map(({ kind, member, message }, i) => [
+    `rsl_alarm_${i}`,
+    `kind=${kind},member=${member ?? 'none'},message=${message}`,
+  ]);
+  return { rsl_alarms: alarms.length, ...Object.fromEntries(lines) };
+}
 
 function persistenceInfoFields(state: SnapshotStatus, startedAtMs: number): InfoFields {
   const { lastError, lastSave, inProgress } = state;

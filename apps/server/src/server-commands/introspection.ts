@@ -4,6 +4,8 @@ import { CommandError, type CommandSpec, matchesArity } from '../state-commands/
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ConnectionCommand } from './command-types.ts';
 
+const subcommands = ['COUNT', 'LIST', 'INFO', 'DOCS', 'GETKEYS', 'HELP'];
+
 export const commandCommand: ConnectionCommand = {
   kind: 'connection',
   name: 'command',
@@ -11,7 +13,7 @@ export const commandCommand: ConnectionCommand = {
   keys: [0, 0, 0],
   flags: ['loading', 'stale'],
   group: 'server',
-  summary: 'Describes the commands: COUNT, LIST, INFO, DOCS, GETKEYS.',
+  summary: `Describes the commands: ${subcommands.join(', ')}.`,
   run({ server }, args, reply) {
     const { commands } = server;
     if (args.count === 0) return describeAll(commands, reply);
@@ -20,9 +22,15 @@ export const commandCommand: ConnectionCommand = {
     else if (args.is(0, 'INFO')) describeNamed(commands, args, reply);
     else if (args.is(0, 'DOCS')) writeDocs(commands, args, reply);
     else if (args.is(0, 'GETKEYS')) listKeys(commands, args, reply);
+    else if (args.is(0, 'HELP')) help(reply);
     else throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try COMMAND HELP.`);
   },
 };
+
+function help(reply: ReplySink): void {
+  reply.array(subcommands.length);
+  for (const name of subcommands) reply.simple(`COMMAND ${name}`);
+}
 
 function listNames(commands: readonly CommandSpec[], reply: ReplySink): void {
   reply.array(commands.length);

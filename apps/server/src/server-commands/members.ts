@@ -1,7 +1,7 @@
 /** RSL.MEMBERS, the server side of `rsl-server init` and `rsl-server members`. */
 import type { Args } from '../args.ts';
 import { parseMemberList } from '../members/member-list.ts';
-import type { MembersAdmin } from '../members/members-admin.ts';
+import type { MembersAdmin, MembersReport } from '../members/members-admin.ts';
 import { findMembersSubcommand, membersSubcommands } from '../members/members-subcommands.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { AsyncCommand, ServerContext } from './command-types.ts';
@@ -20,7 +20,7 @@ export const membersCommand: AsyncCommand = {
   summary: `Lists or changes the members (${validNames}). Options: FORCE, TIMEOUT <ms>.`,
   async run(server, args) {
     const request = parseRequest(args);
-    if (request.name === 'list') return jsonReply(requireAdmin(server).state ?? null);
+    if (request.name === 'list') return jsonReply(list(server));
     if (request.name === 'init') return jsonReply(await init(server, request));
     return jsonReply(await change(requireAdmin(server), request));
   },
@@ -62,6 +62,17 @@ function parseOptions(words: readonly string[]): ChangeOptions {
     } else throw new CommandError(`ERR expected FORCE or TIMEOUT <ms>, got '${words[i]}'`);
   }
   return { force, timeoutMs };
+}
+
+function list(server: ServerContext): MembersReport | null {
+  const { state } = requireAdmin(server);
+  if (state === undefined) return null;
+  const { alarms, members: statuses, settings } = server.replica.status();
+  const members = state.members.map((member) => ({
+    ...member,
+    applicationVersion: statuses.find(({ id }) => id === member.id)?.applicationVersion,
+  }));
+  return { ...state, members, settings, alarms };
 }
 
 /** Bootstraps the group. Any listed member may run INIT, and repeating it is harmless. */

@@ -29,6 +29,8 @@ export interface StateCommand extends CommandSpec {
   readonly kind: 'write' | 'timed-read' | 'read' | 'pure';
   /** Identifies the command in the log (1 to 255). Never change or reuse an ID. */
   readonly id: number;
+  /** The application version that introduced the command. A group at a lower version refuses it. */
+  readonly version: number;
   /**
    * Writes exactly one reply, or throws CommandError before replying or changing anything. Must be
    * deterministic, using only the keyspace and `args`. `args` excludes the command name.

@@ -6,6 +6,7 @@ export const keyCommands: readonly StateCommand[] = [
   {
     name: 'del',
     id: 30,
+    version: 1,
     kind: 'write',
     arity: -2,
     keys: [1, -1, 1],
@@ -26,6 +27,7 @@ export const keyCommands: readonly StateCommand[] = [
   {
     name: 'exists',
     id: 31,
+    version: 1,
     kind: 'read',
     arity: -2,
     keys: [1, -1, 1],
@@ -43,6 +45,7 @@ export const keyCommands: readonly StateCommand[] = [
   {
     name: 'dbsize',
     id: 32,
+    version: 1,
     kind: 'read',
     arity: 1,
     keys: [0, 0, 0],
@@ -54,6 +57,7 @@ export const keyCommands: readonly StateCommand[] = [
   {
     name: 'flushall',
     id: 33,
+    version: 1,
     kind: 'write',
     arity: -1,
     keys: [0, 0, 0],

@@ -10,6 +10,7 @@ export const pureCommands: readonly StateCommand[] = [
     ...defaults,
     name: 'ping',
     id: 2,
+    version: 1,
     arity: -1,
     summary: 'Returns PONG, or the argument if there is one.',
     execute(_, args, reply) {
@@ -22,6 +23,7 @@ export const pureCommands: readonly StateCommand[] = [
     ...defaults,
     name: 'echo',
     id: 3,
+    version: 1,
     arity: 2,
     summary: 'Returns the argument.',
     execute: (_, args, reply) => reply.bulk(args.text(0)),
@@ -30,6 +32,7 @@ export const pureCommands: readonly StateCommand[] = [
     ...defaults,
     name: 'unwatch',
     id: 5,
+    version: 1,
     arity: 1,
     group: 'transactions',
     summary: 'Stops watching all keys.',
@@ -39,6 +42,7 @@ export const pureCommands: readonly StateCommand[] = [
     ...defaults,
     name: 'select',
     id: 4,
+    version: 1,
     arity: 2,
     summary: 'Selects a database. Only database 0 exists.',
     execute(_, args, reply) {

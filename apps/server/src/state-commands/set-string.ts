@@ -19,6 +19,7 @@ interface SetOptions {
 export const setStringCommand: StateCommand = {
   name: 'set',
   id: 11,
+  version: 1,
   kind: 'write',
   arity: -3,
   keys: [1, 1, 1],

@@ -13,6 +13,7 @@ export const stringCommands: readonly StateCommand[] = [
   {
     name: 'get',
     id: 10,
+    version: 1,
     kind: 'read',
     arity: 2,
     keys: [1, 1, 1],
@@ -29,6 +30,7 @@ export const stringCommands: readonly StateCommand[] = [
   {
     name: 'setnx',
     id: 12,
+    version: 1,
     kind: 'write',
     arity: 3,
     keys: [1, 1, 1],
@@ -46,6 +48,7 @@ export const stringCommands: readonly StateCommand[] = [
   {
     name: 'getset',
     id: 13,
+    version: 1,
     kind: 'write',
     arity: 3,
     keys: [1, 1, 1],
@@ -64,6 +67,7 @@ export const stringCommands: readonly StateCommand[] = [
   {
     name: 'append',
     id: 14,
+    version: 1,
     kind: 'write',
     arity: 3,
     keys: [1, 1, 1],
@@ -95,6 +99,7 @@ export const stringCommands: readonly StateCommand[] = [
   {
     name: 'strlen',
     id: 15,
+    version: 1,
     kind: 'read',
     arity: 2,
     keys: [1, 1, 1],
@@ -108,6 +113,7 @@ export const stringCommands: readonly StateCommand[] = [
   {
     name: 'mget',
     id: 16,
+    version: 1,
     kind: 'read',
     arity: -2,
     keys: [1, -1, 1],
@@ -126,6 +132,7 @@ export const stringCommands: readonly StateCommand[] = [
   {
     name: 'mset',
     id: 17,
+    version: 1,
     kind: 'write',
     arity: -3,
     keys: [1, -1, 2],

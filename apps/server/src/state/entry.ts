@@ -25,7 +25,7 @@ export class Entry implements ReadonlyEntry {
   value: Value;
   /** Increases whenever the key changes. WATCH uses it to detect changes. */
   version = 0;
-  /** When the key expires, or 0 for never. Compared with batch timestamps, not the local clock. */
+  /** When the key expires, or 0 for never. Compared with `Keyspace.timeMs`, not the local clock. */
   expireAtMs = 0;
   /** The index in the expiry heap, or −1 if the key does not expire. */
   heapIndex = -1;

@@ -7,6 +7,7 @@ type LargeValue = LargeHash | LargeSet;
 
 export class KeyspaceView {
   readonly timeMs: number;
+  readonly timeOffsetMs: number;
   /** The number of changes made to the keyspace before this view was opened. */
   readonly changes: number;
   readonly size: number;
@@ -18,12 +19,13 @@ export class KeyspaceView {
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, 'timeMs' | 'changes' | 'size'>,
+    source: Pick<KeyspaceView, 'timeMs' | 'timeOffsetMs' | 'changes' | 'size'>,
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
     onClose: () => void,
   ) {
     this.timeMs = source.timeMs;
+    this.timeOffsetMs = source.timeOffsetMs;
     this.changes = source.changes;
     this.size = source.size;
     this.generation = generation;

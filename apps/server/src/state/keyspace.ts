@@ -16,8 +16,12 @@ const expiredPerBatchMax = 10_000;
 
 export class Keyspace {
   readonly expiries = new ExpiryHeap();
-  /** The timestamp of the last executed batch, which is the same on all replicas. */
+  /** The application version that the group runs, as of the last executed batch. */
+  groupVersion = 1;
+  /** The clock for expiry: replicated time plus `timeOffsetMs`. It never decreases. */
   timeMs = 0;
+  /** The total by which operators have set replicated time back. */
+  timeOffsetMs = 0;
   changes = 0; // The number of changes to the keyspace so far.
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
@@ -94,9 +98,24 @@ export class Keyspace {
     this.changes++;
   }
 
-  /** Advances `timeMs`, which never goes backwards, and removes expired keys. */
-  advanceTime(timeMs: number): void {
-    this.timeMs = Math.max(this.timeMs, timeMs);
+  /** The replicated time at which a key next expires, or must be removed if it has expired. */
+  get nextExpiryMs(): number | undefined {
+    const first = this.expiries.first;
+    return first && Math.max(first.expireAtMs, this.timeMs + 1) - this.timeOffsetMs;
+  }
+
+  /**
+   * Lets the expiry clock continue from its current value after replicated time has moved back.
+   * Every key keeps its time to live, and no entry changes, however many keys there are.
+   */
+  resetTime(previousTimeMs: number, replicatedTimeMs: number): void {
+    this.timeMs = Math.max(this.timeMs, previousTimeMs + this.timeOffsetMs);
+    this.timeOffsetMs = this.timeMs - replicatedTimeMs;
+  }
+
+  /** Advances the expiry clock, and removes expired keys. */
+  advanceTime(replicatedTimeMs: number): void {
+    this.timeMs = Math.max(this.timeMs, replicatedTimeMs + this.timeOffsetMs);
     for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;

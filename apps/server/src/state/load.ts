@@ -1,10 +1,11 @@
 /** Decodes a keyspace from the snapshot format described in save.ts. */
 import { Cursor, MalformedError } from '../encoding.ts';
+import { applicationVersion } from './application-version.ts';
 import { Entry, type Value } from './entry.ts';
 import { Keyspace } from './keyspace.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
-import { snapshotFormatVersion, snapshotEntryKinds } from './save.ts';
+import { snapshotEntryKinds } from './save.ts';
 
 /** More than the largest valid block, which is a nearly full block plus one maximum-size item. */
 const blockBytesMax = 128 * 1024 * 1024;
@@ -67,11 +68,16 @@ class Loader {
   }
 
   #readHeader(): void {
-    const format = this.#cursor.readVarint();
-    if (format !== snapshotFormatVersion) {
-      throw new MalformedError(`unknown snapshot format ${format}`);
+    const version = this.#cursor.readVarint();
+    if (version < 1 || version > applicationVersion) {
+      throw new MalformedError(
+        `the snapshot has application version ${version}, but this server supports only versions ` +
+          `1 to ${applicationVersion}`,
+      );
     }
+    this.#keyspace.groupVersion = version;
     this.#keyspace.timeMs = this.#cursor.readVarint();
+    this.#keyspace.timeOffsetMs = this.#cursor.readVarint();
     this.#keyspace.changes = this.#cursor.readVarint();
     this.#keyCount = this.#cursor.readVarint();
   }

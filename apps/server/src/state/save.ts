@@ -6,7 +6,6 @@ import type { KeyspaceView } from './keyspace-view.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
 
-export const snapshotFormatVersion = 1;
 export const snapshotEntryKinds = {
   end: 0,
   string: 1,
@@ -25,19 +24,26 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  * Each block has a 32-bit little-endian length prefix and never splits an item. Numbers are varints
  * and strings are length-prefixed. The content is a header, one entry per key, and an end marker:
  *
- *     header  format version, timestamp of the last batch, number of changes so far, key count
+ *     header  application version, expiry clock, its offset from replicated time, number of
+ *             changes so far, key count
  *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash)
  *     end     kind 0, key count
+ *
+ * `version` is the group's application version, and selects the format. So far there is only one.
  */
-export const saveKeyspace = (keyspace: Keyspace): Iterable<Uint8Array> =>
-  encodeBlocks(keyspace.freeze());
+export const saveKeyspace = (keyspace: Keyspace, version: number): Iterable<Uint8Array> =>
+  encodeBlocks(keyspace.freeze(), version);
 
-function* encodeBlocks(view: KeyspaceView): Generator<Uint8Array, void, undefined> {
+function* encodeBlocks(
+  view: KeyspaceView,
+  version: number,
+): Generator<Uint8Array, void, undefined> {
   try {
     const writer = new BlockWriter();
-    writer.number(snapshotFormatVersion);
+    writer.number(version);
     writer.number(view.timeMs);
+    writer.number(view.timeOffsetMs);
     writer.number(view.changes);
     writer.number(view.size);
     for (const entry of view.entries()) {

@@ -335,6 +335,7 @@ describe('rsl-server inspect', () => {
     const actions = {
       start: unreachable,
       status: unreachable,
+      resetTime: unreachable,
       ...inspectActions,
       join: unreachable,
       ...membersActions,

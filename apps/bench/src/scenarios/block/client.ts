@@ -55,26 +55,30 @@ export class LatencyProbe {
   }
 }
 
-/** Saturates the replica with small commands, and returns commands per second. */
+/** Saturates the replica with small commands, and returns successful commands per second. */
 export async function measureThroughput(
-  replica: Replica<BlockCommand, number>,
+  replica: Pick<Replica, 'proposeMany'>,
   encodedCommand: Uint8Array,
   ms: number,
+  warmUpMs = 1_000,
 ): Promise<number> {
   const commands = Array.from({ length: commandsPerCall }, () => encodedCommand);
   let completed = 0;
   let isRunning = true;
   const proposeBatch = (): void => {
     let remaining = commands.length;
-    const onCompleted = (): void => {
-      completed += 1;
+    const onSettled = (): void => {
       remaining -= 1;
       if (remaining === 0 && isRunning) proposeBatch();
     };
-    replica.proposeMany(commands, { result: onCompleted, error: onCompleted }, { timeoutMs });
+    const onResult = (): void => {
+      completed += 1;
+      onSettled();
+    };
+    replica.proposeMany(commands, { result: onResult, error: onSettled }, { timeoutMs });
   };
   for (let i = 0; i < callsInFlight; i += 1) proposeBatch();
-  await sleep(1_000);
+  await sleep(warmUpMs);
   const [before, startMs] = [completed, performance.now()];
   await sleep(ms);
   isRunning = false;

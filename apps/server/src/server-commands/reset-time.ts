@@ -1,0 +1,18 @@
+/** RSL.RESET-TIME, the server side of `rsl-server reset-time`. */
+import type { AsyncCommand } from './command-types.ts';
+import { jsonReply } from './json-reply.ts';
+
+export const resetTimeCommand: AsyncCommand = {
+  kind: 'async',
+  name: 'rsl.reset-time',
+  arity: 1,
+  keys: [0, 0, 0],
+  flags: ['admin', 'noscript'],
+  group: 'server',
+  summary: 'Sets replicated time back to the clocks of a quorum. Keys keep their time to live.',
+  async run({ limits, replica }) {
+    const previousTimeMs = replica.status().timeMs;
+    await replica.resetTime({ timeoutMs: limits.timeoutMs });
+    return jsonReply({ previousTimeMs, timeMs: replica.status().timeMs });
+  },
+};

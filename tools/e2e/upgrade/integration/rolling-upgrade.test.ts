@@ -1,0 +1,198 @@
+/** Follows docs/guide/upgrades.md under load, with three processes of an application's releases. */
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type PeerAddress, typed } from '@rsl/core';
+import { type Client, connectClient } from '@rsl/core/client';
+import { tcpConnector } from '@rsl/transport-tcp';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { freePort } from '../../../../apps/server/test/free-port.ts';
+import { createLedgerV2, type LedgerCommand } from '../ledger.ts';
+import type { LedgerOptions, LedgerReport } from '../ledger-process.ts';
+
+type Release = Pick<LedgerOptions, 'groupVersionMax' | 'release'>;
+
+const oldRelease: Release = { release: 1 };
+const heldRelease: Release = { release: 2, groupVersionMax: 1 };
+const newRelease: Release = { release: 2 };
+
+const ids = [1, 2, 3];
+const callOptions = { timeoutMs: 60_000 };
+
+/** A built library starts faster than its sources. */
+const { RSL_BUILD = 'source', RSL_PROGRAMS: build = RSL_BUILD } = process.env;
+const loader = new URL('../../../repo/build/run-sources.mjs', import.meta.url).href;
+const execArgv = [`--conditions=${build === 'source' ? '@rsl/source' : build}`, '--import', loader];
+
+class LedgerProcess {
+  readonly exit: Promise<{ readonly code: number | null; readonly stderr: string }>;
+  readonly #child: ChildProcess;
+
+  constructor(options: LedgerOptions) {
+    const program = new URL('../ledger-process.ts', import.meta.url);
+    this.#child = fork(program, [JSON.stringify(options)], { execArgv, silent: true });
+    let stderr = '';
+    this.#child.stderr?.on('data', (bytes) => (stderr += String(bytes)));
+    this.exit = once(this.#child, 'close').then(([code]) => ({ code, stderr }));
+  }
+
+  /** Resolves once the replica has caught up with the group. Rejects if the process exits. */
+  async report(): Promise<LedgerReport> {
+    this.#child.send('report', () => {});
+    const reply = await Promise.race([once(this.#child, 'message'), this.exit]);
+    if (Array.isArray(reply)) return reply[0];
+    throw new Error(`the process exited with code ${reply.code}: ${reply.stderr}`);
+  }
+
+  stop(signal: NodeJS.Signals): LedgerProcess['exit'] {
+    this.#child.kill(signal);
+    return this.exit;
+  }
+}
+
+/** Deposits into one account without pause. Each result shows that a deposit executed once. */
+class Depositor {
+  readonly account: string;
+  readonly client: Client<LedgerCommand, number>;
+  readonly failures: unknown[] = [];
+  balance = 0;
+  #isRunning = true;
+  readonly #done: Promise<unknown>;
+
+  constructor(account: string, addresses: readonly string[], connectTo: 'any' | 'leader') {
+    const { codec } = typed(createLedgerV2());
+    const options = { addresses, codec, connectTo, timings: { retryMsMax: 100 } };
+    this.account = account;
+    this.client = connectClient({ group: 'ledger', connector: tcpConnector(), ...options });
+    this.#done = this.#run().catch((error: unknown) => this.failures.push(error));
+  }
+
+  async stop(): Promise<void> {
+    this.#isRunning = false;
+    await this.#done;
+  }
+
+  async #run(): Promise<void> {
+    const command = { kind: 'deposit', account: this.account } as const;
+    while (this.#isRunning) {
+      const balance = await this.client.propose(command, callOptions);
+      expect(balance).toBe(this.balance + 1);
+      this.balance = balance;
+    }
+  }
+}
+
+let folder: string;
+let members: readonly PeerAddress[];
+let depositors: readonly Depositor[];
+const processes = new Map<number, LedgerProcess>();
+
+const processOf = (id: number): LedgerProcess => processes.get(id) as LedgerProcess;
+
+function start(id: number, release: Release): LedgerProcess {
+  const bootstraps = id === 1 && !processes.has(id);
+  const directory = join(folder, String(id));
+  processes.set(id, new LedgerProcess({ id, members, directory, bootstraps, ...release }));
+  return processOf(id);
+}
+
+beforeEach(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'rsl-upgrade-'));
+  const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
+  members = await Promise.all(
+    ids.map(async (id) => ({
+      id,
+      addresses: { tcp: await freeAddress(), client: await freeAddress() },
+    })),
+  );
+  for (const id of ids) start(id, oldRelease);
+  // Each client prefers another replica, so that both releases receive commands.
+  const addresses = members.map((member) => member.addresses['client'] ?? '');
+  depositors = [
+    new Depositor('leader', addresses, 'leader'),
+    ...ids.map((id) => {
+      const rotated = [...addresses.slice(id), ...addresses.slice(0, id)];
+      return new Depositor(`any-${id}`, rotated, 'any');
+    }),
+  ];
+});
+
+afterEach(async () => {
+  await Promise.all(depositors.map(({ client }) => client.close()));
+  await Promise.all(ids.map((id) => processOf(id).stop('SIGKILL')));
+  rmSync(folder, { recursive: true });
+});
+
+/** Waits until every client has made more deposits, and fails if any deposit has failed. */
+async function expectProgress(): Promise<void> {
+  const targets = depositors.map(({ balance }) => balance + 40);
+  const isDone = ({ balance, failures }: Depositor, i: number): boolean =>
+    failures.length > 0 || balance >= (targets[i] ?? 0);
+  await expect.poll(() => depositors.every(isDone), { timeout: 60_000 }).toBe(true);
+  expect(depositors.flatMap(({ failures }) => failures)).toEqual([]);
+}
+
+async function stop(id: number): Promise<void> {
+  expect(await processOf(id).stop('SIGTERM')).toEqual({ code: 0, stderr: '' });
+}
+
+async function restart(release: Release, restartedIds = ids): Promise<void> {
+  for (const id of restartedIds) {
+    await stop(id);
+    await start(id, release).report();
+    await expectProgress();
+  }
+}
+
+const reports = (): Promise<LedgerReport[]> => Promise.all(ids.map((id) => processOf(id).report()));
+const groupVersions = async (): Promise<number[]> =>
+  (await reports()).map(({ status }) => status.settings.applicationVersion);
+
+test('a rolling upgrade and a rollback under load fail no command and leave equal states', async () => {
+  const { client } = depositors[0] as Depositor;
+  const transfer = (): Promise<number> =>
+    client.propose({ kind: 'transfer', from: 'savings', to: 'gift' }, callOptions);
+  const expectVersion1 = async (): Promise<void> => {
+    await expect(transfer()).rejects.toMatchObject({ code: 'RSL_VERSION_NOT_ACTIVE' });
+    expect(await groupVersions()).toEqual([1, 1, 1]);
+  };
+  await expectProgress();
+  await client.propose({ kind: 'deposit', account: 'savings' }, callOptions);
+
+  await restart(heldRelease);
+  await expectVersion1();
+  await restart(oldRelease);
+  await expectVersion1();
+  await restart(heldRelease);
+
+  // One voter is enough to hold the group.
+  await restart(newRelease, [1, 2]);
+  await expectVersion1();
+  await restart(newRelease, [3]);
+  await expect.poll(groupVersions).toEqual([2, 2, 2]);
+  expect(await transfer()).toBe(1);
+
+  await stop(2);
+  expect(await start(2, oldRelease).exit).toEqual({
+    code: 1,
+    stderr: expect.stringMatching(
+      /^RSL_INCOMPATIBLE: .*the group runs application version 2, but this replica supports only up to version 1/,
+    ),
+  });
+  await start(2, newRelease).report();
+  await expectProgress();
+
+  await Promise.all(depositors.map((depositor) => depositor.stop()));
+  expect(depositors.flatMap(({ failures }) => failures)).toEqual([]);
+  const balances = [['gift', 1], ...depositors.map(({ account, balance }) => [account, balance])];
+  const final = await reports();
+  for (const { state, status } of final) {
+    expect(state).toEqual(final[0]?.state);
+    expect(state).toEqual({ balances: expect.arrayContaining(balances), transfers: 1 });
+    expect(status.alarms).toEqual([]);
+    // The restarts above have therefore started from snapshots.
+    expect(status.firstSlot).toBeGreaterThan(1);
+  }
+});
