@@ -24,6 +24,7 @@ import { readMutants } from './reads.ts';
 import { recoveryMutants } from './recovery.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
+import { serverCommandMutants } from './server-commands.ts';
 import { serverStateMutants } from './server-state.ts';
 import { snapshotIoMutants } from './snapshot-io.ts';
 import { quiescenceMutants } from './quiescence.ts';
@@ -60,6 +61,7 @@ export const mutants: readonly Mutant[] = [
   ...inspectMutants,
   ...snapshotMutants,
   ...serverStateMutants,
+  ...serverCommandMutants,
   ...snapshotIoMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
