@@ -87,11 +87,22 @@ test('runs a custom state machine and workload', async () => {
   expect(counts).toHaveLength(acknowledged);
 });
 
-test('detects state machines that diverge', async () => {
+test('fails if replicas diverge without an injected fault', async () => {
   let created = 0;
   const stateMachine = (): StateMachine => new Counter((created += 1) % 2);
   const simulation = new Simulation({ seed: 5, ...shortRun, faults: 'none', stateMachine });
-  await expect(simulation.run()).rejects.toThrow(/the state of replica \d differs|has two results/);
+  await expect(simulation.run()).rejects.toThrow(/has diverged|diverged from|has two results/);
+});
+
+test('fails if the states differ although the results agree', async () => {
+  let created = 0;
+  const stateMachine = (): StateMachine => {
+    const state = Buffer.from(`${(created += 1)}`);
+    return Object.assign(new DigestMachine(), { save: () => [state] });
+  };
+  const options = { faults: 'none', durationMs: 1, faultPhaseMs: 500, stateMachine } as const;
+  const simulation = new Simulation({ seed: 5, ...options });
+  await expect(simulation.run()).rejects.toThrow(/the state of replica \d differs/);
 });
 
 test('fails if the state machine throws', async () => {

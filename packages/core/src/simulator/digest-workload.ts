@@ -4,6 +4,7 @@ import { check } from './checkers/check.ts';
 import type { Workload, ClientTurn } from './client-turn.ts';
 import type { FaultProfile } from './faults/fault-profile.ts';
 import { largeCommandBytesMax } from './faults/upgrade-faults.ts';
+import { commandIdBytes } from './recording-state-machine.ts';
 import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
@@ -23,8 +24,10 @@ export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
     } else if (versionChange > 0 && random.chance(10)) {
       const version = options.groupVersion() + random.nextInt(2);
       await turn.propose(encodeInstruction({ kind: 'version', version }));
-    } else if (limitsChange > 0 && random.chance(3)) {
-      await turn.propose(Buffer.alloc(random.nextInt(largeCommandBytesMax)));
+    } else if (limitsChange > 0 && random.chance(5)) {
+      await turn.propose(
+        Buffer.alloc(largeCommandBytesMax / random.pick([1, 1, 8]) - commandIdBytes),
+      );
     } else await makeOrdinaryCall(turn);
   };
 }

@@ -112,6 +112,7 @@ export class SnapshotChecker {
   #onRemoving(process: SimProcess, slots: readonly Slot[], reason: RemovalReason): void {
     const { disk, id, snapshotDisk } = process;
     if (reason === 'quarantined') this.counts.quarantined += 1;
+    if (reason === 'quarantined' && deviationOf(process.stateMachine) !== undefined) return;
     const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
     const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
     check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {

@@ -37,7 +37,7 @@ export class ClockFaults {
     if (!context.shouldInject('wrongClock', random)) return;
     const errorMs = random.pick([-1, 1, 1]) * 365 * dayMs * (1 + random.nextInt(20));
     // A wrong time server misleads most of the machines at once.
-    const isCommon = random.chance(10);
+    const isCommon = random.chance(20);
     const victims = isCommon
       ? context.processes.filter(() => random.chance(80))
       : [context.pickVictim()];

@@ -102,6 +102,8 @@ export class DivergenceFaults {
       checkers.decisions.configurations.some((membership) => new Quorum(membership).isMetBy(ids)),
     );
     if (deviationOf(process.stateMachine) === undefined && !isOutvoted) return false;
+    // The replica quarantines its snapshots, although it may have truncated its log.
+    process.snapshotDisk.isLossExpected = true;
     if (!faultContext.isFaultPhase) this.stopped.add(process);
     return true;
   }

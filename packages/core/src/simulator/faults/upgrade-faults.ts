@@ -15,11 +15,13 @@ export const largeCommandBytesMax = 128 * KiB;
 const commandBytesMaxChoices = [4 * KiB, 24 * KiB, largeCommandBytesMax, largeCommandBytesMax];
 
 function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
-  const payloadBytesMax = payloadBytesMaxOf({ ...limits, commandBytesMax });
+  const batchBytesMax = Math.min(limits.batchBytesMax, commandBytesMax);
+  const payloadBytesMax = payloadBytesMaxOf({ ...limits, batchBytesMax, commandBytesMax });
   const frameBytesMax = 2 * payloadBytesMax + frameOverheadBytes;
   const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax);
   const forwardedBytesMax = Math.max(limits.forwardedBytesMax, 2 * payloadBytesMax);
-  return { ...limits, commandBytesMax, frameBytesMax, sendQueueBytesMax, forwardedBytesMax };
+  const queueLimits = { sendQueueBytesMax, forwardedBytesMax };
+  return { ...limits, ...queueLimits, batchBytesMax, commandBytesMax, frameBytesMax };
 }
 
 export class UpgradeFaults {
@@ -101,8 +103,8 @@ export class UpgradeFaults {
         if (!context.isFaultPhase) return;
         context.recordFault(kind, victim.id);
         change(victim);
-        if (this.#random.chance(50)) void victim.close();
-        else context.crash(victim, 20 + this.#random.nextInt(300));
+        if (this.#random.chance(30)) void victim.close();
+        else context.crash(victim, 20 + this.#random.nextInt(this.#random.pick([300, 3_000])));
       });
     }
   }
