@@ -2,6 +2,8 @@
 import type { Mutant } from '../mutant.ts';
 import { acceptorMutants } from './acceptor.ts';
 import { clientMutants } from './clients.ts';
+import { clockMutants } from './clocks.ts';
+import { compatibilityMutants } from './compatibility.ts';
 import { codecMutants } from './codec.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
 import { configChangeMutants } from './config-change.ts';
@@ -43,6 +45,8 @@ export const mutants: readonly Mutant[] = [
   ...multiPaxosMutants,
   ...readMutants,
   ...leaseMutants,
+  ...clockMutants,
+  ...compatibilityMutants,
   ...engineMutants,
   ...workerMutants,
   ...leadershipMutants,

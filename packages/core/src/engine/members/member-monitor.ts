@@ -67,7 +67,7 @@ export class MemberMonitor implements GroupView {
   /** Since when this replica has differed from a member without a quorum on either side. */
   #undecidedSinceMs: number | undefined;
   #refusesCalls = false;
-  #hasSkewedMembers = false;
+  #skewed: readonly ReplicaId[] = [];
   #checkedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
   #clocksCheckedAtMs = -Infinity;
@@ -210,6 +210,7 @@ export class MemberMonitor implements GroupView {
       const intervalMs = isKnown ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
     }
+    const hadSkewed = this.#skewed.length > 0;
     // After an idle period, the old alarms remain until new readings have arrived.
     const areClocksDue = nowMs - this.#clocksCheckedAtMs >= statusIntervalMs;
     if (areClocksDue && !this.#isAwaitingReadings(nowMs, wallMs)) {
@@ -217,6 +218,9 @@ export class MemberMonitor implements GroupView {
       this.#clockAlarms = this.#checkClocks();
       this.#updateAlarms();
     }
+    // The input is repeated, because the protocol of each configuration starts without it.
+    const skewed = this.#skewed;
+    if (hadSkewed || skewed.length > 0) this.#context.pushInput({ kind: 'clock-skew', skewed });
     if (nowMs - this.#checkedAtMs < statusIntervalMs) return;
     this.#checkedAtMs = nowMs;
     this.#checkDivergence(nowMs);
@@ -329,16 +333,12 @@ export class MemberMonitor implements GroupView {
     this.#alarms.replace(alarms);
   }
 
-  /** Tells the protocol which members should not lead, and returns the alarms about clocks. */
+  /** Finds the members that should not lead, and returns the alarms about clocks. */
   #checkClocks(): Alarm[] {
     const { application, timings } = this.#options;
     const ids = this.#membership.members.map(({ id }) => id);
     const { skewed, spreadMs } = this.#quorumClock.report(ids, this.#quorum);
-    // The input is repeated, because a new configuration starts without this knowledge.
-    if (skewed.size > 0 || this.#hasSkewedMembers) {
-      this.#context.pushInput({ kind: 'clock-skew', skewed: [...skewed.keys()] });
-    }
-    this.#hasSkewedMembers = skewed.size > 0;
+    this.#skewed = [...skewed.keys()];
     const alarms = [...skewed].map(([member, aheadMs]): Alarm => {
       const distance = `${Math.abs(aheadMs)} ms ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
       const message = `the clock of member ${member} is ${distance} a quorum; correct that clock`;
