@@ -129,7 +129,7 @@ export class MixedGroup {
     });
   }
 
-  /** Starts the members with the IDs 1, 2, …. Member 1 becomes the leader unless it is too slow. */
+  /** Starts the members with the IDs 1, 2, …. By default, member 1 becomes the leader. */
   async bootstrap(members: readonly MemberOptions[]): Promise<this> {
     for (const [i, options] of members.entries()) {
       const timings = { electionTimeoutMsMin: i === 0 ? 150 : 400, ...options.timings };

@@ -126,7 +126,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
     expect(await group.propose(1, 2)).toBe(2);
   });
 
-  test('a snapshot carries the version, and a replica that is too old does not load it', async () => {
+  test('a snapshot carries the version, and an older replica does not load it', async () => {
     const group = await new MixedGroup(isolation).bootstrap([v2, v2, v2]);
     await group.proposeOnAll(2);
     await group.wait(600);

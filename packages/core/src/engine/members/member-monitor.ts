@@ -126,7 +126,7 @@ export class MemberMonitor implements GroupView {
     return !this.#quorumClock.hasAgreement(this.#quorum, clock.nowMs(), readWallMs(clock));
   }
 
-  /** Takes the later estimate: a wall clock can be set back, and a suspend stops the other clock. */
+  /** Takes the later estimate: the wall clock can be set back, and a suspend stops the other. */
   estimateTimeMs(): number {
     const { clock } = this.#context;
     return Math.max(

@@ -41,7 +41,7 @@ export interface ClockReport {
 /** The latest time that a `Date` can hold. */
 const wallMsMax = 8.64e15;
 
-/** Reads the wall clock. A value that no message can hold counts as a clock that is decades slow. */
+/** Reads the wall clock. A value that no message can hold counts as being decades behind. */
 export function readWallMs(clock: Clock): number {
   const wallMs = clock.wallMs();
   return Math.floor(wallMs >= 0 && wallMs <= wallMsMax ? wallMs : clock.nowMs());
