@@ -100,9 +100,11 @@ test.each([
       });
     cluster = await new Cluster({ machine, logger }).bootstrap();
     const healthy = cluster.replica(2) as unknown as Replica<number, number>;
+    let isStopped = false;
+    cluster.replica(1).on('stopped', () => void (isStopped = true));
     expect(await healthy.propose(13)).toBe(13);
-    await until('replica 1 to stop', () => cluster.replica(1).status().state === 'stopped');
-    expect(cluster.replica(1).status().reason?.code).toBe(code);
+    await until('replica 1 to stop', () => isStopped);
+    expect(cluster.replica(1).status()).toMatchObject({ state: 'stopped', reason: { code } });
     expect(errors).toContain('replica failed');
     expect(await healthy.propose(14)).toBe(14);
   },

@@ -27,6 +27,7 @@ afterEach(async () => {
 const createCounter = (onExecute: (n: number) => void = () => undefined) => {
   let total = 0;
   return typed({
+    onException: 'stop',
     execute: (n: number) => {
       onExecute(n);
       total += n;
