@@ -4,6 +4,7 @@ import {
   fullDiskLogCases,
   fullDiskSnapshotCases,
   logStoreCases,
+  lostTailLogCases,
   snapshotStoreCases,
   transportCases,
 } from '@rsl/core/conformance';
@@ -35,6 +36,16 @@ describe('memoryLog', () => {
     test(name, async () => {
       const disk = new MemoryDisk();
       await run(() => memoryLog({ disk }).open(context(1)));
+    });
+  }
+  for (const { name, run } of lostTailLogCases) {
+    test(name, async () => {
+      const disk = new MemoryDisk();
+      const markEnd = () => {
+        const { length } = disk.records;
+        return () => disk.loseTail(disk.records.length - length);
+      };
+      await run({ open: () => memoryLog({ disk }).open(context(1)), markEnd });
     });
   }
   for (const { name, run } of failingLogStoreCases) {

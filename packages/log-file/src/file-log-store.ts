@@ -102,6 +102,7 @@ export class FileLogStore implements LogStore {
       appender.changeStoreId(plan, (error) => {
         if (error !== undefined) return reject(error);
         this.#copyStatus = 'no';
+        this.#components.endMarker.schedule();
         resolve(this.#state.store);
       });
     });
@@ -119,6 +120,7 @@ export class FileLogStore implements LogStore {
       bytesUsed: bytesUsed + pool.bytesUsed,
       bytesFree: this.#bytesFree(),
       damaged: this.#state.lost.damagedSlots(firstSlot),
+      lostTail: this.#state.votes.lostTail,
       position,
       copyStatus: this.#copyStatus,
       mode: modeDescriptions[options.sync],

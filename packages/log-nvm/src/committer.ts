@@ -28,9 +28,12 @@ export type AppendCallback = (error?: RslError) => void;
 interface PendingAppend {
   readonly packed: PackedRecords;
   readonly done: AppendCallback;
-  /** Set only to become a new acceptor (change the store ID). Called after earlier commits. */
+  /** Set to change the store ID or to write the end marker. Called after earlier commits. */
   readonly newIdentity?: () => NvmIdentity;
 }
+
+/** The end marker is written once the log has had no appends for this long. */
+const idleMs = 100;
 
 /** A commit exceeds this size only if it consists of a single append. */
 const commitBytesMax = 8 * 1024 * 1024;
@@ -54,6 +57,8 @@ export class Committer {
   #durableFirstSlot: number;
   #failure: RslError | undefined;
   #idleWaiters: (() => void)[] = [];
+  #stopIdleTimer: (() => void) | undefined;
+  #isClosing = false;
 
   constructor(path: string, native: NativeLog, state: RingState, clock: Clock) {
     this.#path = path;
@@ -62,6 +67,7 @@ export class Committer {
     this.#clock = clock;
     this.#isPersistentMemory = native.flushInstruction !== '';
     this.#durableFirstSlot = state.firstSlot;
+    this.#markEndWhenIdle();
   }
 
   /** Bytes appended but not yet durable. */
@@ -87,8 +93,39 @@ export class Committer {
     this.#schedule();
   }
 
+  /** Completes all appends, then writes the end marker. */
+  async close(): Promise<void> {
+    this.#isClosing = true;
+    this.#stopIdleTimer?.();
+    await this.#drain();
+    this.#markEnd();
+    await this.#drain();
+  }
+
+  #markEndWhenIdle(): void {
+    if (this.#stopIdleTimer !== undefined || this.#isClosing || this.#state.isEndMarked) return;
+    let { tail } = this.#state;
+    this.#stopIdleTimer = this.#clock.everyMs(idleMs, () => {
+      const isIdle = tail === this.#state.tail && this.#pending.length === 0;
+      tail = this.#state.tail;
+      if (!isIdle) return;
+      this.#stopIdleTimer?.();
+      this.#stopIdleTimer = undefined;
+      this.#markEnd();
+    });
+  }
+
+  /** Records the metadata as of the tail outside the ring, so that a lost tail can be repaired. */
+  #markEnd(): void {
+    if (this.#state.isEndMarked || this.#failure !== undefined) return;
+    const newIdentity = () => this.#state.identityWithEndMarker();
+    // If the commit fails, the next append reports the failure.
+    this.#pending.push({ packed: noRecords, done: () => {}, newIdentity });
+    this.#schedule();
+  }
+
   /** Resolves once no commit is scheduled or running. */
-  async drain(): Promise<void> {
+  async #drain(): Promise<void> {
     while (this.#isScheduled || this.#isCommitting) {
       await new Promise<void>((resolve) => this.#idleWaiters.push(resolve));
     }
@@ -113,7 +150,7 @@ export class Committer {
   #commitNext(): void {
     if (this.#failure !== undefined) return this.#complete(this.#pending.length, this.#failure);
     const [first] = this.#pending;
-    if (first?.newIdentity !== undefined) return this.#changeStoreId(first.newIdentity);
+    if (first?.newIdentity !== undefined) return this.#replaceIdentity(first.newIdentity);
     const count = this.#countAppendsThatFit();
     const newHead = this.#state.findFurthestHead();
     if (count === 0 && first !== undefined) {
@@ -172,10 +209,11 @@ export class Committer {
     return bytes;
   }
 
-  #changeStoreId(newIdentity: () => NvmIdentity): void {
+  #replaceIdentity(newIdentity: () => NvmIdentity): void {
     const identity = newIdentity();
     const { from, metadata } = this.#state.currentHead();
-    const newHead = { from, metadata: withoutPromise(metadata) };
+    const isNewStore = identity.store !== this.#state.identity.store;
+    const newHead = { from, metadata: isNewStore ? withoutPromise(metadata) : metadata };
     const isStarted = this.#commit(1, newHead, 0, identity);
     if (!isStarted) this.#complete(1, metadataAreaFullError(this.#path, metadataBytesMax));
   }
@@ -190,7 +228,9 @@ export class Committer {
       if (status === 'ok') {
         this.#durableFirstSlot = firstSlot;
         this.#applyCommit(head, bytes);
-        if (identity !== this.#state.identity) this.#state.applyIdentity(identity);
+        if (identity.store === this.#state.identity.store) this.#state.identity = identity;
+        else this.#state.applyIdentity(identity);
+        this.#markEndWhenIdle();
         this.#complete(count);
       } else {
         this.#failure = commitFailedError(this.#path, status);

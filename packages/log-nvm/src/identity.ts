@@ -1,6 +1,20 @@
 /** The record that ties a log on persistent memory to its group, replica and physical file. */
-import type { OpenContext, Slot, StoreId } from '@rsl/core/protocol';
+import type { OpenContext, Slot, StoreId, VoteBounds } from '@rsl/core/protocol';
 import type { FileId } from '@rsl/storage';
+
+/** What the log must not forget if it loses the records before `position`. */
+export interface EndMarker {
+  readonly position: number;
+  readonly votes: VoteBounds;
+  /** The promise and the other metadata records, encoded as in the ring and then in base64. */
+  readonly records: string;
+}
+
+/** A range of positions that was lost. Scans skip it, and visit `records` in its place. */
+export interface Gap extends Pick<EndMarker, 'records'> {
+  readonly from: number;
+  readonly to: number;
+}
 
 /** Stored as JSON, so the property names are part of the format. */
 export interface NvmIdentity {
@@ -13,6 +27,12 @@ export interface NvmIdentity {
   readonly formerThrough: Slot;
   /** The file that the log was created in. If the actual file differs, the log was copied. */
   readonly origin: FileId;
+  /** Written when the log is idle or closes. Usable only while its position is the log's tail. */
+  readonly end?: EndMarker | undefined;
+  /** In ascending order. */
+  readonly gaps?: readonly Gap[] | undefined;
+  /** See `LogInfo.lostTail`. */
+  readonly lostTail?: VoteBounds | undefined;
 }
 
 export const createIdentity = (

@@ -30,6 +30,9 @@ export function encodeMetadataArea(
   const packed = packRecords(records);
   const memory = byteViewOf(new Uint8Array(recordBytesOf(identityBytes.length) + packed.bytes));
   writePackedRecords(memory, writeKindAndValue(memory, 0, identityKind, identityBytes), packed);
+  // The log is safe without its end marker: if it then loses its tail, it fails to open.
+  if (memory.bytes.length > metadataBytesMax && identity.end !== undefined)
+    return encodeMetadataArea({ ...identity, end: undefined }, records);
   return memory.bytes;
 }
 

@@ -72,7 +72,7 @@ export class NvmLogStore implements LogStore {
 
   #replayRing(visit: (record: LogRecord) => void): void {
     const state = this.#state;
-    scanRing(this.#path, this.#native, state.head, state.tail, (memory, header, position) => {
+    scanRing(this.#path, this.#native, state, state.identity.gaps, (memory, header, position) => {
       const ballot = ballotOf(memory, header);
       const hasSlot = isSlotRecord(header);
       if (hasSlot && header.slot < state.firstSlot) return;
@@ -154,6 +154,7 @@ export class NvmLogStore implements LogStore {
       bytesUsed,
       bytesFree: Math.max(0, ringBytes - bytesUsed - this.#committer.waitingBytes),
       damaged: lostValues.damagedSlots(firstSlot),
+      lostTail: identity.lostTail,
       position: tail,
       copyStatus: this.#copyStatus,
       mode: this.#mode,
@@ -161,7 +162,7 @@ export class NvmLogStore implements LogStore {
   }
 
   close(): Promise<void> {
-    this.#closing ??= this.#committer.drain().then(() => this.#native.close());
+    this.#closing ??= this.#committer.close().then(() => this.#native.close());
     return this.#closing;
   }
 }

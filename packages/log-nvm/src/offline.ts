@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
 import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
-import { compareFileIds, type ByteView } from '@rsl/storage';
+import { byteViewOf, compareFileIds, type ByteView } from '@rsl/storage';
 import { initializeLog } from './create.ts';
 import { fileIdOfPath, createViaTempFile } from './temp-file.ts';
 import { openFailedError, toStorageError } from './errors.ts';
@@ -11,8 +11,9 @@ import { readMetadataArea, type MetadataArea, writeMetadataArea } from './metada
 import { layout } from './layout.ts';
 import { type CommittedState, type NativeLog, openNativeLog } from './native-log.ts';
 import { resolveOptions } from './options.ts';
-import { ballotOf, readRecord, type RecordHeader } from './record.ts';
-import { forEachRecord, readChunks } from './scan.ts';
+import { ballotOf, readRecord, type RecordHeader, writeKindAndValue } from './record.ts';
+import { forEachRecord, forEachRestoredRecord, readChunks, splitAtGaps } from './scan.ts';
+import type { RingChunk } from './scan.ts';
 
 /** The unreadable parts of a log. */
 export interface NvmLogDamage {
@@ -39,7 +40,7 @@ export interface VerifyNvmLogOptions {
  * headers or metadata area are corrupt.
  */
 export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}): NvmLogDamage {
-  return withLog(path, (log, state) => {
+  return withLog(path, (log, state, { identity }) => {
     const values: { slot: Slot; ballot: Ballot | undefined }[] = [];
     let bytes = 0;
     const collect = (memory: ByteView, stored: RecordHeader): void => {
@@ -48,9 +49,15 @@ export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}):
       const record = stored.isValueCorrupt ? undefined : readRecord(memory, stored);
       if (record !== undefined) visit?.(record);
     };
-    for (const chunk of readChunks(log, state.head, state.tail)) {
-      if (chunk.memory === undefined) bytes += chunk.bytes;
-      else forEachRecord(chunk.memory, chunk.bytes, chunk.position, collect);
+    for (const { from, to, gap } of splitAtGaps(state, identity.gaps)) {
+      if (gap !== undefined) {
+        forEachRestoredRecord(gap, collect);
+        continue;
+      }
+      for (const chunk of readChunks(log, from, to)) {
+        if (chunk.memory === undefined) bytes += chunk.bytes;
+        else forEachRecord(chunk.memory, chunk.bytes, chunk.position, collect);
+      }
     }
     return { values, bytes };
   });
@@ -70,7 +77,10 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
     }
     const grownLog = await createViaTempFile(path, bytes, openFile, (newLog, temp) => {
       initializeLog(newLog, temp, bytes, randomBytes(8).readBigUInt64LE(), state.head);
-      copyRecords(path, log, newLog, state);
+      for (const { from, to, gap } of splitAtGaps(state, area.identity.gaps)) {
+        const chunks = gap === undefined ? readChunks(log, from, to) : paddingChunks(from, to);
+        copyRecords(path, chunks, newLog, state);
+      }
       // `origin` is the file in which the log was created, and reveals a copied log. A copy must
       // remain recognizable as one, because another replica may be voting with the original.
       const isCopy = compareFileIds(area.identity.origin, fileIdOfPath(path)) === 'files';
@@ -84,13 +94,24 @@ export async function growNvmLog(path: string, bytes: number): Promise<void> {
 
 const openFile = (path: string): NativeLog => openNativeLog(path, false);
 
+/** Fills the positions of a lost range, so that the records after it keep their positions. */
+function* paddingChunks(from: number, to: number): Generator<RingChunk> {
+  const chunkBytes = 1024 * 1024;
+  for (let position = from; position < to; position += chunkBytes) {
+    const bytes = Math.min(chunkBytes, to - position);
+    const memory = byteViewOf(new Uint8Array(bytes));
+    writeKindAndValue(memory, 0, layout.padKind, new Uint8Array(bytes - layout.lineBytes));
+    yield { memory, bytes, position };
+  }
+}
+
 function copyRecords(
   path: string,
-  source: NativeLog,
+  chunks: Iterable<RingChunk>,
   target: NativeLog,
-  { head, tail }: CommittedState,
+  { head }: CommittedState,
 ): void {
-  for (const { memory, bytes, position } of readChunks(source, head, tail)) {
+  for (const { memory, bytes, position } of chunks) {
     if (memory === undefined) {
       throw new CorruptionError(path, position, 'cannot grow a log with a corrupt record');
     }

@@ -1,17 +1,18 @@
 /** Opens or creates a log in non-volatile memory (NVM). An unreadable log is never replaced. */
 import fs from 'node:fs';
-import { InvalidOptionError, StorageError } from '@rsl/core';
+import { CorruptionError, InvalidOptionError, StorageError } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
 import { compareFileIds, type CopyStatus } from '@rsl/storage';
 import { createLog } from './create.ts';
 import { fileIdOfPath, removeTempFiles } from './temp-file.ts';
 import { noPersistentMemoryError, openFailedError, toStorageError } from './errors.ts';
 import type { NvmIdentity } from './identity.ts';
-import { readMetadataArea, writeMetadataArea } from './metadata-area.ts';
+import { type MetadataArea, readMetadataArea, writeMetadataArea } from './metadata-area.ts';
+import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
 import type { ResolvedOptions } from './options.ts';
 import { RingState } from './ring-state.ts';
-import { corruptRecordError, scanRing } from './scan.ts';
+import { corruptRecordError, readChunks, scanRing } from './scan.ts';
 
 export type NativeLogFactory = (path: string, assumePersistent: boolean) => NativeLog;
 
@@ -69,18 +70,52 @@ function recoverState(
   if (status !== 'ok') throw openFailedError(path, status);
   const metadata = readMetadataArea(native, path);
   checkIdentity(path, metadata.identity, context);
-  const state = new RingState(metadata.identity, native.readState(), metadata.records);
-  checkRingSize(state.ringBytes, context);
-  scanRing(path, native, state.head, state.tail, (memory, stored, position) => {
-    if (!state.applyRecord(memory, stored, position)) throw corruptRecordError(path, position);
-  });
+  checkRingSize(native.readState().ringBytes, context);
+  const state = readOrRepairRing(path, native, metadata, context);
   const origin = fileIdOfPath(path);
   const copied = compareFileIds(metadata.identity.origin, origin);
   if (copied === 'no' || !moved) return { state, copied };
   // The `moved` option declares that the file is not a copy, so record this file as the original.
-  state.identity = { ...metadata.identity, origin };
+  state.identity = { ...state.identity, origin };
   writeMetadataArea(native, path, { ...metadata, identity: state.identity }, state);
   return { state, copied: 'no' };
+}
+
+function readRing(path: string, native: NativeLog, { identity, records }: MetadataArea): RingState {
+  const state = new RingState(identity, native.readState(), records);
+  scanRing(path, native, state, identity.gaps, (memory, stored, position) => {
+    if (!state.applyRecord(memory, stored, position)) throw corruptRecordError(path, position);
+  });
+  return state;
+}
+
+/**
+ * If the ring is unreadable from some position to its tail, durably replaces that range with a gap
+ * that holds the records of the end marker. Throws if the marker does not cover the whole range.
+ */
+function readOrRepairRing(
+  path: string,
+  native: NativeLog,
+  area: MetadataArea,
+  { logger }: OpenContext,
+): RingState {
+  try {
+    return readRing(path, native, area);
+  } catch (error) {
+    const committed = native.readState();
+    const { end, gaps = [] } = area.identity;
+    if (!(error instanceof CorruptionError) || end?.position !== committed.tail) throw error;
+    const gap = { from: error.offset, to: end.position, records: end.records };
+    // A later valid record shows that this is corruption within the log, and not a lost tail.
+    for (const { memory } of readChunks(native, gap.from + layout.lineBytes, gap.to))
+      if (memory !== undefined) throw error;
+    const fields = { path, position: gap.from, durablePosition: gap.to };
+    logger.warn(fields, 'the log has lost its tail; check the device');
+    const earlierGaps = gaps.filter(({ to }) => to <= gap.from);
+    const identity = { ...area.identity, gaps: [...earlierGaps, gap], lostTail: end.votes };
+    writeMetadataArea(native, path, { ...area, identity }, committed);
+    return readRing(path, native, { ...area, identity });
+  }
 }
 
 function checkRingSize(ringBytes: number, { limits }: OpenContext): void {

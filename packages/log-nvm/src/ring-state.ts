@@ -4,10 +4,11 @@
  */
 import type { Ballot, LogRecord, Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView, SlotIndexEntry } from '@rsl/storage';
-import { LostValues, MetadataRecords, SlotIndex } from '@rsl/storage';
+import { byteViewOf, LostValues, MetadataRecords, SlotIndex, VoteTracker } from '@rsl/storage';
 import type { NvmIdentity } from './identity.ts';
 import type { CommittedState } from './native-log.ts';
 import { ballotOf, isSlotRecord, readRecord, type RecordHeader } from './record.ts';
+import { packRecords, writePackedRecords } from './record.ts';
 
 const twoPow32 = 2 ** 32;
 /** Space is reclaimed in spans, each of which covers about 1/64 of the ring. */
@@ -36,6 +37,7 @@ export class RingState {
 
   readonly #index = new SlotIndex();
   readonly #metadata = new MetadataRecords();
+  readonly #votes = new VoteTracker();
   #spans: Span[] = [];
   #lastVoteSlot: Slot = 0;
   #lastDecidedSlot: Slot = 0;
@@ -47,6 +49,7 @@ export class RingState {
     this.tail = state.tail;
     this.firstSlot = state.firstSlot;
     this.ringBytes = state.ringBytes;
+    if (identity.lostTail !== undefined) this.#votes.addLostTail(identity.lostTail);
     for (const record of metadata) this.#metadata.apply(record);
   }
 
@@ -92,6 +95,7 @@ export class RingState {
     else {
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
       if (position >= this.identity.lifeFrom) this.#metadata.raisePromise(ballot);
+      this.#votes.addVote(slot, ballot);
     }
     span.maxSlot = Math.max(span.maxSlot, slot);
     if (slot < this.firstSlot) return;
@@ -154,7 +158,26 @@ export class RingState {
   /** Returns the identity record that must be written to change the store ID to `store`. */
   nextIdentity(store: StoreId, origin: NvmIdentity['origin']): NvmIdentity {
     const formerThrough = this.#metadata.decidedThrough;
-    return { ...this.identity, store, origin, lifeFrom: this.tail, formerThrough };
+    const identity = { ...this.identity, end: undefined, lostTail: undefined };
+    return { ...identity, store, origin, lifeFrom: this.tail, formerThrough };
+  }
+
+  /** False if the log has records, and the identity record has no end marker for all of them. */
+  get isEndMarked(): boolean {
+    return this.tail === (this.identity.end?.position ?? 0);
+  }
+
+  /** Returns the identity record with an end marker for the current tail. */
+  identityWithEndMarker(): NvmIdentity {
+    // Without the lost values, `decided-through` could mark a surviving older vote as decided.
+    const packed = packRecords(
+      this.#metadata.records().filter(({ kind }) => kind !== 'decided-through'),
+    );
+    const bytes = new Uint8Array(packed.bytes);
+    writePackedRecords(byteViewOf(bytes), 0, packed);
+    const records = Buffer.from(bytes).toString('base64');
+    const end = { position: this.tail, votes: this.#votes.bounds, records };
+    return { ...this.identity, end, gaps: this.identity.gaps?.filter(({ to }) => to > this.head) };
   }
 
   /** Discards the promise and the undecided votes. Call once the new identity is durable. */
@@ -162,6 +185,7 @@ export class RingState {
     const { formerThrough } = identity;
     this.identity = identity;
     this.#lastVoteSlot = Math.min(this.#lastVoteSlot, formerThrough);
+    this.#votes.clear();
     this.#metadata.clearPromise();
     for (const span of this.#spans) span.metadata = withoutPromise(span.metadata);
     this.#index.dropVotesAbove(formerThrough, () => {});

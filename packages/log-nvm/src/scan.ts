@@ -1,8 +1,9 @@
 /** Iterates over the records in the NVM log's ring buffer, one chunk in memory at a time. */
 import { CorruptionError } from '@rsl/core';
 import { type ByteView, byteViewOf } from '@rsl/storage';
+import type { Gap } from './identity.ts';
 import { layout } from './layout.ts';
-import type { NativeLog } from './native-log.ts';
+import type { CommittedState, NativeLog } from './native-log.ts';
 import { recordBytesOf, type RecordHeader, readRecordHeader } from './record.ts';
 
 const chunkBytes = 1024 * 1024;
@@ -32,20 +33,51 @@ export function* readChunks(log: NativeLog, from: number, to: number): Generator
   }
 }
 
+/** Splits the positions from `head` to `tail` into ranges that are either stored or a gap. */
+export function* splitAtGaps(
+  { head, tail }: RingRange,
+  gaps: readonly Gap[] = [],
+): Generator<{ readonly from: number; readonly to: number; readonly gap?: Gap }> {
+  let from = head;
+  for (const gap of gaps) {
+    if (gap.to <= from) continue;
+    if (from < gap.from) yield { from, to: gap.from };
+    yield { from: Math.max(from, gap.from), to: gap.to, gap };
+    from = gap.to;
+  }
+  yield { from, to: tail };
+}
+
+type RingRange = Pick<CommittedState, 'head' | 'tail'>;
+
 export type RecordVisitor = (memory: ByteView, header: RecordHeader, position: number) => void;
 
 /** Visits every record, and throws at a corrupt header. The buffer passed to `visit` is reused. */
 export function scanRing(
   path: string,
   log: NativeLog,
-  from: number,
-  to: number,
+  range: RingRange,
+  gaps: readonly Gap[] | undefined,
   visit: RecordVisitor,
 ): void {
-  for (const { memory, bytes, position } of readChunks(log, from, to)) {
-    if (memory === undefined) throw corruptRecordError(path, position);
-    forEachRecord(memory, bytes, position, visit);
+  for (const { from, to, gap } of splitAtGaps(range, gaps)) {
+    if (gap !== undefined) {
+      forEachRestoredRecord(gap, visit);
+      continue;
+    }
+    for (const { memory, bytes, position } of readChunks(log, from, to)) {
+      if (memory === undefined) throw corruptRecordError(path, position);
+      forEachRecord(memory, bytes, position, visit);
+    }
   }
+}
+
+/** The records get the gap's last position, so that they follow a change of store ID within it. */
+export function forEachRestoredRecord({ records, to }: Gap, visit: RecordVisitor): void {
+  const bytes = Uint8Array.from(Buffer.from(records, 'base64'));
+  forEachRecord(byteViewOf(bytes), bytes.length, 0, (memory, header) =>
+    visit(memory, header, to - layout.lineBytes),
+  );
 }
 
 /** Visits the records in the first `bytes` of `memory`, which holds the ring from `position`. */

@@ -19,3 +19,4 @@ export {
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';
 export { decodeStoreVersions, encodeStoreVersions } from './store-versions-codec.ts';
 export { generateStoreId } from './store-id.ts';
+export { VoteTracker } from './vote-tracker.ts';

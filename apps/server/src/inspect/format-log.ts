@@ -71,6 +71,10 @@ function* formatStore(store: InspectedStore): Generator<string> {
   }
   if (store.leaseMs > 0) yield `  may have granted leases of up to ${store.leaseMs} ms`;
   yield `  position ${store.position}${store.copied ? ', in copied files' : ''}`;
+  if (store.lostTail !== undefined && store.lostTail.through > store.decidedThrough) {
+    const { ballot, through } = store.lostTail;
+    yield `  lost tail: votes may be missing through slot ${through}, ballot ${formatBallot(ballot)}`;
+  }
   for (const { ballot, slot } of store.lost) {
     yield `  corrupt value: slot ${slot}, ballot ${formatBallot(ballot)}`;
   }

@@ -28,6 +28,8 @@ export function formatRecord(record: LogRecord): string {
       return `store ${record.owner.store} of replica ${record.owner.replica}`;
     case 'lost-vote':
       return `lost vote, slot ${record.slot}, ballot ${formatBallot(record.ballot)}`;
+    case 'lost-tail':
+      return `lost tail, through slot ${record.through}, ballot ${formatBallot(record.ballot)}`;
     case 'decided-through':
     case 'first-slot':
     case 'lost-decided':

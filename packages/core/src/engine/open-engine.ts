@@ -67,6 +67,11 @@ async function openLog(
     if (copyStatus === 'device') {
       context.logger.warn({ store }, 'the log was created on a different device');
     }
+    const { size: slots } = recovered.restored.lost;
+    if (slots > 0) {
+      const message = 'the log has lost votes; abstaining in their slots until peers repair them';
+      context.logger.warn({ store, slots }, message);
+    }
     if (copyStatus !== 'files') return { log, recovered };
     // The original files may still be in use, and two voters must never share a store ID.
     await log.changeStoreId();

@@ -2,14 +2,14 @@
 import { copyBytes } from '../codec/bytes.ts';
 import { CorruptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
-import { type Ballot, higherBallot, zeroBallot } from '../paxos/ballot.ts';
+import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';
 import type { LogRecord, StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Vote } from '../paxos/vote.ts';
-import type { LogInfo, LogStore, StoredValue } from '../ports/log-store.ts';
+import type { LogInfo, LogStore, StoredValue, VoteBounds } from '../ports/log-store.ts';
 import { unreachable } from '../unreachable.ts';
 
 export interface RecoveredState {
@@ -28,6 +28,8 @@ export interface RecoveredState {
 const readBytesMax = 1024 * 1024;
 /** Recovery fails if the decided values after a corrupt slot need more memory than this. */
 const repairBytesMax = 256 * 1024 * 1024;
+/** Recovery fails if a lost tail spans more slots than this, as each takes memory until repaired. */
+const lostTailSlotsMax = 1_000_000;
 
 /**
  * Scans the log and loads the votes and values of the slots above its decided prefix. If a slot is
@@ -49,6 +51,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
   for (const { slot, value } of await readIntactValues(log, gapSlot + 1, decidedThrough, lost)) {
     decided.set(slot, value);
   }
+  if (info.lostTail !== undefined) addLostTail(lost, info.lostTail, scan);
   const { startCount, lastStartNonce, storeVersions } = scan;
   return {
     info,
@@ -59,6 +62,25 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
     lastStartNonce,
     storeVersions,
   };
+}
+
+/** Adds to `lost` each slot whose newest vote may have been in the lost tail of the log. */
+function addLostTail(
+  lost: Map<Slot, Ballot>,
+  { through, ballot }: VoteBounds,
+  { votes, decided, decidedThrough }: RecoveryScan,
+): void {
+  if (through - decidedThrough > lostTailSlotsMax) {
+    const problem = `the log has lost slots ${decidedThrough + 1} to ${through}`;
+    throw new CorruptionError('log', 0, `${problem}, and at most ${lostTailSlotsMax} can be repaired`);
+  }
+  for (let slot = decidedThrough + 1; slot <= through; slot += 1) {
+    const vote = votes.get(slot);
+    // A surviving vote in a lower ballot may have been superseded by a vote that is now lost.
+    const hasNewestVote = vote !== undefined && compareBallots(vote.ballot, ballot) >= 0;
+    if (hasNewestVote || decided.has(slot)) continue;
+    lost.set(slot, higherBallot(ballot, lost.get(slot) ?? ballot));
+  }
 }
 
 /** Folds the records of a log into their combined state. */

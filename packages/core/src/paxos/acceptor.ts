@@ -220,7 +220,9 @@ export class Acceptor {
     } else {
       for (const s of this.#votes.keys()) if (s <= through) this.#votes.delete(s);
     }
-    if (this.#lostVotes.size > 0) {
+    if (through - this.#forgottenThrough <= this.#lostVotes.size) {
+      for (let s = this.#forgottenThrough + 1; s <= through; s += 1) this.#lostVotes.delete(s);
+    } else if (this.#lostVotes.size > 0) {
       for (const s of this.#lostVotes.keys()) if (s <= through) this.#lostVotes.delete(s);
     }
     this.#forgottenThrough = through;
@@ -334,11 +336,14 @@ export class Acceptor {
   }
 }
 
+/** A lost vote has no value, but a lost log tail can yield more reports than fit in one frame. */
+const lostReportBytes = 64;
+
 /** Counts the leading reports whose values fit in `bytesMax`. Always includes the first report. */
 function countReportsThatFit(reports: readonly SlotReport[], bytesMax: number): number {
   let bytes = 0;
   const firstExcess = reports.findIndex((report, i) => {
-    bytes += report.state === 'lost' ? 0 : report.value.bytes.length;
+    bytes += report.state === 'lost' ? lostReportBytes : report.value.bytes.length;
     return i > 0 && bytes > bytesMax;
   });
   return firstExcess < 0 ? reports.length : firstExcess;

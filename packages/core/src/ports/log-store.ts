@@ -6,6 +6,12 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Value } from '../paxos/value.ts';
 
+/** An upper bound on a set of votes: none is in a later slot, and none has a higher ballot. */
+export interface VoteBounds {
+  readonly through: Slot;
+  readonly ballot: Ballot;
+}
+
 /** The identity and current state of a log store. */
 export interface LogInfo {
   /** A random ID that identifies the store as an acceptor. Only `changeStoreId` changes it. */
@@ -32,6 +38,12 @@ export interface LogInfo {
   readonly bytesFree: number;
   /** Maps each slot whose vote is recorded but whose value is unreadable to the vote's ballot. */
   readonly damaged: ReadonlyMap<Slot, Ballot>;
+  /**
+   * Set if the log has ever lost its tail (its newest durable records) under this store ID. Bounds
+   * the votes that may be missing. The replica abstains in each of those slots until the log has
+   * the slot's decided value, or a vote in `ballot` or a higher one.
+   */
+  readonly lostTail?: VoteBounds | undefined;
   /** Describes how the store writes, for display: for example `file, O_DSYNC, writer thread`. */
   readonly mode: string;
 }
@@ -50,6 +62,13 @@ export interface StoredValue {
  *
  * A factory's `open` must take an exclusive lock and refuse a store of another group or replica.
  * After a crash it must erase an unfinished write, but must never mistake corruption for one.
+ *
+ * A store must also notice that it has lost its tail, as when a file is zeroed, truncated or
+ * deleted. It does so by recording its durable end in a second place, shortly after each append and
+ * on `close`. `open` then either rejects with RSL_LOG_CORRUPT, or durably sets `LogInfo.lostTail`
+ * and restores `position`, `firstSlot`, the promise and the other records that `truncate` retains.
+ * It must not restore a lost `decided-through` record, which could mark an older vote as decided.
+ *
  * `@rsl/core/conformance` tests these requirements, except for crashes between two writes.
  */
 export interface LogStore {

@@ -9,7 +9,7 @@ import {
 } from '../paxos/ballot.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { LogInfo, StoredValue } from '../ports/log-store.ts';
+import type { LogInfo, StoredValue, VoteBounds } from '../ports/log-store.ts';
 
 /** An append that is not durable yet. */
 export interface PendingAppend {
@@ -36,6 +36,10 @@ export class MemoryDisk {
   /** Maps each slot whose value is corrupt to the ballot of the slot's vote. */
   readonly damaged = new Map<Slot, Ballot>();
   readonly #damagedDecisions = new Set<Slot>();
+  /** See `LogInfo.lostTail`. */
+  lostTail: VoteBounds | undefined;
+  /** Bounds every vote cast under the current store ID. Like an end marker, it outlives the tail. */
+  #voteBounds = { through: 0, ballot: zeroBallot };
   bytes = 0; // The disk usage that the store reports.
   /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */
   position = 0;
@@ -95,6 +99,11 @@ export class MemoryDisk {
       if (record.kind === 'lease') this.leaseMs = Math.max(this.leaseMs, record.leaseMs);
       if (record.kind === 'vote') this.#put(record.slot, record.vote.ballot, record.vote.value);
       else if (record.kind === 'decided') this.#put(record.slot, undefined, record.value);
+      if (record.kind === 'vote') {
+        const bounds = this.#voteBounds;
+        bounds.through = Math.max(bounds.through, record.slot);
+        bounds.ballot = higherBallot(bounds.ballot, record.vote.ballot);
+      }
       this.onPersisted(record);
     }
   }
@@ -157,6 +166,8 @@ export class MemoryDisk {
       if (ballot !== undefined && slot > decidedThrough) this.values.delete(slot);
     }
     for (const slot of this.damaged.keys()) if (slot > decidedThrough) this.damaged.delete(slot);
+    this.lostTail = undefined;
+    this.#voteBounds = { through: 0, ballot: zeroBallot };
     this.store = store;
     this.position += 1;
     this.copied = 'no';
@@ -173,6 +184,33 @@ export class MemoryDisk {
     return true;
   }
 
+  /**
+   * Loses the last `count` records, and restores the metadata among them as a real store does from
+   * its end marker. Call it while the log is closed.
+   */
+  loseTail(count: number): void {
+    const tail = this.records.splice(Math.max(0, this.records.length - count));
+    const decidedThrough = this.#decidedThrough();
+    const slots = new Set<Slot>();
+    for (const record of tail) {
+      // A value within the decided prefix replaced a corrupt one, of which this disk has no record.
+      if (isValueRecord(record) && record.slot > decidedThrough) slots.add(record.slot);
+      else if (record.kind !== 'decided-through') this.records.push(record);
+    }
+    for (const slot of slots) {
+      this.bytes -= this.values.get(slot)?.value.bytes.length ?? 0;
+      this.values.delete(slot);
+    }
+    for (const record of this.records) {
+      if (!isValueRecord(record) || !slots.has(record.slot)) continue;
+      if (record.kind === 'vote') this.#put(record.slot, record.vote.ballot, record.vote.value);
+      else this.#put(record.slot, undefined, record.value);
+    }
+    this.lastSlot = [...this.values.keys()].reduce((a, b) => Math.max(a, b), 0);
+    this.lostTail = { ...this.#voteBounds };
+    this.records.push({ kind: 'promise', ballot: this.lostTail.ballot });
+  }
+
   /** Returns a point-in-time copy, which a store cannot distinguish from the original. */
   copy(): MemoryDisk {
     const copy = new MemoryDisk();
@@ -183,6 +221,8 @@ export class MemoryDisk {
     for (const [slot, value] of this.values) copy.values.set(slot, value);
     for (const [slot, ballot] of this.damaged) copy.damaged.set(slot, ballot);
     for (const slot of this.#damagedDecisions) copy.#damagedDecisions.add(slot);
+    copy.lostTail = this.lostTail;
+    copy.#voteBounds = { ...this.#voteBounds };
     copy.bytes = this.bytes;
     copy.position = this.position;
     copy.leaseMs = this.leaseMs;
@@ -232,3 +272,5 @@ export class MemoryDisk {
     this.#damagedDecisions.add(slot);
   }
 }
+
+const isValueRecord = (record: LogRecord) => record.kind === 'vote' || record.kind === 'decided';

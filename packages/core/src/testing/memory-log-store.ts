@@ -136,6 +136,7 @@ class MemoryLogStore implements LogStore {
       position,
       copyStatus,
       damaged: damaged.size === 0 ? noDamage : new Map(damaged),
+      lostTail: this.#disk.lostTail,
       mode: 'memory',
     };
   }

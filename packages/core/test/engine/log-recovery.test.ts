@@ -40,6 +40,19 @@ describe('recoverLog', () => {
     expect(restored.promised).toEqual(ballot(7, 2));
   });
 
+  test('treats a slot of a lost tail as lost unless its newest vote survives (S3)', async () => {
+    const decided: LogRecord = { kind: 'decided', slot: 4, value: batch('d') };
+    const records = [vote(1, 3), decidedThrough(1), vote(2, 3), vote(3, 5), decided];
+    const lostTail = { through: 6, ballot: ballot(5, 2) };
+    const { restored } = await recoverLog(logOf(records, { lostTail }));
+    expect(restored.lost).toEqual(new Map([2, 5, 6].map((slot) => [slot, ballot(5, 2)])));
+  });
+
+  test('refuses a lost tail that is too long to track in memory', async () => {
+    const lostTail = { through: 1_000_001, ballot: ballot(5, 2) };
+    await expect(recoverLog(logOf([], { lostTail }))).rejects.toThrow('lost slots 1 to 1000001');
+  });
+
   test('treats the ballot of a vote as promised (P1)', async () => {
     const { restored } = await recoverLog(logOf([promise(3), vote(1, 5)]));
     expect(restored.promised).toEqual(ballot(5, 2));

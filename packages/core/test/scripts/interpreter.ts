@@ -58,6 +58,15 @@ const damage: Action = (fixture, [arg, slot]) => {
   assert.ok(disk.damage(damagedSlot), `there is no vote in slot ${damagedSlot}`);
 };
 
+/** `lose-tail ID SLOT`: removes the first vote in the slot, and every later record, from the log. */
+const loseTail: Action = (fixture, [arg, slot]) => {
+  const { disk, isUp } = fixture.process(parseInteger(arg));
+  assert.equal(isUp, false, 'crash the replica before damaging its disk');
+  const first = disk.records.findIndex((r) => r.kind === 'vote' && r.slot >= parseInteger(slot));
+  assert.ok(first >= 0, `there is no vote in slot ${slot}`);
+  disk.loseTail(disk.records.length - first);
+};
+
 const start: Action = async (fixture, [arg]) => {
   const process = fixture.process(parseInteger(arg));
   process.disk.failure = undefined;
@@ -196,6 +205,7 @@ const actions: Readonly<Record<string, Action>> = {
   unstall: (fixture, [id]) => fixture.unstall(parseInteger(id)),
   fail,
   damage,
+  'lose-tail': loseTail,
   wipe: (fixture, [id]) => fixture.wipe(parseInteger(id)),
   copy: (fixture, [id]) =>
     void fixture.diskCopies.set(parseInteger(id), fixture.process(parseInteger(id)).disk.copy()),

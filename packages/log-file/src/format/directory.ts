@@ -3,6 +3,7 @@
  *
  *   identity            format version, group name, replica ID and store ID, as checksummed JSON
  *   0000000001.log …    the log's data files (segments), numbered without gaps
+ *   end.0, end.1        two copies of the end marker, which records where the log ends
  *   spare-<n>           preallocated files, ready to become segments
  *   draft-<n>           temporary files, deleted at the next start
  *   lock.<n>            see @rsl/storage/directory-lock

@@ -4,7 +4,7 @@
  * multiple of 64 bytes:
  *
  *   write group header, 64 bytes       record header, 32 bytes, one per record
- *    0 u32 magic "RSLg"                  0 u8  kind (1 … 13, in the order of `kinds`)
+ *    0 u32 magic "RSLg"                  0 u8  kind (from 1, in the order of `kinds`)
  *    4 u32 checksum of bytes 8 … 63      1 u8  flags (1: relocated by compaction)
  *    8 u64 number: 1, 2, 3 …             2 u16 ballot: proposer
  *   16 u32 syncedSegment                 4 u32 ballot: configuration
@@ -27,7 +27,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { requires } from '@rsl/contracts';
-import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
 import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { decodeStoreVersions, getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
@@ -44,7 +44,12 @@ const carryOverFlag = 1;
 const relocatedFlag = 1;
 const twoTo32 = 2 ** 32;
 
-export type FileRecord = LogRecord | SharedRecord;
+/** Says that votes up to this slot and ballot may be missing, because the log lost its tail. */
+export interface LostTailRecord extends VoteBounds {
+  readonly kind: 'lost-tail';
+}
+
+export type FileRecord = LogRecord | SharedRecord | LostTailRecord;
 
 /** The order is part of the format: a record stores its kind's index plus 1. */
 const kinds: readonly FileRecord['kind'][] = [
@@ -61,8 +66,10 @@ const kinds: readonly FileRecord['kind'][] = [
   'first-slot',
   'lost-vote', // This kind and the next stand in for a record whose value was found corrupt.
   'lost-decided',
+  'lost-tail',
 ];
 
+export const lostTailKind = kinds.indexOf('lost-tail') + 1;
 export const promiseKind = 1;
 export const voteKind = 2;
 export const decidedKind = 3;
@@ -187,6 +194,10 @@ function encodeRecord(view: DataView, at: number, record: FileRecord, value: Uin
     case 'lost-vote':
       setBallot(view, at, record.ballot);
       slot = record.slot;
+      break;
+    case 'lost-tail':
+      setBallot(view, at, record.ballot);
+      slot = record.through;
       break;
     case 'decided-through':
     case 'first-slot':
@@ -315,6 +326,15 @@ export const ballotAt = (view: DataView, at: number): Ballot => ({
   round: view.getUint32(at + 8, true),
   proposer: view.getUint16(at + 2, true),
 });
+
+export const voteBoundsOf = ({ view }: ByteView, { at, slot }: StoredRecord): VoteBounds => ({
+  through: slot,
+  ballot: ballotAt(view, at),
+});
+
+/** Returns the record that stores `bounds`, if there are any. */
+export const lostTailRecords = (bounds: VoteBounds | undefined): LostTailRecord[] =>
+  bounds === undefined ? [] : [{ kind: 'lost-tail', ...bounds }];
 
 /** Returns undefined for a malformed or shared-log record. Paxos values are views, not copies. */
 export function decodeRecord(

@@ -7,7 +7,7 @@
  *    8 u32 format version, 1          40 u64 number of the first write group
  *   12 u32 sequence: 1, 2, 3 …        48 u64 previousEnd; 0 in the first segment
  *   16 8 bytes store ID               56 u64 device, 64 u64 inode, 72 u64 birth time; 0 if unknown
- *   24 u32 random salt                80 zeros
+ *   24 u32 random salt                80 u32 flags (1: followsLostTail), then zeros
  *
  * `previousEnd` is the offset at which the previous segment's data ends. That data is durable
  * before this header is written, so invalid data below that offset is corruption, not a torn write.
@@ -31,6 +31,11 @@ export interface SegmentHeader {
   readonly size: number; // The size of the file in bytes.
   readonly firstGroupNumber: number; // Write groups are numbered consecutively across segments.
   readonly previousEnd: number;
+  /**
+   * True if write groups were lost before this segment. Its first write group then restores their
+   * metadata, and need not have the next number.
+   */
+  readonly followsLostTail?: boolean;
   /** Identifies the physical file, to detect a copy. Filled in when the header is written. */
   readonly fileId: FileId;
 }
@@ -48,6 +53,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   setUint53(view, 40, header.firstGroupNumber);
   setUint53(view, 48, header.previousEnd);
   writeFileId(memory, header.fileId);
+  view.setUint32(80, header.followsLostTail ? 1 : 0, true);
   view.setUint32(4, crc32(bytes.subarray(8)), true);
   return bytes;
 }
@@ -72,6 +78,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
     firstGroupNumber: getUint53(view, 40),
     previousEnd: getUint53(view, 48),
     fileId: readFileId(memory),
+    followsLostTail: view.getUint32(80, true) === 1,
   };
 }
 

@@ -28,7 +28,7 @@ type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
 /**
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
  * Rejects with the errors of `inspectLog`. Also rejects with `RSL_LOG_CORRUPT` if there is any
- * damage, because an unreadable record might supersede an earlier vote.
+ * damage other than a lost tail, because an unreadable record might supersede an earlier vote.
  */
 export async function openDecidedLog(
   directory: string,
@@ -62,7 +62,8 @@ export async function scanValues(
       }
     },
   });
-  const [firstDamage] = damage;
+  // A lost tail leaves a shorter log, whose decided prefix is still correct.
+  const firstDamage = damage.find(({ isAtTail }) => !isAtTail);
   if (firstDamage !== undefined) {
     throw new CorruptionError(firstDamage.file, firstDamage.offset, firstDamage.problem);
   }

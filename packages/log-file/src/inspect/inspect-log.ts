@@ -13,11 +13,13 @@ import {
   parseIdentity,
   segmentFile,
 } from '../format/directory.ts';
+import { endMarkerFiles, newestEndMarker, noEndMarkerProblem } from '../format/end-marker.ts';
+import { readEndMarkers } from '../format/end-marker.ts';
 import { DamageList } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { formatVersion } from '../format/segment-header.ts';
-import { scanSegments } from './scan-segments.ts';
-import type { InspectLogOptions, LogReport } from './report.ts';
+import { scanSegments, type SegmentScanResult } from './scan-segments.ts';
+import type { Damage, InspectLogOptions, LogReport } from './report.ts';
 import { mayHaveLostWrites } from '../write/unsynced-flag.ts';
 import { isSharedIdentity } from './record-collector.ts';
 import { recordReadError } from './walk-segment.ts';
@@ -39,6 +41,8 @@ export async function inspectLog(
   const damage = new DamageList();
   return translateErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
+    // Read the marker before the segments, because a running replica advances both.
+    const marker = newestEndMarker(readEndMarkers(directory));
     const listing = listLog(directory);
     const identity = inspectIdentity(directory, listing, damage);
     const isUnfinished = !listing.hasIdentity && isPartlyCreated(directory, listing);
@@ -50,6 +54,8 @@ export async function inspectLog(
     }
     const listSegments = () => listLog(directory).segments;
     const scan = await scanSegments({ directory, listSegments, identity, visit }, damage);
+    const isWhole = listing.hasIdentity && !scan.segments.some(({ wasRemoved }) => wasRemoved);
+    const tailDamage = isWhole ? findTailDamage(directory, marker?.position, scan) : [];
     return {
       directory,
       usedBy,
@@ -60,10 +66,27 @@ export async function inspectLog(
       stores: scan.stores,
       tail: scan.tail,
       spares: { files: listing.spares.length, bytes: totalBytesOf(listing.spares) },
-      damage: damage.list,
-      damageCount: damage.count,
+      damage: damage.isFull ? damage.list : [...damage.list, ...tailDamage],
+      damageCount: damage.count + tailDamage.length,
     };
   });
+}
+
+/** Compares the end of the log with the position in its end marker. */
+function findTailDamage(
+  directory: string,
+  durablePosition: number | undefined,
+  { position, tail }: SegmentScanResult,
+): Damage[] {
+  if (durablePosition === undefined) {
+    const file = endMarkerFiles(directory)[0] as string;
+    return [{ file, offset: 0, problem: noEndMarkerProblem, isAtTail: true }];
+  }
+  if (position >= durablePosition) return [];
+  const problem =
+    `the log has lost its tail: it ends at position ${position}, ` +
+    `but was durable through position ${durablePosition}`;
+  return [{ file: tail?.file ?? directory, offset: tail?.offset ?? 0, problem, isAtTail: true }];
 }
 
 async function translateErrors<T>(directory: string, run: () => Promise<T>): Promise<T> {

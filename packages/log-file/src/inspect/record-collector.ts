@@ -12,9 +12,12 @@ import {
   forEachRecord,
   isSlotRecord,
   logRecordKindMax,
+  lostTailKind,
+  voteBoundsOf,
   type WriteGroupHeader,
   type StoredRecord,
 } from '../format/record.ts';
+import { positionAfter } from '../read/segment-catalog.ts';
 import type { Segment } from '../read/segment.ts';
 import {
   decodeOwner,
@@ -45,6 +48,8 @@ export class RecordCollector {
   readonly #identity: StoreIdentity | undefined;
   /** Segment files with lower numbers are obsolete, according to the last write group read. */
   oldestNeededSegment = 1;
+  /** The number of the last write group with new records. */
+  position = 0;
 
   constructor(
     identity: StoreIdentity | undefined,
@@ -88,6 +93,7 @@ export class RecordCollector {
     const { file } = segment;
     const records: InspectedRecord[] = [];
     this.oldestNeededSegment = header.oldestNeededSegment;
+    this.position = positionAfter(this.position, header);
     forEachRecord(memory, groupAt, header, (stored) => {
       const offset = header.offset + stored.at - groupAt;
       const isCorrupt = corruptOffsets.has(stored.at);
@@ -156,6 +162,10 @@ export class RecordCollector {
       summary.position = header.number;
     }
     if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isCorrupt);
+    if (stored.kind === lostTailKind) {
+      summary.lostTail = voteBoundsOf(memory, stored);
+      return { kind: 'lost-tail', ...summary.lostTail };
+    }
     if (stored.kind > logRecordKindMax) {
       return stored.ownerId === soleOwnerId
         ? undefined

@@ -7,8 +7,10 @@ import type {
   Slot,
   StoreVersion,
   StoreId,
+  VoteBounds,
 } from '@rsl/core/protocol';
 import type { StoreIdentity } from '../format/directory.ts';
+import type { LostTailRecord } from '../format/record.ts';
 import type { SharedRecord } from '../format/shared-record.ts';
 
 /** A part of the log that is corrupt, unreadable or missing. */
@@ -17,6 +19,8 @@ export interface Damage {
   /** The byte offset in `file`; 0 for a missing file. */
   readonly offset: number;
   readonly problem: string;
+  /** True if this only concerns the end of the log, so that the records before it are usable. */
+  readonly isAtTail?: boolean;
 }
 
 /** One of the files (segments) that make up the log. */
@@ -68,6 +72,8 @@ export interface InspectedStore {
   readonly decided: number;
   /** The slots whose value has no intact copy, each with the ballot of the corrupt vote. */
   readonly lost: readonly { readonly slot: Slot; readonly ballot: Ballot }[];
+  /** Bounds the votes that were missing when the log was last opened with a lost tail. */
+  readonly lostTail: VoteBounds | undefined;
 }
 
 /** The end of the log, where the next write goes. */
@@ -124,7 +130,7 @@ type MetadataRecord = Exclude<LogRecord, { kind: 'vote' | 'decided' }>;
 
 /** A record and its location. */
 export interface InspectedRecord {
-  readonly record: InspectedValue | MetadataRecord | SharedRecord;
+  readonly record: InspectedValue | MetadataRecord | SharedRecord | LostTailRecord;
   /** The name of the replica group that owns the record. */
   readonly group: string;
   /** The byte offset of the record's header in the file. */

@@ -26,6 +26,8 @@ export interface SegmentScanResult {
   readonly stores: readonly InspectedStore[];
   readonly tail: LogTail | undefined;
   readonly isShared: boolean;
+  /** The number of the last write group (atomic append) with new records. */
+  readonly position: number;
 }
 
 /**
@@ -71,9 +73,9 @@ class ScanPass {
     this.#collector.finish();
     this.#checkOldestSegment(files);
     const lost = this.#collector.lostSlotsByOwner();
-    const { isShared } = this.#collector;
+    const { isShared, position } = this.#collector;
     const stores = this.#collector.toReports();
-    return { lost, result: { segments, stores, tail: this.#tail, isShared } };
+    return { lost, result: { segments, stores, tail: this.#tail, isShared, position } };
   }
 
   /** Lists the files again if a running replica deleted the newest before its header was read. */
@@ -180,7 +182,7 @@ class ScanPass {
         this.#damage.add(segment.file, header.offset, 'missing or misplaced carry-over group');
       }
       const writeGroup = this.#collector.applyWriteGroup(segment, memory, at, header, lost);
-      if (header.isCarryOver && !isOldest) return undefined;
+      if (header.isCarryOver && !isOldest && !segment.header.followsLostTail) return undefined;
       return visit?.(writeGroup);
     };
   }

@@ -20,6 +20,7 @@ export class StoreSummary {
   readonly #slotsWithLoss: LostSlots;
   /** Per slot in `#slotsWithLoss`, the ballots of its intact records; undefined for a decision. */
   readonly #intactBallots = new Map<Slot, (Ballot | undefined)[]>();
+  lostTail: InspectedStore['lostTail'];
   #voteCount = 0;
   #decidedCount = 0;
   #lastVoteSlot: Slot = 0;
@@ -87,6 +88,7 @@ export class StoreSummary {
     this.store = store;
     const { decidedThrough } = this.#metadata;
     this.#lastVoteSlot = Math.min(this.#lastVoteSlot, decidedThrough);
+    this.lostTail = undefined;
     this.#metadata.clearPromise();
     this.#losses.dropVotesAbove(decidedThrough);
     for (const [slot, ballots] of this.#intactBallots) {
@@ -126,6 +128,7 @@ export class StoreSummary {
       copied: this.#wereFilesCopied,
       votes: this.#voteCount,
       decided: this.#decidedCount,
+      lostTail: this.lostTail,
       lost: [...this.#losses.damagedSlots(firstSlot)].map(([slot, ballot]) => ({ slot, ballot })),
     };
   }

@@ -131,7 +131,8 @@ class SegmentWalker {
     }
     const { previousEnd, firstGroupNumber } = nextHeader;
     if (scan.end < previousEnd) return scan.problem;
-    if (scan.end === previousEnd && scan.nextGroupNumber === firstGroupNumber) return undefined;
+    const isNumberValid = scan.nextGroupNumber === firstGroupNumber || nextHeader.followsLostTail;
+    if (scan.end === previousEnd && isNumberValid) return undefined;
     return `the next segment expects group ${firstGroupNumber - 1} to end at byte ${previousEnd}`;
   }
 

@@ -5,6 +5,8 @@
  */
 import type { Ballot, Slot, StoreId } from '@rsl/core/protocol';
 import { MetadataRecords, LostValues, type ByteView, type ValueLocation } from '@rsl/storage';
+import { VoteTracker } from '@rsl/storage';
+import { type EndMarker, endMarkerRecords, type RecordsByOwner } from '../format/end-marker.ts';
 import { SegmentCatalog } from './segment-catalog.ts';
 import {
   ballotAt,
@@ -13,6 +15,9 @@ import {
   type WriteGroup,
   buildWriteGroup,
   isSlotRecord,
+  lostTailKind,
+  lostTailRecords,
+  voteBoundsOf,
   type WriteGroupHeader,
   type StoredRecord,
   voteKind,
@@ -24,11 +29,10 @@ export const cachedTablesMax = 4;
 
 export class LogState extends SegmentCatalog {
   firstSlot: Slot = 1;
-  /** The number of the last durable write group with new records. Used to detect a rollback. */
-  position = 0;
   /** Votes cast under an earlier store ID stay valid up to this slot, because they were decided. */
   oldVotesThrough: Slot = 0;
   readonly lost = new LostValues(); // The slots whose values are corrupt.
+  readonly votes = new VoteTracker();
   #lastVoteSlot: Slot = 0;
   #lastDecidedSlot: Slot = 0;
   readonly #metadata = new MetadataRecords();
@@ -80,6 +84,7 @@ export class LogState extends SegmentCatalog {
   #discardAcceptorState(): void {
     this.oldVotesThrough = this.#metadata.decidedThrough;
     this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesThrough);
+    this.votes.clear();
     this.#metadata.clearPromise();
     this.lost.dropVotesAbove(this.oldVotesThrough);
   }
@@ -91,7 +96,22 @@ export class LogState extends SegmentCatalog {
 
   /** Builds a new segment's first write group, which repeats the promise and other metadata. */
   buildCarryOver(): WriteGroup {
-    return buildWriteGroup(this.#metadata.records());
+    return buildWriteGroup([...this.#metadata.records(), ...lostTailRecords(this.votes.lostTail)]);
+  }
+
+  buildEndMarker(): EndMarker {
+    const { store, position, firstSlot } = this;
+    const records = new Map([[0, endMarkerRecords(this.#metadata, this.votes)]]);
+    return { store, position, firstSlot, oldestNeededSegment: this.oldestNeededSegment(), records };
+  }
+
+  recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
+    // If the store ID has changed since the marker was written, its promise and votes are void.
+    const restored = (marker.records.get(0) ?? []).filter(
+      ({ kind }) => marker.store === this.store || (kind !== 'promise' && kind !== 'lost-tail'),
+    );
+    const surviving = this.#metadata.records().filter(({ kind }) => kind === 'decided-through');
+    return new Map([[0, [...restored, ...surviving]]]);
   }
 
   /** A truncation needs no record here, because every write group's header includes `firstSlot`. */
@@ -117,25 +137,20 @@ export class LogState extends SegmentCatalog {
         this.#applyValue(segment, valueLocationOf(record, memory, groupAt, header), isLost);
         return true;
       }
+      if (record.kind === lostTailKind) {
+        this.votes.addLostTail(voteBoundsOf(memory, record));
+        return true;
+      }
       const decoded = decodeRecord(memory, record);
       if (decoded === undefined) return false;
       this.#metadata.apply(decoded);
       return true;
     });
     this.nextGroupNumber = header.number + 1;
-    this.#advancePosition(header);
+    this.advancePosition(header);
     this.firstSlot = Math.max(this.firstSlot, header.firstSlot);
     segment.end = header.offset + header.length;
     return isValid;
-  }
-
-  /**
-   * Empty write groups, and the metadata repeated at the start of a segment, do not advance the
-   * position. Otherwise a log restored from a backup could appear up to date just by being opened.
-   */
-  #advancePosition({ number, count, isCarryOver }: WriteGroupHeader): void {
-    if (isCarryOver) this.position = Math.max(this.position, number - 1);
-    else if (count > 0) this.position = number;
   }
 
   /** A lost (corrupt) value still has an intact record header, so its slot and ballot are used. */
@@ -150,6 +165,7 @@ export class LogState extends SegmentCatalog {
     if (slot > segment.maxSlot) segment.maxSlot = slot;
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
+      this.votes.addVote(slot, ballot);
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
       this.#metadata.raisePromise(ballot);
     }

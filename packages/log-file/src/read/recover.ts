@@ -6,6 +6,7 @@
  * the last segment, the log ends at the first invalid write group. If a later write group shows
  * that the invalid one was synced, the log is corrupt and recovery fails. Otherwise the invalid one
  * is a torn, unacknowledged write, and is erased so that it cannot be mistaken for a later append.
+ * The caller compares the result with the end marker, which reveals the loss of synced data.
  * Valid data that is not known to be synced is rewritten, as it may exist only in the page cache.
  */
 import fs from 'node:fs';
@@ -14,6 +15,7 @@ import { CorruptionError } from '@rsl/core';
 import type { CopyStatus, FileId } from '@rsl/storage';
 import { byteViewOf, compareFileIds, roundUp, statFileId } from '@rsl/storage';
 import { type StoreIdentity, segmentFile } from '../format/directory.ts';
+import type { EndMarker } from '../format/end-marker.ts';
 import { type FileSystem, zeroFillSteps } from '../format/file-system.ts';
 import type { SegmentCatalog } from './segment-catalog.ts';
 import { forEachValue, type LogState } from './log-state.ts';
@@ -45,8 +47,9 @@ export async function recoverSegments(
   identity: StoreIdentity,
   files: FileSystem,
   catalog: SegmentCatalog,
+  marker: EndMarker,
 ): Promise<SegmentRecoveryResult> {
-  if (sequences.length === 0) throw missingError(directory, 1);
+  if (sequences.length === 0) return { isSyncMarkerNeeded: false, copiedSegments: new Map() };
   checkNoGaps(directory, sequences);
   const copiedSegments = new Map<Segment, CopyStatus>();
   const segments = sequences.map((n) => openSegment(directory, n, identity, copiedSegments));
@@ -59,7 +62,7 @@ export async function recoverSegments(
   catalog.nextGroupNumber = (segments[0] as Segment).header.firstGroupNumber;
   for (const [i, segment] of segments.entries()) {
     catalog.add(segment);
-    await readSegment(catalog, segment, segments[i + 1]?.header, last, files);
+    await readSegment(catalog, segment, segments[i + 1]?.header, last, files, marker);
   }
   catalog.changeStoreId(identity.store);
   return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments };
@@ -168,9 +171,11 @@ async function readSegment(
   next: SegmentHeader | undefined,
   last: LastWriteGroup,
   files: FileSystem,
+  marker: EndMarker,
 ): Promise<void> {
   const { file, header } = segment;
   const { firstGroupNumber } = header;
+  if (header.followsLostTail) catalog.nextGroupNumber = firstGroupNumber;
   if (firstGroupNumber !== catalog.nextGroupNumber) {
     const problem = `expected first group ${catalog.nextGroupNumber}, got ${firstGroupNumber}`;
     throw new CorruptionError(file, 40, problem);
@@ -194,6 +199,10 @@ async function readSegment(
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
+      // A lost tail may have recorded a truncation, after which older segments were deleted.
+      if (catalog.position < marker.position) {
+        last.oldestNeededSegment = Math.max(last.oldestNeededSegment, marker.oldestNeededSegment);
+      }
       // The last write group records the oldest segment that must still exist.
       const { sequence } = catalog.segments[0] as Segment;
       if (sequence > Math.max(last.oldestNeededSegment, 1))
@@ -208,7 +217,8 @@ async function readSegment(
 /** A segment is synced before the next is created, so it must end where the next header says. */
 function checkSegmentEnd({ file }: Segment, scan: WriteGroupScan, next: SegmentHeader): void {
   if (scan.end < next.previousEnd) throw new CorruptionError(file, scan.offset, scan.problem);
-  if (scan.end > next.previousEnd || scan.nextGroupNumber !== next.firstGroupNumber) {
+  const isConsecutive = scan.nextGroupNumber === next.firstGroupNumber;
+  if (scan.end > next.previousEnd || !(isConsecutive || next.followsLostTail)) {
     const problem = "the segment does not end where the next segment's header says";
     throw new CorruptionError(file, next.previousEnd, problem);
   }

@@ -22,8 +22,9 @@ async function replaySegments(state: LogState, visit: LogRecordVisitor): Promise
     // A background write may extend the segment, so read only up to its current durable end.
     const { end } = segment;
     const visitor: WriteGroupVisitor = (memory, offset, header, corruptOffsets) => {
-      // A carry-over, which starts a segment, only repeats the metadata of earlier segments.
-      if (i > 0 && header.isCarryOver) return;
+      // A carry-over, which starts a segment, only repeats the metadata of earlier segments,
+      // unless they have lost their tail.
+      if (i > 0 && header.isCarryOver && !segment.header.followsLostTail) return;
       forEachRecord(memory, offset, header, (stored) => {
         replayRecord(state, segment, memory, stored, corruptOffsets.has(stored.at), tracker.visit);
         return true;

@@ -4,6 +4,7 @@
  */
 import type { Slot, StoreId } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
+import type { EndMarker, RecordsByOwner } from '../format/end-marker.ts';
 import type { WriteGroup, WriteGroupHeader } from '../format/record.ts';
 import type { Segment } from './segment.ts';
 
@@ -12,6 +13,8 @@ export abstract class SegmentCatalog {
   readonly segments: Segment[] = [];
   /** The number that the next write group will get. */
   nextGroupNumber = 1;
+  /** The number of the last durable write group with new records. */
+  position = 0;
   /** The log's current store ID: a random ID that changes if the log is copied or rolled back. */
   store: StoreId;
 
@@ -44,6 +47,20 @@ export abstract class SegmentCatalog {
     this.store = store;
   }
 
+  /**
+   * Empty write groups, and the metadata repeated at the start of a segment, do not advance the
+   * position. Otherwise a log restored from a backup could appear up to date just by being opened.
+   */
+  protected advancePosition(header: WriteGroupHeader): void {
+    this.position = positionAfter(this.position, header);
+  }
+
+  /** Describes the log's durable end, and what must be restored if the log loses its tail. */
+  abstract buildEndMarker(): EndMarker;
+
+  /** Returns the carry-over for the segment that follows a lost tail. `marker` is ahead of the log. */
+  abstract recordsAfterLostTail(marker: EndMarker): RecordsByOwner;
+
   /** Returns the sequence number of the oldest segment whose slot values are still needed. */
   abstract oldestNeededSegment(): number;
 
@@ -67,4 +84,11 @@ export abstract class SegmentCatalog {
     header: WriteGroupHeader,
     corruptOffsets?: ReadonlySet<number>,
   ): boolean;
+}
+
+/** Returns the log's position after the write group with this header. */
+export function positionAfter(position: number, header: WriteGroupHeader): number {
+  const { number, count, isCarryOver } = header;
+  if (isCarryOver) return Math.max(position, number - 1);
+  return count > 0 ? number : position;
 }

@@ -160,6 +160,7 @@ export class GroupLog implements LogStore {
       bytesUsed: liveBytes,
       bytesFree,
       damaged: lost.damagedSlots(requestedFirstSlot),
+      lostTail: this.#owner.votes.lostTail,
       position,
       copyStatus: copied ? 'files' : isOnOtherDevice ? 'device' : 'no',
       mode: modeDescriptions[options.sync],

@@ -7,6 +7,7 @@ import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, ReplicaId, Slot, StoreId } from '@rsl/core/protocol';
 import { sameBallot } from '@rsl/core/protocol';
 import { type SlotIndexEntry, MetadataRecords, LostValues, SlotIndex } from '@rsl/storage';
+import { VoteTracker } from '@rsl/storage';
 import { recordHeaderBytes } from '../format/record.ts';
 import type { LiveBytes } from './live-bytes.ts';
 import { isBefore, type LogLocation, AppendLocations } from './append-locations.ts';
@@ -32,6 +33,9 @@ export class RecordOwner {
   readonly metadata = new MetadataRecords();
   /** The slots with a "lost" value, meaning a corrupt one that fails its checksum. */
   readonly lost = new LostValues();
+  readonly votes = new VoteTracker();
+  /** True if metadata was restored after a lost tail, and so is not in the replica's appends. */
+  hasRestoredMetadata = false;
   readonly index = new SlotIndex();
   readonly appendLocations = new AppendLocations();
   /** Votes from an earlier store ID stay valid up to this slot, because those slots are decided. */
@@ -166,6 +170,7 @@ export class RecordOwner {
   #trackSlotAndBallot(slot: Slot, ballot: Ballot | undefined, relocated: boolean): void {
     if (ballot === undefined) this.#lastDecidedSlot = Math.max(this.#lastDecidedSlot, slot);
     else {
+      this.votes.addVote(slot, ballot);
       this.#lastVoteSlot = Math.max(this.#lastVoteSlot, slot);
       if (!relocated) this.metadata.raisePromise(ballot);
     }
@@ -175,6 +180,7 @@ export class RecordOwner {
   #discardAcceptorState(): void {
     this.oldVotesValidThrough = this.metadata.decidedThrough;
     this.#lastVoteSlot = Math.min(this.#lastVoteSlot, this.oldVotesValidThrough);
+    this.votes.clear();
     this.metadata.clearPromise();
     this.lost.dropVotesAbove(this.oldVotesValidThrough);
     this.index.dropVotesAbove(this.oldVotesValidThrough, (value) => this.#subtractBytes(value));

@@ -33,6 +33,7 @@ export async function replayOwnerRecords(
       for (const record of owner.metadata.records()) visit(record);
     await replayRelocated(state, relocatedValues, visit);
     await replayAppends(segments, owner, locations, visit);
+    if (owner.hasRestoredMetadata) for (const record of owner.metadata.records()) visit(record);
   });
   finish(owner.metadata.promise);
 }

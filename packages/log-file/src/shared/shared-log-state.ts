@@ -6,6 +6,7 @@ import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
 import { SegmentCatalog } from '../read/segment-catalog.ts';
 import { ballotOf } from '../read/log-state.ts';
+import { type EndMarker, endMarkerRecords, type RecordsByOwner } from '../format/end-marker.ts';
 import type { WriteGroup, FileRecord, WriteGroupHeader, StoredRecord } from '../format/record.ts';
 import {
   ballotAt,
@@ -14,6 +15,9 @@ import {
   forEachRecord,
   isSlotRecord,
   logRecordKindMax,
+  lostTailKind,
+  lostTailRecords,
+  voteBoundsOf,
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { LiveBytes } from './live-bytes.ts';
@@ -74,11 +78,41 @@ export class SharedLogState extends SegmentCatalog {
     const owners: number[] = [];
     for (const owner of this.owners.values()) {
       records.push({ kind: 'owner', owner: owner.entry }, ...owner.metadata.records());
+      records.push(...lostTailRecords(owner.votes.lostTail));
       while (owners.length < records.length) owners.push(owner.id);
     }
     const writeGroup = buildWriteGroup(records, owners);
     this.carryOverBytes = writeGroup.bytes;
     return writeGroup;
+  }
+
+  buildEndMarker(): EndMarker {
+    const records = new Map<number, FileRecord[]>();
+    for (const { id, entry, metadata, votes } of this.owners.values())
+      records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
+    const { store, position, firstSlot } = this;
+    // The marker excuses no missing segment, as compaction may have moved its values to the tail.
+    return { store, position, firstSlot, oldestNeededSegment: 0, records };
+  }
+
+  recordsAfterLostTail(marker: EndMarker): RecordsByOwner {
+    const records = new Map<number, FileRecord[]>();
+    for (const [id, restored] of marker.records) {
+      const owner = this.owners.get(id);
+      const surviving = owner?.metadata.records().filter(({ kind }) => kind === 'decided-through');
+      const [first] = restored;
+      // A replica that appended nothing to the lost tail has lost no votes, and need not abstain.
+      const isIntact =
+        first?.kind === 'owner' &&
+        first.owner.position === owner?.position &&
+        first.owner.store === owner.store;
+      records.set(id, [
+        ...restored.filter(({ kind }) => !isIntact || kind !== 'lost-tail'),
+        ...lostTailRecords(isIntact ? owner.votes.lostTail : undefined),
+        ...(surviving ?? []),
+      ]);
+    }
+    return records;
   }
 
   buildTruncationGroup(): WriteGroup | undefined {
@@ -102,8 +136,10 @@ export class SharedLogState extends SegmentCatalog {
     header: WriteGroupHeader,
     lostOffsets?: ReadonlySet<number>,
   ): boolean {
-    // Only the oldest segment's carry-over is needed. Later ones repeat records already applied.
-    const isRedundant = header.isCarryOver && segment !== this.segments[0];
+    // Only the oldest segment's carry-over is needed. Later ones repeat records already applied,
+    // unless those records were in a lost tail.
+    const isRedundant =
+      header.isCarryOver && segment !== this.segments[0] && !segment.header.followsLostTail;
     const isValid =
       isRedundant ||
       forEachRecord(memory, writeGroupAt, header, (record) => {
@@ -111,6 +147,7 @@ export class SharedLogState extends SegmentCatalog {
         return this.#applyRecord(segment, record, memory, writeGroupAt, header, isLost);
       });
     if (header.isCarryOver) this.carryOverBytes = header.length;
+    this.advancePosition(header);
     this.nextGroupNumber = header.number + 1;
     segment.end = header.offset + header.length;
     return isValid;
@@ -128,6 +165,7 @@ export class SharedLogState extends SegmentCatalog {
     if (kind === ownerKind) return this.#applyOwnerRecord(segment, record, memory, header);
     const owner = this.owners.get(record.ownerId);
     if (owner === undefined) return false;
+    if (header.isCarryOver && segment.header.followsLostTail) owner.hasRestoredMetadata = true;
     if (kind <= logRecordKindMax && !header.isCarryOver && !relocated) {
       owner.applyAppend({ segment: segment.sequence, offset: header.offset }, header.number);
     }
@@ -143,6 +181,8 @@ export class SharedLogState extends SegmentCatalog {
     } else if (kind === firstSlotKind) {
       owner.applyTruncation(slot);
       if (owner.firstSlot >= owner.requestedFirstSlot) this.#pendingTruncations.delete(owner);
+    } else if (kind === lostTailKind) {
+      owner.votes.addLostTail(voteBoundsOf(memory, record));
     } else if (kind === lostVoteKind) {
       this.#applyLostValue(segment, owner, slot, ballotAt(memory.view, record.at), true);
     } else if (kind === lostDecidedKind)

@@ -14,9 +14,11 @@ import {
   segmentFile,
   spareFile,
 } from '../format/directory.ts';
+import { newestEndMarker, readEndMarkers } from '../format/end-marker.ts';
 import { type FileSystem, runTask, type FileTask, taskSteps } from '../format/file-system.ts';
 import { blockBytes } from '../format/record.ts';
 import { encodeSegmentHeader } from '../format/segment-header.ts';
+import { createEndMarkers } from './end-marker-writer.ts';
 
 export interface SegmentSizes {
   readonly segmentBytes: number;
@@ -51,6 +53,7 @@ export async function createStore(
     previousEnd: 0,
     fileId: unknownFileId,
   });
+  createEndMarkers(directory, store, files);
   runTask(files, { kind: 'activate', spare, file: segmentFile(directory, 1), header });
   replaceFile(files, identityFile(directory), encodeIdentity(createIdentity(context, store)));
   return store;
@@ -66,6 +69,8 @@ export function removeUnfinishedStore(
     if (sequence === 1 && isEmptySegment(segmentFile(directory, sequence))) continue;
     throw new CorruptionError(identityFile(directory), 0, 'the identity file is missing');
   }
+  if ((newestEndMarker(readEndMarkers(directory))?.position ?? 0) > 0)
+    throw new CorruptionError(identityFile(directory), 0, 'the identity file is missing');
   for (const file of listing.spares) files.remove(file);
   for (const sequence of listing.segments) files.remove(segmentFile(directory, sequence));
   files.syncDirectory(directory);

@@ -1,5 +1,6 @@
 /** Opens and closes the parts that a single-group log and a multi-group log have in common. */
 import fs from 'node:fs';
+import { CorruptionError, type RslError } from '@rsl/core';
 import type { OpenContext, StoreId } from '@rsl/core/protocol';
 import { createStore, removeUnfinishedStore } from './create-store.ts';
 import {
@@ -9,6 +10,10 @@ import {
   type StoreIdentity,
   toStorageError,
 } from '../format/directory.ts';
+import { endMarkerFiles, newestEndMarker, noEndMarkerProblem } from '../format/end-marker.ts';
+import { readEndMarkers, type StoredEndMarker } from '../format/end-marker.ts';
+import { EndMarkerWriter } from './end-marker-writer.ts';
+import { repairLostTail, restoreSegmentFiles } from './lost-tail.ts';
 import { fileMissingError } from './errors.ts';
 import { createFileSystem, type FileSystem } from '../format/file-system.ts';
 import { Appender } from './appender.ts';
@@ -56,6 +61,7 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   readonly diskMonitor: DiskMonitor;
   readonly writer: Writer;
   readonly appender: Appender;
+  readonly endMarker: EndMarkerWriter;
 }
 
 /** Creates and locks the directory, then calls `open`. Releases the lock if that fails. */
@@ -91,11 +97,12 @@ export async function openLogComponents<S extends SegmentCatalog>(
     await createStore(directory, context, options, files);
   }
   const identity = existingIdentity ?? readIdentity(directory, context);
-  const state = setup.createState(identity.store);
-  const { recovered, spares } = await recoverFiles(setup, identity, state);
+  const markers = readEndMarkers(directory);
+  const { state, recovered } = await recoverState(setup, identity, newestEndMarker(markers));
+  const spares = recoverSpares(setup);
   await setup.afterRecovery?.(state);
   const copied = resolveCopyStatus(recovered, options, files);
-  return { ...createComponents(setup, state, recovered, spares), created, copied };
+  return { ...createComponents(setup, state, recovered, spares, markers), created, copied };
 }
 
 /** The caller must first wait for all pending appends, and must release the lock afterwards. */
@@ -105,24 +112,45 @@ export async function closeLogComponents<S extends SegmentCatalog>(
   const { directory, diskMonitor, options, appender, writer } = components;
   const hasFailed = appender.failure !== undefined;
   diskMonitor.close();
+  await components.endMarker.close({ shouldFlush: !hasFailed });
   await writer.close();
   appender.close();
   if (options.sync === 'none' && !hasFailed) await syncAndClearUnsyncedFlag(directory);
 }
 
-async function recoverFiles<S extends SegmentCatalog>(
-  { directory, options, files }: LogSetup<S>,
+/** Reads the segments. If they end before the end marker, repairs the log and reads them again. */
+async function recoverState<S extends SegmentCatalog>(
+  { directory, options, files, context, createState }: LogSetup<S>,
   identity: StoreIdentity,
-  state: S,
-): Promise<{ readonly recovered: SegmentRecoveryResult; readonly spares: readonly string[] }> {
-  const { segments, spares } = listDirectory(directory);
-  const recovered = await recoverSegments(directory, segments, identity, files, state);
+  marker: StoredEndMarker | undefined,
+): Promise<{ readonly state: S; readonly recovered: SegmentRecoveryResult }> {
+  if (marker === undefined)
+    throw new CorruptionError(endMarkerFiles(directory)[0] as string, 0, noEndMarkerProblem);
+  const read = async () => {
+    const state = createState(identity.store);
+    const { segments } = listDirectory(directory);
+    const recovered = await recoverSegments(directory, segments, identity, files, state, marker);
+    return { state, recovered };
+  };
+  const { logger, random } = context;
+  const { writeBytesMax } = options;
+  const repair = { directory, identity, marker, files, writeBytesMax, logger, random };
+  restoreSegmentFiles(repair);
+  const result = await read();
+  const { position, segments } = result.state;
+  if (position >= marker.position && segments.length > 0) return result;
+  repairLostTail(repair, result.state);
+  return read();
+}
+
+function recoverSpares({ directory, options, files }: LockedDirectory): readonly string[] {
+  const { spares } = listDirectory(directory);
   // The previous process may have crashed between a rename and the directory sync.
   files.syncDirectory(directory);
   // Spares are preallocated files for future segments, so they must have the configured size.
   const usable = spares.filter((file) => fs.statSync(file).size === options.segmentBytes);
   for (const file of spares) if (!usable.includes(file)) files.remove(file);
-  return { recovered, spares: usable };
+  return usable;
 }
 
 /** The `moved` option declares that the files were moved on purpose, so they are not a copy. */
@@ -144,6 +172,7 @@ function createComponents<S extends SegmentCatalog>(
   state: S,
   { isSyncMarkerNeeded }: SegmentRecoveryResult,
   spares: readonly string[],
+  markers: readonly (StoredEndMarker | undefined)[],
 ): Omit<LogComponents<S>, 'created' | 'copied'> {
   const { directory, options, context, files } = setup;
   const { logger, clock, random } = context;
@@ -174,9 +203,15 @@ function createComponents<S extends SegmentCatalog>(
     onAllocated: (bytes: number) => diskMonitor.recordAllocation(bytes),
   };
   const pool: SegmentPool = new SegmentPool(poolOptions, writer);
+  const onFailed = (error: RslError) => appender.fail(error);
+  const endMarker = new EndMarkerWriter(
+    { directory, state, files, clock, logger, isAsync: usesThread, onFailed },
+    markers,
+  );
   const onProgress = (hasRotated: boolean) => {
     if (hasRotated) diskMonitor.poll();
     else diskMonitor.pollIfDue();
+    endMarker.schedule();
     setup.onWritten?.();
   };
   const appender: Appender = new Appender(
@@ -184,5 +219,6 @@ function createComponents<S extends SegmentCatalog>(
     { state, files, writer, pool, clock, random, onProgress },
     isSyncMarkerNeeded,
   );
-  return { ...setup, state, pool, diskMonitor, writer, appender };
+  endMarker.schedule();
+  return { ...setup, state, pool, diskMonitor, writer, appender, endMarker };
 }

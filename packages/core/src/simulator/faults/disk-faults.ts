@@ -53,6 +53,7 @@ export class DiskFaults {
     if (context.shouldInject('logCorruption')) this.#corruptLog(context.pickVictim());
     if (context.shouldInject('wipe')) this.#wipe(context.pickVictim());
     if (context.shouldInject('storeRollback')) this.#backUp(context.pickVictim());
+    if (context.shouldInject('lostTail')) this.#loseTail(context.pickVictim());
     this.#snapshotFaults.tick();
   }
 
@@ -123,6 +124,18 @@ export class DiskFaults {
     for (let slot = Math.max(1, first); slot < disk.lastSlot; slot += 1) {
       if (random.chance(10)) disk.damage(slot);
     }
+    this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));
+  }
+
+  /** Crashes the replica and removes the newest records from its log. */
+  #loseTail(victim: SimProcess): void {
+    const { lossBudget, random } = this.#context;
+    const { disk, id } = victim;
+    if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
+    lossBudget.recordLoss(id);
+    this.#context.recordFault('lostTail', id);
+    victim.kill(random.nextInt(2));
+    disk.loseTail(1 + random.nextInt(random.pick([4, 40, disk.records.length + 1])));
     this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));
   }
 

@@ -43,6 +43,7 @@ export const faultKinds = {
   slowSnapshotDisk: 'a snapshot read or write takes up to 0.3 s longer',
   membershipChange: 'members are added, removed, replaced, promoted or demoted',
   replicaLoss: 'a replica and its disks are lost permanently',
+  lostTail: 'a replica restarts without the newest records of its log',
 } as const;
 
 /** The name of a kind of fault. */
@@ -55,7 +56,7 @@ export type FaultLevel = 0 | 1 | 2 | 3;
 export type FaultProfile = Readonly<Record<FaultKind, FaultLevel>>;
 
 /** These faults destroy durable data, so `LossBudget` limits how many replicas they affect. */
-const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRollback'];
+const dataLossKinds: readonly FaultKind[] = ['logCorruption', 'wipe', 'storeRollback', 'lostTail'];
 
 /** These need spare replicas and a protocol extension (layer) that changes membership. */
 const membershipKinds: readonly FaultKind[] = ['membershipChange', 'replicaLoss'];

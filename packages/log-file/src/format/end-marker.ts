@@ -1,0 +1,142 @@
+/**
+ * The end marker records how far the log is durable, outside the log's own files (segments), so
+ * that a lost tail cannot pass for the end of the log. It also holds what a replica must not forget
+ * if that happens. There are two copies, written in turn, so that one survives a torn write.
+ *
+ *    0 u32 magic "RSLe"                 24 u64 position
+ *    4 u32 checksum of bytes 8 … 127    32 zeros
+ *    8 8 bytes store ID                 56 u64 device, 64 u64 inode, 72 u64 birth time
+ *   16 zeros                           128 a write group (see record.ts) with the records
+ */
+import fs from 'node:fs';
+import path from 'node:path';
+import { crc32 } from 'node:zlib';
+import type { Slot, StoreId } from '@rsl/core/protocol';
+import type { ByteView, CopyStatus, FileId, MetadataRecords, VoteTracker } from '@rsl/storage';
+import { byteViewOf, compareFileIds, getUint53, roundUp, setUint53 } from '@rsl/storage';
+import { statFileId } from '@rsl/storage';
+import { readFileId, writeFileId } from './header-file-id.ts';
+import type { FileRecord, StoredRecord } from './record.ts';
+import { blockBytes, buildWriteGroup, decodeRecord, encodeWriteGroup } from './record.ts';
+import { forEachRecord, groupHeaderBytes, isValueIntact, lostTailKind } from './record.ts';
+import { lostTailRecords, readWriteGroupHeader, sealWriteGroup, voteBoundsOf } from './record.ts';
+import { decodeOwner, ownerKind } from './shared-record.ts';
+
+const magic = 0x65_4c_53_52;
+const headerBytes = 128;
+
+/** By owner: the number of a replica in a shared log, or 0 in an unshared log. */
+export type RecordsByOwner = ReadonlyMap<number, readonly FileRecord[]>;
+
+export interface EndMarker {
+  /** The log's random ID. */
+  readonly store: StoreId;
+  /** The log was durable through the write group (atomic append) with this number. */
+  readonly position: number;
+  readonly firstSlot: Slot;
+  /** Older segments hold only slots below `firstSlot`. */
+  readonly oldestNeededSegment: number;
+  /** The records to append if the log turns out to end before `position`. */
+  readonly records: RecordsByOwner;
+}
+
+export interface StoredEndMarker extends EndMarker {
+  /** Identifies the file that the marker was written to. */
+  readonly fileId: FileId;
+  readonly copied: CopyStatus;
+}
+
+export const endMarkerFiles = (directory: string): readonly string[] =>
+  ['end.0', 'end.1'].map((name) => path.join(directory, name));
+
+/**
+ * Returns one replica's records for the marker. They omit `decided-through`: without the lost
+ * values, that record could mark a surviving older vote as decided.
+ */
+export const endMarkerRecords = (metadata: MetadataRecords, votes: VoteTracker): FileRecord[] => [
+  ...metadata.records().filter(({ kind }) => kind !== 'decided-through'),
+  ...lostTailRecords(votes.bounds),
+];
+
+export function buildOwnersWriteGroup(byOwner: RecordsByOwner) {
+  const owners = [...byOwner].flatMap(([id, records]) => records.map(() => id));
+  return buildWriteGroup([...byOwner.values()].flat(), owners);
+}
+
+/** Returns whole blocks. */
+export function encodeEndMarker(marker: EndMarker, fileId: FileId): Uint8Array {
+  const group = buildOwnersWriteGroup(marker.records);
+  const memory = byteViewOf(new Uint8Array(roundUp(headerBytes + group.bytes, blockBytes)));
+  const { bytes, view } = memory;
+  view.setUint32(0, magic, true);
+  bytes.set(Buffer.from(marker.store, 'hex'), 8);
+  setUint53(view, 24, marker.position);
+  writeFileId(memory, fileId);
+  const checksum = crc32(bytes.subarray(8, headerBytes));
+  view.setUint32(4, checksum, true);
+  encodeWriteGroup(memory, headerBytes, group, {
+    number: 1,
+    syncedSegment: 0,
+    syncedOffset: 0,
+    firstSlot: marker.firstSlot,
+    oldestNeededSegment: marker.oldestNeededSegment,
+    isCarryOver: false,
+    offset: headerBytes,
+  });
+  sealWriteGroup(memory, headerBytes, group.bytes, checksum);
+  return bytes;
+}
+
+/** Returns the contents of each of `endMarkerFiles`, or undefined if it is missing or invalid. */
+export const readEndMarkers = (directory: string): (StoredEndMarker | undefined)[] =>
+  endMarkerFiles(directory).map(readEndMarker);
+
+export const newestEndMarker = ([a, b]: readonly (StoredEndMarker | undefined)[]) =>
+  a === undefined || (b !== undefined && b.position > a.position) ? b : a;
+
+export const noEndMarkerProblem =
+  'both copies of the end marker are missing or invalid, so the log may have lost its tail';
+
+function readEndMarker(file: string): StoredEndMarker | undefined {
+  if (!fs.existsSync(file)) return undefined;
+  const fd = fs.openSync(file, 'r');
+  try {
+    return decodeEndMarker(byteViewOf(fs.readFileSync(fd)), statFileId(fd));
+  } finally {
+    fs.closeSync(fd);
+  }
+}
+
+function decodeEndMarker(memory: ByteView, actualFileId: FileId): StoredEndMarker | undefined {
+  const { bytes, view } = memory;
+  if (bytes.length < headerBytes + groupHeaderBytes) return undefined;
+  const checksum = crc32(bytes.subarray(8, headerBytes));
+  if (view.getUint32(0, true) !== magic || view.getUint32(4, true) !== checksum) return undefined;
+  const header = readWriteGroupHeader(memory, headerBytes, headerBytes, checksum);
+  if (header === undefined || headerBytes + header.length > bytes.length) return undefined;
+  const records = new Map<number, FileRecord[]>();
+  const isValid = forEachRecord(memory, headerBytes, header, (stored) => {
+    const record = isValueIntact(bytes, stored) ? decodeMarkerRecord(memory, stored) : undefined;
+    if (record === undefined) return false;
+    records.set(stored.ownerId, [...(records.get(stored.ownerId) ?? []), record]);
+    return true;
+  });
+  if (!isValid) return undefined;
+  const fileId = readFileId(memory);
+  return {
+    store: Buffer.from(bytes.subarray(8, 16)).toString('hex'),
+    position: getUint53(view, 24),
+    firstSlot: header.firstSlot,
+    oldestNeededSegment: header.oldestNeededSegment,
+    records,
+    fileId,
+    copied: compareFileIds(fileId, actualFileId),
+  };
+}
+
+function decodeMarkerRecord(memory: ByteView, stored: StoredRecord): FileRecord | undefined {
+  if (stored.kind === lostTailKind) return { kind: 'lost-tail', ...voteBoundsOf(memory, stored) };
+  if (stored.kind !== ownerKind) return decodeRecord(memory, stored);
+  const owner = decodeOwner(memory.bytes.subarray(stored.valueAt, stored.valueAt + stored.length));
+  return owner && { kind: 'owner', owner };
+}

@@ -1,0 +1,142 @@
+/**
+ * Keeps the end marker (the record of how far the log is durable) up to date. Appends never wait
+ * for it. The marker is built from the log's durable state, so it cannot be ahead of the log.
+ */
+import fs from 'node:fs';
+import { promisify } from 'node:util';
+import type { Clock, Logger, RslError } from '@rsl/core';
+import type { StoreId } from '@rsl/core/protocol';
+import { statFileId } from '@rsl/storage';
+import { isDiskFullCode } from '../format/directory.ts';
+import type { EndMarker, StoredEndMarker } from '../format/end-marker.ts';
+import { encodeEndMarker, endMarkerFiles, newestEndMarker } from '../format/end-marker.ts';
+import type { FileSystem } from '../format/file-system.ts';
+import type { SegmentCatalog } from '../read/segment-catalog.ts';
+import { fileOperationError } from './errors.ts';
+
+const delayMsMin = 100;
+/** A log that hundreds of groups share has a large marker, which is written less often. */
+const bytesPerMsMax = 2_000;
+/** Each copy is allocated in advance, so that it can be updated on a full disk. */
+const preallocatedBytes = 32 * 1024;
+
+export interface EndMarkerWriterContext {
+  readonly directory: string;
+  readonly state: SegmentCatalog;
+  readonly files: FileSystem;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** If true, writes run on Node's thread pool, where they delay neither the caller nor the log. */
+  readonly isAsync: boolean;
+  onFailed(this: void, error: RslError): void;
+}
+
+/** Creates both copies of the marker of an empty log. The caller must sync the directory. */
+export function createEndMarkers(directory: string, store: StoreId, files: FileSystem): void {
+  const marker = { store, position: 0, firstSlot: 1, oldestNeededSegment: 1, records: new Map() };
+  for (const file of endMarkerFiles(directory)) {
+    files.remove(file);
+    const fd = files.open(file, 'create');
+    try {
+      const bytes = new Uint8Array(preallocatedBytes);
+      bytes.set(encodeEndMarker(marker, statFileId(fd)));
+      files.write(fd, bytes, 0);
+    } finally {
+      files.close(fd);
+    }
+  }
+}
+
+/** Two markers of a log with the same version have the same contents. */
+const versionOf = (log: Pick<EndMarker, 'store' | 'position' | 'firstSlot'>): string =>
+  `${log.store} ${log.position} ${log.firstSlot}`;
+
+export class EndMarkerWriter {
+  readonly #context: EndMarkerWriterContext;
+  /** The version in each copy, or undefined if the copy must be rewritten in any case. */
+  readonly #versions: (string | undefined)[];
+  /** The copy to write next. The other copy is valid, and at least as new. */
+  #nextCopy: number;
+  #delayMs = delayMsMin;
+  #stopTimer: (() => void) | undefined;
+  #writing: Promise<void> | undefined;
+  #isStopped = false;
+  #hasWarned = false;
+
+  constructor(context: EndMarkerWriterContext, stored: readonly (StoredEndMarker | undefined)[]) {
+    this.#context = context;
+    this.#versions = stored.map((copy) => (copy?.copied === 'no' ? versionOf(copy) : undefined));
+    this.#nextCopy = newestEndMarker(stored) === stored[0] ? 1 : 0;
+  }
+
+  /** Call this whenever the log's durable state may have changed. */
+  schedule(): void {
+    if (this.#stopTimer !== undefined || this.#writing !== undefined || this.#isStopped) return;
+    if (this.#isCurrent()) return;
+    this.#stopTimer = this.#context.clock.everyMs(this.#delayMs, () => {
+      this.#cancelTimer();
+      this.#writing = this.#writeNextCopy().then(() => {
+        this.#writing = undefined;
+        this.schedule();
+      });
+    });
+  }
+
+  /** Waits for a write in progress. If `shouldFlush`, then brings both copies up to date. */
+  async close({ shouldFlush }: { readonly shouldFlush: boolean }): Promise<void> {
+    this.#isStopped = true;
+    this.#cancelTimer();
+    await this.#writing;
+    if (!shouldFlush) return;
+    for (const _ of this.#versions) if (!this.#isCurrent()) await this.#writeNextCopy();
+  }
+
+  /** Both copies must be current, or the loss of one would leave an idle log with an old marker. */
+  #isCurrent(): boolean {
+    const version = versionOf(this.#context.state);
+    return this.#versions.every((other) => other === version);
+  }
+
+  #cancelTimer(): void {
+    this.#stopTimer?.();
+    this.#stopTimer = undefined;
+  }
+
+  /** After a failure the same copy is written next, because the other is the only valid one. */
+  async #writeNextCopy(): Promise<void> {
+    const { directory, state, logger, onFailed } = this.#context;
+    const copy = this.#nextCopy;
+    const marker = state.buildEndMarker();
+    this.#versions[copy] = undefined;
+    try {
+      await this.#write(endMarkerFiles(directory)[copy] as string, marker);
+      this.#versions[copy] = versionOf(marker);
+      this.#nextCopy = 1 - copy;
+      this.#hasWarned = false;
+    } catch (error) {
+      const { code } = error as NodeJS.ErrnoException;
+      if (!this.#hasWarned) logger.warn({ err: error, directory }, 'failed to write the end marker');
+      this.#hasWarned = true;
+      // A lack of disk space or of file descriptors is temporary.
+      if (isDiskFullCode(code) || code === 'EMFILE' || code === 'ENFILE') return;
+      this.#isStopped = true;
+      onFailed(fileOperationError(directory, error as Error));
+    }
+  }
+
+  async #write(file: string, marker: EndMarker): Promise<void> {
+    const { directory, files, isAsync } = this.#context;
+    const isMissing = !fs.existsSync(file);
+    const fd = files.open(file, isMissing ? 'create' : 'existing');
+    try {
+      if (isMissing) files.syncDirectory(directory);
+      const bytes = encodeEndMarker(marker, statFileId(fd));
+      this.#delayMs = Math.max(delayMsMin, Math.ceil(bytes.length / bytesPerMsMax));
+      // A newly opened file is written from offset 0.
+      if (isAsync) await promisify(fs.writeFile)(fd, bytes);
+      else files.write(fd, bytes, 0);
+    } finally {
+      files.close(fd);
+    }
+  }
+}

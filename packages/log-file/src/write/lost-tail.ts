@@ -1,0 +1,119 @@
+/**
+ * Repairs a log that ends before its end marker (the separate record of how far it was durable).
+ * The marker is unchanged until the repair is durable, so an interrupted repair is repeated.
+ */
+import { CorruptionError, type Logger } from '@rsl/core';
+import type { Random } from '@rsl/core/protocol';
+import { byteViewOf, roundUp, statFileId } from '@rsl/storage';
+import { listDirectory, segmentFile, type StoreIdentity, tempFile } from '../format/directory.ts';
+import { buildOwnersWriteGroup, type StoredEndMarker } from '../format/end-marker.ts';
+import { type FileSystem, runTask, zeroFillSteps } from '../format/file-system.ts';
+import { headerWithFileId } from '../format/header-file-id.ts';
+import { blockBytes, encodeWriteGroup, sealWriteGroup } from '../format/record.ts';
+import type { SegmentHeader } from '../format/segment-header.ts';
+import { checksumSeedOf, encodeSegmentHeader } from '../format/segment-header.ts';
+import { readSegmentHeader } from '../format/segment-header.ts';
+import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
+import type { SegmentCatalog } from '../read/segment-catalog.ts';
+import { isEmptySegment } from './create-store.ts';
+import { syncMarkerReserveBytes } from './segment-space.ts';
+
+export interface RepairContext {
+  readonly directory: string;
+  readonly identity: StoreIdentity;
+  readonly marker: StoredEndMarker;
+  readonly files: FileSystem;
+  readonly writeBytesMax: number;
+  readonly logger: Logger;
+  readonly random: Random;
+}
+
+/**
+ * Makes the newest segments (log files) readable after they were truncated or zeroed: deletes those
+ * with nothing left, and extends the last to its full size. This destroys no data.
+ */
+export function restoreSegmentFiles({ directory, identity, files, logger }: RepairContext): void {
+  for (const sequence of listDirectory(directory).segments.toReversed()) {
+    const file = segmentFile(directory, sequence);
+    const { block, size } = readFirstBlock(file);
+    if (isBlankSegment(file, block)) {
+      logger.warn({ file }, 'a log file has lost all of its contents');
+      runTask(files, { kind: 'retire', file, spare: undefined });
+      continue;
+    }
+    const header = readSegmentHeader(block);
+    if (typeof header === 'string' || size >= header.size) return;
+    if (findSegmentMismatch(header, sequence, header.size, identity) !== undefined) return;
+    logger.warn({ file, bytes: size, expectedBytes: header.size }, 'a log file was cut short');
+    const fd = files.open(file, 'existing');
+    try {
+      for (const _ of zeroFillSteps(files, fd, size, header.size));
+    } finally {
+      files.close(fd);
+    }
+    return;
+  }
+}
+
+const isBlankSegment = (file: string, firstBlock: Uint8Array): boolean =>
+  firstBlock.length < blockBytes || (firstBlock.every((byte) => byte === 0) && isEmptySegment(file));
+
+/**
+ * Atomically adds a small segment that holds the marker's records. Its write group (atomic append)
+ * is numbered so that the log's position becomes exactly the marker's. A higher position could hide
+ * from peers that appends after the marker were lost too.
+ */
+export function repairLostTail(context: RepairContext, state: SegmentCatalog): void {
+  const { directory, identity, marker, files, logger } = context;
+  if (marker.store !== identity.store && !identity.formerly.includes(marker.store)) {
+    const problem = `the end marker belongs to store ${marker.store}, not ${identity.store}`;
+    throw new CorruptionError(directory, 0, problem);
+  }
+  const fields = { directory, position: state.position, durablePosition: marker.position };
+  logger.warn(fields, 'the log has lost its tail; check the disk');
+  const { header, bytes } = encodeRepairSegment(context, state);
+  const temp = tempFile(directory, 0);
+  runTask(files, { kind: 'write', file: temp, bytes });
+  const fd = files.open(temp, 'existing');
+  try {
+    // A copy must remain recognizable as one, even if none of the copied segments is left.
+    const fileId = marker.copied === 'files' ? marker.fileId : statFileId(fd);
+    files.write(fd, headerWithFileId(encodeSegmentHeader(header), fileId), 0);
+  } finally {
+    files.close(fd);
+  }
+  runTask(files, { kind: 'rename', from: temp, to: segmentFile(directory, header.sequence) });
+}
+
+/** The header's block is left empty in `bytes`. */
+function encodeRepairSegment(
+  { identity, marker, random, writeBytesMax }: RepairContext,
+  state: SegmentCatalog,
+): { readonly header: SegmentHeader; readonly bytes: Uint8Array } {
+  const group = buildOwnersWriteGroup(state.recordsAfterLostTail(marker));
+  const groupBytes = roundUp(group.bytes, blockBytes);
+  const previous = state.segments.at(-1);
+  const header: SegmentHeader = {
+    sequence: (previous?.sequence ?? 0) + 1,
+    store: identity.store,
+    salt: random.nextInt(2 ** 32),
+    writeBytesMax,
+    size: 2 * blockBytes + groupBytes + syncMarkerReserveBytes,
+    firstGroupNumber: marker.position + 1,
+    previousEnd: previous?.end ?? 0,
+    fileId: marker.fileId,
+    followsLostTail: true,
+  };
+  const memory = byteViewOf(new Uint8Array(header.size));
+  encodeWriteGroup(memory, blockBytes, group, {
+    number: header.firstGroupNumber,
+    syncedSegment: header.sequence,
+    syncedOffset: blockBytes,
+    firstSlot: Math.max(state.firstSlot, marker.firstSlot),
+    oldestNeededSegment: state.segments[0]?.sequence ?? header.sequence,
+    isCarryOver: true,
+    offset: blockBytes,
+  });
+  sealWriteGroup(memory, blockBytes, groupBytes, checksumSeedOf(header));
+  return { header, bytes: memory.bytes };
+}
