@@ -5,7 +5,9 @@ import path from 'node:path';
 import type { LogRecord, OpenContext } from '@rsl/core/protocol';
 import { afterAll, vi } from 'vitest';
 import { FileLogStore } from '../src/file-log-store.ts';
-import type { FileSystem } from '../src/format/file-system.ts';
+import { identityFile, parseIdentity } from '../src/format/directory.ts';
+import { createFileSystem, type FileSystem } from '../src/format/file-system.ts';
+import { createEndMarkers } from '../src/write/end-marker-writer.ts';
 import { resolveOptions, type FileLogOptions } from '../src/options.ts';
 import type { Writer } from '../src/write/writer.ts';
 import { createContext, recoverRecords, testClock } from './records.ts';
@@ -63,6 +65,13 @@ export async function openAndRecover(
 ): Promise<RecoveredLog> {
   const log = await openFileLog(...args);
   return { log, records: await recoverRecords(log) };
+}
+
+/** Makes a closed log look as if it had crashed before its end marker was ever updated. */
+export function resetEndMarker(directory: string): void {
+  const identity = parseIdentity(fs.readFileSync(identityFile(directory), 'utf8'));
+  if (identity === undefined) throw new Error(`${directory} has no valid identity file`);
+  createEndMarkers(directory, identity.store, createFileSystem('none'));
 }
 
 /** Returns a context whose monotonic time the test controls. */

@@ -11,6 +11,7 @@ import {
   createContext,
   KiB,
   openAndRecover,
+  resetEndMarker,
   seededRandom,
   formatRecords,
   smallOptions,
@@ -79,6 +80,7 @@ test('reads the golden files', async () => {
   fs.readFileSync(path.join(fixtures, 'segment-1.bin')).copy(segment);
   fs.writeFileSync(path.join(directory, '0000000001.log'), segment);
   fs.copyFileSync(path.join(fixtures, 'identity'), path.join(directory, 'identity'));
+  resetEndMarker(directory);
   const { log, records } = await openAndRecover(directory, options);
   const expected = appends.flat().filter((r) => r.kind !== 'vote' || r.slot > 1);
   expect(formatRecords(records)).toEqual(formatRecords(expected));

@@ -90,8 +90,8 @@ test('yields to the event loop between chunks while creating a store', async () 
     writesPerTurn.push(writes - before);
   }
   expect(writes).toBeGreaterThan((4_096 * KiB) / zeroFillStepBytes);
-  // The segment header and the identity may be written in the same turn as a chunk.
-  expect(Math.max(...writesPerTurn)).toBeLessThan(4);
+  // The end markers, segment header and identity may be written in the same turn as a chunk.
+  expect(Math.max(...writesPerTurn)).toBeLessThan(6);
   await (await opening).close();
 });
 

@@ -15,12 +15,13 @@ import {
 
 const segmentBytes = 64 * KiB;
 
-/** Mocks statfs as a disk of 3.5 segments that holds only the files in `directory`. */
+/** Mocks statfs as a disk of 3.5 segments that holds only the log files in `directory`. */
 function mockSmallDisk(directory: string): void {
   const real = fs.statfsSync(directory);
   const sizeOf = (name: string): number => fs.statSync(path.join(directory, name)).size;
   const currentStats = (): fs.StatsFs => {
-    const usedBytes = fs.readdirSync(directory).reduce((sum, name) => sum + sizeOf(name), 0);
+    const names = fs.readdirSync(directory).filter((name) => !name.startsWith('end.'));
+    const usedBytes = names.reduce((sum, name) => sum + sizeOf(name), 0);
     return Object.assign(real, { bsize: 1, bavail: 3.5 * segmentBytes - usedBytes });
   };
   vi.spyOn(fs, 'statfsSync').mockImplementation(currentStats);

@@ -4,6 +4,7 @@ import path from 'node:path';
 import type { LogRecord } from '@rsl/core/protocol';
 import { describe, expect, test } from 'vitest';
 import { readIdentity } from '../src/format/directory.ts';
+import { type EndMarker, newestEndMarker, readEndMarkers } from '../src/format/end-marker.ts';
 import { type FileSystem, createFileSystem } from '../src/format/file-system.ts';
 import { LogState } from '../src/read/log-state.ts';
 import { recoverSegments } from '../src/read/recover.ts';
@@ -15,6 +16,7 @@ import {
   openFileLog,
   range,
   recoverRecords,
+  resetEndMarker,
   formatRecords,
   smallOptions,
   createTempDirectory,
@@ -70,8 +72,12 @@ describe('a sync marker (S1)', () => {
     const before = copyAsIfKilled(directory);
     fireTimers();
     await append(log, []);
-    expect(ticks.size).toBe(0);
     const after = copyAsIfKilled(directory);
+    // Only the end marker's second copy is still due.
+    await new Promise(setImmediate);
+    fireTimers();
+    await new Promise(setImmediate);
+    expect(ticks.size).toBe(0);
     for (const image of [before, after]) {
       modifySegment(image, (bytes) => bytes.fill(9, blockBytes + 64, 2 * blockBytes));
     }
@@ -88,7 +94,8 @@ describe('a sync marker (S1)', () => {
     await log.close();
     const identity = readIdentity(directory, createContext());
     const state = new LogState(identity.store);
-    await recoverSegments(directory, [1], identity, createFileSystem('none'), state);
+    const marker = newestEndMarker(readEndMarkers(directory)) as EndMarker;
+    await recoverSegments(directory, [1], identity, createFileSystem('none'), state, marker);
     const { current } = state;
     const visited: LogRecord[] = [];
     await replayRecords(state, (record) => {
@@ -162,6 +169,7 @@ describe('a carry-over group whose source segments are reclaimed', () => {
   test('fails the open if it is unreadable, before anything is erased (S6)', async () => {
     const directory = await createCarriedOverLog((slot) => vote(slot, 1, 100));
     modifySegment(directory, (bytes) => bytes.fill(9, blockBytes, 4 * blockBytes), secondSegment);
+    resetEndMarker(directory);
     const before = fs.readFileSync(path.join(directory, secondSegment));
     await expect(openFileLog(directory)).rejects.toMatchObject({
       code: 'RSL_LOG_CORRUPT',
@@ -219,6 +227,7 @@ describe('a misdirected write (S1)', () => {
   test('from another log is not accepted as a group', async () => {
     const [directory, other] = [await createClosedLog(), await createClosedLog()];
     const foreign = fs.readFileSync(path.join(other, firstSegment));
+    resetEndMarker(directory);
     // The foreign group has the expected number and offset; only its checksum seed differs.
     modifySegment(directory, (bytes) => bytes.fill(0, 3 * blockBytes));
     modifySegment(directory, (bytes) =>

@@ -78,7 +78,11 @@ test('verifies and grows a log with a repaired tail', async () => {
 
   await growNvmLog(file, 2 * MiB);
   const grown = await openLog(file);
-  expect(await recoverRecords(grown)).toEqual([vote(1, 3), { kind: 'promise', ballot }, vote(2, 4)]);
+  expect(await recoverRecords(grown)).toEqual([
+    vote(1, 3),
+    { kind: 'promise', ballot },
+    vote(2, 4),
+  ]);
   expect(grown.info()).toMatchObject({ lostTail: { through: 3, ballot }, position: 4 * voteBytes });
   await grown.close();
 });

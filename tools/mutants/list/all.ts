@@ -22,6 +22,7 @@ import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
 import { readMutants } from './reads.ts';
 import { recoveryMutants } from './recovery.ts';
+import { lostTailMutants } from './lost-tail.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverStateMutants } from './server-state.ts';
@@ -47,6 +48,7 @@ export const mutants: readonly Mutant[] = [
   ...workerMutants,
   ...leadershipMutants,
   ...recoveryMutants,
+  ...lostTailMutants,
   ...storeRollbackMutants,
   ...quiescenceMutants,
   ...sessionMutants,

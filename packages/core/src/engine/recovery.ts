@@ -72,7 +72,11 @@ function addLostTail(
 ): void {
   if (through - decidedThrough > lostTailSlotsMax) {
     const problem = `the log has lost slots ${decidedThrough + 1} to ${through}`;
-    throw new CorruptionError('log', 0, `${problem}, and at most ${lostTailSlotsMax} can be repaired`);
+    throw new CorruptionError(
+      'log',
+      0,
+      `${problem}, and at most ${lostTailSlotsMax} can be repaired`,
+    );
   }
   for (let slot = decidedThrough + 1; slot <= through; slot += 1) {
     const vote = votes.get(slot);

@@ -223,8 +223,17 @@ test('splits a large 1b into parts of at least one slot, sent on request', () =>
   };
   expect(requestPart(1)).toEqual([[1, [2], 3]]);
   expect(requestPart(3)).toEqual([[3, [3], 4]]);
-  expect(requestPart(4)).toEqual([[4, [4, 5, 6], undefined]]);
+  expect(requestPart(4)).toEqual([[4, [4, 5], 6]]);
+  expect(requestPart(6)).toEqual([[6, [6], undefined]]);
   expect(requestPart(7)).toEqual([[7, [], undefined]]);
+});
+
+test('splits a 1b that reports many lost votes (S3)', () => {
+  const lost = new Map(Array.from({ length: 1_000 }, (_, i) => [i + 1, ballot(1, 1)]));
+  const fixture = createFixture({ lost, replyValueBytesMax: 640 });
+  fixture.acceptor.on1a(1, phase1a(ballot(2, 1), 1), fixture.out);
+  const [part] = filterByKind(durableMessagesOf(fixture.out.drain(), 1), '1b');
+  expect([part?.reports.length, part?.nextSlot]).toEqual([10, 11]);
 });
 
 test('does not split the 1b that a proposer sends to itself', () => {

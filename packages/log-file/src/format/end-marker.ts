@@ -102,6 +102,10 @@ function readEndMarker(file: string): StoredEndMarker | undefined {
   const fd = fs.openSync(file, 'r');
   try {
     return decodeEndMarker(byteViewOf(fs.readFileSync(fd)), statFileId(fd));
+  } catch (error) {
+    // A bad sector in one copy must not make the other copy useless.
+    if ((error as NodeJS.ErrnoException).code === 'EIO') return undefined;
+    throw error;
   } finally {
     fs.closeSync(fd);
   }

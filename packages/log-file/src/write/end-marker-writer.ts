@@ -115,7 +115,8 @@ export class EndMarkerWriter {
       this.#hasWarned = false;
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
-      if (!this.#hasWarned) logger.warn({ err: error, directory }, 'failed to write the end marker');
+      if (!this.#hasWarned)
+        logger.warn({ err: error, directory }, 'failed to write the end marker');
       this.#hasWarned = true;
       // A lack of disk space or of file descriptors is temporary.
       if (isDiskFullCode(code) || code === 'EMFILE' || code === 'ENFILE') return;

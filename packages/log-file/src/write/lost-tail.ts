@@ -56,7 +56,8 @@ export function restoreSegmentFiles({ directory, identity, files, logger }: Repa
 }
 
 const isBlankSegment = (file: string, firstBlock: Uint8Array): boolean =>
-  firstBlock.length < blockBytes || (firstBlock.every((byte) => byte === 0) && isEmptySegment(file));
+  firstBlock.length < blockBytes ||
+  (firstBlock.every((byte) => byte === 0) && isEmptySegment(file));
 
 /**
  * Atomically adds a small segment that holds the marker's records. Its write group (atomic append)

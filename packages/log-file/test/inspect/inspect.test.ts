@@ -13,6 +13,7 @@ import {
   range,
   createTempDirectory,
   vote,
+  resetEndMarker,
 } from '../fixture.ts';
 import { modifyFile, createClosedLog, inspectReadOnly, segmentPath } from './fixture.ts';
 
@@ -35,6 +36,7 @@ function createGoldenLog(): string {
   fs.readFileSync(path.join(fixtures, 'segment-1.bin')).copy(bytes);
   fs.writeFileSync(segmentPath(directory), bytes);
   fs.copyFileSync(path.join(fixtures, 'identity'), path.join(directory, 'identity'));
+  resetEndMarker(directory);
   return directory;
 }
 
@@ -124,7 +126,7 @@ describe('an intact log', () => {
   test('reports copied files', async () => {
     const directory = await createClosedLog([vote(1)]);
     const copy = createTempDirectory();
-    for (const name of ['identity', '0000000001.log']) {
+    for (const name of ['identity', 'end.0', 'end.1', '0000000001.log']) {
       fs.copyFileSync(path.join(directory, name), path.join(copy, name));
     }
     expect((await inspectReadOnly(copy)).report).toMatchObject({
@@ -277,6 +279,7 @@ describe('a log after a crash', () => {
   test('reports an incomplete last write as a torn tail, not as damage', async () => {
     const directory = await createClosedLog([vote(1)], [vote(2)]);
     const { report: before, records } = await inspectReadOnly(directory);
+    resetEndMarker(directory);
     // Erase the closing sync marker and the value of the group before it.
     const offset = records.at(-1)?.offset as number;
     modifyFile(segmentPath(directory), (bytes) => void bytes.fill(0, offset + 32));
