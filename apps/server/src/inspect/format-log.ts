@@ -73,7 +73,7 @@ function* formatStore(store: InspectedStore): Generator<string> {
   yield `  position ${store.position}${store.copied ? ', in copied files' : ''}`;
   if (store.lostTail !== undefined && store.lostTail.through > store.decidedThrough) {
     const { ballot, through } = store.lostTail;
-    yield `  lost tail: votes may be missing through slot ${through}, ballot ${formatBallot(ballot)}`;
+    yield `  lost tail: votes through slot ${through}, ballot ${formatBallot(ballot)}`;
   }
   for (const { ballot, slot } of store.lost) {
     yield `  corrupt value: slot ${slot}, ballot ${formatBallot(ballot)}`;

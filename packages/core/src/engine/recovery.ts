@@ -28,7 +28,7 @@ export interface RecoveredState {
 const readBytesMax = 1024 * 1024;
 /** Recovery fails if the decided values after a corrupt slot need more memory than this. */
 const repairBytesMax = 256 * 1024 * 1024;
-/** Recovery fails if a lost tail spans more slots than this, as each takes memory until repaired. */
+/** Recovery fails if a lost tail spans more slots than this, because each slot takes memory. */
 const lostTailSlotsMax = 1_000_000;
 
 /**

@@ -38,7 +38,7 @@ export class MemoryDisk {
   readonly #damagedDecisions = new Set<Slot>();
   /** See `LogInfo.lostTail`. */
   lostTail: VoteBounds | undefined;
-  /** Bounds every vote cast under the current store ID. Like an end marker, it outlives the tail. */
+  /** Bounds every vote under the current store ID. Like an end marker, it outlives the tail. */
   #voteBounds = { through: 0, ballot: zeroBallot };
   bytes = 0; // The disk usage that the store reports.
   /** See `LogInfo.position`. Advances with each non-empty append and each change of store ID. */

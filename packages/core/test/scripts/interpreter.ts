@@ -58,7 +58,7 @@ const damage: Action = (fixture, [arg, slot]) => {
   assert.ok(disk.damage(damagedSlot), `there is no vote in slot ${damagedSlot}`);
 };
 
-/** `lose-tail ID SLOT`: removes the first vote in the slot, and every later record, from the log. */
+/** `lose-tail ID SLOT`: removes the first vote in the slot, and every later log record. */
 const loseTail: Action = (fixture, [arg, slot]) => {
   const { disk, isUp } = fixture.process(parseInteger(arg));
   assert.equal(isUp, false, 'crash the replica before damaging its disk');

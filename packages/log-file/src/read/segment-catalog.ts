@@ -58,7 +58,7 @@ export abstract class SegmentCatalog {
   /** Describes the log's durable end, and what must be restored if the log loses its tail. */
   abstract buildEndMarker(): EndMarker;
 
-  /** Returns the carry-over for the segment that follows a lost tail. `marker` is ahead of the log. */
+  /** Returns the carry-over for the segment that follows a lost tail. */
   abstract recordsAfterLostTail(marker: EndMarker): RecordsByOwner;
 
   /** Returns the sequence number of the oldest segment whose slot values are still needed. */
