@@ -24,6 +24,7 @@ import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
 import { readMutants } from './reads.ts';
 import { recoveryMutants } from './recovery.ts';
+import { lostTailMutants } from './lost-tail.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverCommandMutants } from './server-commands.ts';
@@ -52,6 +53,7 @@ export const mutants: readonly Mutant[] = [
   ...workerMutants,
   ...leadershipMutants,
   ...recoveryMutants,
+  ...lostTailMutants,
   ...storeRollbackMutants,
   ...quiescenceMutants,
   ...sessionMutants,
