@@ -70,9 +70,9 @@ test('the version rises when all voters support it, and older replicas then stop
     { versionChange: 3 },
     [
       ({ faults, version }) => (faults['versionChange'] ?? 0) > 0 && version === 1,
-      ({ incompatibleStops, version }) => version > 1 && incompatibleStops > 0,
+      ({ incompatibleStops, version }) => version > 2 && incompatibleStops > 0,
     ],
-    { faultPhaseMs: 8_000 },
+    { clients: 3, faultPhaseMs: 8_000 },
   );
 });
 

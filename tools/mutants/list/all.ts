@@ -29,6 +29,7 @@ import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverCommandMutants } from './server-commands.ts';
 import { serverStateMutants } from './server-state.ts';
+import { simulatedMutants } from './simulated.ts';
 import { snapshotIoMutants } from './snapshot-io.ts';
 import { quiescenceMutants } from './quiescence.ts';
 import { snapshotLimitMutants } from './snapshot-limits.ts';
@@ -68,6 +69,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotMutants,
   ...serverStateMutants,
   ...serverCommandMutants,
+  ...simulatedMutants,
   ...snapshotIoMutants,
   ...transportMutants,
   ...snapshotLayerMutants,

@@ -1,0 +1,86 @@
+/** Mutants that short simulations must kill, which shows that the simulator's checks can fail. */
+import { inFile, type Mutant } from '../mutant.ts';
+
+const core = 'packages/core/src';
+
+export const simulatedMutants: readonly Mutant[] = inFile(
+  `${core}/engine/members/member-monitor.ts`,
+  ['packages/core/test/simulate-faults.test.ts'],
+  [
+    {
+      name: 'in a simulation, lets a wrong clock move replicated time',
+      rule: 'P10',
+      file: `${core}/engine/batcher.ts`,
+      find: 'const timestampMs = group.timestampMs();',
+      replace: 'const timestampMs = group.timestampMs() && this.#options.clock.wallMs();',
+    },
+    {
+      name: 'in a simulation, leaves replicated time ahead after a reset',
+      rule: 'P10',
+      file: `${core}/application/state-machine-runner.ts`,
+      find: 'this.timeMs = this.#reader.timestampMs;',
+      replace: '',
+    },
+    {
+      name: 'in a simulation, stops on a command that throws',
+      rule: 'P7',
+      file: `${core}/typed.ts`,
+      find: "machine.onException === 'stop'",
+      replace: "machine.onException !== 'reject'",
+    },
+    {
+      name: 'in a simulation, keeps an outvoted replica running',
+      rule: 'P7',
+      find: "if (divergence?.verdict === 'this-replica') throw new DivergedError(divergence);",
+      replace: '',
+    },
+    {
+      name: 'in a simulation, serves reads although all replicas differ',
+      rule: 'P7',
+      find: 'const mustRefuse = undecidedMs >=',
+      replace: 'const mustRefuse = -Math.abs(undecidedMs) >=',
+    },
+    {
+      name: 'in a simulation, stops a correct replica that differs from one member',
+      rule: 'P7',
+      file: `${core}/engine/members/divergence-detector.ts`,
+      find: 'if (quorum.isMetBy(new Set(agreeing.map(({ id }) => id)))) {',
+      replace: 'if (agreeing.length > 0) {',
+    },
+    {
+      name: 'in a simulation, misses a changed decided value',
+      rule: 'P7',
+      file: `${core}/codec/checksum-history.ts`,
+      find: 'mixHash(seed, valueChecksum)',
+      replace: 'mixHash(seed, 0 * valueChecksum)',
+    },
+    {
+      name: 'in a simulation, raises a false alarm after a restart',
+      rule: 'P7',
+      file: `${core}/application/state-machine-runner.ts`,
+      find: 'this.checksums.add(value.checksum,',
+      replace: 'this.checksums.add(live ? value.checksum : 0,',
+    },
+    {
+      name: 'in a simulation, executes a command below its version',
+      rule: 'V2',
+      file: `${core}/application/slot-plan.ts`,
+      find: '} else if (version > this.version) {',
+      replace: '} else if (version < 0) {',
+    },
+    {
+      name: 'in a simulation, raises the version without all voters',
+      rule: 'V1',
+      file: `${core}/engine/members/compatibility.ts`,
+      find: 'applicationVersion: lowest(voters,',
+      replace: 'applicationVersion: lowest([],',
+    },
+    {
+      name: 'in a simulation, keeps a replica whose frames are too small',
+      rule: 'V3',
+      file: `${core}/engine/members/compatibility.ts`,
+      find: 'if (reply.unsentFrameBytes > frameBytesMax) {',
+      replace: 'if (reply.unsentFrameBytes < 0) {',
+    },
+  ],
+);
