@@ -40,6 +40,8 @@ export class SnapshotChecker {
   };
   /** The checksum of every saved state, keyed by its slot and a hash of all that was executed. */
   readonly #savedChecksums = new Map<string, number>();
+  /** The checksums of the states that replicas saved after a fault had made them diverge. */
+  readonly #unverifiedChecksums = new Set<number>();
   readonly #checkMeta: CheckMeta;
 
   constructor(checkMeta: CheckMeta = () => {}) {
@@ -69,8 +71,12 @@ export class SnapshotChecker {
   #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {
     return (event, summary) =>
       runGuarded(() => {
-        if (deviationOf(process.stateMachine) !== undefined) return;
+        if (deviationOf(process.stateMachine) !== undefined) {
+          // The state may have been captured before the deviation, and may be loaded later.
+          return void this.#unverifiedChecksums.add(summary.stateChecksum);
+        }
         if (event === 'saved') return this.#onSaved(process.id, summary);
+        if (this.#unverifiedChecksums.has(summary.stateChecksum)) return;
         if (process.replica === undefined) this.counts.loads += 1;
         else this.counts.installs += 1;
         check(this.#savedChecksums.get(keyOf(summary)) === summary.stateChecksum, () => {
