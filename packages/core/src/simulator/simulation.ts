@@ -434,7 +434,7 @@ export class Simulation {
           executed: (executed, commands) => {
             this.#trace.record(`x ${id} ${executed.slot} ${executed.digest}`);
             if (deviationOf(process.stateMachine)) this.#divergenceFaults.observe(process);
-            if (!hasChangedValue(process)) this.checkers.onExecuted(id, executed, commands);
+            this.checkers.onExecuted(id, executed, commands);
           },
           started: () => this.#externalClients.serve(process),
           beforeEffect: (_, effect) => this.#processFaults.beforeEffect(process, effect),
@@ -583,10 +583,6 @@ function faultProfileOf(options: SimulationOptions, random: SeededRandom): Fault
     limitsChange: sizeLimits.every((name) => !(name in limits)),
   });
 }
-
-/** After a changed value, a replica's execution history differs from that of the others. */
-const hasChangedValue = ({ stateMachine }: SimProcess): boolean =>
-  deviationOf(stateMachine)?.kind === 'value';
 
 const addressOf = (id: number): PeerAddress => {
   return { id, addresses: { memory: memoryAddress(id), client: clientAddress(id) } };

@@ -26,11 +26,11 @@ export class AgreementChecker {
   }
 
   /** Returns true if this is the first replica to execute the slot. */
-  onExecuted(replica: number, executed: ExecutedBatch): boolean {
+  onExecuted(replica: number, executed: ExecutedBatch, { comparesDigests = true } = {}): boolean {
     const { slot } = executed;
     const first = this.#firstExecutions.get(slot);
     if (first !== undefined) {
-      check(first.digest === executed.digest, () => {
+      check(!comparesDigests || first.digest === executed.digest, () => {
         const both = `${JSON.stringify(first)} and ${JSON.stringify(executed)}`;
         return `agreement: replica ${replica} differs in slot ${slot}: ${both}`;
       });

@@ -43,11 +43,13 @@ export class CheckerSet {
 
   onExecuted(id: number, executed: ExecutedBatch, commands: readonly number[]): void {
     this.runGuarded(() => {
-      if (this.changedChecksums.has(executed.checksum)) return;
       this.versions.checkSupport(id, executed);
-      this.decisions.onExecuted(id, executed.slot, executed.checksum);
+      if (!this.changedChecksums.has(executed.checksum))
+        this.decisions.onExecuted(id, executed.slot, executed.checksum);
       // Record the commands only for the first replica that executes the slot.
-      if (!this.agreement.onExecuted(id, executed)) return;
+      // A changed value alters a replica's digest in all later slots.
+      const comparesDigests = this.changedChecksums.size === 0;
+      if (!this.agreement.onExecuted(id, executed, { comparesDigests })) return;
       const quorum = this.decisions.quorumAt(executed.slot);
       this.time.onExecuted(executed, quorum);
       this.versions.onExecuted(executed, quorum);

@@ -55,7 +55,7 @@ export class UpgradeFaults {
     }
   }
 
-  /** Repairs a replica that has stopped with RSL_INCOMPATIBLE. False if it had no reason to stop. */
+  /** Repairs a replica that stopped with RSL_INCOMPATIBLE. False if it had no reason to stop. */
   handleIncompatible(process: SimProcess, { message }: Error): boolean {
     const { decisions, versions } = this.#checkers;
     if (message.includes('application version')) {
