@@ -161,7 +161,7 @@ export const compatibilityMutants: readonly Mutant[] = [
     {
       name: "changes settings before it has executed its predecessor's change",
       rule: 'V4',
-      find: 'group.areMembersKnown ? 0 : view.proposedThrough',
+      find: 'group.hasUnknownMembers ? view.proposedThrough : 0',
       replace: '0',
     },
     {

@@ -38,10 +38,10 @@ export interface GroupView {
   hasStatusOf(id: ReplicaId): boolean;
   /** Returns the settings that the group should change to, or `current` itself. */
   targetSettings(current: GroupSettings): GroupSettings;
-  /** True if `hasStatusOf` holds for every other member. */
-  readonly areMembersKnown: boolean;
-  /** Returns a frame size that every member can receive. */
-  frameBytesMax(current: GroupSettings): number;
+  /** True if `hasStatusOf` is false for some other member. */
+  readonly hasUnknownMembers: boolean;
+  /** A frame size that every member can receive. */
+  readonly frameBytesMax: number;
 }
 
 export interface BatcherOptions {
@@ -160,7 +160,7 @@ export class Batcher {
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
     // A change that is derived from outdated settings could raise the limit of an absent member.
-    if (isFirst) this.#settingsSlot = group.areMembersKnown ? 0 : view.proposedThrough;
+    if (isFirst) this.#settingsSlot = group.hasUnknownMembers ? view.proposedThrough : 0;
     this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
     this.#lastBallot = ballot;
@@ -172,8 +172,8 @@ export class Batcher {
   /** Lets a new group execute its very first command with the settings that its members support. */
   #isAwaitingMembers(): boolean {
     const { clock, execution, group } = this.#options;
-    if (group.areMembersKnown || !sameBallot(execution.highestBatchBallot, zeroBallot))
-      return false;
+    if (!group.hasUnknownMembers || !sameBallot(this.#lastBallot, zeroBallot)) return false;
+    if (!sameBallot(execution.highestBatchBallot, zeroBallot)) return false;
     this.#firstBatchDueAtMs ??= clock.nowMs() + firstBatchWaitMsMax;
     return clock.nowMs() < this.#firstBatchDueAtMs;
   }
@@ -201,8 +201,7 @@ export class Batcher {
    */
   #dropOversized(segments: Uint8Array[]): Uint8Array[] {
     if (segments.length === 0) return segments;
-    const { execution, group } = this.#options;
-    const bytesMax = segmentBytesMaxOf(group.frameBytesMax(execution.settings));
+    const bytesMax = segmentBytesMaxOf(this.#options.group.frameBytesMax);
     const fits = ({ length }: Uint8Array): boolean => length <= bytesMax;
     return segments.every(fits) ? segments : segments.filter(fits);
   }

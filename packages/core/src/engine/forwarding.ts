@@ -6,13 +6,7 @@
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
-import {
-  checkSegments,
-  encodedCommandBytesOf,
-  iterateCommands,
-  type SegmentHeader,
-  segmentHeaderBytesMax,
-} from '../codec/segment.ts';
+import { checkSegments, iterateCommands, type SegmentHeader } from '../codec/segment.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { FrameError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
@@ -29,8 +23,7 @@ type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
  * The size of the largest segment that may join a batch. The rest of the batch is smaller than
  * `payloadBytesMax`, which leaves half of `frameOverheadBytes` for the headers of the frame.
  */
-export const segmentBytesMaxOf = (frameBytesMax: number): number =>
-  segmentHeaderBytesMax + encodedCommandBytesOf(frameBytesMax / 2);
+export const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
 const resendDelayMsMax = 2_000;

@@ -59,7 +59,7 @@ export interface ProposalQueueOptions {
 }
 
 /** Every replica can receive a command of this size, whatever its limits are. */
-const alwaysFitsBytes = frameOverheadBytes / 2;
+const alwaysFitsBytes = frameOverheadBytes / 4;
 
 export class ProposalQueue {
   readonly #options: ProposalQueueOptions;

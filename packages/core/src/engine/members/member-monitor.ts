@@ -143,12 +143,12 @@ export class MemberMonitor implements GroupView {
     return this.#compatibility.targetSettings(current);
   }
 
-  get areMembersKnown(): boolean {
-    return this.#compatibility.areMembersKnown;
+  get hasUnknownMembers(): boolean {
+    return !this.#compatibility.areMembersKnown;
   }
 
-  frameBytesMax(current: GroupSettings): number {
-    return this.#compatibility.frameBytesMax(current);
+  get frameBytesMax(): number {
+    return this.#compatibility.frameBytesMax(this.#options.application.progress.settings);
   }
 
   /** What a peer supported when it last replied. */
