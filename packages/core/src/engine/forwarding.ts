@@ -6,16 +6,10 @@
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
-import {
-  checkSegments,
-  encodedCommandBytesOf,
-  iterateCommands,
-  type SegmentHeader,
-  segmentHeaderBytesMax,
-} from '../codec/segment.ts';
+import { checkSegments, iterateCommands, type SegmentHeader } from '../codec/segment.ts';
 import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-codec.ts';
 import { FrameError } from '../errors/errors.ts';
-import { frameOverheadBytes, type Limits } from '../limits.ts';
+import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { decodeControl } from '../sessions/control.ts';
@@ -25,9 +19,11 @@ export type SendEngineMessage = (to: ReplicaId, message: EngineMessage) => void;
 
 type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 
-/** The size of a segment that holds the largest command that a frame of this size allows. */
-export const segmentBytesMaxOf = (frameBytesMax: number): number =>
-  segmentHeaderBytesMax + encodedCommandBytesOf((frameBytesMax - frameOverheadBytes) / 2);
+/**
+ * The size of the largest segment that may join a batch. The rest of the batch is smaller than
+ * `payloadBytesMax`, which leaves half of `frameOverheadBytes` for the headers of the frame.
+ */
+export const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
 const resendDelayMsMax = 2_000;
