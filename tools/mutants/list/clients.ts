@@ -140,6 +140,13 @@ const oversizedRequests = [
         replace: 'this.#options.limits.commandBytesMax + 0 * commandBytesMax;',
       },
       {
+        name: 'reports a rejection as not executed after an attempt with an unknown outcome',
+        rule: 'P9',
+        find: 'this.#uncertainBefore = Math.max(this.#uncertainBefore, message.sequence + 1);',
+        replace: '',
+        killers: ['packages/core/src/client/request-dispatcher.test.ts'],
+      },
+      {
         name: 'reports an oversized command as not executed after reconnecting',
         rule: 'P9',
         find: 'if (this.#connectionCount > 1) return new OutcomeUnknownError(reason);',

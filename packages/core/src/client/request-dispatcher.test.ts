@@ -90,6 +90,25 @@ test('reports an unknown outcome if a replica rejects a resent command', async (
   expect(outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
 });
 
+test('reports the rejection of a command that was first sent after a reconnect', async () => {
+  const { outcomes, propose, replicas, wait } = await createConnectedFixture('x');
+  replicas.last.on.closed(undefined);
+  await wait(100);
+  replicas.last.acceptConnection();
+  propose('y');
+  await wait(0);
+  sendFailure(replicas.last, 2, 'RSL_VERSION_NOT_ACTIVE', 'not-executed');
+  expect(outcomes).toEqual(['y: RSL_VERSION_NOT_ACTIVE']);
+});
+
+test('reports an unknown outcome if a rejection follows an attempt that may have executed', async () => {
+  const { outcomes, replicas, wait } = await createConnectedFixture('x');
+  sendFailure(replicas.last, 1, 'RSL_OUTCOME_UNKNOWN', 'unknown');
+  await wait(20);
+  sendFailure(replicas.last, 1, 'RSL_DIVERGED', 'not-executed');
+  expect(outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
+});
+
 test('retries opening a session after a backoff', async () => {
   const { propose, replicas, turn, wait } = await createConnectedFixture();
   propose('x');

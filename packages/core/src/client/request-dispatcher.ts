@@ -69,6 +69,8 @@ export class RequestDispatcher implements ProposalSink {
   /** The log position at which the session was opened. `slot` is 0 if there is no session. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
   #connectionCount = 0;
+  /** Only a command with a lower sequence number can have an attempt whose outcome is unknown. */
+  #uncertainBefore = 0;
   #isOpeningSession = false;
   #isWatching = false;
   /** A frame of commands taken from the queue that the connection has not accepted yet. */
@@ -162,6 +164,7 @@ export class RequestDispatcher implements ProposalSink {
   }
 
   #onUp({ commandBytesMax }: Welcome): void {
+    if (this.#connectionCount > 0) this.#uncertainBefore = this.#proposals.nextSequence;
     this.#connectionCount += 1;
     this.#effectiveLimits.commandBytesMax = Math.min(
       this.#options.limits.commandBytesMax,
@@ -224,16 +227,19 @@ export class RequestDispatcher implements ProposalSink {
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
     if (!retryableCodes.has(error.code)) {
       this.#responseTimeout.onResponse();
-      return this.#proposals.reject(message.sequence, this.#adjustOutcome(error));
+      return this.#proposals.reject(message.sequence, this.#adjustOutcome(message.sequence, error));
+    }
+    if (error.outcome !== 'not-executed') {
+      this.#uncertainBefore = Math.max(this.#uncertainBefore, message.sequence + 1);
     }
     this.#proposals.resend(message.sequence);
     this.#backOff();
   }
 
-  /** After a reconnect, `not-executed` is unreliable: an earlier attempt may have executed. */
-  #adjustOutcome(error: RslError): RslError {
+  /** For a resent command, `not-executed` is unreliable: an earlier attempt may have executed. */
+  #adjustOutcome(sequence: number, error: RslError): RslError {
     const isOutcomeReliable = error.outcome !== 'not-executed' || error.code === 'RSL_SLOT_SKIPPED';
-    if (isOutcomeReliable || this.#connectionCount === 1) return error;
+    if (isOutcomeReliable || sequence >= this.#uncertainBefore) return error;
     const reason = 'this replica rejected the command, but an earlier attempt may have executed';
     return new OutcomeUnknownError(`${reason}: ${error.message}`, { cause: error });
   }
