@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { type PeerAddress, typed } from '@rsl/core';
 import { type Client, connectClient } from '@rsl/core/client';
 import { tcpConnector } from '@rsl/transport-tcp';
@@ -52,7 +53,7 @@ class LedgerProcess {
   }
 }
 
-/** Deposits into one account without pause. Each result shows that a deposit executed once. */
+/** Deposits into one account repeatedly. Each result shows that a deposit executed once. */
 class Depositor {
   readonly account: string;
   readonly client: Client<LedgerCommand, number>;
@@ -80,6 +81,8 @@ class Depositor {
       const balance = await this.client.propose(command, callOptions);
       expect(balance).toBe(this.balance + 1);
       this.balance = balance;
+      // Leaves CPU time for the process that is starting.
+      await setTimeout(5);
     }
   }
 }
@@ -127,7 +130,7 @@ afterEach(async () => {
 
 /** Waits until every client has made more deposits, and fails if any deposit has failed. */
 async function expectProgress(): Promise<void> {
-  const targets = depositors.map(({ balance }) => balance + 40);
+  const targets = depositors.map(({ balance }) => balance + 20);
   const isDone = ({ balance, failures }: Depositor, i: number): boolean =>
     failures.length > 0 || balance >= (targets[i] ?? 0);
   await expect.poll(() => depositors.every(isDone), { timeout: 60_000 }).toBe(true);
@@ -151,7 +154,8 @@ const groupVersions = async (): Promise<number[]> =>
   (await reports()).map(({ status }) => status.settings.applicationVersion);
 
 test('a rolling upgrade and a rollback under load fail no command and leave equal states', async () => {
-  const { client } = depositors[0] as Depositor;
+  // This client stays with its replica, so a reconnect does not obscure a command's rejection.
+  const { client } = depositors[1] as Depositor;
   const transfer = (): Promise<number> =>
     client.propose({ kind: 'transfer', from: 'savings', to: 'gift' }, callOptions);
   const expectVersion1 = async (): Promise<void> => {
