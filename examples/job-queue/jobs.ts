@@ -20,6 +20,18 @@ export interface Job {
 
 const isUnclaimed = (job: Job): boolean => job.claimedUntilMs === undefined;
 
+function expireClaims(jobs: readonly Job[], timeMs: number): void {
+  for (const job of jobs) {
+    if (job.claimedUntilMs !== undefined && job.claimedUntilMs <= timeMs) {
+      job.claimedUntilMs = undefined;
+    }
+  }
+}
+
+function shiftClaims(jobs: readonly Job[], byMs: number): void {
+  for (const job of jobs) if (job.claimedUntilMs !== undefined) job.claimedUntilMs += byMs;
+}
+
 /** Hands out the oldest unclaimed job, to one worker at a time, until it is acknowledged. */
 export function createJobQueue() {
   let jobs: Job[] = [];
@@ -27,13 +39,7 @@ export function createJobQueue() {
 
   const machine = typed<Command, Result, { jobs: Job[]; lastId: number }>({
     // Use replicated time instead of a local clock, so that every replica expires the same claims.
-    beginSlot({ timeMs }) {
-      for (const job of jobs) {
-        if (job.claimedUntilMs !== undefined && job.claimedUntilMs <= timeMs) {
-          job.claimedUntilMs = undefined;
-        }
-      }
-    },
+    beginSlot: ({ timeMs }) => expireClaims(jobs, timeMs),
 
     execute(command, { timeMs }) {
       switch (command.kind) {
@@ -69,11 +75,7 @@ export function createJobQueue() {
     },
 
     // If an operator sets replicated time back, each claim keeps its remaining time.
-    timeReset(previousTimeMs, { timeMs }) {
-      for (const job of jobs) {
-        if (job.claimedUntilMs !== undefined) job.claimedUntilMs -= previousTimeMs - timeMs;
-      }
-    },
+    timeReset: (previousTimeMs, { timeMs }) => shiftClaims(jobs, timeMs - previousTimeMs),
     snapshot: () => ({ jobs, lastId }),
     restore: (saved) => {
       ({ jobs, lastId } = saved);

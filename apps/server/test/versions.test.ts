@@ -56,7 +56,7 @@ test('a truncated bundle or transaction is refused before it is proposed', () =>
   }
 });
 
-test('a command that is too new fails alone, and works once the group has its version', async () => {
+test('a command that is too new fails alone, until the group has its version', async () => {
   introduceInVersion2('decr');
   const pipeline = () =>
     client.pipeline(['INCR', 'a'], ['DECR', 'a'], ['DECR', 'a'], ['INCR', 'a'], ['INCR', 'a']);
@@ -89,7 +89,7 @@ test('a read that is too new fails alone', async () => {
   ]);
 });
 
-test('a snapshot records the version of the group, and a server that is too old refuses it', async () => {
+test('a server refuses a snapshot that was saved in a later version', async () => {
   async function* saveInVersion(version: number): AsyncGenerator<Uint8Array> {
     yield* new Database().machine.save(version);
   }

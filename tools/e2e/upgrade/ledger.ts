@@ -1,4 +1,4 @@
-/** Two releases of a small application, for the rolling upgrade test. Each holds account balances. */
+/** Two releases of a small application that holds account balances, for the upgrade test. */
 import type { TypedStateMachine } from '@rsl/core';
 
 interface Deposit {

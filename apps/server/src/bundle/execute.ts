@@ -91,8 +91,9 @@ function executeCommand(id: number, cursor: Cursor, keyspace: Keyspace, reply: R
   // Only a read can fail here, because the replica refuses such a command in the log.
   if (command.version > keyspace.groupVersion) {
     throw new CommandError(
-      `RSL_VERSION_NOT_ACTIVE '${command.name}' needs application version ${command.version}, but ` +
-        `the group runs version ${keyspace.groupVersion}; retry once every voter has been upgraded`,
+      `RSL_VERSION_NOT_ACTIVE '${command.name}' needs application version ${command.version}, ` +
+        `but the group runs version ${keyspace.groupVersion}; ` +
+        'retry once every voter has been upgraded',
     );
   }
   args.clear(cursor.bytes);

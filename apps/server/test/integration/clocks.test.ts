@@ -61,7 +61,7 @@ async function restartAll(): Promise<void> {
   for (const id of ids) group.start(id);
 }
 
-test("a leader's clock that jumps a year ahead expires no key, and keys expire afterwards", async () => {
+test("keys expire on time while and after the leader's clock is a year ahead", async () => {
   await group.bootstrap(...ids);
   expect(await call(1, 'SET', 'month', 'x', 'EX', monthSeconds)).toBe('OK');
   const leader = await vi.waitUntil(async () => (await statusOf(1)).leader, 20_000);

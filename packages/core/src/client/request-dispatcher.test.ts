@@ -101,7 +101,7 @@ test('reports the rejection of a command that was first sent after a reconnect',
   expect(outcomes).toEqual(['y: RSL_VERSION_NOT_ACTIVE']);
 });
 
-test('reports an unknown outcome if a rejection follows an attempt that may have executed', async () => {
+test('reports an unknown outcome if a rejection follows an uncertain attempt', async () => {
   const { outcomes, replicas, wait } = await createConnectedFixture('x');
   sendFailure(replicas.last, 1, 'RSL_OUTCOME_UNKNOWN', 'unknown');
   await wait(20);

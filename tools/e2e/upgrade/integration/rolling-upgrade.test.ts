@@ -153,7 +153,7 @@ const reports = (): Promise<LedgerReport[]> => Promise.all(ids.map((id) => proce
 const groupVersions = async (): Promise<number[]> =>
   (await reports()).map(({ status }) => status.settings.applicationVersion);
 
-test('a rolling upgrade and a rollback under load fail no command and leave equal states', async () => {
+test('an upgrade and a rollback under load fail no command and leave equal states', async () => {
   // This client stays with its replica, so a reconnect does not obscure a command's rejection.
   const { client } = depositors[1] as Depositor;
   const transfer = (): Promise<number> =>
@@ -182,7 +182,7 @@ test('a rolling upgrade and a rollback under load fail no command and leave equa
   expect(await start(2, oldRelease).exit).toEqual({
     code: 1,
     stderr: expect.stringMatching(
-      /^RSL_INCOMPATIBLE: .*the group runs application version 2, but this replica supports only up to version 1/,
+      /^RSL_INCOMPATIBLE: .*runs application version 2, but .* supports only up to version 1/,
     ),
   });
   await start(2, newRelease).report();
