@@ -27,6 +27,7 @@ import { recoveryMutants } from './recovery.ts';
 import { lostTailMutants } from './lost-tail.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
+import { serverCommandMutants } from './server-commands.ts';
 import { serverStateMutants } from './server-state.ts';
 import { snapshotIoMutants } from './snapshot-io.ts';
 import { quiescenceMutants } from './quiescence.ts';
@@ -66,6 +67,7 @@ export const mutants: readonly Mutant[] = [
   ...inspectMutants,
   ...snapshotMutants,
   ...serverStateMutants,
+  ...serverCommandMutants,
   ...snapshotIoMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
