@@ -406,8 +406,8 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    * buffers only the newest `streamBytesMax` bytes of slots. Slots replayed at startup count too.
    *
    * The stream fails with RSL_STREAM_BEHIND if its next slot is not buffered, RSL_CLOSED if the
-   * replica stops, RSL_OVERLOADED if more than `streamsMax` streams are waiting, or any error from
-   * `decodeCommand`. The call throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
+   * replica stops, or RSL_OVERLOADED if more than `streamsMax` streams are waiting. It omits
+   * commands that cannot be decoded. Throws RSL_INVALID_OPTION if the codec has no `decodeCommand`.
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**

@@ -10,6 +10,7 @@ import {
   ResultGoneError,
 } from './errors/errors.ts';
 import { put64, ByteReader } from './codec/bytes.ts';
+import { checkMsgpack } from './codec/msgpack-guard.ts';
 import type { Slot } from './paxos/slot.ts';
 import type {
   Batch,
@@ -81,20 +82,48 @@ export interface ValueCodec {
   encode(value: unknown): Uint8Array;
   /** The inverse of `encode`, within the limits of the encoding. */
   decode(bytes: Uint8Array): unknown;
+  /**
+   * Called before a command is decoded. Throw to fail it with RSL_COMMAND_UNREADABLE. Reject input
+   * that `decode` would take too long for, or would not decode alike on every replica.
+   */
+  checkCommand?(bytes: Uint8Array): void;
 }
 
 const packr = new Packr({ useRecords: false });
+/** Slower, but `packr` cannot encode an object with more than 65,535 properties. */
+const largeObjectPackr = new Packr({ useRecords: false, variableMapSize: true });
 const unpackr = new Unpackr({ useRecords: false });
 
 /**
  * The default codec. Supports numbers, strings, booleans, null, arrays, objects, Uint8Array and
- * Date. A Map decodes as an object and a Set as an array, so store their entries instead.
+ * Date. A Map decodes as an object and a Set as an array, so store their entries instead. A
+ * command may nest arrays and objects at most 256 deep.
  */
 export const msgpack: ValueCodec = {
   // The packer reuses its buffer, so the result must be copied.
-  encode: (value) => Uint8Array.prototype.slice.call(packr.pack(value)),
+  encode: (value) => Uint8Array.prototype.slice.call(pack(value)),
   decode: (bytes) => unpackr.unpack(bytes),
+  checkCommand: checkMsgpack,
 };
+
+function pack(value: unknown): Uint8Array {
+  try {
+    return packr.pack(value);
+  } catch (error) {
+    if (!(error instanceof Error && error.message.includes('variableMapSize'))) throw error;
+    return largeObjectPackr.pack(value);
+  }
+}
+
+/**
+ * Decodes the range [start, end) of `bytes`. A decoded binary value has the class of the codec's
+ * input, so that class must not depend on whether the command came from a socket or from the log.
+ */
+function decodeCommand(codec: ValueCodec, bytes: Uint8Array, start: number, end: number): unknown {
+  const command = new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start);
+  codec.checkCommand?.(command);
+  return codec.decode(command);
+}
 
 /**
  * Wraps a typed state machine for `startReplica`. `codec` defaults to `msgpack`. Throws
@@ -113,7 +142,7 @@ export function typed<C, R, S>(
     throw new InvalidOptionError('stateMachine.onException', reason);
   }
   const commandVersion = (bytes: Uint8Array, start: number, end: number): number | undefined =>
-    machine.commandVersion?.(codec.decode(bytes.subarray(start, end)) as C);
+    machine.commandVersion?.(decodeCommand(codec, bytes, start, end) as C);
   const timeReset = machine.timeReset?.bind(machine);
   const open = machine.open?.bind(machine);
   const wakeAtMs = machine.wakeAtMs?.bind(machine);
@@ -121,7 +150,7 @@ export function typed<C, R, S>(
   return {
     codec: {
       encodeCommand: (command) => codec.encode(command),
-      decodeCommand: (bytes) => codec.decode(bytes) as C,
+      decodeCommand: (bytes) => decodeCommand(codec, bytes, 0, bytes.length) as C,
       decodeResult: (bytes) => decodeResult(codec, bytes) as R,
     },
     version,
@@ -151,7 +180,7 @@ function executeAll<C, R, S>(
   for (let offset = 0; offset < batch.count; offset += 1) {
     let command: C;
     try {
-      command = codec.decode(batch.bytes.subarray(batch.start(offset), batch.end(offset))) as C;
+      command = decodeCommand(codec, batch.bytes, batch.start(offset), batch.end(offset)) as C;
     } catch (exception) {
       const error = new CommandUnreadableError(exception);
       results.recordError(error.code, error);
@@ -164,9 +193,10 @@ function executeAll<C, R, S>(
     try {
       result = machine.execute(command, context);
     } catch (exception) {
-      if (!(exception instanceof ApplicationError) && machine.onException === 'stop')
-        throw exception;
-      pushFailure(exception, context, codec, results);
+      const rejection = rejectionOf(exception);
+      if (rejection !== undefined) pushRejection(rejection, offset, codec, results);
+      else if (machine.onException === 'stop') throw exception;
+      else pushException(exception, slot, results);
       continue;
     }
     if (results.isWanted(offset)) pushEncoded(tags.value, result, codec, results);
@@ -178,23 +208,44 @@ function executeAll<C, R, S>(
 /** The first byte of an encoded result. */
 const tags = { value: 0, error: 1, exception: 2, unreadable: 3, unencodable: 4 } as const;
 
-function pushFailure(
-  exception: unknown,
-  { offset, slot }: CommandContext,
+type Rejection = readonly [code: string, message: string, data: unknown];
+
+/** The fields of an ApplicationError. Undefined for any other value, even one that throws if read. */
+function rejectionOf(exception: unknown): Rejection | undefined {
+  try {
+    if (!(exception instanceof ApplicationError)) return undefined;
+    return [String(exception.code), exception.message, exception.data];
+  } catch {
+    return undefined;
+  }
+}
+
+/** The name of an Error. Undefined for any other value, even one that throws if read. */
+function errorNameOf(exception: unknown): string | undefined {
+  try {
+    return exception instanceof Error ? String(exception.name) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function pushRejection(
+  rejection: Rejection,
+  offset: number,
   codec: ValueCodec,
   results: BatchResults,
 ): void {
-  if (exception instanceof ApplicationError) {
-    const { code, message, data } = exception;
-    results.recordError(String(code));
-    if (!results.isWanted(offset)) return results.push(emptyBytes);
-    return pushEncoded(tags.error, [code, message, data], codec, results);
-  }
+  results.recordError(rejection[0]);
+  if (results.isWanted(offset)) pushEncoded(tags.error, rejection, codec, results);
+  else results.push(emptyBytes);
+}
+
+function pushException(exception: unknown, slot: Slot, results: BatchResults): void {
   // Sessions cache results in the replicated state. The exception's message stays out of both the
   // result and the comparison, because it varies with the version of Node and with bundling.
   const error = new CommandExceptionError(slot, exception);
-  const isError = exception instanceof Error;
-  results.recordError(isError ? String(exception.name) : error.code, isError ? exception : error);
+  const name = errorNameOf(exception);
+  results.recordError(name ?? error.code, name === undefined ? error : exception);
   const result = new Uint8Array(9);
   result[0] = tags.exception;
   put64(result, 1, slot);
@@ -203,15 +254,15 @@ function pushFailure(
 
 /** A failure to encode is no error of the command: replicas that skip encoding would not see it. */
 function pushEncoded(tag: number, value: unknown, codec: ValueCodec, results: BatchResults): void {
-  let bytes: Uint8Array;
+  let result: Uint8Array;
   try {
-    bytes = codec.encode(value);
+    const bytes = codec.encode(value);
+    result = new Uint8Array(1 + bytes.length);
+    result.set(bytes, 1);
   } catch (cause) {
     return results.push(Uint8Array.of(tags.unencodable), unencodableError({ cause }));
   }
-  const result = new Uint8Array(1 + bytes.length);
   result[0] = tag;
-  result.set(bytes, 1);
   results.push(result);
 }
 

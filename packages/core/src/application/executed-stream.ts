@@ -49,9 +49,14 @@ function decodeSlot<C>(
 ): ExecutedSlot<C> {
   if (value === undefined) return { slot, timeMs, commands: [] };
   reader.open(value);
-  const commandAt = (position: number): C =>
-    decode(reader.bytes.subarray(reader.start(position), reader.end(position)));
-  const count = positions?.length ?? reader.count;
-  const commands = Array.from({ length: count }, (_, i) => commandAt(positions?.[i] ?? i));
+  const commands: C[] = [];
+  for (let i = 0, count = positions?.length ?? reader.count; i < count; i += 1) {
+    const position = positions?.[i] ?? i;
+    try {
+      commands.push(decode(reader.bytes.subarray(reader.start(position), reader.end(position))));
+    } catch {
+      // The command failed with RSL_COMMAND_UNREADABLE, so it did not execute.
+    }
+  }
   return { slot, timeMs, commands };
 }

@@ -188,7 +188,13 @@ export class LocalApplication implements Application, ProposalSink {
     if (!live || clock.nowMs() - this.#exceptionLoggedAtMs < exceptionLogIntervalMs) return;
     this.#exceptionLoggedAtMs = clock.nowMs();
     const total = this.#counts.commandExceptions;
-    logger.warn({ slot, code, err, total }, 'a command failed with an exception');
+    const message = 'a command failed with an exception';
+    try {
+      logger.warn({ slot, code, err, total }, message);
+    } catch {
+      // A logger that cannot serialize the exception must not turn it into a failed slot.
+      logger.warn({ slot, code, total }, message);
+    }
   }
 
   /** `live` is false while the log is replayed at startup. */
@@ -264,7 +270,7 @@ function createVersionReader(machine: StateMachine): ProposalQueueOptions['versi
   if (commandVersion === undefined) return undefined;
   return (bytes, start, end) => {
     try {
-      const version = commandVersion(bytes, start, end) ?? Infinity;
+      const version = Math.ceil(commandVersion(bytes, start, end) ?? Infinity);
       return version <= applicationVersionMax ? Math.max(0, version) : applicationVersionMax + 1;
     } catch (cause) {
       throw new CommandUnreadableError(cause);

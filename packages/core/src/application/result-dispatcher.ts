@@ -55,11 +55,16 @@ export class ResultDispatcher implements BatchResults {
     this.#proposals = proposals;
   }
 
-  /** Starts a slot. `live` is false during log replay, when no caller is waiting. */
-  begin(live: boolean, valueChecksum: number): void {
+  /**
+   * Starts a slot. `live` is false during log replay, when no caller is waiting. `previousTimeMs`
+   * is the replicated time before the slot.
+   */
+  begin(live: boolean, valueChecksum: number, previousTimeMs: number): void {
     this.resultCount = 0;
-    this.outcomesHash = 0;
-    this.#isSampled = isSampled(this.#reader, valueChecksum);
+    // The count reveals a command that only some replicas refuse, for example as a duplicate.
+    this.outcomesHash = mixHash(0, this.#plan.count);
+    const startsInterval = intervalOf(this.#plan.timeMs) !== intervalOf(previousTimeMs);
+    this.#isSampled = startsInterval || isSampled(this.#reader, valueChecksum);
     this.#lastFailed = -1;
     if (this.#errors.size > 0) this.#errors.clear();
     this.#hasLocalCommands = false;
@@ -152,6 +157,10 @@ const sampledCommandsPerSlot = 2;
 const sampledBytesPerSlot = 1_024;
 /** Even the largest slots are sampled once in this many. */
 const samplingPeriodMax = 64;
+/** The first slot in each such interval of replicated time is sampled, in case slots are rare. */
+const samplingIntervalMs = 500;
+
+const intervalOf = (timeMs: number): number => Math.floor(timeMs / samplingIntervalMs);
 
 /**
  * Chooses the slots whose results every replica computes and hashes. Under light load, slots are

@@ -40,7 +40,7 @@ export type ExecutingMachine = Pick<
   'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
-/** The outcomes hash of a skipped slot. It differs from that of a slot without errors, which is 0. */
+/** The outcomes hash of a skipped slot. It differs from that of a no-op, which is 0. */
 const skippedSlotHash = 1;
 
 export class StateMachineRunner {
@@ -186,10 +186,11 @@ export class StateMachineRunner {
     const live = isNew && slot > this.#replayThrough;
     const before = old(() => ({ timeMs: this.timeMs, ballot: this.highestBatchBallot }));
     const isSkipped = this.#slotsToSkip.has(slot);
+    const previousTimeMs = this.timeMs;
     let isUsableBatch = false;
     try {
       isUsableBatch = valueKindOf(value) === 'batch' && this.#openBatch(value);
-      if (isUsableBatch) this.#processBatch(slot, value, live, isSkipped);
+      if (isUsableBatch) this.#processBatch(slot, value, live, previousTimeMs);
     } catch (error) {
       const code = error instanceof RslError ? error.code : undefined;
       const isExplained = code === 'RSL_STATE_MACHINE_FAILED' || code === 'RSL_INCOMPATIBLE';
@@ -197,8 +198,10 @@ export class StateMachineRunner {
     }
     this.executedThrough = slot;
     const outcomesHash = isSkipped ? skippedSlotHash : this.#dispatcher.outcomesHash;
-    // The outcomes of a slot that the state machine applied before the restart are unknown.
-    if (slot <= this.#appliedThrough) this.checksums.restart(slot, undefined);
+    // The outcomes of a slot that the state machine applied before the restart are unknown. So is
+    // the time before the first batch of a truncated log, on which sampling depends.
+    const lacksTime = previousTimeMs === 0 && !this.checksums.isComplete;
+    if (slot <= this.#appliedThrough || lacksTime) this.checksums.restart(slot, undefined);
     else this.checksums.add(value.checksum, isUsableBatch ? outcomesHash : 0);
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
@@ -239,13 +242,14 @@ export class StateMachineRunner {
     return true;
   }
 
-  #processBatch(slot: Slot, value: Value, live: boolean, isSkipped: boolean): void {
+  #processBatch(slot: Slot, value: Value, live: boolean, previousTimeMs: number): void {
+    const isSkipped = this.#slotsToSkip.has(slot);
     const previousSettings = this.settings;
     this.#plan.begin(slot, this.timeMs, live);
     if (this.settings !== previousSettings) this.checkSettings(this.settings);
     const isApplied = slot <= this.#appliedThrough;
     if (this.#plan.resetsTime) this.#resetTime(isApplied);
-    if (!isApplied) this.#dispatcher.begin(live, value.checksum);
+    if (!isApplied) this.#dispatcher.begin(live, value.checksum, previousTimeMs);
     if (!isApplied && !isSkipped) return this.#executeBatch(slot);
     // Bypass the state machine, but still update sessions as every other replica does.
     if (!isApplied) this.skippedBatches += 1;

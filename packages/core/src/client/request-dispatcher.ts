@@ -69,6 +69,8 @@ export class RequestDispatcher implements ProposalSink {
   /** The log position at which the session was opened. `slot` is 0 if there is no session. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
   #connectionCount = 0;
+  /** The last command that was resent although its earlier attempt may have executed. */
+  #resentThrough = 0;
   #isOpeningSession = false;
   #isWatching = false;
   /** A frame of commands taken from the queue that the connection has not accepted yet. */
@@ -224,16 +226,19 @@ export class RequestDispatcher implements ProposalSink {
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
     if (!retryableCodes.has(error.code)) {
       this.#responseTimeout.onResponse();
-      return this.#proposals.reject(message.sequence, this.#adjustOutcome(error));
+      return this.#proposals.reject(message.sequence, this.#adjustOutcome(error, message.sequence));
     }
+    if (error.outcome !== 'not-executed')
+      this.#resentThrough = Math.max(this.#resentThrough, message.sequence);
     this.#proposals.resend(message.sequence);
     this.#backOff();
   }
 
-  /** After a reconnect, `not-executed` is unreliable: an earlier attempt may have executed. */
-  #adjustOutcome(error: RslError): RslError {
+  /** After a resend, `not-executed` is unreliable: an earlier attempt may have executed. */
+  #adjustOutcome(error: RslError, sequence: number): RslError {
     const isOutcomeReliable = error.outcome !== 'not-executed' || error.code === 'RSL_SLOT_SKIPPED';
-    if (isOutcomeReliable || this.#connectionCount === 1) return error;
+    const isFirstAttempt = this.#connectionCount === 1 && sequence > this.#resentThrough;
+    if (isOutcomeReliable || isFirstAttempt) return error;
     const reason = 'this replica rejected the command, but an earlier attempt may have executed';
     return new OutcomeUnknownError(`${reason}: ${error.message}`, { cause: error });
   }

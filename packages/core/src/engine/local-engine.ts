@@ -435,7 +435,7 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'reject':
         return counters.increment('valuesRejected');
       case 'read-ready':
-        return application.onReadReady(effect.read);
+        return this.#memberMonitor.readGate.onReadReady(effect.read);
       case 'serve':
         return this.#afterDurable(() => this.#catchUpServer.serve(effect));
       case 'snapshot-needed':

@@ -221,8 +221,12 @@ export class CommandFailedError extends RslError {
 
 /** Uses `inspect`, because `String` throws for some values, such as `Object.create(null)`. */
 function messageOf(cause: unknown): string {
-  if (cause instanceof Error) return cause.message;
-  return typeof cause === 'string' ? cause : inspect(cause);
+  try {
+    const message: unknown = cause instanceof Error ? cause.message : cause;
+    return typeof message === 'string' ? message : inspect(message);
+  } catch {
+    return 'a value that cannot be printed';
+  }
 }
 
 /** A typed state machine threw an exception other than ApplicationError, and kept running. */

@@ -17,6 +17,13 @@ export interface Divergence {
   readonly others: readonly ReplicaId[];
 }
 
+/** The slots after `after` and up to `slot` had different effects on this replica and a member. */
+interface Difference extends Pick<Divergence, 'of' | 'slot'> {
+  readonly after: Slot;
+  /** True once a quorum has agreed with this replica in these slots, even if it restarts later. */
+  isOutvoted: boolean;
+}
+
 /** What the comparisons with one member have shown. Older slots drop out of the histories. */
 interface Peer {
   history: ChecksumHistory;
@@ -25,13 +32,15 @@ interface Peer {
   /** The slots after `equalAfter` and up to `equalThrough` had the same effects on both sides. */
   equalAfter: Slot;
   equalThrough: Slot;
-  difference: Pick<Divergence, 'of' | 'slot'> | undefined;
+  difference: Difference | undefined;
 }
 
 export class DivergenceDetector {
   readonly #self: ReplicaId;
   readonly #peers = new Map<ReplicaId, Peer>();
   #localFrom: Slot = 0;
+  /** A difference without a verdict. It remains if the other member restarts or leaves. */
+  #unresolved: { readonly difference: Difference; readonly others: ReplicaId[] } | undefined;
 
   constructor(self: ReplicaId) {
     this.#self = self;
@@ -60,40 +69,53 @@ export class DivergenceDetector {
 
   /** Returns undefined if no member is known to differ from `local`. */
   check(local: ChecksumHistory, quorum: Quorum): Divergence | undefined {
-    const isNewState = local.from !== this.#localFrom;
-    this.#localFrom = local.from;
-    for (const peer of this.#peers.values()) {
-      if (isNewState) Object.assign(peer, noFindings);
-      compare(local, peer);
-    }
+    this.#compareAll(local);
     const differing = [...this.#peers].flatMap(([id, { difference, history }]) =>
-      difference === undefined ? [] : { id, history, ...difference },
+      difference === undefined ? [] : { id, history, difference },
     );
-    differing.sort((a, b) => a.slot - b.slot || a.id - b.id);
-    const [first] = differing;
-    if (first === undefined) return undefined;
+    differing.sort((a, b) => a.difference.slot - b.difference.slot || a.id - b.id);
     const others = differing.map(({ id }) => id);
-    if (differing.every(({ slot }) => this.#isConfirmedAt(slot, quorum))) {
-      return { verdict: 'other-replica', slot: first.slot, of: first.of, others };
-    }
-    for (const { history, of, slot } of differing) {
-      const agreeing = differing.filter((other) => isEqualAt(slot, history, other.history));
+    const open = differing.filter(({ difference }) => !this.#isOutvoted(difference, quorum));
+    for (const { difference, history } of open) {
+      const agreeing = differing.filter((other) => agreeOn(difference, history, other.history));
       if (quorum.isMetBy(new Set(agreeing.map(({ id }) => id)))) {
-        return { verdict: 'this-replica', slot, of, others };
+        return divergenceOf('this-replica', difference, others);
       }
     }
-    return { verdict: 'unknown', slot: first.slot, of: first.of, others };
+    if (open[0] !== undefined) this.#unresolved = { difference: open[0].difference, others };
+    const unresolved = this.#unresolved;
+    if (unresolved !== undefined && !this.#isOutvoted(unresolved.difference, quorum)) {
+      return divergenceOf('unknown', unresolved.difference, unresolved.others);
+    }
+    return differing[0] && divergenceOf('other-replica', differing[0].difference, others);
   }
 
-  /** True if a quorum has the same checksums as this replica in `slot`. */
-  #isConfirmedAt(slot: Slot, quorum: Quorum): boolean {
+  #compareAll(local: ChecksumHistory): void {
+    if (local.from !== this.#localFrom) {
+      // A snapshot has replaced the state that the findings were about.
+      this.#localFrom = local.from;
+      this.#unresolved = undefined;
+      for (const peer of this.#peers.values()) Object.assign(peer, noFindings);
+    }
+    for (const peer of this.#peers.values()) compare(local, peer);
+  }
+
+  /** True if a quorum agrees with this replica in every slot that may have caused `difference`. */
+  #isOutvoted(difference: Difference, quorum: Quorum): boolean {
     const agreeing = new Set([this.#self]);
     for (const [id, { equalAfter, equalThrough }] of this.#peers) {
-      if (equalAfter < slot && slot <= equalThrough) agreeing.add(id);
+      if (equalAfter <= difference.after && difference.slot <= equalThrough) agreeing.add(id);
     }
-    return quorum.isMetBy(agreeing);
+    difference.isOutvoted ||= quorum.isMetBy(agreeing);
+    return difference.isOutvoted;
   }
 }
+
+const divergenceOf = (
+  verdict: Divergence['verdict'],
+  { of, slot }: Difference,
+  others: readonly ReplicaId[],
+): Divergence => ({ verdict, slot, of, others });
 
 const noFindings = { equalAfter: Infinity, equalThrough: 0, difference: undefined };
 
@@ -105,10 +127,12 @@ function compare(local: ChecksumHistory, peer: Peer): void {
   const extendsRange = after <= peer.equalThrough;
   peer.equalAfter = extendsRange ? Math.min(peer.equalAfter, after) : after;
   peer.equalThrough = Math.max(peer.equalThrough, equalThrough);
-  peer.difference = difference;
+  if (difference === undefined) return;
+  peer.difference = { ...difference, after: peer.equalThrough, isOutvoted: false };
 }
 
-function isEqualAt(slot: Slot, a: ChecksumHistory, b: ChecksumHistory): boolean {
+/** True if two members have the same checksums in the slot in which a difference was found. */
+function agreeOn({ slot }: Difference, a: ChecksumHistory, b: ChecksumHistory): boolean {
   if (a === b) return true;
   const comparison = a.compare(b);
   return comparison !== undefined && comparison.after < slot && slot <= comparison.equalThrough;

@@ -19,6 +19,7 @@ import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
 import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
 import { QuorumClock } from './quorum-clock.ts';
+import { ReadGate } from './read-gate.ts';
 
 export type MemberMonitorContext = Pick<
   EngineContext,
@@ -31,7 +32,7 @@ export interface MemberMonitorOptions {
   readonly support: Support;
   readonly limits: Limits;
   readonly timings: Timings;
-  readonly application: Pick<Application, 'progress' | 'setDivergence'>;
+  readonly application: Pick<Application, 'onReadReady' | 'progress' | 'setDivergence'>;
 }
 
 /** The polling state of a connected peer. */
@@ -61,6 +62,7 @@ export class MemberMonitor implements GroupView {
   readonly #divergenceDetector: DivergenceDetector;
   readonly #compatibility: Compatibility;
   readonly #alarms: AlarmList;
+  readonly readGate: ReadGate;
   #membership: Membership = emptyMembership;
   #quorum = new Quorum(emptyMembership);
   #divergence: Divergence | undefined;
@@ -90,6 +92,12 @@ export class MemberMonitor implements GroupView {
     this.#divergenceDetector = new DivergenceDetector(self);
     this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
     this.#alarms = new AlarmList(context.logger);
+    this.readGate = new ReadGate({
+      application: options.application,
+      awaitsStatus: () => this.#awaitsStatus(),
+      compare: () => this.#checkDivergence(context.clock.nowMs()),
+      hasUndecidedDifference: () => this.#undecidedSinceMs !== undefined,
+    });
   }
 
   // ---- what the batcher and the layers need
@@ -192,6 +200,7 @@ export class MemberMonitor implements GroupView {
       const intervalMs = isKnown ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
     }
+    this.readGate.release();
     if (nowMs - this.#checkedAtMs < statusIntervalMs) return;
     this.#checkedAtMs = nowMs;
     this.#checkDivergence(nowMs);
@@ -244,6 +253,14 @@ export class MemberMonitor implements GroupView {
     if (problem !== undefined) throw new IncompatibleError(problem);
     this.#divergenceDetector.record(from, reply.runId, reply.checksums);
     this.#checkDivergence(this.#context.clock.nowMs());
+    this.readGate.release();
+  }
+
+  #awaitsStatus(): boolean {
+    const sinceMs = this.#context.clock.nowMs() - this.#options.timings.statusIntervalMs;
+    return [...this.#polls].some(
+      ([id, { connectedAtMs }]) => !this.hasStatusOf(id) && connectedAtMs > sinceMs,
+    );
   }
 
   /** Called if a peer has truncated `slot` and no layer can fetch a snapshot instead. */

@@ -1,0 +1,54 @@
+/**
+ * Delays linearizable reads while this replica's state is in doubt: after a start, until it has
+ * been compared with the connected peers, and while a difference from a member has no verdict.
+ * Otherwise a diverged replica would serve wrong reads for a while after every restart.
+ */
+import type { Application } from '../../boundary.ts';
+import type { ReadId } from '../../paxos/input.ts';
+import type { Slot } from '../../paxos/slot.ts';
+
+export interface ReadGateOptions {
+  readonly application: Pick<Application, 'onReadReady' | 'progress'>;
+  /** True if a connected peer has not sent its status yet, and has not had long to do so. */
+  readonly awaitsStatus: () => boolean;
+  /** Compares the checksums now. Throws if this replica must stop. */
+  readonly compare: () => void;
+  readonly hasUndecidedDifference: () => boolean;
+}
+
+export class ReadGate {
+  readonly #options: ReadGateOptions;
+  /** Bounded, because the application rejects new reads if a difference remains undecided. */
+  readonly #held: ReadId[] = [];
+  /** The last slot that had executed when the first read became ready. */
+  #firstReadSlot: Slot | undefined;
+  #hasCompared = false;
+
+  constructor(options: ReadGateOptions) {
+    this.#options = options;
+  }
+
+  onReadReady(read: ReadId): void {
+    if (this.#isOpen()) this.#options.application.onReadReady(read);
+    else this.#held.push(read);
+  }
+
+  /** Passes the held reads to the application, unless they must wait longer. */
+  release(): void {
+    if (this.#held.length === 0 || !this.#isOpen()) return;
+    for (const read of this.#held.splice(0)) this.#options.application.onReadReady(read);
+  }
+
+  #isOpen(): boolean {
+    const { application, awaitsStatus, compare, hasUndecidedDifference } = this.#options;
+    if (!this.#hasCompared) {
+      const { checksums, executedThrough } = application.progress;
+      this.#firstReadSlot ??= executedThrough;
+      // The checksums reach an engine thread later than the number of the executed slot.
+      if (checksums.through < this.#firstReadSlot || awaitsStatus()) return false;
+      this.#hasCompared = true;
+      compare();
+    }
+    return !hasUndecidedDifference();
+  }
+}

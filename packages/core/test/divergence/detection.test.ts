@@ -1,0 +1,207 @@
+/** Tests that running replicas find a divergence within seconds, and react as a quorum decides. */
+import { ApplicationError, type DivergedError } from '@rsl/core';
+import { describe, expect, test } from 'vitest';
+import { sealValue } from '../../src/codec/checksum.ts';
+import { clock, type Cluster } from '../cluster.ts';
+import {
+  at,
+  codeOf,
+  conditionsOf,
+  counters,
+  diverged,
+  type GroupOptions,
+  pass,
+  reach,
+  restart,
+  startGroup,
+} from './fixture.ts';
+
+interface Load extends GroupOptions {
+  readonly commandBytes?: number;
+  /** The number of commands that are proposed together. */
+  readonly burst?: number;
+  readonly useSession?: boolean;
+}
+
+/** Proposes 100 commands per second until `isDone`, and fails if that takes more than 5 seconds. */
+async function runLoad(cluster: Cluster, load: Load, isDone: () => boolean): Promise<void> {
+  const { burst = 1, commandBytes = 8, useSession = false } = load;
+  const proposer = useSession ? await at(cluster, 1).openSession() : at(cluster, 1);
+  const command = new Uint8Array(commandBytes);
+  const stop = clock.everyMs(10 * burst, () => {
+    for (let i = 0; i < burst; i += 1) void codeOf(proposer.propose(command));
+  });
+  await clock.until('a verdict', isDone, 5_000).finally(stop);
+}
+
+const randomOn = (isRandom: (id: number) => boolean) => (id: number) => ({
+  execute: () => (isRandom(id) ? Math.random() : 0),
+});
+
+describe.each<[string, Load]>([
+  ['default options', {}],
+  ['large commands', { commandBytes: 70_000, burst: 10 }],
+  ['one large batch per second', { burst: 100 }],
+  ['a session', { useSession: true }],
+  ['an engine thread', { useWorker: true }],
+  ['five members', { replicas: 5 }],
+])('Math.random() in a result, with %s', (_, load) => {
+  test('stops the one replica that has it, which names the slot', async () => {
+    const cluster = await startGroup(
+      randomOn((id) => id === 3),
+      load,
+    );
+    let error: DivergedError | undefined;
+    cluster.replica(3).on('stopped', (event) => void (error = event.error as DivergedError));
+    await runLoad(cluster, load, () => error !== undefined);
+    expect(error?.message).toMatch(`commands differ at or before slot ${error?.slot};`);
+    expect(error?.slot).toBeLessThanOrEqual(cluster.replica(3).executedThrough);
+    await pass(2_000);
+    expect(conditionsOf(cluster)).toEqual(cluster.ids.map((i) => (i === 3 ? diverged : 'serving')));
+    expect(await codeOf(at(cluster, 1).barrier('linearizable'))).toBe('ok');
+  });
+
+  test('makes all replicas refuse reads and commands if all have it', async () => {
+    const cluster = await startGroup(
+      randomOn(() => true),
+      load,
+    );
+    await runLoad(cluster, load, () => conditionsOf(cluster).every((c) => c === 'refusing'));
+    for (const id of cluster.ids) {
+      const replica = at(cluster, id);
+      const levels = ['local', 'linearizable', { atLeast: 1 }] as const;
+      const calls = [replica.propose(1), ...levels.map((level) => replica.barrier(level))];
+      expect(new Set(await Promise.all(calls.map(codeOf)))).toEqual(new Set(['RSL_DIVERGED']));
+    }
+  });
+});
+
+const faultyThird = counters((id) => id === 3);
+
+test('names the exact slot under light load', async () => {
+  const cluster = await startGroup(faultyThird);
+  await at(cluster, 1).propose('fine');
+  await at(cluster, 1).propose('fault');
+  const slot = at(cluster, 1).executedThrough;
+  await at(cluster, 1).propose('fine');
+  await reach(cluster, 'serving', 'serving', diverged);
+  expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot};`);
+});
+
+test.each([false, true])('compares the last slot before quiescing (worker: %s)', async (worker) => {
+  const timings = { quiesceAfterMs: 1_000, statusIntervalMs: 60_000 };
+  const cluster = await startGroup(faultyThird, { timings, useWorker: worker });
+  await clock.until('quiescence', () => cluster.replica(3).status().isQuiescent);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'serving', 'serving', diverged);
+});
+
+test('stays awake until it has refused reads', async () => {
+  const timings = { quiesceAfterMs: 1_000, statusIntervalMs: 2_000 };
+  const cluster = await startGroup(
+    counters(() => true),
+    { timings },
+  );
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'refusing', 'refusing', 'refusing');
+});
+
+test('finds an error that one replica has, even in a slot that is not sampled', async () => {
+  const cluster = await startGroup((id) => ({
+    execute(command) {
+      if (command === 'fault') throw new ApplicationError(id === 3 ? 'B' : 'A', 'rejected');
+    },
+  }));
+  const replica = at(cluster, 1);
+  await replica.propose('starts the sampling interval');
+  await Promise.all([replica.propose(new Uint8Array(70_000)), codeOf(replica.propose('fault'))]);
+  await reach(cluster, 'serving', 'serving', diverged);
+});
+
+test('ignores the messages of errors, which may change between versions', async () => {
+  const cluster = await startGroup((id) => ({
+    execute(command) {
+      throw command === 1 ? new TypeError(`on ${id}`) : new ApplicationError('A', `on ${id}`);
+    },
+  }));
+  for (const command of [1, 2]) await codeOf(at(cluster, 1).propose(command));
+  await pass(3_000);
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
+});
+
+test('stops an old member that rejects a command which upgraded members execute', async () => {
+  const cluster = await startGroup((id) => {
+    let total = 1;
+    return {
+      execute() {
+        if (id === 3) throw new ApplicationError('UNKNOWN', 'no such command');
+        return (total *= 2);
+      },
+    };
+  });
+  expect(await codeOf(at(cluster, 3).propose('double'))).toBe('RSL_APPLICATION');
+  await reach(cluster, 'serving', 'serving', diverged);
+  expect(await codeOf(at(cluster, 3).barrier('linearizable'))).toBe('RSL_CLOSED');
+});
+
+test('both members of a group of two refuse reads', async () => {
+  const cluster = await startGroup(
+    counters((id) => id === 2),
+    { replicas: 2 },
+  );
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'refusing', 'refusing');
+});
+
+test('stops two of five members that have the same fault', async () => {
+  const cluster = await startGroup((id) => ({ execute: () => id > 3 }), { replicas: 5 });
+  await at(cluster, 1).propose(0);
+  await reach(cluster, 'serving', 'serving', 'serving', diverged, diverged);
+});
+
+test('stops a non-voter that differs', async () => {
+  const cluster = await startGroup(faultyThird);
+  await cluster.stop(3);
+  cluster.disks.delete(3);
+  await cluster.start(3);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'serving', 'serving', diverged);
+});
+
+test.each([false, true])('the alarm ends when a quorum agrees (worker: %s)', async (useWorker) => {
+  const cluster = await startGroup(faultyThird, { useWorker });
+  await cluster.stop(2);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'refusing', 'refusing');
+  await cluster.start(2);
+  await reach(cluster, 'serving', 'serving', diverged);
+  expect(await at(cluster, 1).propose('fine')).toBe(2);
+  expect(cluster.replica(1).status().alarms).toMatchObject([{ kind: 'diverged', member: 3 }]);
+});
+
+test('stops a replica that skips a slot which the others execute', async () => {
+  const cluster = await startGroup(counters(() => false));
+  await at(cluster, 1).propose('skipped');
+  cluster.skip = [at(cluster, 1).executedThrough];
+  await restart(cluster, 3);
+  await reach(cluster, 'serving', 'serving', diverged);
+});
+
+test('stops a replica whose log holds a different decided value', async () => {
+  const cluster = await startGroup(() => ({}));
+  await at(cluster, 1).propose('original');
+  await at(cluster, 3).barrier('linearizable');
+  await cluster.stop(3);
+  const slot = at(cluster, 1).executedThrough;
+  const disk = cluster.disks.get(3);
+  const bytes = Buffer.from(disk?.values.get(slot)?.value.bytes ?? []);
+  bytes.write('replaced', bytes.indexOf('original'));
+  const value = sealValue(Uint8Array.from(bytes));
+  disk?.persist([
+    { kind: 'decided', slot, value },
+    { kind: 'decided-through', slot },
+  ]);
+  await cluster.start(3);
+  await reach(cluster, 'serving', 'serving', diverged);
+  expect(cluster.replica(3).status().reason?.message).toMatch('the decided values differ');
+});

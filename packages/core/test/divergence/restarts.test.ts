@@ -1,0 +1,188 @@
+/** Tests divergence across restarts, snapshots, and state machines that persist their own state. */
+import { Readable } from 'node:stream';
+import type { ReplicatedState } from '@rsl/core/protocol';
+import { SeededRandom } from '@rsl/core/testing';
+import { expect, test } from 'vitest';
+import { clock, type Cluster } from '../cluster.ts';
+import { createGossipLayer, GossipApplicationLayer } from '../gossip-layer.ts';
+import {
+  at,
+  codeOf,
+  conditionsOf,
+  counters,
+  diverged,
+  pass,
+  reach,
+  restart,
+  startGroup,
+} from './fixture.ts';
+
+const faultyThird = counters((id) => id === 3);
+
+test.each([false, true])(
+  'a restarted replica that is still wrong serves no linearizable read (worker: %s)',
+  async (useWorker) => {
+    const cluster = await startGroup(faultyThird, { useWorker });
+    await at(cluster, 1).propose('fault');
+    await reach(cluster, 'serving', 'serving', diverged);
+    const replica = await restart(cluster, 3);
+    expect(await codeOf(replica.barrier('linearizable'))).toBe('RSL_CLOSED');
+  },
+);
+
+test.each([false, true])(
+  'nor does it while no quorum can outvote it (worker: %s)',
+  async (useWorker) => {
+    const cluster = await startGroup(faultyThird, { useWorker });
+    await cluster.stop(3);
+    await at(cluster, 1).propose('fault');
+    await cluster.stop(2);
+    const replica = await cluster.start(3);
+    expect(await codeOf(replica.barrier('linearizable'))).toBe('RSL_DIVERGED');
+  },
+);
+
+test('a replica recovers by restarting once the cause is gone', async () => {
+  let isFixed = false;
+  const cluster = await startGroup(counters((id) => id === 3 && !isFixed));
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'serving', 'serving', diverged);
+  isFixed = true;
+  await restart(cluster, 3);
+  expect(await at(cluster, 3).propose('fine')).toBe(2);
+  await pass(2_000);
+  expect(cluster.ids.flatMap((id) => cluster.replica(id).status().alarms)).toEqual([]);
+});
+
+test('a group without an agreeing quorum recovers by a rolling restart with a fix', async () => {
+  const fixed = new Set<number>();
+  const cluster = await startGroup(counters((id) => !fixed.has(id)));
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'refusing', 'refusing', 'refusing');
+  for (const id of cluster.ids) {
+    fixed.add(id);
+    await restart(cluster, id);
+    await pass(2_000);
+  }
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
+  expect(await at(cluster, 1).propose('fine')).toBe(2);
+});
+
+test('delayed, reordered and repeated frames cause no verdict across restarts', async () => {
+  const cluster = await startGroup(counters(() => false));
+  const random = new SeededRandom(7);
+  cluster.network.deliveryDelays = () => [random.nextInt(20), random.nextInt(1_500)];
+  cluster.network.schedule = (delayMs, _, run) => clock.schedule(delayMs, run);
+  const stop = clock.everyMs(100, () => void codeOf(at(cluster, 1).propose('fine')));
+  for (const id of [2, 3, 2]) {
+    await pass(1_000);
+    await restart(cluster, id);
+  }
+  await pass(2_000).finally(stop);
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
+  expect(cluster.ids.flatMap((id) => cluster.replica(id).status().alarms)).toEqual([]);
+});
+
+/** Starts counters whose replicas load the image in `images`, if any, when they start. */
+async function startWithImages(isFaulty: (id: number) => boolean) {
+  const images = new Map<number, { slot: number; chunks: Uint8Array[] }>();
+  const states = new Map<number, ReplicatedState>();
+  const layers = (id: number) => {
+    const layer = new GossipApplicationLayer();
+    layer.start = async ({ state }) => {
+      states.set(id, state);
+      const image = images.get(id);
+      if (image !== undefined) await state.load(image.slot, Readable.from(image.chunks));
+    };
+    return [createGossipLayer(layer)];
+  };
+  const cluster = await startGroup(counters(isFaulty), { layers });
+  const save = async (id: number) => {
+    await at(cluster, id).barrier('linearizable');
+    const state = states.get(id) as ReplicatedState;
+    const image = { slot: state.executedThrough, chunks: [] as Uint8Array[] };
+    for await (const chunk of state.save()) image.chunks.push(chunk);
+    return image;
+  };
+  return { cluster, images, save };
+}
+
+test("a wrong snapshot stops its replica again, and a peer's snapshot repairs it", async () => {
+  const { cluster, images, save } = await startWithImages((id) => id === 3);
+  await at(cluster, 3).barrier('linearizable');
+  await at(cluster, 3).propose('fault');
+  images.set(3, await save(3));
+  await reach(cluster, 'serving', 'serving', diverged);
+  await restart(cluster, 3);
+  await reach(cluster, 'serving', 'serving', diverged);
+  images.set(3, await save(1));
+  await restart(cluster, 3);
+  await proposeSome(cluster);
+  expect(await at(cluster, 3).propose('fine')).toBe(5);
+});
+
+/** Starts counters whose state survives restarts. Deleting a replica's entry resets its state. */
+async function startPersistent(isFaulty: (id: number) => boolean) {
+  const states = new Map<number, { slot: number; total: number }>();
+  const cluster = await startGroup((id) => {
+    const state = states.get(id) ?? { slot: 0, total: 0 };
+    states.set(id, state);
+    return {
+      open: () => state.slot,
+      execute: (command) => (state.total += command === 'fault' && isFaulty(id) ? 2 : 1),
+      endSlot: ({ slot }) => void (state.slot = slot),
+    };
+  });
+  return { cluster, states };
+}
+
+async function proposeSome(cluster: Cluster): Promise<void> {
+  for (let i = 0; i < 3; i += 1) await at(cluster, 1).propose('fine');
+  await pass(1_500);
+}
+
+test('persistent machines raise no alarm across restarts, and are still compared', async () => {
+  const { cluster } = await startPersistent((id) => id === 3);
+  for (const id of cluster.ids) {
+    await proposeSome(cluster);
+    await restart(cluster, id);
+  }
+  await proposeSome(cluster);
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'serving', 'serving', diverged);
+});
+
+test('a verdict stands when the member that confirmed it restarts', async () => {
+  const { cluster } = await startPersistent((id) => id === 3);
+  await cluster.stop(2);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'refusing', 'refusing');
+  await cluster.start(2);
+  await reach(cluster, 'serving', 'serving', diverged);
+  await restart(cluster, 2);
+  await pass(3_000);
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', diverged]);
+});
+
+test('the alarm does not end merely because the differing member restarts', async () => {
+  const { cluster } = await startPersistent((id) => id === 3);
+  await cluster.stop(2);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'refusing', 'refusing');
+  await restart(cluster, 3);
+  await pass(3_000);
+  expect(conditionsOf(cluster)[0]).toBe('refusing');
+});
+
+test('a persistent machine recovers by deleting its state and replaying the log', async () => {
+  let isFixed = false;
+  const { cluster, states } = await startPersistent((id) => id === 3 && !isFixed);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'serving', 'serving', diverged);
+  isFixed = true;
+  states.delete(3);
+  await restart(cluster, 3);
+  await proposeSome(cluster);
+  expect(await at(cluster, 3).propose('fine')).toBe(5);
+});
