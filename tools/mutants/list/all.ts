@@ -4,6 +4,7 @@ import { acceptorMutants } from './acceptor.ts';
 import { clientMutants } from './clients.ts';
 import { codecMutants } from './codec.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
+import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
 import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
@@ -66,6 +67,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,
   ...divergenceDetectionMutants,
+  ...divergenceMutants,
   ...snapshotLimitMutants,
   ...configChangeMutants,
   ...quorumLossMutants,

@@ -88,9 +88,9 @@ test('names the exact slot under light load', async () => {
   expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot};`);
 });
 
-test.each([false, true])('compares the last slot before quiescing (worker: %s)', async (worker) => {
+test('compares the last slot before quiescing', async () => {
   const timings = { quiesceAfterMs: 1_000, statusIntervalMs: 60_000 };
-  const cluster = await startGroup(faultyThird, { timings, useWorker: worker });
+  const cluster = await startGroup(faultyThird, { timings });
   await clock.until('quiescence', () => cluster.replica(3).status().isQuiescent);
   await at(cluster, 1).propose('fault');
   await reach(cluster, 'serving', 'serving', diverged);

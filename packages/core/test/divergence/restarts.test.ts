@@ -31,11 +31,12 @@ test.each([false, true])(
 );
 
 test.each([false, true])(
-  'nor does it while no quorum can outvote it (worker: %s)',
+  'a wrong replica that catches up without a quorum serves no linearizable read (worker: %s)',
   async (useWorker) => {
     const cluster = await startGroup(faultyThird, { useWorker });
     await cluster.stop(3);
     await at(cluster, 1).propose('fault');
+    await pass(100); // The checksums reach an engine thread at the next tick.
     await cluster.stop(2);
     const replica = await cluster.start(3);
     expect(await codeOf(replica.barrier('linearizable'))).toBe('RSL_DIVERGED');

@@ -1,0 +1,350 @@
+/** Mutants of the running checksums that detect divergence, and of the handling of bad commands. */
+import { inFile, type Mutant } from '../mutant.ts';
+
+const detector = inFile(
+  'packages/core/src/engine/members/divergence-detector.ts',
+  [
+    'packages/core/src/engine/members/divergence-detector.test.ts',
+    'packages/core/test/divergence/restarts.test.ts',
+  ],
+  [
+    {
+      name: 'stops when any one member differs in its checksums',
+      rule: 'P7',
+      find: 'if (quorum.isMetBy(new Set(agreeing.map(({ id }) => id)))) {',
+      replace: 'if (agreeing.length > 0) {',
+    },
+    {
+      name: 'counts members with different checksums as one quorum',
+      rule: 'P7',
+      find: 'if (a === b) return true;',
+      replace: 'if (a === b || slot > 0) return true;',
+    },
+    {
+      name: 'accepts a confirmation that starts after the cause of a difference',
+      rule: 'P7',
+      find: 'equalAfter <= difference.after &&',
+      replace: 'equalAfter < difference.slot &&',
+    },
+    {
+      name: 'accepts a confirmation from a member that is behind the difference',
+      rule: 'P7',
+      find: 'difference.slot <= equalThrough)',
+      replace: 'equalThrough >= 0)',
+    },
+    {
+      name: 'forgets a verdict when the confirming member restarts',
+      rule: 'P7',
+      find: 'difference.isOutvoted ||= quorum',
+      replace: 'difference.isOutvoted = quorum',
+    },
+    {
+      name: 'ends the alarm when the differing member restarts',
+      rule: 'P7',
+      find: '    const unresolved = this.#unresolved;\n',
+      replace: '    const unresolved = open.length > 0 ? this.#unresolved : undefined;\n',
+    },
+    {
+      name: 'keeps an unresolved difference after installing a snapshot',
+      rule: 'P7',
+      find: '      this.#unresolved = undefined;\n',
+      replace: '',
+    },
+    {
+      name: 'keeps the findings about a member that has restarted',
+      rule: 'P7',
+      find: 'peer?.runId === runId &&',
+      replace: 'peer !== undefined &&',
+    },
+    {
+      name: 'lets a delayed history replace that of a newer snapshot',
+      rule: 'P7',
+      find: 'history.from <= peer.history.from',
+      replace: 'history.from === peer.history.from',
+    },
+  ],
+);
+
+const history = inFile(
+  'packages/core/src/codec/checksum-history.ts',
+  ['packages/core/test/properties/checksum-history.test.ts'],
+  [
+    {
+      name: 'leaves decided values out of the checksums',
+      rule: 'P7',
+      find: 'mixHash(seed, valueChecksum)',
+      replace: 'mixHash(seed, 0 * valueChecksum)',
+    },
+    {
+      name: 'compares sums that began in different slots',
+      rule: 'P7',
+      find: 'this.isComplete && other.isComplete ? 0',
+      replace: 'this.isComplete || other.isComplete ? 0',
+    },
+    {
+      name: 'compares an overwritten entry of a history',
+      rule: 'P7',
+      find: '- entriesPerLevel + 1;',
+      replace: '- entriesPerLevel;',
+    },
+    {
+      name: 'compares entries from before a restart',
+      rule: 'P7',
+      find: 'Math.max(this.from, other.from)',
+      replace: 'Math.min(this.from, other.from)',
+    },
+  ],
+);
+
+const outcomes = inFile(
+  'packages/core/src/application/result-dispatcher.ts',
+  ['packages/core/test/divergence/detection.test.ts'],
+  [
+    {
+      name: 'leaves error codes out of the checksums',
+      rule: 'P7',
+      find: '    this.outcomesHash = hash;\n',
+      replace: '',
+    },
+    {
+      name: 'hashes the results of failed commands',
+      rule: 'P7',
+      find: 'this.#isSampled && i !== this.#lastFailed',
+      replace: 'this.#isSampled && this.#lastFailed >= -1',
+    },
+    {
+      name: 'hashes only the length of a result',
+      rule: 'P7',
+      find: 'crc32(result));',
+      replace: '0 * crc32(result));',
+    },
+    {
+      name: 'samples too few slots if batches are large and rare',
+      rule: 'P7',
+      find: 'startsInterval || isSampled(',
+      replace: 'startsInterval && isSampled(',
+    },
+  ],
+);
+
+const runner = inFile(
+  'packages/core/src/application/state-machine-runner.ts',
+  ['packages/core/test/divergence/restarts.test.ts'],
+  [
+    {
+      name: 'ignores the checksums in a snapshot',
+      rule: 'P7',
+      find: 'this.checksums.restart(slot, checksums);',
+      replace: 'this.checksums.restart(slot, slot === 0 ? checksums : undefined);',
+    },
+    {
+      name: 'sums slots that a persistent state machine did not execute again',
+      rule: 'P7',
+      find: 'slot <= this.#appliedThrough || lacksTime',
+      replace: 'lacksTime',
+    },
+  ],
+);
+
+const monitor = inFile(
+  'packages/core/src/engine/members/member-monitor.ts',
+  ['packages/core/test/divergence/detection.test.ts'],
+  [
+    {
+      name: 'keeps running after a quorum has outvoted its checksums',
+      rule: 'P7',
+      find: "if (divergence?.verdict === 'this-replica') throw new DivergedError(divergence);",
+      replace: '',
+    },
+    {
+      name: 'serves reads although no quorum agrees',
+      rule: 'P7',
+      find: 'const mustRefuse = undecidedMs >=',
+      replace: 'const mustRefuse = -Math.abs(undecidedMs) >=',
+    },
+    {
+      name: 'never ends the divergence alarm',
+      rule: 'P7',
+      find: 'if (mustRefuse === this.#refusesCalls) return;',
+      replace: 'if (!mustRefuse || this.#refusesCalls) return;',
+    },
+    {
+      name: 'quiesces while a difference awaits a verdict',
+      rule: 'P7',
+      find: 'return this.#undecidedSinceMs === undefined || this.#refusesCalls;',
+      replace: 'return true;',
+    },
+  ],
+);
+
+const engine = inFile(
+  'packages/core/src/engine/local-engine.ts',
+  [
+    'packages/core/test/divergence/detection.test.ts',
+    'packages/core/test/divergence/restarts.test.ts',
+  ],
+  [
+    {
+      name: 'quiesces without comparing the last slots',
+      rule: 'P7',
+      find: 'this.#memberMonitor.requestAll();',
+      replace: '',
+    },
+    {
+      name: 'serves linearizable reads before comparing checksums',
+      rule: 'P7',
+      find: 'this.#memberMonitor.readGate.onReadReady(',
+      replace: 'application.onReadReady(',
+    },
+  ],
+);
+
+const readGate = inFile(
+  'packages/core/src/engine/members/read-gate.ts',
+  ['packages/core/src/engine/members/read-gate.test.ts'],
+  [
+    {
+      name: 'serves the first read before the peers have replied',
+      rule: 'P7',
+      find: ' || awaitsStatus())',
+      replace: ' || (awaitsStatus() && this.#hasCompared))',
+    },
+    {
+      name: 'serves the first read before its checksums have arrived',
+      rule: 'P7',
+      find: 'checksums.through < this.#firstReadSlot',
+      replace: 'checksums.through < 0',
+    },
+    {
+      name: 'serves reads while a difference has no verdict',
+      rule: 'P7',
+      find: 'return !hasUndecidedDifference();',
+      replace: 'return !hasUndecidedDifference() || this.#hasCompared;',
+    },
+  ],
+);
+
+const application = inFile(
+  'packages/core/src/application/local-application.ts',
+  [
+    'packages/core/test/divergence/detection.test.ts',
+    'packages/core/test/divergence/poison-commands.test.ts',
+  ],
+  [
+    {
+      name: 'accepts commands although no quorum agrees',
+      rule: 'P7',
+      find: '    if (session !== controlMarker) this.throwIfDiverged();\n',
+      replace: '',
+    },
+    {
+      name: 'rounds the version of a command down',
+      rule: 'P7',
+      find: 'Math.ceil(commandVersion(',
+      replace: 'Math.floor(commandVersion(',
+    },
+    {
+      name: 'stops if the logger cannot serialize an exception',
+      rule: 'P7',
+      find: 'logger.warn({ slot, code, total }, message);',
+      replace: 'logger.warn({ slot, code, err, total }, message);',
+    },
+  ],
+);
+
+const typed = inFile(
+  'packages/core/src/typed.ts',
+  ['packages/core/test/divergence/poison-commands.test.ts'],
+  [
+    {
+      name: 'stops on an exception by default',
+      rule: 'P7',
+      find: "machine.onException === 'stop') throw",
+      replace: "machine.onException !== 'reject') throw",
+    },
+    {
+      name: 'ignores the option to stop on an exception',
+      rule: 'P7',
+      find: "      else if (machine.onException === 'stop') throw exception;\n",
+      replace: '',
+    },
+    {
+      name: 'stops on a command that cannot be decoded',
+      rule: 'P7',
+      find: '      results.push(Uint8Array.of(tags.unreadable), error);\n',
+      replace: '',
+    },
+    {
+      name: 'decodes a command without checking it',
+      rule: 'P7',
+      find: '  codec.checkCommand?.(command);\n',
+      replace: '',
+    },
+    {
+      name: 'stops on a result that cannot be encoded',
+      rule: 'P7',
+      find: 'return results.push(Uint8Array.of(tags.unencodable), unencodableError({ cause }));',
+      replace: 'throw cause;',
+    },
+  ],
+);
+
+const guard = inFile(
+  'packages/core/src/codec/msgpack-guard.ts',
+  ['packages/core/src/codec/msgpack-guard.test.ts'],
+  [
+    {
+      name: 'accepts any depth of nesting in a command',
+      rule: 'P7',
+      find: 'depth === nestingDepthMax)',
+      replace: 'depth === -1)',
+    },
+    {
+      name: "accepts msgpackr's own extensions in a command",
+      rule: 'P7',
+      find: 'type === undefinedExtension ||',
+      replace: 'Number(type) >= undefinedExtension ||',
+    },
+  ],
+);
+
+const client = inFile(
+  'packages/core/src/client/request-dispatcher.ts',
+  ['packages/core/test/divergence/poison-commands.test.ts'],
+  [
+    {
+      name: 'reports a command that it resent as not executed',
+      rule: 'P9',
+      find: 'sequence > this.#resentThrough',
+      replace: 'sequence + this.#resentThrough > 0',
+    },
+  ],
+);
+
+const commandList = inFile(
+  'packages/core/src/proposals/command-list.ts',
+  ['packages/core/test/divergence/poison-commands.test.ts'],
+  [
+    {
+      name: 'queues a command that is not a Uint8Array',
+      rule: 'P7',
+      find: '  const type = Object',
+      replace: '  if (command !== null) return 0;\n  const type = Object',
+    },
+  ],
+);
+
+export const divergenceMutants: readonly Mutant[] = [
+  ...detector,
+  ...history,
+  ...outcomes,
+  ...runner,
+  ...monitor,
+  ...engine,
+  ...readGate,
+  ...application,
+  ...typed,
+  ...guard,
+  ...client,
+  ...commandList,
+];
