@@ -334,6 +334,19 @@ const commandList = inFile(
   ],
 );
 
+const stream = inFile(
+  'packages/core/src/application/executed-stream.ts',
+  ['packages/core/test/divergence/poison-commands.test.ts'],
+  [
+    {
+      name: 'ends a stream at a command that cannot be decoded',
+      rule: 'P7',
+      find: '} catch {',
+      replace: '} catch (error) {\n      if (error !== undefined) throw error;',
+    },
+  ],
+);
+
 export const divergenceMutants: readonly Mutant[] = [
   ...detector,
   ...history,
@@ -347,4 +360,5 @@ export const divergenceMutants: readonly Mutant[] = [
   ...guard,
   ...client,
   ...commandList,
+  ...stream,
 ];

@@ -84,7 +84,7 @@ test('a difference survives in a snapshot', () => {
 test('forgets its findings once this replica has installed a snapshot', () => {
   const detector = detectorWith(history(30));
   expect(detector.check(history(9, wrong), three)?.verdict).toBe('unknown');
-  expect(detector.check(history(30, { snapshot: 20 }), three)).toBeUndefined();
+  expect(detector.check(history(30, { resumed: 20 }), three)).toBeUndefined();
 });
 
 test('a delayed history does not replace that of a snapshot installed since', () => {
