@@ -210,7 +210,7 @@ const tags = { value: 0, error: 1, exception: 2, unreadable: 3, unencodable: 4 }
 
 type Rejection = readonly [code: string, message: string, data: unknown];
 
-/** The fields of an ApplicationError. Undefined for any other value, even one that throws if read. */
+/** The fields of an ApplicationError. Undefined for other values, even one that throws if read. */
 function rejectionOf(exception: unknown): Rejection | undefined {
   try {
     if (!(exception instanceof ApplicationError)) return undefined;

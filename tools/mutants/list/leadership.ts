@@ -195,8 +195,8 @@ const stateMachines = [
       {
         name: 'treats any error from a typed state machine as a result',
         rule: 'P7',
-        find: "!(exception instanceof ApplicationError) && machine.onException === 'stop'",
-        replace: "!(exception instanceof Error) && machine.onException === 'stop'",
+        find: "machine.onException === 'stop') throw",
+        replace: "!(exception instanceof Error) && machine.onException === 'stop') throw",
       },
       {
         name: 'decodes an ApplicationError as a value',

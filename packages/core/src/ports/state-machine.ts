@@ -119,8 +119,8 @@ export interface CommandCodec<C, R> {
   decodeResult(bytes: Uint8Array): R;
   /**
    * Decodes a command. Required for `Replica.executed`. It also validates commands from clients: if
-   * it throws, the command is rejected with RSL_COMMAND_UNREADABLE, and `Replica.executed` omits it.
-   * Limit the depth of nesting, or a command may overflow the stack on some replicas only.
+   * it throws, the command is rejected with RSL_COMMAND_UNREADABLE, and streams omit it. Limit the
+   * depth of nesting, or a command may overflow the stack on some replicas only.
    */
   decodeCommand?(bytes: Uint8Array): C;
   /** Encodes a query. By default, queries are passed through as bytes. */

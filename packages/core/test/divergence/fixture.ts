@@ -1,4 +1,4 @@
-/** Groups of counters with injectable faults, for the tests of divergence and of poison commands. */
+/** Groups of counters with injectable faults, for the tests of divergence and bad commands. */
 import { type Replica, type RslError, typed, type TypedStateMachine } from '@rsl/core';
 import { onTestFinished } from 'vitest';
 import { clock, Cluster, clusterMode, type ClusterOptions } from '../cluster.ts';
