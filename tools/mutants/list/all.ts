@@ -6,6 +6,7 @@ import { clockMutants } from './clocks.ts';
 import { compatibilityMutants } from './compatibility.ts';
 import { codecMutants } from './codec.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
+import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
 import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
@@ -74,6 +75,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,
   ...divergenceDetectionMutants,
+  ...divergenceMutants,
   ...snapshotLimitMutants,
   ...configChangeMutants,
   ...quorumLossMutants,

@@ -27,6 +27,8 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
   const group: GroupView = {
     timestampMs: () => wallMs,
     estimateTimeMs: () => wallMs,
+    hasUnknownMembers: false,
+    isTimeDisputed: false,
     hasStatusOf: () => true,
     targetSettings: (current) => current,
     frameBytesMax: limits.frameBytesMax,
