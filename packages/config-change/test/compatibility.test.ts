@@ -1,8 +1,7 @@
 /** Tests groups whose replicas differ in their layers, limits or versions. */
-import type { ReplicaOptions } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { Group, memberAt, until } from './group.ts';
+import { Group, memberAt, type Overrides, until } from './group.ts';
 
 let group: Group;
 
@@ -14,13 +13,13 @@ const timeoutMs = 10_000;
 const noLayers = { layers: [] };
 const atVersion2 = () => ({ stateMachine: Object.assign(new DigestMachine(), { version: 2 }) });
 
-function bootstrap(overrides: Record<number, Partial<ReplicaOptions>> = {}): Promise<Group> {
+function bootstrap(overrides: Record<number, Overrides> = {}): Promise<Group> {
   group = new Group();
   for (const [id, options] of Object.entries(overrides)) group.overrides.set(Number(id), options);
   return group.bootstrap([1, 2, 3]);
 }
 
-async function restart(id: number, options: Partial<ReplicaOptions> = {}): Promise<void> {
+async function restart(id: number, options: Overrides = {}): Promise<void> {
   await group.stop(id);
   group.overrides.set(id, options);
   await group.start(id);

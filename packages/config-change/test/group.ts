@@ -23,6 +23,8 @@ import { type ConfigChangeOptions, type ConfigChange, configChange } from '../sr
 /** The tests in `integration/worker` set this to run each engine on an in-process worker. */
 export const mode: { useWorker: boolean } = { useWorker: false };
 
+export type Overrides = Partial<ReplicaOptions<Uint8Array, Uint8Array>>;
+
 export interface GroupOptions {
   readonly change?: ConfigChangeOptions;
   readonly limits?: Partial<Limits>;
@@ -41,7 +43,7 @@ export class Group {
   /** Overrides the address that a replica listens on. */
   readonly addresses = new Map<number, string>();
   /** Replaces options of a replica, from its next start on. */
-  readonly overrides = new Map<number, Partial<ReplicaOptions>>();
+  readonly overrides = new Map<number, Overrides>();
   readonly disks = new Map<number, MemoryDisk>();
   readonly replicas = new Map<number, Replica>();
   readonly machines = new Map<number, DigestMachine>();

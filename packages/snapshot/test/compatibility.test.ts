@@ -1,9 +1,8 @@
 /** Tests groups whose replicas differ in their layers, limits, versions or clocks. */
-import type { ReplicaOptions } from '@rsl/core';
 import type { Clock } from '@rsl/core/protocol';
 import { DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
-import { clock, Group, type GroupOptions, until } from './group.ts';
+import { clock, Group, type GroupOptions, type Overrides, until } from './group.ts';
 import { KeyValueMachine } from './key-value-machine.ts';
 
 let group: Group;
@@ -20,7 +19,7 @@ const incompatible = (problem: string) => ({
 });
 
 function bootstrap(
-  overrides: Record<number, Partial<ReplicaOptions>> = {},
+  overrides: Record<number, Overrides> = {},
   options: GroupOptions = {},
 ): Promise<Group> {
   group = new Group({ snapshots, ...options });
@@ -28,7 +27,7 @@ function bootstrap(
   return group.bootstrap();
 }
 
-async function restart(id: number, options: Partial<ReplicaOptions> = {}): Promise<void> {
+async function restart(id: number, options: Overrides = {}): Promise<void> {
   await group.stop(id);
   group.overrides.set(id, options);
   await group.start(id);
@@ -80,6 +79,7 @@ test('a rolling restart adds the layer; a member without it stops once it needs 
     [1, 2].some((id) => group.replica(id).status().state === 'leader'),
   );
   await compact([1, 2]);
+  for (const id of [1, 2]) await restart(id); // Drops the values that the leader could resend.
   group.shouldDeliver = () => true;
   expect(await reasonOf(3)).toEqual(incompatible('snapshots layer'));
   await restart(3);
@@ -101,7 +101,12 @@ test('a snapshot that is too new fails the start, and stays in place', async () 
 });
 
 test.each([[[1, 2]], [[3]]])('a snapshot reaches a peer if %j have smaller frames', async (ids) => {
-  const limits = { frameBytesMax: 100_000, commandBytesMax: 16_000, batchBytesMax: 16_000 };
+  const limits = {
+    frameBytesMax: 100_000,
+    commandBytesMax: 16_000,
+    batchBytesMax: 16_000,
+    replyValueBytesMax: 16_000,
+  };
   const overrides = Object.fromEntries(ids.map((id) => [id, { limits }]));
   await bootstrap(overrides, { machine: () => new KeyValueMachine() });
   await group.stop(3);

@@ -24,6 +24,8 @@ import {
 /** The tests in `integration/worker` set this to run each engine on an in-process worker. */
 export const mode: { useWorker: boolean } = { useWorker: false };
 
+export type Overrides = Partial<ReplicaOptions<Uint8Array, Uint8Array>>;
+
 export interface GroupOptions {
   readonly snapshots?: Omit<SnapshotsOptions, 'store'>;
   readonly limits?: Partial<Limits>;
@@ -45,7 +47,7 @@ export class Group {
   /** Applies to replicas that are started after it is set. */
   onProgress: ((progress: SnapshotProgress) => void) | undefined;
   /** Replaces options of a replica, from its next start on. */
-  readonly overrides = new Map<number, Partial<ReplicaOptions>>();
+  readonly overrides = new Map<number, Overrides>();
   readonly disks = new Map(this.ids.map((id) => [id, new MemoryDisk()]));
   readonly snapshotDisks = new Map(this.ids.map((id) => [id, new MemorySnapshotDisk()]));
   readonly replicas = new Map<number, Replica>();

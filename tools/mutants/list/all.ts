@@ -9,6 +9,7 @@ import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
 import { engineMutants } from './engine.ts';
 import { learnerMutants } from './learner.ts';
+import { layerCompatibilityMutants } from './layer-compatibility.ts';
 import { leadershipMutants } from './leadership.ts';
 import { leaseMutants } from './leases.ts';
 import { logFileMutants } from './log-files.ts';
@@ -66,6 +67,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,
   ...divergenceDetectionMutants,
+  ...layerCompatibilityMutants,
   ...snapshotLimitMutants,
   ...configChangeMutants,
   ...quorumLossMutants,

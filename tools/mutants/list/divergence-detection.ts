@@ -1,8 +1,7 @@
-/** Mutants of divergence detection, which compares the snapshot digests of replicas. */
+/** Mutants of divergence detection, which compares the state digests of replicas. */
 import { inFile, type Mutant } from '../mutant.ts';
 
 const divergenceTest = 'packages/snapshot/test/divergence.test.ts';
-const savePolicyTest = 'packages/snapshot/src/service/save-policy.test.ts';
 const saveTriggersTest = 'packages/snapshot/test/service/save-triggers.test.ts';
 
 const divergenceDetector = inFile(
@@ -24,8 +23,8 @@ const divergenceDetector = inFile(
     {
       name: 'declares local divergence although a quorum agrees',
       rule: 'P7',
-      find: "if (quorum.isMetBy(agreeing)) return 'other-replica';",
-      replace: "if (quorum.isMetBy(agreeing)) return 'this-replica';",
+      find: "? 'other-replica'",
+      replace: "? 'this-replica'",
     },
     {
       name: 'compares digests of different layouts',
@@ -36,82 +35,122 @@ const divergenceDetector = inFile(
     {
       name: 'reports the same divergence repeatedly',
       rule: 'L6',
-      find: 'if (this.#lastVerdicts.get(slot) === verdict) return;',
-      replace: '',
+      find: 'if (!isSameDifference(difference, this.#difference)) {',
+      replace: 'if (difference || !isSameDifference(difference, this.#difference)) {',
     },
     {
       name: 'does not resend digests to a reconnected peer',
       rule: 'P7',
-      find: `out.send(peer, { kind: 'digest', ...local });
-    }
-  }
-
-  #record`,
-      replace: `    }
-  }
-
-  #record`,
+      find: 'this.#send([peer], { isRequest: true }, out);',
+      replace: 'this.#send([], { isRequest: true }, out);',
     },
     {
       name: 'retains digests without a limit',
       rule: 'S5',
-      find: '[...others, entry].slice(-digestsMax)',
-      replace: '[...others, entry]',
+      find: '[...this.#localDigests, local].slice(-digestsMax)',
+      replace: '[...this.#localDigests, local].slice(-digestsMax * Infinity)',
+    },
+    {
+      name: 'stops waiting for a member that is still computing its digest',
+      rule: 'L6',
+      find: 'this.#deadlineMs = nowMs + this.#context.options.digestWaitMs;',
+      replace: '',
+    },
+    {
+      name: 'keeps the digests of a state that a snapshot has replaced',
+      rule: 'P7',
+      find: 'this.#localDigests = [];',
+      replace: '',
+    },
+  ],
+);
+
+const stateHasher = inFile(
+  'packages/snapshot/src/service/state-hasher.ts',
+  [divergenceTest, saveTriggersTest],
+  [
+    {
+      name: 'does not compare states by slot count',
+      rule: 'P7',
+      find: 'crossesMultiple(slot - 1, slot, options.compareEverySlots)',
+      replace: 'crossesMultiple(slot - 1, slot, 0)',
+    },
+    {
+      name: 'does not compare states by time',
+      rule: 'P7',
+      find: 'this.#leaderTimeMs, options.compareEveryMs)',
+      replace: 'this.#leaderTimeMs, 0)',
+    },
+    {
+      name: 'picks another comparison slot after loading a snapshot',
+      rule: 'P7',
+      find: 'this.#leaderTimeMs = this.#context.state.leaderTimeMs;',
+      replace: '',
+    },
+  ],
+);
+
+const divergenceHandler = inFile(
+  'packages/snapshot/src/service/divergence-handler.ts',
+  [divergenceTest, saveTriggersTest],
+  [
+    {
+      name: 'keeps running after diverging',
+      rule: 'P7',
+      find: "if (verdict === 'this-replica') replica.fail(error);",
+      replace: '',
+    },
+    {
+      name: 'stops on divergence although configured to warn',
+      rule: 'P7',
+      find: "if (onDiverged === 'warn') return;",
+      replace: '',
+    },
+    {
+      name: 'serves reads although no quorum confirms its digest',
+      rule: 'P7',
+      find: 'this.#context.replica.setDivergence(this.#unconfirmed);',
+      replace: '',
+    },
+    {
+      name: 'rejects reads although a quorum has confirmed its digest',
+      rule: 'L6',
+      find: 'if (isConfirmed) replica.setDivergence(undefined);',
+      replace: '',
     },
   ],
 );
 
 const service: readonly Mutant[] = [
   {
-    name: 'does not save at comparison slots',
-    rule: 'P7',
-    file: 'packages/snapshot/src/service/save-policy.ts',
-    killers: [savePolicyTest],
-    find: 'this.#isAtStateComparisonSlot = this.isStateComparisonSlot(slot);',
-    replace: '',
-  },
-  {
-    name: 'saves for comparison at a later slot than the comparison slot',
-    rule: 'P7',
-    file: 'packages/snapshot/src/service/save-policy.ts',
-    killers: [savePolicyTest],
-    find: 'this.#isAtStateComparisonSlot = this.isStateComparisonSlot(slot);',
-    replace: 'this.#isAtStateComparisonSlot ||= this.isStateComparisonSlot(slot);',
-  },
-  {
-    name: 'reports an existing snapshot as saved by this replica',
-    rule: 'P7',
-    file: 'packages/snapshot/src/service/snapshot-saver.ts',
-    killers: [saveTriggersTest],
-    find: 'if (existing === undefined) {',
-    replace: 'if (meta !== undefined) {',
-  },
-  {
-    name: 'keeps running after diverging',
-    rule: 'P7',
-    file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [divergenceTest],
-    find: 'if (!shouldStop) return;',
-    replace: 'if (catalog !== undefined) return;',
-  },
-  {
     name: 'does not quarantine the snapshots of a diverged replica',
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
     killers: [divergenceTest],
-    find:
-      'for (const meta of catalog.snapshots.toReversed()) ' +
-      'await catalog.quarantine(meta, error);',
-    replace: '',
+    find: "if (failure?.code === 'RSL_DIVERGED')",
+    replace: "if (failure?.code === 'RSL_CLOSED')",
   },
   {
-    name: 'stops on divergence although configured to warn',
+    name: 'serves a snapshot while its state may be wrong',
     rule: 'P7',
     file: 'packages/snapshot/src/service/snapshot-service.ts',
-    killers: [divergenceTest],
-    find: "verdict === 'this-replica' && this.#options.onDiverged === 'stop'",
-    replace: "verdict === 'this-replica'",
+    killers: [saveTriggersTest],
+    find: 'if (refusal !== undefined)',
+    replace: "if (refusal === 'RSL_CLOSED')",
+  },
+  {
+    name: 'saves a snapshot while its state may be wrong',
+    rule: 'P7',
+    file: 'packages/snapshot/src/service/snapshot-service.ts',
+    killers: [saveTriggersTest],
+    find: 'divergence: () => divergence.error,',
+    replace: 'divergence: () => undefined,',
   },
 ];
 
-export const divergenceDetectionMutants: readonly Mutant[] = [...divergenceDetector, ...service];
+export const divergenceDetectionMutants: readonly Mutant[] = [
+  ...divergenceDetector,
+  ...stateHasher,
+  ...divergenceHandler,
+  ...service,
+];

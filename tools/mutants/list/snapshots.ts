@@ -185,7 +185,7 @@ const snapshotService = inFile(
     {
       name: 'continues after a partial snapshot load',
       rule: 'R8',
-      find: "if (errorCodeOf(error) === 'RSL_LOAD_FAILED') return replica.fail(error);",
+      find: 'if (isFatal(error)) return replica.fail(error);',
       replace: '',
     },
     {

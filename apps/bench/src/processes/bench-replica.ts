@@ -76,6 +76,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
         store: fileSnapshots(join(folder, 'snapshots')),
         ...(workload.store === 'nvm' ? nvmSnapshotOptions : defaultSnapshotOptions),
         compareEverySlots: 0,
+        compareEveryMs: 0,
       }),
     ],
     logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },

@@ -4,7 +4,7 @@ import type { CompatibilityContext } from '../../src/protocol/compatibility-rule
 
 const supported = { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 1024 * 1024 };
 const { frameBytesMax, membersMax } = defaultLimits;
-export const capabilities = { supported, frameBytesMax, membersMax, layers: ['config-change'] };
+const capabilities = { supported, frameBytesMax, membersMax, layers: ['config-change'] };
 
 export const allCompatible: CompatibilityContext = {
   capabilitiesOf: () => capabilities,

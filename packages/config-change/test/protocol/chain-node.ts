@@ -5,7 +5,6 @@ import {
   fingerprintOf,
   type Input,
   isVoter,
-  type Capabilities,
   type LayerContext,
   type LogRecord,
   type Membership,
@@ -24,7 +23,7 @@ import type { ChangeNotification, ConfigMessage } from '../../src/messages.ts';
 import { storeOf, textOf } from './fixture.ts';
 import { check, type SafetyChecker } from './safety-checker.ts';
 import { FakeDisk, type Snapshot } from './fake-disk.ts';
-import { allCompatible, capabilities } from './capabilities.ts';
+import { allCompatible } from './capabilities.ts';
 
 /** A message, with the sender's store and configuration at the time of sending. */
 export interface Packet {
@@ -68,8 +67,6 @@ export class ChainNode {
   readonly reads = new Map<ReadId, Slot>();
   readonly completedReads = new Set<ReadId>();
   /** The replica became a voter, and must confirm that its store was not rolled back (S2a). */
-  /** What every replica has reported to this one. */
-  peerCapabilities: Capabilities | undefined = capabilities;
   isAwaitingAdmission = false;
   /** The store was created by the current run. */
   #isNewStore = true;
@@ -131,7 +128,6 @@ export class ChainNode {
         timings,
         randomInt,
         ...allCompatible,
-        capabilitiesOf: () => this.peerCapabilities,
       },
       renewsLostStores: this.#options.renewsLostStores,
     });

@@ -15,8 +15,8 @@ export type RoutedFrame =
   | { readonly to: 'engine'; readonly message: EngineMessage }
   /** For a layer (protocol plug-in): its own message, or one sent in another configuration. */
   | { readonly to: 'layer'; readonly input: LayerInput }
-  /** The frame is dropped. `reason` names the counter to increment. */
-  | { readonly to: 'none'; readonly reason: string };
+  /** The frame is dropped. `reason` names the counter. `configuration` is set if it differs. */
+  | { readonly to: 'none'; readonly reason: string; readonly configuration?: number };
 
 /**
  * Votes, promises and heartbeats are accepted only from members of the current configuration.
@@ -70,13 +70,21 @@ function routeCrossConfig(
   from: PeerIdentity,
   layers: ReadonlyMap<number, LayerCodec>,
 ): RoutedFrame {
+  const { configuration, fingerprint } = frame;
   const message = layers.size === 0 ? undefined : readMessage(frame);
-  if (message === undefined) return { to: 'none', reason: 'framesDroppedWrongConfiguration' };
+  if (message === undefined)
+    return { to: 'none', reason: 'framesDroppedWrongConfiguration', configuration };
   if (isWrongProposer(message, from.id))
     return { to: 'none', reason: 'framesDroppedWrongProposer' };
-  const { configuration, fingerprint } = frame;
   const sender = { from: from.id, store: from.store, configuration, fingerprint };
   return { to: 'layer', input: { kind: 'cross-config-message', ...sender, message } };
+}
+
+/** The sender's configuration, for a Paxos frame that was not sent in the local one; else 0. */
+export function foreignConfigurationOf(routed: RoutedFrame): number {
+  if (routed.to === 'none') return routed.configuration ?? 0;
+  if (routed.to !== 'layer' || routed.input.kind !== 'cross-config-message') return 0;
+  return routed.input.configuration;
 }
 
 const noLayers: ReadonlyMap<number, LayerCodec> = new Map();

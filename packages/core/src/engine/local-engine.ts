@@ -39,7 +39,7 @@ import { CatchUpServer } from './catch-up-server.ts';
 import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
-import { routeFrame } from './inbound.ts';
+import { foreignConfigurationOf, routeFrame } from './inbound.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
@@ -246,6 +246,10 @@ export class LocalEngine implements Engine, TransportEvents {
     const { envelope } = this.#outbound;
     const { membership } = this.#membershipTracker;
     const routed = routeFrame(from, bytes, envelope, membership, layers);
+    const configuration = foreignConfigurationOf(routed);
+    if (configuration > membership.number) {
+      this.#runOrFail(() => this.#memberMonitor.onLaterConfiguration(from.id, configuration));
+    }
     if (routed.to === 'none') return counters.increment(routed.reason);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);

@@ -40,6 +40,8 @@ interface Poll {
   requestedAtMs: number;
   /** When the oldest request that has no reply yet was sent. */
   unansweredSinceMs: number | undefined;
+  /** Whether the peer has requested a status since it connected. */
+  hasPeerAsked: boolean;
   /** See `StatusReply.unsentFrameBytes`. */
   unsentFrameBytes: number;
 }
@@ -67,6 +69,8 @@ export class MemberMonitor implements GroupView {
   /** Since when this replica has differed from a member without a quorum on either side. */
   #undecidedSinceMs: number | undefined;
   #refusesCalls = false;
+  /** Why this non-member cannot join. It stops an interval later, so a leader can read its status. */
+  #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
   #hasSkewedMembers = false;
   #checkedAtMs = -Infinity;
   /** How far the last timestamp was ahead of the local wall clock. */
@@ -175,6 +179,7 @@ export class MemberMonitor implements GroupView {
         connectedAtMs,
         requestedAtMs: -Infinity,
         unansweredSinceMs: undefined,
+        hasPeerAsked: false,
         unsentFrameBytes: 0,
       };
       this.#polls.set(id, poll);
@@ -186,6 +191,9 @@ export class MemberMonitor implements GroupView {
   /** Throws the error that must stop this replica, if there is one. */
   onTick(nowMs: number): void {
     const { heartbeatMs, statusIntervalMs } = this.#options.timings;
+    if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs) {
+      throw new IncompatibleError(this.#joinProblem.problem);
+    }
     const wallMs = this.#context.clock.wallMs();
     for (const [id, poll] of this.#polls) {
       const isKnown = this.hasStatusOf(id) && this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
@@ -216,6 +224,13 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId } = this.#options;
     const { checksums, settings } = application.progress;
+    // A joining peer ignores requests until it has a configuration, so ask it again at once. If it
+    // is too old, it stops as soon as it starts to catch up, and a leader must learn the reason.
+    const poll = this.#polls.get(from);
+    if (poll?.hasPeerAsked === false) {
+      poll.hasPeerAsked = true;
+      if (!this.hasStatusOf(from)) this.#request(from, poll);
+    }
     this.#context.send(from, {
       kind: 'status-reply',
       ...this.#capabilities,
@@ -241,7 +256,11 @@ export class MemberMonitor implements GroupView {
     if (!this.#isMember(from)) return;
     this.#compatibility.update(this.#membership);
     const problem = this.#compatibility.findProblem(from, reply, this.#membership);
-    if (problem !== undefined) throw new IncompatibleError(problem);
+    if (problem !== undefined) {
+      if (this.#isMember(this.#context.self.id)) throw new IncompatibleError(problem);
+      this.#joinProblem ??= { problem, foundAtMs: this.#context.clock.nowMs() };
+      return;
+    }
     this.#divergenceDetector.record(from, reply.runId, reply.checksums);
     this.#checkDivergence(this.#context.clock.nowMs());
   }
@@ -251,6 +270,14 @@ export class MemberMonitor implements GroupView {
     if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
     const problem = `this replica needs slot ${slot}, which the other members have compacted`;
     throw new IncompatibleError(`${problem}; add the snapshots layer, which they have`);
+  }
+
+  /** Called for a frame from a later configuration, which only the config-change layer can enter. */
+  onLaterConfiguration(from: ReplicaId, configuration: number): void {
+    const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
+    if (hasLayer(this.#context.self.id) || !this.#isMember(from) || !hasLayer(from)) return;
+    const problem = `the group changed its members: member ${from} is in configuration ${configuration}`;
+    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
   #isMember(id: ReplicaId): boolean {
