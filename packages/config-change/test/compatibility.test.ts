@@ -86,7 +86,7 @@ test('a rolling restart adds the layer, and changes are refused until it is done
     await group.leader([1, 2, 3]);
     await group.proposeCommands(id, 2);
   }
-  // Only a leader with the layer can refuse. Replica 3 keeps running, but is cut off to lose its role.
+  // Only a leader with the layer can refuse. Replica 3 is cut off, so that it does not lead.
   group.shouldDeliver = (from, to) => from !== 3 && to !== 3;
   await group.leader([1, 2]);
   group.shouldDeliver = () => true;

@@ -48,8 +48,8 @@ export const recoveryMutants: readonly Mutant[] = inFile(
       name: 'starts with a state that is older than the truncated log',
       rule: 'P7',
       file: 'packages/core/src/application/restore.ts',
-      find: 'if (appliedThrough < firstSlot - 1) throw',
-      replace: 'if (appliedThrough < 0) throw',
+      find: 'if (appliedThrough < firstSlot - 1)',
+      replace: 'if (appliedThrough < 0)',
     },
     {
       name: 'skips a lost decided value during recovery',

@@ -17,7 +17,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'does not limit the size of a requested chunk',
         rule: 'S5',
-        find: 'Math.min(bytesMax, wireChunkBytesMax, meta.bytes - offset)',
+        find: 'Math.min(bytesMax, this.#chunkBytesMax, meta.bytes - offset)',
         replace: 'Math.min(bytesMax, meta.bytes - offset)',
       },
       {

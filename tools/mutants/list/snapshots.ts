@@ -141,8 +141,8 @@ const restore = inFile(
     {
       name: 'inverts the choice between awaiting a snapshot and failing to start',
       rule: 'S6',
-      find: "if (result !== 'awaiting-snapshot') throw",
-      replace: "if (result === 'awaiting-snapshot') throw",
+      find: "if (result !== 'awaiting-snapshot')",
+      replace: "if (result === 'awaiting-snapshot')",
     },
     {
       name: 'treats replayed slots as live after an awaited snapshot',
@@ -203,9 +203,8 @@ const snapshotService = inFile(
     {
       name: 'continues a save during a snapshot install',
       rule: 'R8',
-      find: `await saver.suspend();
-    try {`,
-      replace: 'try {',
+      find: '[saver.suspend(), hasher.abort()]',
+      replace: '[hasher.abort()]',
     },
   ],
 );
@@ -273,19 +272,24 @@ const snapshotSaver = inFile(
       find: 'policy.markSnapshotMissing();',
       replace: '',
     },
+  ],
+);
+
+const writeThrottle = inFile(
+  'packages/snapshot/src/service/write-throttle.ts',
+  [throttlingTest],
+  [
     {
       name: 'does not throttle a save',
       rule: 'L3',
       find: 'throttle.recordWrite(bytes, clock.nowMs());',
       replace: '',
-      killers: [throttlingTest],
     },
     {
       name: 'waits out the throttle before aborting a save',
       rule: 'L3',
       find: 'const waitMs = Math.min(Math.ceil(throttle.waitMs(clock.nowMs())), sleepMsMax);',
       replace: 'const waitMs = Math.ceil(throttle.waitMs(clock.nowMs()));',
-      killers: [throttlingTest],
     },
   ],
 );
@@ -391,6 +395,7 @@ export const snapshotMutants: readonly Mutant[] = [
   ...readerPool,
   ...snapshotCatalog,
   ...snapshotSaver,
+  ...writeThrottle,
   ...savePolicy,
   ...membershipNotifier,
   ...fileFormat,

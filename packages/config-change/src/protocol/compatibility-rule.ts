@@ -36,7 +36,7 @@ function layerProblemOf({ layers }: Capabilities, required: readonly string[]): 
 
 function sizeProblemOf({ membersMax }: Capabilities, { members }: Membership): string | undefined {
   if (members.length <= membersMax) return undefined;
-  const problem = `has membersMax ${membersMax}, but the group would have ${members.length} members`;
+  const problem = `has membersMax ${membersMax}, but there would be ${members.length} members`;
   return `${problem}; restart it with a higher limit`;
 }
 

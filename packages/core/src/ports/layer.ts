@@ -125,7 +125,7 @@ export interface ApplicationLayer {
   onRequest(request: LayerRequest): void;
   /** Called synchronously after each slot is executed, before the next one. */
   onExecuted(slot: Slot, value: Value): void;
-  /** Resolves when the layer's work has stopped. `failure` is the error that stopped the replica. */
+  /** Resolves when the layer's work has stopped. `failure` is what stopped the replica. */
   close(failure?: RslError): Promise<void>;
 }
 

@@ -74,7 +74,7 @@ export class SnapshotCatalog {
     this.#onChanged(this.loadable);
   }
 
-  /** Takes every snapshot out of use, so that a restart rebuilds the state from the log or a peer. */
+  /** Takes every snapshot out of use, so that a restart rebuilds the state. */
   async quarantineAll(error: Error): Promise<void> {
     // The store retains only the file that was quarantined last. Quarantine the newest snapshot
     // last, because it is the most useful for diagnosis.

@@ -22,7 +22,7 @@ export interface StateHasherContext {
 
 export class StateHasher {
   readonly #context: StateHasherContext;
-  /** The leader time after the previous slot. It is replicated, so all members pick the same slot. */
+  /** The leader time after the previous slot. It is the same on all members. */
   #leaderTimeMs = 0;
   #running: Promise<void> | undefined;
   #isAborted = false;

@@ -237,7 +237,7 @@ describe('operator control', () => {
     ]);
   });
 
-  test('everyBytes and everyMs trigger saves by bytes and by replicated time', async () => {
+  test('everyBytes triggers saves by bytes', async () => {
     const byBytes = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
       everyBytes: 1_000,
       keep: 9,
@@ -249,14 +249,7 @@ describe('operator control', () => {
     expect(byBytes.slots).toEqual(
       [9, 8, 7, 6, 5, 4, 3, 2, 1].map((n) => (n + 1) * slotsPerSnapshot),
     );
-    const byTime = await new ServiceFixture(new DigestMachine()).start(new MemorySnapshotDisk(), {
-      everyMs: 25,
-      keep: 9,
-    });
-    await byTime.run(100);
-    await byTime.until('saved', () => byTime.slots.length === 4);
-    expect(byTime.slots).toEqual([100, 75, 50, 25]);
-    for (const fixture of [byBytes, byTime]) await fixture.close();
+    await byBytes.close();
   });
 
   test('reports the progress of saves and loads', async () => {

@@ -69,7 +69,7 @@ export class MemberMonitor implements GroupView {
   /** Since when this replica has differed from a member without a quorum on either side. */
   #undecidedSinceMs: number | undefined;
   #refusesCalls = false;
-  /** Why this non-member cannot join. It stops an interval later, so a leader can read its status. */
+  /** Why this non-member cannot join. It stops later, so a leader can read its status. */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
   #hasSkewedMembers = false;
   #checkedAtMs = -Infinity;
@@ -272,11 +272,11 @@ export class MemberMonitor implements GroupView {
     throw new IncompatibleError(`${problem}; add the snapshots layer, which they have`);
   }
 
-  /** Called for a frame from a later configuration, which only the config-change layer can enter. */
+  /** Called for a frame from a later configuration, which requires the config-change layer. */
   onLaterConfiguration(from: ReplicaId, configuration: number): void {
     const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
     if (hasLayer(this.#context.self.id) || !this.#isMember(from) || !hasLayer(from)) return;
-    const problem = `the group changed its members: member ${from} is in configuration ${configuration}`;
+    const problem = `member ${from} has moved to configuration ${configuration}`;
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
