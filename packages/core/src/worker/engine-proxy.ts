@@ -3,7 +3,7 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
-import { ClosedError, type RslError } from '../errors/errors.ts';
+import { ClosedError, RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -137,7 +137,9 @@ export class EngineProxy implements Engine {
   }
 
   stop(): void {
-    this.end(undefined);
+    // The status can show a failure before its message arrives. The layers must still receive it.
+    const reason = this.#sharedStatus.readStatus()?.status.reason;
+    this.end(reason && new RslError(reason.code as RslError['code'], 'none', reason.message));
   }
 
   // ---- messages from the engine thread
