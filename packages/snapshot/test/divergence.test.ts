@@ -214,12 +214,15 @@ test('members compare by time in the same slots, after an install and a restart'
   await group.stop(3);
   await run(10);
   for (const id of [1, 2]) await group.layer(id).saveNow();
+  await until('the logs are truncated', () =>
+    [1, 2].every((id) => group.replica(id).status().firstSlot > 1),
+  );
   await group.stop(2);
   for (const slots of hashedSlots.values()) slots.length = 0;
   await group.start(2);
   await group.start(3);
+  await until('replica 3 fetches a snapshot', () => group.layer(3).list.length === 1);
   await group.waitForConvergence();
-  expect(group.layer(3).list).toHaveLength(1);
   await run(15);
   expect(hashedSlots.get(1)?.length).toBeGreaterThanOrEqual(3);
   expect(hashedSlots.get(1)?.length).toBeLessThan(8);
