@@ -12,6 +12,7 @@ import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
 import { engineMutants } from './engine.ts';
 import { learnerMutants } from './learner.ts';
+import { layerCompatibilityMutants } from './layer-compatibility.ts';
 import { leadershipMutants } from './leadership.ts';
 import { leaseMutants } from './leases.ts';
 import { logFileMutants } from './log-files.ts';
@@ -76,6 +77,7 @@ export const mutants: readonly Mutant[] = [
   ...awaitingSnapshotMutants,
   ...divergenceDetectionMutants,
   ...divergenceMutants,
+  ...layerCompatibilityMutants,
   ...snapshotLimitMutants,
   ...configChangeMutants,
   ...quorumLossMutants,

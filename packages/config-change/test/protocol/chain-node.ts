@@ -23,6 +23,7 @@ import type { ChangeNotification, ConfigMessage } from '../../src/messages.ts';
 import { storeOf, textOf } from './fixture.ts';
 import { check, type SafetyChecker } from './safety-checker.ts';
 import { FakeDisk, type Snapshot } from './fake-disk.ts';
+import { allCompatible } from './capabilities.ts';
 
 /** A message, with the sender's store and configuration at the time of sending. */
 export interface Packet {
@@ -119,7 +120,15 @@ export class ChainNode {
         new MultiPaxos(configuration, state, { self, store, limits, timings, random }, this.#nowMs),
       membership,
       restored,
-      layerContext: { self, store, isNewStore: this.#isNewStore, limits, timings, randomInt },
+      layerContext: {
+        self,
+        store,
+        isNewStore: this.#isNewStore,
+        limits,
+        timings,
+        randomInt,
+        ...allCompatible,
+      },
       renewsLostStores: this.#options.renewsLostStores,
     });
   }

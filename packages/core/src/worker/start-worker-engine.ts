@@ -57,8 +57,7 @@ export async function startWorkerEngine<C, R>(
     const onFailure = (error: RslError): void => handle.failStartup(error);
     const send = (request: WorkerRequest): void => handle.send(request);
     applicationLayers = await ApplicationLayers.open(layers, context, {
-      state: application.state,
-      setDivergence: (error, channel) => application.setDivergence(error, channel),
+      ...application.layerServices,
       group,
       initialState,
       setInitialState: (state) => send({ kind: 'set-initial-state', initialState: state }),
