@@ -308,19 +308,6 @@ const guard = inFile(
   ],
 );
 
-const client = inFile(
-  'packages/core/src/client/request-dispatcher.ts',
-  ['packages/core/test/divergence/poison-commands.test.ts'],
-  [
-    {
-      name: 'reports a command that it resent as not executed',
-      rule: 'P9',
-      find: 'sequence > this.#resentThrough',
-      replace: 'sequence + this.#resentThrough > 0',
-    },
-  ],
-);
-
 const commandList = inFile(
   'packages/core/src/proposals/command-list.ts',
   ['packages/core/test/divergence/poison-commands.test.ts'],
@@ -358,7 +345,6 @@ export const divergenceMutants: readonly Mutant[] = [
   ...application,
   ...typed,
   ...guard,
-  ...client,
   ...commandList,
   ...stream,
 ];

@@ -9,6 +9,7 @@ import { check } from './check.ts';
 import { coversLogPrefix } from '../faults/snapshot-disk-faults.ts';
 import type { SimProcess } from '../process.ts';
 import type { OnState, StateSummary } from '../recording-state-machine.ts';
+import { deviationOf } from '../sim-machine.ts';
 
 /** Snapshot activity during one simulation. */
 export interface SnapshotCounts {
@@ -39,6 +40,8 @@ export class SnapshotChecker {
   };
   /** The checksum of every saved state, keyed by its slot and a hash of all that was executed. */
   readonly #savedChecksums = new Map<string, number>();
+  /** The checksums of the states that replicas saved after a fault had made them diverge. */
+  readonly #unverifiedChecksums = new Set<number>();
   readonly #checkMeta: CheckMeta;
 
   constructor(checkMeta: CheckMeta = () => {}) {
@@ -68,7 +71,12 @@ export class SnapshotChecker {
   #stateListenerFor(process: SimProcess, runGuarded: (run: () => void) => void): OnState {
     return (event, summary) =>
       runGuarded(() => {
+        if (deviationOf(process.stateMachine) !== undefined) {
+          // The state may have been captured before the deviation, and may be loaded later.
+          return void this.#unverifiedChecksums.add(summary.stateChecksum);
+        }
         if (event === 'saved') return this.#onSaved(process.id, summary);
+        if (this.#unverifiedChecksums.has(summary.stateChecksum)) return;
         if (process.replica === undefined) this.counts.loads += 1;
         else this.counts.installs += 1;
         check(this.#savedChecksums.get(keyOf(summary)) === summary.stateChecksum, () => {
@@ -110,6 +118,7 @@ export class SnapshotChecker {
   #onRemoving(process: SimProcess, slots: readonly Slot[], reason: RemovalReason): void {
     const { disk, id, snapshotDisk } = process;
     if (reason === 'quarantined') this.counts.quarantined += 1;
+    if (reason === 'quarantined' && deviationOf(process.stateMachine) !== undefined) return;
     const remaining = [...snapshotDisk.snapshots.keys()].filter((slot) => !slots.includes(slot));
     const hasGap = !coversLogPrefix(remaining, disk.firstSlot) && !snapshotDisk.isLossExpected;
     check(!hasGap || slots.every((slot) => !snapshotDisk.intactSlots.includes(slot)), () => {
