@@ -182,7 +182,7 @@ test(
 );
 
 const decodeStatus = (frame: Uint8Array): EngineMessage | undefined =>
-  readEngineMessage(readFrame(frame), defaultLimits.membersMax);
+  readEngineMessage(readFrame(frame));
 
 test(
   'a status message round-trips, even if a later version has appended fields',

@@ -34,7 +34,7 @@ export class VersionChecker {
   onExecuted({ slot, version }: ExecutedBatch, quorum: Quorum): void {
     check(version >= this.version, () => `the group's version fell to ${version} in slot ${slot}`);
     check(version === this.version || version <= this.versionMaxOf(quorum), () => {
-      return `the group's version rose to ${version} in slot ${slot}, which a voter never supported`;
+      return `slot ${slot} raised the version to ${version}, which a voter never supported`;
     });
     this.version = version;
   }

@@ -174,7 +174,7 @@ export class DivergenceFaults {
     }
   }
 
-  /** Names two members that serve reads, although both have executed a slot in which they differ. */
+  /** Names two members that serve reads, although both executed a slot in which they differ. */
   #findDivergentPair(): string | undefined {
     const serving = this.#members.filter((process) => process.replica && !refusesReads(process));
     for (const a of serving) {
