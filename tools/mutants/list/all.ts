@@ -6,11 +6,13 @@ import { clockMutants } from './clocks.ts';
 import { compatibilityMutants } from './compatibility.ts';
 import { codecMutants } from './codec.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
+import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
 import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
 import { engineMutants } from './engine.ts';
 import { learnerMutants } from './learner.ts';
+import { layerCompatibilityMutants } from './layer-compatibility.ts';
 import { leadershipMutants } from './leadership.ts';
 import { leaseMutants } from './leases.ts';
 import { logFileMutants } from './log-files.ts';
@@ -76,6 +78,8 @@ export const mutants: readonly Mutant[] = [
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,
   ...divergenceDetectionMutants,
+  ...divergenceMutants,
+  ...layerCompatibilityMutants,
   ...snapshotLimitMutants,
   ...configChangeMutants,
   ...quorumLossMutants,

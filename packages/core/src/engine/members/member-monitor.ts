@@ -19,6 +19,7 @@ import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
 import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
 import { QuorumClock, readWallMs } from './quorum-clock.ts';
+import { ReadGate } from './read-gate.ts';
 
 export type MemberMonitorContext = Pick<
   EngineContext,
@@ -31,7 +32,7 @@ export interface MemberMonitorOptions {
   readonly support: Support;
   readonly limits: Limits;
   readonly timings: Timings;
-  readonly application: Pick<Application, 'progress' | 'setDivergence'>;
+  readonly application: Pick<Application, 'onReadReady' | 'progress' | 'setDivergence'>;
 }
 
 /** The polling state of a connected peer. */
@@ -40,6 +41,8 @@ interface Poll {
   requestedAtMs: number;
   /** When the oldest request that has no reply yet was sent. */
   unansweredSinceMs: number | undefined;
+  /** Whether the peer has requested a status since it connected. */
+  hasPeerAsked: boolean;
   /** See `StatusReply.unsentFrameBytes`. */
   unsentFrameBytes: number;
 }
@@ -61,6 +64,7 @@ export class MemberMonitor implements GroupView {
   readonly #divergenceDetector: DivergenceDetector;
   readonly #compatibility: Compatibility;
   readonly #alarms: AlarmList;
+  readonly readGate: ReadGate;
   #membership: Membership = emptyMembership;
   #quorum = new Quorum(emptyMembership);
   #divergence: Divergence | undefined;
@@ -68,6 +72,8 @@ export class MemberMonitor implements GroupView {
   #undecidedSinceMs: number | undefined;
   #refusesCalls = false;
   #skewed: readonly ReplicaId[] = [];
+  /** Why this non-member cannot join. It stops later, so a leader can read its status. */
+  #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
   #checkedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
   #clocksCheckedAtMs = -Infinity;
@@ -93,6 +99,12 @@ export class MemberMonitor implements GroupView {
     this.#divergenceDetector = new DivergenceDetector(self);
     this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
     this.#alarms = new AlarmList(context.logger);
+    this.readGate = new ReadGate({
+      application: options.application,
+      awaitsStatus: () => this.#awaitsStatus(),
+      compare: () => this.#checkDivergence(context.clock.nowMs()),
+      hasUndecidedDifference: () => this.#undecidedSinceMs !== undefined,
+    });
   }
 
   // ---- what the batcher and the layers need
@@ -143,12 +155,12 @@ export class MemberMonitor implements GroupView {
     return this.#compatibility.targetSettings(current);
   }
 
-  get areMembersKnown(): boolean {
-    return this.#compatibility.areMembersKnown;
+  get hasUnknownMembers(): boolean {
+    return !this.#compatibility.areMembersKnown;
   }
 
-  frameBytesMax(current: GroupSettings): number {
-    return this.#compatibility.frameBytesMax(current);
+  get frameBytesMax(): number {
+    return this.#compatibility.frameBytesMax(this.#options.application.progress.settings);
   }
 
   /** What a peer supported when it last replied. */
@@ -193,6 +205,7 @@ export class MemberMonitor implements GroupView {
         connectedAtMs,
         requestedAtMs: -Infinity,
         unansweredSinceMs: undefined,
+        hasPeerAsked: false,
         unsentFrameBytes: 0,
       };
       this.#polls.set(id, poll);
@@ -204,6 +217,9 @@ export class MemberMonitor implements GroupView {
   /** Throws the error that must stop this replica, if there is one. */
   onTick(nowMs: number): void {
     const { heartbeatMs, statusIntervalMs } = this.#options.timings;
+    if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs) {
+      throw new IncompatibleError(this.#joinProblem.problem);
+    }
     const wallMs = readWallMs(this.#context.clock);
     for (const [id, poll] of this.#polls) {
       const isKnown = this.hasStatusOf(id) && this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
@@ -221,6 +237,7 @@ export class MemberMonitor implements GroupView {
     // The input is repeated, because the protocol of each configuration starts without it.
     const skewed = this.#skewed;
     if (hadSkewed || skewed.length > 0) this.#context.pushInput({ kind: 'clock-skew', skewed });
+    this.readGate.release();
     if (nowMs - this.#checkedAtMs < statusIntervalMs) return;
     this.#checkedAtMs = nowMs;
     this.#checkDivergence(nowMs);
@@ -245,6 +262,13 @@ export class MemberMonitor implements GroupView {
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
     const { application, runId } = this.#options;
     const { checksums, settings } = application.progress;
+    // A joining peer ignores requests until it has a configuration, so ask it again at once. If it
+    // is too old, it stops as soon as it starts to catch up, and a leader must learn the reason.
+    const poll = this.#polls.get(from);
+    if (poll?.hasPeerAsked === false) {
+      poll.hasPeerAsked = true;
+      if (!this.hasStatusOf(from)) this.#request(from, poll);
+    }
     this.#context.send(from, {
       kind: 'status-reply',
       ...this.#capabilities,
@@ -270,9 +294,21 @@ export class MemberMonitor implements GroupView {
     if (!this.#isMember(from)) return;
     this.#compatibility.update(this.#membership);
     const problem = this.#compatibility.findProblem(from, reply, this.#membership);
-    if (problem !== undefined) throw new IncompatibleError(problem);
+    if (problem !== undefined) {
+      if (this.#isMember(this.#context.self.id)) throw new IncompatibleError(problem);
+      this.#joinProblem ??= { problem, foundAtMs: this.#context.clock.nowMs() };
+      return;
+    }
     this.#divergenceDetector.record(from, reply.runId, reply.checksums);
     this.#checkDivergence(this.#context.clock.nowMs());
+    this.readGate.release();
+  }
+
+  #awaitsStatus(): boolean {
+    const sinceMs = this.#context.clock.nowMs() - this.#options.timings.statusIntervalMs;
+    return [...this.#polls].some(
+      ([id, { connectedAtMs }]) => !this.hasStatusOf(id) && connectedAtMs > sinceMs,
+    );
   }
 
   /** Called if a peer has truncated `slot` and no layer can fetch a snapshot instead. */
@@ -280,6 +316,14 @@ export class MemberMonitor implements GroupView {
     if (!this.#compatibility.isTruncatedEverywhere(slot, this.#membership)) return;
     const problem = `this replica needs slot ${slot}, which the other members have compacted`;
     throw new IncompatibleError(`${problem}; add the snapshots layer, which they have`);
+  }
+
+  /** Called for a frame from a later configuration, which requires the config-change layer. */
+  onLaterConfiguration(from: ReplicaId, configuration: number): void {
+    const hasLayer = (id: ReplicaId) => this.capabilitiesOf(id)?.layers.includes('config-change');
+    if (hasLayer(this.#context.self.id) || !this.#isMember(from) || !hasLayer(from)) return;
+    const problem = `member ${from} has moved to configuration ${configuration}`;
+    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
   #isMember(id: ReplicaId): boolean {
