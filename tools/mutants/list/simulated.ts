@@ -5,7 +5,7 @@ const core = 'packages/core/src';
 
 export const simulatedMutants: readonly Mutant[] = inFile(
   `${core}/engine/members/member-monitor.ts`,
-  ['packages/core/test/simulate-faults.test.ts'],
+  ['packages/core/test/integration/simulate-faults.test.ts'],
   [
     {
       name: 'in a simulation, lets a wrong clock move replicated time',
