@@ -190,6 +190,12 @@ const signaling: readonly Mutant[] = [
     ['packages/core/src/worker/engine-proxy-turns.test.ts'],
     [
       {
+        name: 'serves local reads although its status shows a failure',
+        rule: 'P7',
+        find: '    this.#endIfFailed(update);\n',
+        replace: '',
+      },
+      {
         name: 'leaves the engine running after the application closes',
         rule: 'P7',
         find: "this.#options.send({ kind: 'close' });",

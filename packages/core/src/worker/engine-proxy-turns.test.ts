@@ -1,6 +1,6 @@
 /** Tests EngineProxy on a simulated clock, with the test acting as the engine thread. */
 import { expect, test } from 'vitest';
-import type { RslError } from '../errors/errors.ts';
+import { DivergedError, type RslError } from '../errors/errors.ts';
 import type { EngineStatus } from '../boundary.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
@@ -10,7 +10,8 @@ import { sealBatch } from '../codec/batch.ts';
 import { silentLogger } from '../ports/logger.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { MachineClock, ProcessClock, SimWorld } from '../simulator/world.ts';
-import { allocateSharedStatus, type StatusUpdate } from './shared-status.ts';
+import { serializeError } from './serialized-error.ts';
+import { allocateSharedStatus, SharedStatusWriter, type StatusUpdate } from './shared-status.ts';
 import { encodeSlotRecord } from './ring-records.ts';
 import { EngineProxy } from './engine-proxy.ts';
 import { allocateRing, RingWriter } from './ring.ts';
@@ -77,7 +78,7 @@ function createFixture() {
     engineEvents: Extract<WorkerResponse, { kind: 'events' }>['events'],
   ): void => engine.onMessage({ kind: 'events', events: engineEvents });
   const statusWords = new Int32Array(shared.status);
-  const components = { application, statusWords, clock, engine, machine, world };
+  const components = { application, shared, statusWords, clock, engine, machine, world };
   return { ...components, decide, events, failures, deliverEvents, requests };
 }
 
@@ -105,6 +106,25 @@ test('returns a status while the engine thread holds the lock', () => {
   const status = { state: 'leader', counters: { quiescences: 3 } } as unknown as EngineStatus;
   engine.onMessage({ kind: 'running', update: { status, resetCount: 0 } as StatusUpdate });
   expect(engine.status()).toMatchObject({ state: 'leader', counters: { quiescences: 3 } });
+});
+
+test('refuses calls once its status shows a failure whose message has not arrived', () => {
+  const { application, engine, events, shared } = createFixture();
+  const error = new DivergedError({
+    slot: 7,
+    of: 'outcomes',
+    verdict: 'this-replica',
+    others: [2],
+  });
+  const status = { state: 'stopped', members: [] } as unknown as EngineStatus;
+  const update = { status, failure: serializeError(error) } as StatusUpdate;
+  new SharedStatusWriter(shared.status).tryWriteStatus(update);
+  expect(engine.status().state).toBe('stopped');
+  expect(() => application.throwIfClosed()).toThrow(
+    expect.objectContaining({ cause: expect.objectContaining({ code: 'RSL_DIVERGED', slot: 7 }) }),
+  );
+  engine.onMessage({ kind: 'stopped', error: serializeError(error) });
+  expect(events).toEqual(['stopped']);
 });
 
 test('yields to the event loop between slow slots', async () => {

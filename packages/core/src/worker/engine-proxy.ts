@@ -3,7 +3,7 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
-import { ClosedError, RslError } from '../errors/errors.ts';
+import { ClosedError, type RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -110,7 +110,9 @@ export class EngineProxy implements Engine {
   }
 
   status(): EngineStatus {
-    const status = { ...this.#readStatus().status, counters: this.counters() };
+    const update = this.#readStatus();
+    this.#endIfFailed(update);
+    const status = { ...update.status, counters: this.counters() };
     if (this.#stopped === undefined) return status;
     const { failure } = this.#stopped;
     const reason = failure && { code: failure.code, message: failure.message };
@@ -137,9 +139,14 @@ export class EngineProxy implements Engine {
   }
 
   stop(): void {
-    // The status can show a failure before its message arrives. The layers must still receive it.
-    const reason = this.#sharedStatus.readStatus()?.status.reason;
-    this.end(reason && new RslError(reason.code as RslError['code'], 'none', reason.message));
+    this.#endIfFailed(this.#sharedStatus.readStatus());
+    this.end(undefined);
+  }
+
+  /** The status can show a failure before its message arrives. Calls must fail from then on. */
+  #endIfFailed(update: StatusUpdate | undefined): void {
+    if (this.#stopped !== undefined || update?.failure === undefined) return;
+    this.end(asRslError(deserializeError(update.failure)));
   }
 
   // ---- messages from the engine thread

@@ -58,6 +58,7 @@ export class EngineWorker {
   /** The replay ends when the state machine has executed through this slot. */
   #replayThrough: Slot = 0;
   #isRunning = false;
+  #failure: StatusUpdate['failure'];
   #metricsResetCount = 0;
   #lastStatusMs = 0;
   #lastMetricsMs = -Infinity;
@@ -259,7 +260,12 @@ export class EngineWorker {
       logLinesDropped: this.#events.logLinesDropped,
     };
     const resetCount = this.#metricsResetCount;
-    const update = { status: { ...status, counters }, metrics: this.#metrics, resetCount };
+    const update = {
+      status: { ...status, counters },
+      metrics: this.#metrics,
+      resetCount,
+      failure: this.#failure,
+    };
     if (this.#sharedStatus.tryWriteStatus(update)) this.#lastStatusMs = nowMs;
     return update;
   }
@@ -278,6 +284,7 @@ export class EngineWorker {
   }
 
   #onStopped(failure: RslError | undefined): void {
+    this.#failure ??= failure && serializeError(failure);
     if (this.#isRunning) this.#publishStatus();
     this.#slotFeed?.stop();
     this.#events.end();

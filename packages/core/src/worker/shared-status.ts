@@ -7,6 +7,7 @@ import { requires } from '@rsl/contracts';
 import { type Ballot, sameBallot } from '../paxos/ballot.ts';
 import type { EngineMetrics, EngineStatus } from '../boundary.ts';
 import { Histogram } from '../metrics/histogram.ts';
+import type { SerializedError } from './serialized-error.ts';
 
 export interface LeaderInfo {
   /** The ballot of the current leader, local or remote, if there is one. */
@@ -20,6 +21,8 @@ export interface StatusUpdate {
   readonly metrics: EngineMetrics;
   /** How many requests to reset the metrics the worker thread has carried out. */
   readonly resetCount: number;
+  /** The error that has stopped the engine, if any. */
+  readonly failure: SerializedError | undefined;
 }
 
 const empty = new Histogram().distribution();
