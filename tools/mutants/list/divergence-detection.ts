@@ -82,6 +82,12 @@ const stateHasher = inFile(
       replace: 'this.#leaderTimeMs, 0)',
     },
     {
+      name: 'starts a digest during a snapshot install',
+      rule: 'R8',
+      find: '!isDue || this.#isSuspended ||',
+      replace: '!isDue ||',
+    },
+    {
       name: 'picks another comparison slot after loading a snapshot',
       rule: 'P7',
       find: 'this.#leaderTimeMs = this.#context.state.leaderTimeMs;',

@@ -229,8 +229,15 @@ const application = inFile(
   [
     'packages/core/test/divergence/detection.test.ts',
     'packages/core/test/divergence/poison-commands.test.ts',
+    'packages/core/src/application/local-application.test.ts',
   ],
   [
+    {
+      name: 'serves a held read from a partly loaded snapshot',
+      rule: 'R8',
+      find: 'if (this.isLoading) this.#barriers.deferRead(read);',
+      replace: 'if (read < 0) this.#barriers.deferRead(read);',
+    },
     {
       name: 'accepts commands although no quorum agrees',
       rule: 'P7',

@@ -203,8 +203,8 @@ const snapshotService = inFile(
     {
       name: 'continues a save during a snapshot install',
       rule: 'R8',
-      find: '[saver.suspend(), hasher.abort()]',
-      replace: '[hasher.abort()]',
+      find: '[saver.suspend(), hasher.suspend()]',
+      replace: '[hasher.suspend()]',
     },
   ],
 );

@@ -22,8 +22,7 @@ class FailingMachine extends DigestMachine {
   }
 }
 
-function setUp() {
-  const machine = new FailingMachine();
+function setUp(machine = new FailingMachine()) {
   const engine = { wakes: 0, refusesCommands: false, wake: () => void (engine.wakes += 1) };
   const settings = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
   const application = new LocalApplication({
@@ -101,11 +100,26 @@ test('delays reads until a snapshot has loaded completely', async () => {
   const reads = [0, 1, 3].map(async (slot) => {
     resolved.push(`${slot} at ${await application.barrierAtLeast(slot, 1e9, {})}`);
   });
+  // The engine can hold a read that was ready before the load, and release it during the load.
+  reads.push(application.barrier(1e9, {}).then((slot) => void resolved.push(`latest at ${slot}`)));
+  application.onReadReady(application.takeRead() as number);
   await new Promise((resolve) => setImmediate(resolve));
   expect(resolved).toEqual([]);
   resume();
   await loading;
   application.onSnapshotInstalled(3);
   await Promise.all(reads);
-  expect(resolved).toEqual(['0 at 3', '1 at 3', '3 at 3']);
+  expect(resolved).toEqual(['latest at 3', '0 at 3', '1 at 3', '3 at 3']);
+});
+
+test('saves equal bytes for a comparison, whether or not a state machine is persistent', async () => {
+  const persistent = Object.assign(new FailingMachine(), { open: async () => 0 });
+  const images = [new FailingMachine(), persistent].map(async (machine) => {
+    const { application } = setUp(machine);
+    application.execute(1, batch);
+    const pieces: Uint8Array[] = [];
+    for await (const piece of application.state.save('comparison')) pieces.push(piece);
+    return Buffer.concat(pieces);
+  });
+  expect(await images[0]).toEqual(await images[1]);
 });

@@ -250,7 +250,9 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   onReadReady(read: ReadId): void {
-    this.#barriers.onReadReady(read, this.#runner.executedThrough);
+    // The engine may have held the read since before a load began; see `ReadGate`.
+    if (this.isLoading) this.#barriers.deferRead(read);
+    else this.#barriers.onReadReady(read, this.#runner.executedThrough);
   }
 
   expire(nowMs: number): readonly ReadId[] {

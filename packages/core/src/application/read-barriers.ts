@@ -29,6 +29,8 @@ export class ReadBarriers {
   #queued: Waiter[] = [];
   readonly #inFlight = new Map<ReadId, Waiter[]>();
   readonly #waitersBySlot = new Map<Slot, Set<Waiter>>();
+  /** Ready reads that wait until the state is valid again. */
+  readonly #deferredReads: ReadId[] = [];
   #lastReadId: ReadId = 0;
   #waiterCount = 0;
   #nextDeadlineMs = Infinity;
@@ -73,13 +75,25 @@ export class ReadBarriers {
     for (const waiter of waiters) this.#resolve(waiter, slot);
   }
 
+  /** Resolves a ready read once the next slot has executed or a snapshot has been installed. */
+  deferRead(read: ReadId): void {
+    this.#deferredReads.push(read);
+  }
+
+  #resolveDeferred(slot: Slot): void {
+    if (this.#deferredReads.length === 0) return;
+    for (const read of this.#deferredReads.splice(0)) this.onReadReady(read, slot);
+  }
+
   /** Must be called for every slot, in order. */
   onExecuted(slot: Slot): void {
+    this.#resolveDeferred(slot);
     for (const waiter of this.#waitersBySlot.get(slot) ?? []) this.#resolve(waiter, slot);
   }
 
   /** Resolves the waiters for all slots up to `slot`, after a snapshot was installed. */
   resolveThrough(slot: Slot): void {
+    this.#resolveDeferred(slot);
     for (const [awaited, waiters] of this.#waitersBySlot) {
       if (awaited <= slot) for (const waiter of waiters) this.#resolve(waiter, slot);
     }

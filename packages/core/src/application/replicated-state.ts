@@ -45,8 +45,7 @@ export class LocalReplicatedState implements ReplicatedState {
 
   /** True if other replicas would save the same bytes. False while a session lacks a result. */
   get isComparable(): boolean {
-    const { checksums, sessions } = this.#runner;
-    return sessions.hasAllResults && (checksums.isComplete || this.#isPersistent);
+    return this.#runner.sessions.hasAllResults;
   }
 
   /**
@@ -57,10 +56,11 @@ export class LocalReplicatedState implements ReplicatedState {
     return this.#machine.open !== undefined;
   }
 
-  save(): ImageStream {
+  save(purpose: 'snapshot' | 'comparison' = 'snapshot'): ImageStream {
     requires(() => this.canSave, 'image-1 an image is the state after exactly one slot (P9)');
     const { executedThrough: slot, timeMs, highestBatchBallot, sessions, settings } = this.#runner;
-    const checksums = this.#isPersistent ? undefined : this.#runner.checksums.latest;
+    const omitsChecksums = purpose === 'comparison' || this.#isPersistent;
+    const checksums = omitsChecksums ? undefined : this.#runner.checksums.latest;
     const header = { slot, timeMs, highestBatchBallot, sessions, settings, checksums };
     const encoded = encodeImageHeader(header);
     return new ImageStream(encoded, this.#machine.save(settings.applicationVersion));

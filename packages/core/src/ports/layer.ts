@@ -149,9 +149,12 @@ export interface ReplicatedState {
   /**
    * Returns the state as of this call, unaffected by later execution, in bounded chunks that the
    * caller owns. Requires `canSave`. A caller that stops early must call `return`. If
-   * `isComparable` and the state machine saves deterministically, all replicas save the same bytes.
+   * `isComparable` and the state machine saves deterministically, all replicas save the same bytes
+   * for a `comparison`. That omits the running checksums, which not every replica knows.
    */
-  save(): AsyncIterableIterator<Uint8Array, undefined, undefined>;
+  save(
+    purpose?: 'snapshot' | 'comparison',
+  ): AsyncIterableIterator<Uint8Array, undefined, undefined>;
   /**
    * Replaces the state with one that was saved at `slot`, which must be above `executedThrough`.
    * Reads `chunks` on demand; no slot executes meanwhile. If the saved state's header is invalid

@@ -336,7 +336,7 @@ export class SnapshotService implements ApplicationLayer {
     if (meta === undefined) {
       return this.#respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_GONE' });
     }
-    await Promise.all([saver.suspend(), hasher.abort()]);
+    await Promise.all([saver.suspend(), hasher.suspend()]);
     try {
       // A snapshot copied from a peer was verified on commit. But a replica that is awaiting a
       // snapshot may be retrying a local file that failed to load at startup, so verify that one.
@@ -347,11 +347,13 @@ export class SnapshotService implements ApplicationLayer {
       // An I/O error may be transient and this may be the only snapshot, so do not quarantine it.
       if (errorCodeOf(error) !== 'RSL_STORAGE_FAILED') await catalog.quarantine(meta, error);
       this.#respond({ kind: 'install-failed', code: errorCodeOf(error) });
+      hasher.resume();
       return saver.resume();
     }
     this.#isAwaitingSnapshot = false;
     this.#onLoaded(meta, replica);
     this.#respond({ kind: 'installed', slot: meta.slot, membership: meta.membership });
+    hasher.resume();
     saver.resume();
   }
 
@@ -359,7 +361,7 @@ export class SnapshotService implements ApplicationLayer {
     const { logger } = this.#context;
     const components = this.#components;
     try {
-      await Promise.all([components?.saver.close(), components?.hasher.abort()]);
+      await Promise.all([components?.saver.close(), components?.hasher.suspend()]);
       await this.#queue;
       if (failure?.code === 'RSL_DIVERGED') await components?.catalog.quarantineAll(failure);
       await components?.copyWriter.suspend();

@@ -25,7 +25,7 @@ export class StateHasher {
   /** The leader time after the previous slot. It is the same on all members. */
   #leaderTimeMs = 0;
   #running: Promise<void> | undefined;
-  #isAborted = false;
+  #isSuspended = false;
 
   constructor(context: StateHasherContext) {
     this.#context = context;
@@ -42,27 +42,31 @@ export class StateHasher {
     const isDue =
       crossesMultiple(slot - 1, slot, options.compareEverySlots) ||
       crossesMultiple(previousMs, this.#leaderTimeMs, options.compareEveryMs);
-    if (!isDue || this.#running !== undefined || !state.canSave || !state.isComparable) return;
-    this.#isAborted = false;
+    if (!isDue || this.#isSuspended || this.#running !== undefined) return;
+    if (!state.canSave || !state.isComparable) return;
     this.#running = this.#hash(slot).finally(() => {
       this.#running = undefined;
     });
   }
 
-  /** Resolves once the state machine's data is no longer being read. */
-  async abort(): Promise<void> {
-    this.#isAborted = true;
+  /** Stops hashing until `resume`. Resolves once the state machine's data is no longer read. */
+  async suspend(): Promise<void> {
+    this.#isSuspended = true;
     await this.#running;
+  }
+
+  resume(): void {
+    this.#isSuspended = false;
   }
 
   /** Captures the state before the first `await`, so that no later slot can affect the digest. */
   async #hash(slot: Slot): Promise<void> {
     const { clock, logger, options, respond, state } = this.#context;
     const throttle = new WriteThrottle(options.saveBytesPerSecondMax);
-    const isAborted = (): boolean => this.#isAborted;
+    const isAborted = (): boolean => this.#isSuspended;
     respond({ kind: 'hashing', slot });
     try {
-      const digest = await hashImage(state.save(), {
+      const digest = await hashImage(state.save('comparison'), {
         isAborted,
         onWritten: () => {},
         throttle: (bytes) => waitForThrottle(throttle, bytes, clock, isAborted),

@@ -1,11 +1,12 @@
 /** Tests what makes `SnapshotService` save, and when it reports a digest for comparison. */
 import { DivergedError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
-import { MemorySnapshotDisk } from '@rsl/core/testing';
+import { MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { saveCallersMax } from '../../src/service/snapshot-saver.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { membershipOf, ServiceFixture, nextTurn } from '../service-fixture.ts';
+import { createPortContext } from '../store-fixture.ts';
 
 test('saves when a peer needs a slot that no local snapshot covers', async () => {
   const fixture = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
@@ -59,7 +60,8 @@ test('stops offering the newest snapshot if it disappears, and saves a replaceme
 });
 
 test('reports the digest of its own state at comparison slots, even during a save', async () => {
-  const fixture = new ServiceFixture(new KeyValueMachine());
+  // Like the digest, the snapshot of a persistent state machine omits the running checksums.
+  const fixture = new ServiceFixture(Object.assign(new KeyValueMachine(), { open: async () => 0 }));
   await fixture.start(new MemorySnapshotDisk(), { compareEverySlots: 10 });
   await fixture.run(9);
   const running = fixture.service.saveNow();
@@ -72,6 +74,29 @@ test('reports the digest of its own state at comparison slots, even during a sav
   expect(digests.map(({ slot }) => slot)).toEqual([10, 20]);
   expect(digests[0]).toMatchObject({ slot: meta.slot, digest: meta.digest, layout: meta.layout });
   await fixture.close();
+});
+
+test('starts no digest during an install, although queued slots still execute', async () => {
+  const source = await new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk());
+  await source.run(200);
+  const { meta } = await source.service.saveNow();
+  const fixture = new ServiceFixture(new KeyValueMachine());
+  const disk = new MemorySnapshotDisk();
+  const store = await memorySnapshots(disk).open(createPortContext());
+  await fixture.start(disk, { compareEverySlots: 1, store: { open: async () => store } });
+  await fixture.copyFrom(source, meta);
+  const open = store.open.bind(store);
+  store.open = (opened) => {
+    fixture.execute('1=1');
+    return open(opened);
+  };
+  await fixture.request({ kind: 'install', meta }, 'installed');
+  expect(fixture.log.lastSlot).toBe(1);
+  expect(fixture.responsesOf('hashing')).toEqual([]);
+  await source.run(1);
+  for (const { value } of await source.log.read(201, 201)) fixture.service.onExecuted(201, value);
+  expect(fixture.responsesOf('hashing')).toEqual([{ kind: 'hashing', slot: 201 }]);
+  for (const each of [source, fixture]) await each.close();
 });
 
 test('neither saves nor serves snapshots while the state may be wrong', async () => {
