@@ -127,7 +127,7 @@ function decodeCommand(codec: ValueCodec, bytes: Uint8Array, start: number, end:
 
 /**
  * Wraps a typed state machine for `startReplica`. `codec` defaults to `msgpack`. Throws
- * RSL_INVALID_OPTION if `machine` has no `execute` function or an invalid `onException`.
+ * RSL_INVALID_OPTION if `machine` has no synchronous `execute` or an invalid `onException`.
  */
 export function typed<C, R, S>(
   machine: TypedStateMachine<C, R, S>,
@@ -135,6 +135,10 @@ export function typed<C, R, S>(
 ): StateMachine & { readonly codec: CommandCodec<C, R> } {
   if (typeof machine.execute !== 'function') {
     throw new InvalidOptionError('stateMachine', 'must have an `execute` function');
+  }
+  // Its exceptions would be unhandled rejections, which end the process of every replica.
+  if (machine.execute.constructor.name === 'AsyncFunction') {
+    throw new InvalidOptionError('stateMachine.execute', 'must be synchronous; remove `async`');
   }
   const { onException = 'reject', version = 1 } = machine;
   if (onException !== 'reject' && onException !== 'stop') {

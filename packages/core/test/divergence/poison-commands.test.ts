@@ -213,3 +213,7 @@ test('the default codec encodes an object with more than 65,535 properties', () 
   const state = Object.fromEntries(Array.from({ length: 65_536 }, (_, i) => [i, 0]));
   expect(Object.keys(msgpack.decode(msgpack.encode(state)) as object)).toHaveLength(65_536);
 });
+test('refuses an async `execute`, whose exceptions it could not catch', () => {
+  const machine = { execute: async () => 0, snapshot: () => 0, restore() {} };
+  expect(() => typed(machine)).toThrow('must be synchronous');
+});
