@@ -10,7 +10,7 @@ import {
   ResultGoneError,
 } from './errors/errors.ts';
 import { put64, ByteReader } from './codec/bytes.ts';
-import { checkMsgpack } from './codec/msgpack-guard.ts';
+import { canonicalizeNaNs, checkMsgpack } from './codec/msgpack-guard.ts';
 import type { Slot } from './paxos/slot.ts';
 import type {
   Batch,
@@ -101,7 +101,7 @@ const unpackr = new Unpackr({ useRecords: false });
  */
 export const msgpack: ValueCodec = {
   // The packer reuses its buffer, so the result must be copied.
-  encode: (value) => Uint8Array.prototype.slice.call(pack(value)),
+  encode: (value) => canonicalizeNaNs(Uint8Array.prototype.slice.call(pack(value))),
   decode: (bytes) => unpackr.unpack(bytes),
   checkCommand: checkMsgpack,
 };

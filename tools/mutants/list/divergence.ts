@@ -261,8 +261,17 @@ const application = inFile(
 
 const typed = inFile(
   'packages/core/src/typed.ts',
-  ['packages/core/test/divergence/poison-commands.test.ts'],
   [
+    'packages/core/test/divergence/poison-commands.test.ts',
+    'packages/core/test/divergence/detection.test.ts',
+  ],
+  [
+    {
+      name: 'compares the bits of a NaN',
+      rule: 'P7',
+      find: 'encode: (value) => canonicalizeNaNs(',
+      replace: 'encode: (value) => [canonicalizeNaNs, (bytes: Uint8Array) => bytes][1]!(',
+    },
     {
       name: 'stops on an exception by default',
       rule: 'P7',

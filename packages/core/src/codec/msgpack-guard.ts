@@ -2,6 +2,7 @@
  * Checks untrusted MessagePack before msgpackr decodes it. Deep nesting overflows the stack at a
  * depth that differs between replicas. msgpackr's own extensions (references, records and string
  * bundles) let a few hundred bytes expand to a value that takes years to encode or print.
+ * Also removes from encoded values the one detail that depends on the processor.
  */
 
 /** The maximum number of arrays and maps that may enclose a value. */
@@ -24,7 +25,7 @@ export function checkMsgpack(bytes: Uint8Array): void {
     if (position >= bytes.length) throw new Error('the MessagePack value is incomplete');
     const token = bytes[position] as number;
     const children = childCountAt(bytes, position, token);
-    position = endOfToken(bytes, position, token);
+    position = endOfToken(bytes, position, token, checkExtension);
     remaining -= 1;
     if (children > 0) {
       if (depth === nestingDepthMax)
@@ -39,6 +40,28 @@ export function checkMsgpack(bytes: Uint8Array): void {
     throw new Error(`expected ${position} bytes of MessagePack, got ${bytes.length}`);
 }
 
+const float64Token = 0xcb;
+const canonicalNaN = Uint8Array.of(0x7f, 0xf8, 0, 0, 0, 0, 0, 0);
+
+/**
+ * Gives every NaN in the encoder's output the same bits. `0 / 0` has the sign bit set on x86 but
+ * not on ARM. JavaScript cannot tell the two apart, but replicas compare the encoded bytes.
+ */
+export function canonicalizeNaNs(bytes: Uint8Array): Uint8Array {
+  for (let position = 0; position < bytes.length; ) {
+    const token = bytes[position] as number;
+    if (token === float64Token && isNaNAt(bytes, position + 1))
+      bytes.set(canonicalNaN, position + 1);
+    position = endOfToken(bytes, position, token);
+  }
+  return bytes;
+}
+
+function isNaNAt(bytes: Uint8Array, position: number): boolean {
+  const high = lengthAt(bytes, position, 2) & 0x7fff;
+  return high > 0x7ff0 || (high === 0x7ff0 && lengthAt(bytes, position + 2, 6) > 0);
+}
+
 /** The number of values in the array or map that starts at `position`; 0 for other types. */
 function childCountAt(bytes: Uint8Array, position: number, token: number): number {
   if (token < 0x80) return 0;
@@ -50,17 +73,22 @@ function childCountAt(bytes: Uint8Array, position: number, token: number): numbe
 }
 
 /** The position after a value, or after the header of an array or map. */
-function endOfToken(bytes: Uint8Array, position: number, token: number): number {
+function endOfToken(
+  bytes: Uint8Array,
+  position: number,
+  token: number,
+  onExtension?: typeof checkExtension,
+): number {
   const next = position + 1;
   if (token < 0xa0 || token >= 0xe0) return next;
   if (token < 0xc0) return next + token - 0xa0;
   if (token >= 0xdc) return next + (token % 2 === 0 ? 2 : 4);
   if (token >= 0xd9) return endOfPayload(bytes, next, 1 << (token - 0xd9));
-  if (token >= 0xd4) checkExtension(bytes[next]);
+  if (token >= 0xd4) onExtension?.(bytes[next]);
   if (token >= 0xca) return next + (token >= 0xd4 ? 1 : 0) + (fixedSizes[token - 0xca] as number);
   if (token >= 0xc7) {
     const width = 1 << (token - 0xc7);
-    checkExtension(bytes[next + width]);
+    onExtension?.(bytes[next + width]);
     return endOfPayload(bytes, next, width) + 1;
   }
   if (token >= 0xc4) return endOfPayload(bytes, next, 1 << (token - 0xc4));

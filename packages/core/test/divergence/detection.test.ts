@@ -205,3 +205,23 @@ test('stops a replica whose log holds a different decided value', async () => {
   await reach(cluster, 'serving', 'serving', diverged);
   expect(cluster.replica(3).status().reason?.message).toMatch('the decided values differ');
 });
+
+test('a NaN with other bits, as another processor computes it, is no divergence', async () => {
+  const nanOf = (high: number) => new Float64Array(Uint32Array.of(0, high).buffer)[0];
+  // The bytes are those of an encoded NaN, and must stay as they are.
+  const bytes = Uint8Array.of(0xcb, 0xff, 0xf8, 0, 0, 0, 0, 0, 1);
+  const others = {
+    bytes,
+    low: -Infinity,
+    high: Number.MAX_VALUE,
+    date: new Date(5),
+    none: undefined,
+  };
+  const cluster = await startGroup((id) => ({
+    execute: () => ({ ...others, mean: nanOf(id === 3 ? 0xfff8_0000 : 0x7ff8_0000) }),
+  }));
+  const result = (await at(cluster, 3).propose(0)) as typeof others;
+  expect({ ...result, bytes: Uint8Array.from(result.bytes) }).toEqual({ ...others, mean: NaN });
+  await pass(2_000);
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
+});
