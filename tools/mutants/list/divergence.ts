@@ -229,8 +229,15 @@ const application = inFile(
   [
     'packages/core/test/divergence/detection.test.ts',
     'packages/core/test/divergence/poison-commands.test.ts',
+    'packages/core/src/application/local-application.test.ts',
   ],
   [
+    {
+      name: 'serves a held read from a partly loaded snapshot',
+      rule: 'R8',
+      find: 'if (this.isLoading) this.#barriers.deferRead(read);',
+      replace: 'if (read < 0) this.#barriers.deferRead(read);',
+    },
     {
       name: 'accepts commands although no quorum agrees',
       rule: 'P7',
@@ -254,8 +261,17 @@ const application = inFile(
 
 const typed = inFile(
   'packages/core/src/typed.ts',
-  ['packages/core/test/divergence/poison-commands.test.ts'],
   [
+    'packages/core/test/divergence/poison-commands.test.ts',
+    'packages/core/test/divergence/detection.test.ts',
+  ],
+  [
+    {
+      name: 'compares the bits of a NaN',
+      rule: 'P7',
+      find: 'encode: (value) => canonicalizeNaNs(',
+      replace: 'encode: (value) => [canonicalizeNaNs, (bytes: Uint8Array) => bytes][1]!(',
+    },
     {
       name: 'stops on an exception by default',
       rule: 'P7',
