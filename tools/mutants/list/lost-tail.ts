@@ -26,6 +26,18 @@ export const lostTailMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
+    'packages/core/src/engine/skipped-slots.ts',
+    ['packages/core/src/engine/skipped-slots.test.ts'],
+    [
+      {
+        name: 'forgets a skipped slot in a lost tail',
+        rule: 'P7',
+        find: 'info.lostTail?.through ?? 0',
+        replace: '0',
+      },
+    ],
+  ),
+  ...inFile(
     'packages/core/src/paxos/acceptor.ts',
     [acceptorTest],
     [

@@ -28,7 +28,8 @@ export function planSkips(
   const warn = (slots: readonly Slot[], message: string): void => {
     if (slots.length > 0) logger.warn({ slots, lastSlot: info.lastSlot }, message);
   };
-  const lastSlot = Math.max(info.lastSlot, restored.decidedThrough);
+  // The slots of a lost tail were reached, although the log no longer has them.
+  const lastSlot = Math.max(info.lastSlot, restored.decidedThrough, info.lostTail?.through ?? 0);
   // The replica may have skipped a slot just past the end of its log, because a crash or a new
   // store ID discards the newest votes. A slot further on has not been reached, and may be a typo.
   const isFarAhead = (slot: Slot): boolean => slot > lastSlot + limits.slotsInFlightMax;

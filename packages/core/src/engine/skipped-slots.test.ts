@@ -1,0 +1,18 @@
+/** Tests which recorded slots a replica keeps skipping after its log has lost its tail. */
+import { expect, test } from 'vitest';
+import { defaultLimits } from '../limits.ts';
+import { zeroBallot } from '../paxos/ballot.ts';
+import { silentLogger } from '../ports/logger.ts';
+import type { RecoveredState } from './recovery.ts';
+import { planSkips } from './skipped-slots.ts';
+
+test('keeps skipping a slot in the lost tail, and forgets one far beyond it (P7)', () => {
+  const recovered = {
+    info: { lastSlot: 3, lostTail: { through: 50_000, ballot: zeroBallot } },
+    restored: { firstSlot: 1, decidedThrough: 3 },
+    skippedSlots: [40_000, 90_000],
+  } as unknown as RecoveredState;
+  const options = { skip: new Set<number>(), unskip: new Set<number>() };
+  const context = { limits: defaultLimits, logger: silentLogger };
+  expect(planSkips({ append: () => {} }, recovered, options, context).slots).toEqual([40_000]);
+});
