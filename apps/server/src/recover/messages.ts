@@ -11,7 +11,7 @@ export function formatSurvivorSummary(survivor: Survivor, nowMs: number): string
     `  Timestamp of that slot: ${formatTime(timeMs, nowMs)}.`,
     '',
     'What may be lost:',
-    `  Any command that the other members acknowledged after slot ${slot}.`,
+    `  Any command that the old group acknowledged after slot ${slot}.`,
     ...formatUncertainSlots(survivor),
     '',
     `The old group, in configuration ${membership.number}:`,

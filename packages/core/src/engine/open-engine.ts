@@ -11,6 +11,7 @@ import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
 import type { Application } from '../boundary.ts';
 import { LocalEngine } from './local-engine.ts';
+import { checkLostVotes } from './lost-votes.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import { type RecoveredState, recoverLog, advanceToSnapshot } from './recovery.ts';
 import { planSkips, type SkipPlan } from './skipped-slots.ts';
@@ -112,6 +113,7 @@ export function createEngine(
     // The log's first slots are gone and no snapshot replaces them. A snapshot layer would have
     // fetched one before this call, so none is installed. Starting from empty state would diverge.
     if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
+    checkLostVotes(membership, restored, storeId, context);
     const baseSettings = { self, store: storeId, limits, timings, random };
     const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
     return new MultiPaxos(membership, restored, settings, clock.nowMs());

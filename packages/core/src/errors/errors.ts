@@ -109,8 +109,12 @@ export class CorruptionError extends RslError {
   readonly file: string;
   /** Byte offset in `file`. */
   readonly offset: number;
-  constructor(file: string, offset: number, problem: string) {
-    const advice = 'keep the file for diagnosis, and replace this member or restore the file';
+  constructor(
+    file: string,
+    offset: number,
+    problem: string,
+    advice = 'keep the file for diagnosis, and replace this member or restore the file',
+  ) {
     super('RSL_LOG_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}; ${advice}`);
     this.file = file;
     this.offset = offset;

@@ -118,6 +118,7 @@ export class DiskFaults {
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
     this.#context.recordFault('logCorruption', id);
+    if (lossBudget.isOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
     victim.kill(random.nextInt(2));
     for (const slot of undecidedSlotsOf(disk)) if (random.chance(40)) disk.damage(slot);
     const first = random.chance(50) ? disk.lastSlot : disk.lastSlot - random.nextInt(60);
@@ -134,6 +135,7 @@ export class DiskFaults {
     if (!lossBudget.canLose(id) || lossBudget.isWiped(id) || disk.lastSlot === 0) return;
     lossBudget.recordLoss(id);
     this.#context.recordFault('lostTail', id);
+    if (lossBudget.isOnlyVoter(id)) victim.expectedErrorCodes.add('RSL_LOG_CORRUPT');
     victim.kill(random.nextInt(2));
     disk.loseTail(1 + random.nextInt(random.pick([4, 40, disk.records.length + 1])));
     this.#context.scheduleRestart(victim, 20 + random.nextInt(2_000));

@@ -70,6 +70,13 @@ export class LossBudget {
     return latest !== undefined && votersOf(latest).map(storeKeyOf).includes(key);
   }
 
+  /** Returns true if the replica is the only voter of any configuration. */
+  isOnlyVoter(id: ReplicaId): boolean {
+    return [...this.#options.configurations()]
+      .map(votersOf)
+      .some((voters) => voters.length === 1 && voters[0]?.id === id);
+  }
+
   get #isChanging(): boolean {
     const { configurations, nowMs } = this.#options;
     const { configurationCount, untilMs } = this.#pendingChange;

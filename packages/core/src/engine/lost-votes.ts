@@ -1,0 +1,37 @@
+/** Reports lost votes that the group cannot repair, because the replica is its only voter. */
+import { CorruptionError } from '../errors/errors.ts';
+import { compareBallots } from '../paxos/ballot.ts';
+import { isVoter, type Membership, type StoreId, votersOf } from '../paxos/membership.ts';
+import type { RestoredState } from '../paxos/protocol.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { OpenContext } from '../ports/factory.ts';
+
+/**
+ * The only voter can never become leader while it has a lost vote. Throws RSL_LOG_CORRUPT if it is
+ * also the only member. Otherwise only logs the error, as a non-voter may have the decided values.
+ */
+export function checkLostVotes(
+  membership: Membership,
+  { lost, votes }: RestoredState,
+  store: StoreId,
+  { self, logger }: Pick<OpenContext, 'logger' | 'self'>,
+): void {
+  if (votersOf(membership).length !== 1 || !isVoter(membership, { self, store })) return;
+  const slots: Slot[] = [];
+  for (const [slot, ballot] of lost) {
+    const vote = votes.get(slot);
+    const isReplaced = vote !== undefined && compareBallots(vote.ballot, ballot) >= 0;
+    if (ballot.configuration === membership.number && !isReplaced) slots.push(slot);
+  }
+  if (slots.length === 0) return;
+  const first = slots.reduce((a, b) => Math.min(a, b));
+  const problem =
+    `lost the votes in ${slots.length} slots from slot ${first} on, which may hold ` +
+    'acknowledged commands, and the group has no other voter to repair them';
+  const advice =
+    'keep the files and check the disk; to continue without those commands, follow the procedure ' +
+    'for a lost majority (`rsl-server recover`, or `openSurvivorLog` in the library)';
+  const error = new CorruptionError('log', 0, problem, advice);
+  if (membership.members.length === 1) throw error;
+  logger.error({ code: error.code, err: error }, error.message);
+}
