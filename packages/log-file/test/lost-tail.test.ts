@@ -93,6 +93,19 @@ test('restores a lost truncation, after which older segments were deleted', asyn
   expect(await infoOf(directory)).toMatchObject({ firstSlot: 7, lostTail: { through: 12 } });
 });
 
+test('restores a truncation that was the only thing in the lost tail', async () => {
+  const directory = await createClosedLog();
+  const loseTail = markEnd(directory, (file, offset) => fillFrom(file, offset))();
+  const log = await openFileLog(directory);
+  const { position } = log.info();
+  log.truncate(7);
+  await log.close();
+  expect(listDirectory(directory).segments[0]).toBeGreaterThan(1);
+  loseTail();
+  expect(await infoOf(directory)).toMatchObject({ firstSlot: 7, lastSlot: 12, position });
+  expect((await inspectLog(directory)).damage).toEqual([]);
+});
+
 test('remembers the loss after the segment that recorded it is reclaimed', async () => {
   const directory = await createClosedLog();
   for (const file of segmentsOf(directory)) fs.rmSync(file);

@@ -56,8 +56,8 @@ export const lostTailMutants: readonly Mutant[] = [
       {
         name: 'takes a lost tail for the end of the log',
         rule: 'S3',
-        find: 'position >= marker.position && segments.length > 0',
-        replace: 'position >= 0 && segments.length > 0',
+        find: '!result.recovered.isTailLost',
+        replace: 'result.state.segments.length > 0',
       },
       {
         name: 'does not write the end marker on close',

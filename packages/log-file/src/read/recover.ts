@@ -6,7 +6,7 @@
  * the last segment, the log ends at the first invalid write group. If a later write group shows
  * that the invalid one was synced, the log is corrupt and recovery fails. Otherwise the invalid one
  * is a torn, unacknowledged write, and is erased so that it cannot be mistaken for a later append.
- * The caller compares the result with the end marker, which reveals the loss of synced data.
+ * The result is compared with the end marker, which reveals the loss of synced data.
  * Valid data that is not known to be synced is rewritten, as it may exist only in the page cache.
  */
 import fs from 'node:fs';
@@ -30,6 +30,8 @@ export interface SegmentRecoveryResult {
   readonly isSyncMarkerNeeded: boolean;
   /** The segments that appear to be copied files and that have the log's current store ID. */
   readonly copiedSegments: ReadonlyMap<Segment, CopyStatus>;
+  /** True if the segments end before the end marker, so that the caller must repair the log. */
+  readonly isTailLost: boolean;
 }
 
 /** The last valid write group read so far. */
@@ -38,6 +40,7 @@ interface LastWriteGroup {
   syncedOffset: number;
   oldestNeededSegment: number;
   needsSyncMarker: boolean;
+  isTruncationLost: boolean;
 }
 
 /** Reads the segment files numbered `sequences` into `catalog`, which must be empty. */
@@ -49,7 +52,8 @@ export async function recoverSegments(
   catalog: SegmentCatalog,
   marker: EndMarker,
 ): Promise<SegmentRecoveryResult> {
-  if (sequences.length === 0) return { isSyncMarkerNeeded: false, copiedSegments: new Map() };
+  if (sequences.length === 0)
+    return { isSyncMarkerNeeded: false, copiedSegments: new Map(), isTailLost: true };
   checkNoGaps(directory, sequences);
   const copiedSegments = new Map<Segment, CopyStatus>();
   const segments = sequences.map((n) => openSegment(directory, n, identity, copiedSegments));
@@ -58,6 +62,7 @@ export async function recoverSegments(
     syncedOffset: 0,
     oldestNeededSegment: 0,
     needsSyncMarker: false,
+    isTruncationLost: false,
   };
   catalog.nextGroupNumber = (segments[0] as Segment).header.firstGroupNumber;
   for (const [i, segment] of segments.entries()) {
@@ -65,7 +70,8 @@ export async function recoverSegments(
     await readSegment(catalog, segment, segments[i + 1]?.header, last, files, marker);
   }
   catalog.changeStoreId(identity.store);
-  return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments };
+  const isTailLost = catalog.position < marker.position || last.isTruncationLost;
+  return { isSyncMarkerNeeded: last.needsSyncMarker, copiedSegments, isTailLost };
 }
 
 /** Rescans the log for intact copies of corrupt values, which may precede the corrupt record. */
@@ -199,14 +205,14 @@ async function readSegment(
     if (next !== undefined) checkSegmentEnd(segment, scan, next);
     else {
       await checkTailIsTorn(segment, scan, reader);
-      // A lost tail may have recorded a truncation, after which older segments were deleted.
-      if (catalog.position < marker.position) {
-        last.oldestNeededSegment = Math.max(last.oldestNeededSegment, marker.oldestNeededSegment);
-      }
-      // The last write group records the oldest segment that must still exist.
+      // The last write group records the oldest segment that must still exist. If the marker allows
+      // more to be missing, the log has lost the write group that recorded their truncation.
       const { sequence } = catalog.segments[0] as Segment;
-      if (sequence > Math.max(last.oldestNeededSegment, 1))
-        throw missingError(path.dirname(file), sequence - 1);
+      if (sequence > Math.max(last.oldestNeededSegment, 1)) {
+        if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)
+          throw missingError(path.dirname(file), sequence - 1);
+        last.isTruncationLost = true;
+      }
       repairTail(segment, scan.end, last, files);
     }
   } finally {

@@ -137,8 +137,7 @@ async function recoverState<S extends SegmentCatalog>(
   const repair = { directory, identity, marker, files, writeBytesMax, logger, random };
   restoreSegmentFiles(repair);
   const result = await read();
-  const { position, segments } = result.state;
-  if (position >= marker.position && segments.length > 0) return result;
+  if (!result.recovered.isTailLost) return result;
   repairLostTail(repair, result.state);
   return read();
 }
