@@ -106,6 +106,14 @@ test('restores a truncation that was the only thing in the lost tail', async () 
   expect((await inspectLog(directory)).damage).toEqual([]);
 });
 
+test('repairs a second loss after the first repair made older segments obsolete', async () => {
+  const directory = await createClosedLog(13);
+  for (const _ of range(1, 2)) {
+    fillFrom(segmentsOf(directory).at(-1) as string, 4 * KiB);
+    expect(await infoOf(directory)).toMatchObject({ firstSlot: 13, lostTail: { through: 12 } });
+  }
+});
+
 test('remembers the loss after the segment that recorded it is reclaimed', async () => {
   const directory = await createClosedLog();
   for (const file of segmentsOf(directory)) fs.rmSync(file);

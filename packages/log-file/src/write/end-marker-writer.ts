@@ -48,8 +48,8 @@ export function createEndMarkers(directory: string, store: StoreId, files: FileS
 }
 
 /** Two markers of a log with the same version have the same contents. */
-const versionOf = (log: Pick<EndMarker, 'store' | 'position' | 'firstSlot'>): string =>
-  `${log.store} ${log.position} ${log.firstSlot}`;
+const versionOf = (marker: Omit<EndMarker, 'records'>): string =>
+  `${marker.store} ${marker.position} ${marker.firstSlot} ${marker.oldestNeededSegment}`;
 
 export class EndMarkerWriter {
   readonly #context: EndMarkerWriterContext;
@@ -93,7 +93,7 @@ export class EndMarkerWriter {
 
   /** Both copies must be current, or the loss of one would leave an idle log with an old marker. */
   #isCurrent(): boolean {
-    const version = versionOf(this.#context.state);
+    const version = versionOf(this.#context.state.buildEndMarker());
     return this.#versions.every((other) => other === version);
   }
 
