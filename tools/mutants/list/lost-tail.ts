@@ -26,6 +26,18 @@ export const lostTailMutants: readonly Mutant[] = [
     ],
   ),
   ...inFile(
+    'packages/core/src/engine/skipped-slots.ts',
+    ['packages/core/src/engine/skipped-slots.test.ts'],
+    [
+      {
+        name: 'forgets a skipped slot in a lost tail',
+        rule: 'P7',
+        find: 'info.lostTail?.through ?? 0',
+        replace: '0',
+      },
+    ],
+  ),
+  ...inFile(
     'packages/core/src/paxos/acceptor.ts',
     [acceptorTest],
     [
@@ -44,8 +56,8 @@ export const lostTailMutants: readonly Mutant[] = [
       {
         name: 'takes a lost tail for the end of the log',
         rule: 'S3',
-        find: 'position >= marker.position && segments.length > 0',
-        replace: 'position >= 0 && segments.length > 0',
+        find: '!result.recovered.isTailLost',
+        replace: 'result.state.segments.length > 0',
       },
       {
         name: 'does not write the end marker on close',
