@@ -8,7 +8,7 @@ import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
-import type { RslError } from './errors/errors.ts';
+import type { DivergenceFinding, RslError } from './errors/errors.ts';
 import type { EmitEvent } from './events.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ReadId } from './paxos/input.ts';
@@ -99,6 +99,11 @@ export interface Engine {
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
   /** Passes a response from a layer's part in the application to its part in the engine. */
   handleLayerResponse(channel: number, response: LayerResponse): void;
+  /**
+   * Records in the log that a layer has found a difference, or that the difference has ended. If
+   * the verdict is against this replica, the engine stops once the record is durable.
+   */
+  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void;
   status(): EngineStatus;
   counters(): Record<string, number>; // Event counts since the replica started.
   /** Returns undefined if both sides share a thread, as the application then has these metrics. */

@@ -86,6 +86,7 @@ async function startInline<C, R>(
       runId,
       limits,
       skip: new Set(recovered.skippedSlots),
+      difference: recovered.difference,
       clock,
       logger,
       stateMachine,
@@ -94,12 +95,8 @@ async function startInline<C, R>(
       engine: () => engine,
     });
     const deps = { ...instrumentation, application };
-    const engine = createEngine(
-      { timings, peers, lease, runId, support },
-      context,
-      resources,
-      deps,
-    );
+    const engineOptions = { timings, peers, lease, runId, support };
+    const engine = createEngine(engineOptions, context, resources, deps);
     applicationLayers = await ApplicationLayers.open(layers, context, {
       ...application.layerServices,
       group: recovered.membership?.group,
@@ -112,7 +109,9 @@ async function startInline<C, R>(
     application.attachLayers(applicationLayers);
     const source = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
-    await restoreStateMachine(log, recovered.restored, stateMachine, progress, source, skipPlan);
+    const { restored } = recovered;
+    const slot = await restoreStateMachine(log, restored, stateMachine, progress, source, skipPlan);
+    engine.onStateRestored(slot);
     startEngine(engine, context, resources, runId);
     return { application, engine, store: recovered.info.store, close };
   } catch (error) {

@@ -5,7 +5,7 @@
 import { crc32 } from 'node:zlib';
 import { type Ballot, type LogRecord, membershipFromJson, type Slot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
-import { decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
+import { decodeDivergence, decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
 import { getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import { layout } from './layout.ts';
 
@@ -13,7 +13,7 @@ const { lineBytes } = layout;
 const twoPow32 = 2 ** 32;
 
 /** The order is part of the format: a kind is stored as its index plus 1. Kind 0 marks padding. */
-const kinds: readonly LogRecord['kind'][] = [
+const kinds: readonly (LogRecord['kind'] | 'identity')[] = [
   'promise',
   'vote',
   'decided',
@@ -24,11 +24,13 @@ const kinds: readonly LogRecord['kind'][] = [
   'store-versions',
   'lease',
   'skipped-slots',
+  'identity',
+  'divergence',
 ];
 const voteKind = 2;
 const decidedKind = 3;
 /** The kind of the record that holds the log's identity. It is stored outside the ring buffer. */
-export const identityKind = 11;
+export const identityKind = kinds.indexOf('identity') + 1;
 
 /** The records of one append, with their serialized values and total size. */
 export interface PackedRecords {
@@ -187,6 +189,8 @@ export function readRecord(memory: ByteView, header: RecordHeader): LogRecord | 
       const slots = decodeSkippedSlots(bytes);
       return slots && { kind, slots };
     }
+    case 'divergence':
+      return decodeDivergence(bytes);
     default:
       return undefined;
   }

@@ -5,6 +5,7 @@
  * `byte-view`, `direct-io` and `file-id` do not, so a worker thread can import them cheaply.
  */
 export { DamageList } from './damage-list.ts';
+export { decodeDivergence } from './divergence-codec.ts';
 export { type LogRecordVisitor, trackBallots, valueBytesOf } from './log-records.ts';
 export { LostValues } from './lost-values.ts';
 export { MetadataRecords } from './metadata-records.ts';

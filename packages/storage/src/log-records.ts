@@ -1,5 +1,6 @@
 /** Record encoding and replay logic that does not depend on a log's on-disk format. */
 import { type Ballot, compareBallots, type LogRecord, membershipToJson } from '@rsl/core/protocol';
+import { encodeDivergence } from './divergence-codec.ts';
 import { encodeSkippedSlots } from './skipped-slots-codec.ts';
 import { encodeStoreVersions } from './store-versions-codec.ts';
 
@@ -22,6 +23,8 @@ export function valueBytesOf(record: LogRecord): Uint8Array {
       return encodeStoreVersions(record.storeVersions);
     case 'skipped-slots':
       return encodeSkippedSlots(record.slots);
+    case 'divergence':
+      return encodeDivergence(record);
     default:
       return noBytes;
   }

@@ -12,6 +12,7 @@ export class MetadataRecords {
   #decidedThrough: RecordOf<'decided-through'> | undefined;
   #lease: RecordOf<'lease'> | undefined;
   #skippedSlots: RecordOf<'skipped-slots'> | undefined;
+  #divergence: RecordOf<'divergence'> | undefined;
 
   /** The highest ballot that the replica has promised or voted in. */
   get promise(): Ballot | undefined {
@@ -62,6 +63,9 @@ export class MetadataRecords {
       case 'skipped-slots':
         this.#skippedSlots = record;
         break;
+      case 'divergence':
+        this.#divergence = record;
+        break;
       default:
     }
   }
@@ -77,6 +81,7 @@ export class MetadataRecords {
     if (this.#decidedThrough !== undefined) records.push(this.#decidedThrough);
     if (this.#lease !== undefined) records.push(this.#lease);
     if (this.#skippedSlots !== undefined) records.push(this.#skippedSlots);
+    if (this.#divergence !== undefined) records.push(this.#divergence);
     return records;
   }
 }

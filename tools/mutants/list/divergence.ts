@@ -153,7 +153,7 @@ const monitor = inFile(
     {
       name: 'keeps running after a quorum has outvoted its checksums',
       rule: 'P7',
-      find: "if (divergence?.verdict === 'this-replica') throw new DivergedError(divergence);",
+      find: "if (divergence?.verdict === 'this-replica') return this.#stop(divergence);",
       replace: '',
     },
     {
@@ -334,12 +334,88 @@ const stream = inFile(
   ],
 );
 
+const record = inFile(
+  'packages/core/src/engine/members/divergence-record.ts',
+  [
+    'packages/core/src/engine/members/divergence-record.test.ts',
+    'packages/core/test/divergence/restarts.test.ts',
+  ],
+  [
+    {
+      name: 'forgets a recorded divergence at a restart',
+      rule: 'P7',
+      file: 'packages/core/src/engine/recovery.ts',
+      find: 'this.difference = record.difference;',
+      replace: '',
+    },
+    {
+      name: 'serves calls between a start with a recorded divergence and the first comparison',
+      rule: 'P7',
+      file: 'packages/core/src/application/local-application.ts',
+      find: 'if (options.difference !== undefined) this.setDivergence(inheritedError(options.difference));',
+      replace: 'if (options.difference !== undefined) inheritedError(options.difference);',
+    },
+    {
+      name: 'treats a state that includes the differing slot as rebuilt',
+      rule: 'P7',
+      find: 'this.#restoredThrough <= after;',
+      replace: 'this.#restoredThrough >= 0;',
+    },
+    {
+      name: 'serves a rebuilt state before it is compared',
+      rule: 'P7',
+      find: 'if (isConfirmed(isRebuilt ? Infinity : after, slot))',
+      replace: 'if (isRebuilt || isConfirmed(after, slot))',
+    },
+    {
+      name: 'lets checksums clear a difference of whole states',
+      rule: 'P7',
+      find: "if (!isRebuilt && of === 'state') return;",
+      replace: "if (!isRebuilt && of === 'state' && slot < 0) return;",
+    },
+    {
+      name: 'treats a snapshot that the state machine did not load as a rebuild',
+      rule: 'P7',
+      find: 'if (slot > this.#restoredThrough)',
+      replace: 'if (slot > 0)',
+    },
+    {
+      name: 'stops before the divergence record is durable',
+      rule: 'P7',
+      find: "this.#context.persist({ kind: 'divergence', difference: combined }, then);",
+      replace:
+        "then();\n    this.#context.persist({ kind: 'divergence', difference: combined }, () => {});",
+    },
+    {
+      name: 'does not record the divergence alarm',
+      rule: 'P7',
+      file: 'packages/core/src/engine/members/member-monitor.ts',
+      find: "this.divergenceRecord.set('checksums', mustRefuse ? divergence : undefined);",
+      replace: '',
+    },
+    {
+      name: 'keeps the divergence record after a quorum has agreed',
+      rule: 'P7',
+      find: 'else if (!this.#differences.delete(source)) return;',
+      replace: 'else return void this.#differences.delete(source);',
+    },
+    {
+      name: "does not record a layer's divergence alarm",
+      rule: 'P7',
+      file: 'packages/core/src/engine/members/member-monitor.ts',
+      find: 'else this.divergenceRecord.set(channel, difference);',
+      replace: 'else if (difference === undefined) this.divergenceRecord.set(channel, difference);',
+    },
+  ],
+);
+
 export const divergenceMutants: readonly Mutant[] = [
   ...detector,
   ...history,
   ...outcomes,
   ...runner,
   ...monitor,
+  ...record,
   ...engine,
   ...readGate,
   ...application,

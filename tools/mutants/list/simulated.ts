@@ -31,7 +31,7 @@ export const simulatedMutants: readonly Mutant[] = inFile(
     {
       name: 'in a simulation, keeps an outvoted replica running',
       rule: 'P7',
-      find: "if (divergence?.verdict === 'this-replica') throw new DivergedError(divergence);",
+      find: "if (divergence?.verdict === 'this-replica') return this.#stop(divergence);",
       replace: '',
     },
     {

@@ -25,6 +25,9 @@ export function formatRecord(record: LogRecord): string {
       return `lease of ${record.leaseMs} ms`;
     case 'skipped-slots':
       return `skipped slots: ${record.slots.join(', ') || 'none'}`;
+    case 'divergence':
+      if (record.difference === undefined) return 'divergence resolved';
+      return `divergence of ${record.difference.of} at or before slot ${record.difference.slot}`;
     // In a log that several groups share, this record identifies one of the replicas that use it.
     case 'owner':
       return `store ${record.owner.store} of replica ${record.owner.replica}`;

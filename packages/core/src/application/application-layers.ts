@@ -1,5 +1,5 @@
 /** A layer (protocol plug-in) has an engine side and an application side. This runs the latter. */
-import type { DivergedError, RslError } from '../errors/errors.ts';
+import { DivergedError, type RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type {
@@ -16,7 +16,7 @@ import type { SnapshotSource } from './restore.ts';
 export interface ApplicationLayersOptions
   extends Omit<ApplicationLayerContext, 'sendToEngine' | 'setDivergedPeers' | 'setDivergence'> {
   setDivergedPeers(error: DivergedError | undefined, channel: number): void;
-  setDivergence(error: RslError | undefined, channel: number): void;
+  setDivergence(error: DivergedError | undefined, channel: number): void;
   sendToEngine(channel: number, response: LayerResponse): void;
 }
 
@@ -65,7 +65,10 @@ export class ApplicationLayers implements SnapshotSource {
         setInitialState: (initialState) => options.setInitialState(initialState),
         setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),
-        fail: (error) => options.fail(error),
+        fail: (error) =>
+          error instanceof DivergedError && error.verdict === 'this-replica'
+            ? options.setDivergence(error, channel)
+            : options.fail(error),
         setDivergence: (error) => options.setDivergence(error, channel),
         setDivergedPeers: (error) => options.setDivergedPeers(error, channel),
         divergence: () => options.divergence(),

@@ -24,7 +24,12 @@ class FailingMachine extends DigestMachine {
 
 function setUp() {
   const machine = new FailingMachine();
-  const engine = { wakes: 0, refusesCommands: false, wake: () => void (engine.wakes += 1) };
+  const engine = {
+    wakes: 0,
+    refusesCommands: false,
+    onLayerDivergence: () => {},
+    wake: () => void (engine.wakes += 1),
+  };
   const settings = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
   const application = new LocalApplication({
     self: 1,

@@ -5,13 +5,14 @@ import { applicationVersionMax } from '../codec/group-settings.ts';
 import {
   ClosedError,
   CommandUnreadableError,
-  type DivergedError,
+  DivergedError,
   type RslError,
   StorageError,
 } from '../errors/errors.ts';
 import type { EmitEvent } from '../events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
+import type { RecordedDifference } from '../paxos/log-record.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -37,12 +38,14 @@ export interface LocalApplicationOptions {
   readonly limits: Limits;
   /** The slots whose commands the operator has chosen to skip instead of executing. */
   readonly skip: ReadonlySet<Slot>;
+  /** The difference that the log records. Calls are refused until the engine ends the refusal. */
+  readonly difference?: RecordedDifference | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly stateMachine: StateMachine;
   readonly metrics: Metrics;
   readonly emit: EmitEvent;
-  readonly engine: () => Pick<Engine, 'refusesCommands' | 'wake'> | undefined;
+  readonly engine: () => Pick<Engine, 'onLayerDivergence' | 'refusesCommands' | 'wake'> | undefined;
 }
 
 /** The minimum interval between log lines about exceptions, since any client can cause them. */
@@ -88,6 +91,7 @@ export class LocalApplication implements Application, ProposalSink {
     this.#runner = new StateMachineRunner(instrumented, self, this.#proposals, skip, limits);
     this.#runner.onException((...details) => this.#onException(...details));
     this.state = new LocalReplicatedState(this.#runner, stateMachine);
+    if (options.difference !== undefined) this.setDivergence(inheritedError(options.difference));
   }
 
   get progress(): StateMachineRunner {
@@ -179,6 +183,19 @@ export class LocalApplication implements Application, ProposalSink {
     this.#barriers.rejectAll(error);
   }
 
+  #setLayerDivergence(error: DivergedError | undefined, channel: number): void {
+    if (error === undefined && !this.#divergences.has(channel)) return;
+    this.setDivergence(error, channel);
+    // An engine thread would not receive the fields of an Error.
+    const finding = error && {
+      slot: error.slot,
+      of: error.of,
+      verdict: error.verdict,
+      others: error.others,
+    };
+    this.#engine()?.onLayerDivergence(channel, finding);
+  }
+
   get alarms(): readonly Alarm[] {
     const [error] = this.#divergences.values();
     const member = this.#options.self;
@@ -197,7 +214,7 @@ export class LocalApplication implements Application, ProposalSink {
     return {
       state: this.state,
       divergence: () => this.#divergences.values().next().value,
-      setDivergence: (error, channel) => this.setDivergence(error, channel),
+      setDivergence: (error, channel) => this.#setLayerDivergence(error, channel),
       setDivergedPeers: (error, channel) => {
         if (error === undefined) this.#divergedPeers.delete(channel);
         else this.#divergedPeers.set(channel, error);
@@ -280,6 +297,14 @@ export class LocalApplication implements Application, ProposalSink {
       voids: voidBatches,
     };
   }
+}
+
+function inheritedError({ after, of, slot }: RecordedDifference): DivergedError {
+  const remedy =
+    'it serves again once a quorum agrees with its rebuilt state; if this error persists, stop ' +
+    'it, delete the state that its state machine persists, move away its snapshots of slots ' +
+    `after ${after}, and start it`;
+  return new DivergedError({ slot, of, verdict: 'unknown', others: [] }, remedy);
 }
 
 function closedError(failure: RslError | undefined): ClosedError {

@@ -62,7 +62,10 @@ export function checkAddedSkips(addedSlots: readonly Slot[], runner: StateMachin
   throw new InvalidOptionError('skip', `${problem}; check the slot number, or remove it from skip`);
 }
 
-/** Opens the state machine and replays the decided slots that follow its snapshot. */
+/**
+ * Opens the state machine and replays the decided slots that follow its snapshot. Resolves with the
+ * last slot that the state included before the replay.
+ */
 export async function restoreStateMachine(
   log: Pick<LogStore, 'read'>,
   restored: Pick<RestoredState, 'decidedThrough' | 'firstSlot'>,
@@ -70,11 +73,13 @@ export async function restoreStateMachine(
   runner: StateMachineRunner,
   snapshots?: SnapshotSource,
   skipPlan?: { readonly addedSlots: readonly Slot[]; record(): Promise<void> },
-): Promise<void> {
+): Promise<Slot> {
   await openStateMachine(restored, stateMachine, runner, snapshots);
   checkAddedSkips(skipPlan?.addedSlots ?? [], runner);
   await skipPlan?.record();
+  const { stateThrough } = runner;
   if (!runner.isAwaitingSnapshot) await replay(log, restored.decidedThrough, runner, snapshots);
+  return stateThrough;
 }
 
 async function replay(

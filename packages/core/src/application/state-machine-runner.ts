@@ -129,8 +129,13 @@ export class StateMachineRunner {
     return this.#appliedThrough > this.executedThrough;
   }
 
+  /** The last slot whose effects the state machine's state includes. */
+  get stateThrough(): Slot {
+    return Math.max(this.#appliedThrough, this.executedThrough);
+  }
+
   hasApplied(slot: Slot): boolean {
-    return slot <= Math.max(this.#appliedThrough, this.executedThrough);
+    return slot <= this.stateThrough;
   }
 
   /**

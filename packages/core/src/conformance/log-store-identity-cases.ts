@@ -132,6 +132,29 @@ export const logStoreIdentityCases: readonly ConformanceCase<LogStoreFactory>[] 
     },
   },
   {
+    name: 'retains the latest divergence record after truncation and changeStoreId',
+    async run(open) {
+      const log = await openTestLog(open);
+      const difference = { after: 0, slot: 2 ** 40, of: 'state' } as const;
+      const latest: LogRecord = { kind: 'divergence', difference };
+      const cleared: LogRecord = { kind: 'divergence', difference: undefined };
+      await appendRecords(log, [cleared, latest]);
+      for (let slot = 1; slot <= 100; slot += 1) {
+        await appendRecords(log, [voteRecord(slot, 3, 20_000)]);
+        log.truncate(slot);
+      }
+      await appendRecords(log, []);
+      const truncated = await reopenLog(log, open);
+      assert.deepEqual(lastRecordOfKind(truncated.records, 'divergence'), latest);
+      await truncated.log.changeStoreId();
+      const renewed = await reopenLog(truncated.log, open);
+      assert.deepEqual(lastRecordOfKind(renewed.records, 'divergence'), latest);
+      await appendRecords(renewed.log, [cleared]);
+      const { records } = await reopenLog(renewed.log, open);
+      assert.deepEqual(lastRecordOfKind(records, 'divergence'), cleared);
+    },
+  },
+  {
     name: 'changeStoreId durably assigns a new store ID',
     async run(open) {
       const log = await openTestLog(open);

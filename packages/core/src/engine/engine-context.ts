@@ -33,7 +33,10 @@ export interface EngineContext extends Instrumentation {
   readonly send: (to: ReplicaId, message: EngineMessage) => void;
   /** Sends a Paxos message, possibly to this replica. Any write it depends on must be durable. */
   deliver(to: ReplicaId, message: Message): void;
-  /** Appends a record at once, not with the turn's other records. Calls `then` once durable. */
+  /**
+   * Appends a record at once, not with the turn's other records. Calls `then` once it is durable,
+   * and stops the replica if `then` throws.
+   */
   persist(record: LogRecord, then: () => void): void;
   /** Queues an input for the protocol, without scheduling a turn. */
   pushInput(input: Input): void;

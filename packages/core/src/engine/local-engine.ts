@@ -12,6 +12,7 @@ import type { Capabilities } from '../codec/status-codec.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import {
   ClosedError,
+  type DivergenceFinding,
   IncompatibleError,
   type RslError,
   StoreRollbackError,
@@ -225,6 +226,16 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
   get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setSnapshotMembership'> {
     return this.#bootstrapper;
+  }
+
+  /** Call before `start`, with the last slot that the state included before the log's replay. */
+  onStateRestored(through: Slot): void {
+    this.#memberMonitor.divergenceRecord.onRestored(through);
+  }
+
+  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
+    if (this.#stopped) return;
+    this.#runOrFail(() => this.#memberMonitor.onLayerDivergence(channel, finding));
   }
 
   bootstrap(members: readonly PeerAddress[], deadlineMs: number): ReturnType<Engine['bootstrap']> {
@@ -476,6 +487,7 @@ export class LocalEngine implements Engine, TransportEvents {
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
       case 'installed':
+        this.#memberMonitor.divergenceRecord.onSnapshotInstalled(effect.slot);
         return application.onSnapshotInstalled(effect.slot);
       case 'layer-send':
         return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
@@ -515,6 +527,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #persistRecord(record: LogRecord, then: () => void): void {
+    if (this.#isRolledBack) return; // Changing the store ID must be the log's last operation.
     this.#options.log.append([record], (error) => {
       if (this.#stopped) return;
       if (error !== undefined) this.fail(error);

@@ -3,7 +3,7 @@ import { copyBytes } from '../codec/bytes.ts';
 import { CorruptionError } from '../errors/errors.ts';
 import { missingSlotError } from '../errors/missing-slot.ts';
 import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';
-import type { LogRecord, StoreVersion } from '../paxos/log-record.ts';
+import type { LogRecord, RecordedDifference, StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -25,6 +25,8 @@ export interface RecoveredState {
   readonly storeVersions: readonly StoreVersion[];
   /** The slots that are not executed, ascending. `openEngineResources` applies the options. */
   readonly skippedSlots: readonly Slot[];
+  /** The difference from another member that was unresolved when the replica last ran. */
+  readonly difference: RecordedDifference | undefined;
 }
 
 const readBytesMax = 1024 * 1024;
@@ -64,6 +66,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
     lastStartNonce,
     storeVersions,
     skippedSlots: scan.skippedSlots,
+    difference: scan.difference,
   };
 }
 
@@ -103,6 +106,7 @@ class RecoveryScan {
   storeVersions: readonly StoreVersion[] = [];
   leaseMs = 0;
   skippedSlots: readonly Slot[] = [];
+  difference: RecordedDifference | undefined;
 
   visit(record: LogRecord): void {
     switch (record.kind) {
@@ -136,6 +140,9 @@ class RecoveryScan {
         return;
       case 'skipped-slots':
         this.skippedSlots = record.slots;
+        return;
+      case 'divergence':
+        this.difference = record.difference;
         return;
       default:
         unreachable(record);

@@ -320,8 +320,13 @@ export class DivergedError extends RslError {
   readonly slot: number;
   /** The IDs of the replicas that differ from this replica. */
   readonly others: readonly number[];
+  /** What differs. */
+  readonly of: DivergenceFinding['of'];
+  /** Which side disagrees with a quorum. */
+  readonly verdict: DivergenceFinding['verdict'];
 
-  constructor({ slot, of, verdict, others }: DivergenceFinding) {
+  /** `remedy` is given if the finding is from before the replica's last restart. */
+  constructor({ slot, of, verdict, others }: DivergenceFinding, remedy?: string) {
     const ids = `${others.length === 1 ? 'replica' : 'replicas'} ${others.join(', ')}`;
     const problem = {
       'this-replica': 'this replica has diverged from a quorum',
@@ -334,10 +339,16 @@ export class DivergedError extends RslError {
       state: 'the saved states differ',
     }[of];
     const advice = 'see "Divergence" in docs/guide/operations.md';
-    const message = `${problem}: ${evidence} at or before slot ${slot}; ${advice}`;
+    const finding = `${evidence} at or before slot ${slot}`;
+    const message =
+      remedy === undefined
+        ? `${problem}: ${finding}; ${advice}`
+        : `this replica had diverged before it restarted: ${finding}; ${remedy}; ${advice}`;
     super('RSL_DIVERGED', 'not-executed', message);
     this.slot = slot;
     this.others = others;
+    this.of = of;
+    this.verdict = verdict;
   }
 }
 

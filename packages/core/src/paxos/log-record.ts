@@ -23,7 +23,19 @@ export type LogRecord =
   /** The longest lease granted. After a restart, the replica makes no promise for this long. */
   | { readonly kind: 'lease'; readonly leaseMs: number }
   /** The slots that are not executed, ascending. Supersedes earlier records of this kind. */
-  | { readonly kind: 'skipped-slots'; readonly slots: readonly Slot[] };
+  | { readonly kind: 'skipped-slots'; readonly slots: readonly Slot[] }
+  /** Why the state may be wrong; undefined if it no longer is. Supersedes earlier such records. */
+  | { readonly kind: 'divergence'; readonly difference: RecordedDifference | undefined };
+
+/** This replica differed from another member, and no quorum has agreed with it since. */
+export interface RecordedDifference {
+  /** A state that includes any slot after this one is suspected of containing the fault. */
+  readonly after: Slot;
+  /** The first slot known to differ. */
+  readonly slot: Slot;
+  /** What differs: the decided values, the results and errors of commands, or the whole state. */
+  readonly of: 'values' | 'outcomes' | 'state';
+}
 
 /**
  * The latest `start` record and log position of a store (one incarnation of a replica's log). Peers

@@ -93,13 +93,14 @@ export interface ApplicationLayerContext {
   setMembership(membership: Membership): void;
   /** Sends a response to the layer's engine side. */
   sendToEngine(response: LayerResponse): void;
-  /** Stops the replica with a fatal error. */
+  /** Stops the replica with a fatal error. A verdict against this replica is recorded first. */
   fail(error: Error): void;
   /**
    * Raises the `diverged` alarm, and rejects reads and new commands with `error`. Call it when the
    * state differs from a member's and no quorum agrees. Undefined ends this layer's alarm.
+   * The alarm is recorded in the log. After a restart, it lasts until the state has been rebuilt.
    */
-  setDivergence(error: RslError | undefined): void;
+  setDivergence(error: DivergedError | undefined): void;
   /**
    * Raises the `diverged` alarm for each of `error.others`. Call it when those members differ from
    * a quorum that includes this replica. Undefined ends this layer's alarms about other members.

@@ -123,7 +123,9 @@ export class MemoryDisk {
     const decidedThrough = this.#decidedThrough();
     const latestVersions = this.records.findLast(({ kind }) => kind === 'store-versions');
     const latestSkips = this.records.findLast(({ kind }) => kind === 'skipped-slots');
+    const latestDivergence = this.records.findLast(({ kind }) => kind === 'divergence');
     this.records = this.records.filter((record) => {
+      if (record.kind === 'divergence') return record === latestDivergence;
       if (record.kind === 'skipped-slots') return record === latestSkips;
       if (record.kind === 'decided-through') return record.slot === decidedThrough;
       if (record.kind === 'store-versions') return record === latestVersions;

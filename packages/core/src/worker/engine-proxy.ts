@@ -3,7 +3,7 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
-import { ClosedError, RslError } from '../errors/errors.ts';
+import { ClosedError, type DivergenceFinding, RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -134,6 +134,10 @@ export class EngineProxy implements Engine {
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
     this.#options.send({ kind: 'layer-response', channel, response });
+  }
+
+  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
+    this.#options.send({ kind: 'layer-divergence', channel, finding });
   }
 
   stop(): void {

@@ -99,7 +99,7 @@ export class EngineWorker {
       this.#opening = openEngineResources(factories, this.#context, data.skips);
       const resources = await this.#opening;
       this.#resources = resources;
-      const { restored, info, membership } = resources.recovered;
+      const { restored, info, membership, difference } = resources.recovered;
       this.#slotFeed = this.#createSlotFeed(resources);
       const { timings, peers, lease, runId, support } = data;
       const deps = { ...this.#instrumentation, application: this.#application };
@@ -113,7 +113,7 @@ export class EngineWorker {
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
       const { slots, addedSlots } = resources.skipPlan;
-      const state = { group, initialState, firstSlot, decidedThrough };
+      const state = { group, initialState, firstSlot, decidedThrough, difference };
       send({ kind: 'opened', store: info.store, ...state, skips: { slots, addedSlots } });
     } catch (error) {
       this.#fail(error);
@@ -148,6 +148,10 @@ export class EngineWorker {
         return this.#engine?.bootstrapper.setSnapshotMembership(request.membership);
       case 'layer-response':
         return this.#engine?.handleLayerResponse(request.channel, request.response);
+      case 'layer-divergence':
+        return this.#engine?.onLayerDivergence(request.channel, request.finding);
+      case 'state-restored':
+        return this.#engine?.onStateRestored(request.through);
       case 'events-ack':
         return this.#events.onAck();
       case 'bootstrap':

@@ -4,10 +4,12 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api.ts';
+import type { DivergenceFinding } from '../errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from '../limits.ts';
 import type { SkipPlan } from '../engine/skipped-slots.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
+import type { RecordedDifference } from '../paxos/log-record.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
@@ -86,6 +88,7 @@ export type WorkerResponse =
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
       readonly skips: Pick<SkipPlan, 'addedSlots' | 'slots'>;
+      readonly difference: RecordedDifference | undefined;
     }
   /** Replay has finished and the engine has started. */
   | { readonly kind: 'running'; readonly update: StatusUpdate }
@@ -109,11 +112,18 @@ export type WorkerRequest =
   | { readonly kind: 'wake' }
   /** The state machine is restored up to `executedThrough`. The engine may send later slots. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
+  /** Sent before `begin` with the last slot that the restored state includes. */
+  | { readonly kind: 'state-restored'; readonly through: Slot }
   /** Sent before `begin` if the state machine was restored from a backup. */
   | { readonly kind: 'set-initial-state'; readonly initialState: InitialState }
   /** Sent before `begin` with the configuration of the restored snapshot. */
   | { readonly kind: 'set-membership'; readonly membership: Membership }
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: LayerResponse }
+  | {
+      readonly kind: 'layer-divergence';
+      readonly channel: number;
+      readonly finding: DivergenceFinding | undefined;
+    }
   /** The last `events` message was handled, so the engine may send another. */
   | { readonly kind: 'events-ack' }
   | {

@@ -40,13 +40,14 @@ export async function startWorkerEngine<C, R>(
     await handle.close();
   };
   try {
-    const { decidedThrough, firstSlot, initialState, group, store, skips } = await handle.opened;
+    const { difference, initialState, group, store, skips, ...logBounds } = await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       self,
       runId: data.runId,
       limits,
       skip: new Set(skips.slots),
+      difference,
       clock,
       logger,
       stateMachine,
@@ -68,8 +69,9 @@ export async function startWorkerEngine<C, R>(
     application.attachLayers(applicationLayers);
     const restoreSource = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
-    await openStateMachine({ firstSlot, decidedThrough }, stateMachine, progress, restoreSource);
+    await openStateMachine(logBounds, stateMachine, progress, restoreSource);
     checkAddedSkips(skips.addedSlots, progress);
+    send({ kind: 'state-restored', through: progress.stateThrough });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
     const engine = new EngineProxy(deps, progress.executedThrough);
     startedEngine = engine;

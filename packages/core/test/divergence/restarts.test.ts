@@ -1,6 +1,7 @@
 /** Tests divergence across restarts, snapshots, and state machines that persist their own state. */
 import { Readable } from 'node:stream';
-import type { ReplicatedState } from '@rsl/core/protocol';
+import { DivergedError, type Replica } from '@rsl/core';
+import type { ApplicationLayerContext, ReplicatedState } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { clock, type Cluster } from '../cluster.ts';
@@ -11,22 +12,35 @@ import {
   conditionsOf,
   counters,
   diverged,
+  type GroupOptions,
   pass,
   reach,
   restart,
   startGroup,
 } from './fixture.ts';
 
+const refusals = Array.from({ length: 4 }, () => 'RSL_DIVERGED');
+
+/** Makes a read at each level, and proposes a command. */
+const callCodesOf = (replica: Replica<unknown, unknown>): Promise<string[]> =>
+  Promise.all([
+    codeOf(replica.barrier('local')),
+    codeOf(replica.barrier({ atLeast: 1 })),
+    codeOf(replica.barrier('linearizable')),
+    codeOf(replica.propose('fine')),
+  ]);
+
 const faultyThird = counters((id) => id === 3);
 
 test.each([false, true])(
-  'a restarted replica that is still wrong serves no linearizable read (worker: %s)',
+  'a restarted replica that is still wrong serves no call (worker: %s)',
   async (useWorker) => {
     const cluster = await startGroup(faultyThird, { useWorker });
     await at(cluster, 1).propose('fault');
     await reach(cluster, 'serving', 'serving', diverged);
-    const replica = await restart(cluster, 3);
-    expect(await codeOf(replica.barrier('linearizable'))).toBe('RSL_CLOSED');
+    await restart(cluster, 3);
+    expect(await callCodesOf(at(cluster, 3))).toEqual(refusals);
+    await reach(cluster, 'serving', 'serving', diverged);
   },
 );
 
@@ -50,6 +64,7 @@ test('a replica recovers by restarting once the cause is gone', async () => {
   await reach(cluster, 'serving', 'serving', diverged);
   isFixed = true;
   await restart(cluster, 3);
+  await reach(cluster, 'serving', 'serving', 'serving');
   expect(await at(cluster, 3).propose('fine')).toBe(2);
   await pass(2_000);
   expect(cluster.ids.flatMap((id) => cluster.replica(id).status().alarms)).toEqual([]);
@@ -123,7 +138,7 @@ test("a wrong snapshot stops its replica again, and a peer's snapshot repairs it
 });
 
 /** Starts counters whose state survives restarts. Deleting a replica's entry resets its state. */
-async function startPersistent(isFaulty: (id: number) => boolean) {
+async function startPersistent(isFaulty: (id: number) => boolean, options: GroupOptions = {}) {
   const states = new Map<number, { slot: number; total: number }>();
   const cluster = await startGroup((id) => {
     const state = states.get(id) ?? { slot: 0, total: 0 };
@@ -133,7 +148,7 @@ async function startPersistent(isFaulty: (id: number) => boolean) {
       execute: (command) => (state.total += command === 'fault' && isFaulty(id) ? 2 : 1),
       endSlot: ({ slot }) => void (state.slot = slot),
     };
-  });
+  }, options);
   return { cluster, states };
 }
 
@@ -186,4 +201,89 @@ test('a persistent machine recovers by deleting its state and replaying the log'
   await restart(cluster, 3);
   await proposeSome(cluster);
   expect(await at(cluster, 3).propose('fine')).toBe(5);
+});
+
+test.each([false, true])(
+  'a wrong persistent state is refused after every restart, until it is deleted (worker: %s)',
+  async (useWorker) => {
+    let isFixed = false;
+    const { cluster, states } = await startPersistent((id) => id === 3 && !isFixed, { useWorker });
+    await at(cluster, 1).propose('fault');
+    await reach(cluster, 'serving', 'serving', diverged);
+    isFixed = true;
+    for (let i = 0; i < 2; i += 1) {
+      await restart(cluster, 3);
+      expect(await callCodesOf(at(cluster, 3))).toEqual(refusals);
+      await pass(2_000);
+      await expect(at(cluster, 3).barrier('local')).rejects.toThrow(/delete the state/);
+      expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'refusing']);
+    }
+    await cluster.stop(3);
+    states.delete(3);
+    await cluster.start(3);
+    await reach(cluster, 'serving', 'serving', 'serving');
+    await restart(cluster, 3);
+    expect(await at(cluster, 3).propose('fine')).toBe(2);
+  },
+);
+
+test('the difference is durable when the replica reports that it has stopped', async () => {
+  const { cluster } = await startPersistent((id) => id === 3);
+  const records = new Promise((resolve) => {
+    at(cluster, 3).on('stopped', () => resolve(cluster.disks.get(3)?.records.map((r) => r.kind)));
+  });
+  await at(cluster, 1).propose('fault');
+  expect(await records).toContain('divergence');
+});
+
+test('an alarm survives a restart, and is forgotten once a quorum has agreed', async () => {
+  const { cluster } = await startPersistent((id) => id === 3);
+  await cluster.stop(2);
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'refusing', 'refusing');
+  await restart(cluster, 3);
+  await cluster.start(2);
+  await pass(3_000);
+  await restart(cluster, 1);
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'refusing']);
+});
+
+test('a rebuilt state is refused until a quorum has been compared with it', async () => {
+  let isFixed = false;
+  const cluster = await startGroup(counters((id) => id === 3 && !isFixed));
+  await at(cluster, 1).propose('fault');
+  await reach(cluster, 'serving', 'serving', diverged);
+  isFixed = true;
+  await restart(cluster, 3);
+  cluster.network.deliveryDelays = () => [];
+  await pass(3_000);
+  expect(await callCodesOf(at(cluster, 3))).toEqual(refusals);
+  cluster.network.deliveryDelays = () => [0];
+  await reach(cluster, 'serving', 'serving', 'serving');
+});
+
+test.each([
+  { useWorker: false, verdict: 'unknown' },
+  { useWorker: true, verdict: 'unknown' },
+  { useWorker: false, verdict: 'this-replica' },
+  { useWorker: true, verdict: 'this-replica' },
+] as const)("a layer's finding survives a restart: %o", async ({ useWorker, verdict }) => {
+  const contexts = new Map<number, ApplicationLayerContext>();
+  const layers = (id: number) => {
+    const layer = new GossipApplicationLayer();
+    layer.start = async (context) => void contexts.set(id, context);
+    return [createGossipLayer(layer)];
+  };
+  const { cluster } = await startPersistent(() => false, { useWorker, layers });
+  await proposeSome(cluster);
+  const error = new DivergedError({ slot: 2, of: 'state', verdict, others: [1] });
+  contexts.get(2)?.setDivergence(new DivergedError({ ...error, verdict: 'unknown' }));
+  contexts.get(2)?.setDivergence(undefined);
+  if (verdict === 'unknown') contexts.get(3)?.setDivergence(error);
+  else contexts.get(3)?.fail(error);
+  await reach(cluster, 'serving', 'serving', verdict === 'unknown' ? 'refusing' : diverged);
+  for (const id of [2, 3]) await restart(cluster, id);
+  expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'refusing']);
+  await proposeSome(cluster);
+  expect(await callCodesOf(at(cluster, 3))).toEqual(refusals);
 });

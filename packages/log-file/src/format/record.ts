@@ -30,7 +30,7 @@ import { requires } from '@rsl/contracts';
 import type { Ballot, LogRecord, Slot, VoteBounds } from '@rsl/core/protocol';
 import { membershipFromJson, zeroBallot } from '@rsl/core/protocol';
 import type { ByteView } from '@rsl/storage';
-import { decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
+import { decodeDivergence, decodeSkippedSlots, decodeStoreVersions } from '@rsl/storage';
 import { getUint53, roundUp, setUint53, valueBytesOf } from '@rsl/storage';
 import { encodeOwner, type SharedRecord } from './shared-record.ts';
 
@@ -69,14 +69,17 @@ const kinds: readonly FileRecord['kind'][] = [
   'lost-vote', // This kind and the next stand in for a record whose value was found corrupt.
   'lost-decided',
   'lost-tail',
+  'divergence',
 ];
 
 export const lostTailKind = kinds.indexOf('lost-tail') + 1;
 export const promiseKind = 1;
 export const voteKind = 2;
 export const decidedKind = 3;
-/** The highest LogRecord kind. Higher kinds occur only in logs that several replicas share. */
-export const logRecordKindMax = 10;
+const ownerKind = kinds.indexOf('owner') + 1;
+
+/** False for the kinds that the store writes for its own use, from `owner` to `lost-tail`. */
+export const isLogRecordKind = (kind: number): boolean => kind < ownerKind || kind > lostTailKind;
 
 export interface WriteGroupFields {
   readonly number: number;
@@ -379,6 +382,8 @@ export function decodeRecord(
       const slots = decodeSkippedSlots(value);
       return slots && { kind, slots };
     }
+    case 'divergence':
+      return decodeDivergence(value);
     default:
       return undefined;
   }

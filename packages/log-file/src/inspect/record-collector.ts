@@ -11,7 +11,7 @@ import {
   decodeRecord,
   forEachRecord,
   isSlotRecord,
-  logRecordKindMax,
+  isLogRecordKind,
   lostTailKind,
   voteBoundsOf,
   type WriteGroupHeader,
@@ -158,7 +158,7 @@ export class RecordCollector {
     }
     const summary = this.#summaries.get(stored.ownerId);
     if (summary === undefined) return undefined;
-    if (stored.kind <= logRecordKindMax && !header.isCarryOver && !stored.relocated) {
+    if (isLogRecordKind(stored.kind) && !header.isCarryOver && !stored.relocated) {
       summary.position = header.number;
     }
     if (isSlotRecord(stored)) return applySlotRecord(summary, stored, memory, isCorrupt);
@@ -166,7 +166,7 @@ export class RecordCollector {
       summary.lostTail = voteBoundsOf(memory, stored);
       return { kind: 'lost-tail', ...summary.lostTail };
     }
-    if (stored.kind > logRecordKindMax) {
+    if (!isLogRecordKind(stored.kind)) {
       return stored.ownerId === soleOwnerId
         ? undefined
         : applySharedRecord(summary, stored, memory);

@@ -4,7 +4,7 @@ import { CorruptionError } from '@rsl/core';
 import { type LogRecordVisitor, type SlotIndexEntry, trackBallots } from '@rsl/storage';
 import { ballotOf } from '../read/log-state.ts';
 import { type LocatedValue, coalesceReads, readChunk } from '../read/log-reader.ts';
-import { decodeRecord, forEachRecord, isSlotRecord, logRecordKindMax } from '../format/record.ts';
+import { decodeRecord, forEachRecord, isSlotRecord, isLogRecordKind } from '../format/record.ts';
 import { withPinnedSegments, type Segment } from '../read/segment.ts';
 import { WriteGroupReader, type LoadedWriteGroup } from '../read/write-group-reader.ts';
 import type { RecordOwner } from './record-owner.ts';
@@ -90,7 +90,7 @@ function replayAppend(
   // A new store ID makes the owner a new acceptor, without its old promises and undecided votes.
   const isFromOldStoreId = owner.hadOldStoreIdAt({ segment: sequence, offset });
   forEachRecord(memory, at, header, (stored) => {
-    if (stored.ownerId !== owner.id || stored.kind > logRecordKindMax) return true;
+    if (stored.ownerId !== owner.id || !isLogRecordKind(stored.kind)) return true;
     if (isSlotRecord(stored)) {
       const { slot } = stored;
       const ballot = ballotOf(stored, memory);

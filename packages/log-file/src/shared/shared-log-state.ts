@@ -14,7 +14,7 @@ import {
   decodeRecord,
   forEachRecord,
   isSlotRecord,
-  logRecordKindMax,
+  isLogRecordKind,
   lostTailKind,
   lostTailRecords,
   voteBoundsOf,
@@ -166,7 +166,7 @@ export class SharedLogState extends SegmentCatalog {
     const owner = this.owners.get(record.ownerId);
     if (owner === undefined) return false;
     if (header.isCarryOver && segment.header.followsLostTail) owner.hasRestoredMetadata = true;
-    if (kind <= logRecordKindMax && !header.isCarryOver && !relocated) {
+    if (isLogRecordKind(kind) && !header.isCarryOver && !relocated) {
       owner.applyAppend({ segment: segment.sequence, offset: header.offset }, header.number);
     }
     if (isSlotRecord(record)) {

@@ -13,13 +13,14 @@ export interface Divergence {
   /** The first slot known to differ, and the checksum that differs in it. */
   readonly slot: Slot;
   readonly of: keyof Checksums;
+  /** The last slot before `slot` in which no difference was found. */
+  readonly after: Slot;
   /** The members that differ from this replica. */
   readonly others: readonly ReplicaId[];
 }
 
 /** The slots after `after` and up to `slot` had different effects on this replica and a member. */
-interface Difference extends Pick<Divergence, 'of' | 'slot'> {
-  readonly after: Slot;
+interface Difference extends Pick<Divergence, 'after' | 'of' | 'slot'> {
   /** True once a quorum has agreed with this replica in these slots, even if it restarts later. */
   isOutvoted: boolean;
 }
@@ -102,20 +103,25 @@ export class DivergenceDetector {
 
   /** True if a quorum agrees with this replica in every slot that may have caused `difference`. */
   #isOutvoted(difference: Difference, quorum: Quorum): boolean {
+    difference.isOutvoted ||= this.isConfirmed(difference, quorum);
+    return difference.isOutvoted;
+  }
+
+  /** True if `check` found that a quorum agrees with this replica from `after` through `slot`. */
+  isConfirmed(difference: Pick<Difference, 'after' | 'slot'>, quorum: Quorum): boolean {
     const agreeing = new Set([this.#self]);
     for (const [id, { equalAfter, equalThrough }] of this.#peers) {
       if (equalAfter <= difference.after && difference.slot <= equalThrough) agreeing.add(id);
     }
-    difference.isOutvoted ||= quorum.isMetBy(agreeing);
-    return difference.isOutvoted;
+    return quorum.isMetBy(agreeing);
   }
 }
 
 const divergenceOf = (
   verdict: Divergence['verdict'],
-  { of, slot }: Difference,
+  { after, of, slot }: Difference,
   others: readonly ReplicaId[],
-): Divergence => ({ verdict, slot, of, others });
+): Divergence => ({ verdict, after, slot, of, others });
 
 const noFindings = { equalAfter: Infinity, equalThrough: 0, difference: undefined };
 

@@ -7,7 +7,7 @@ import type { Alarm } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
-import { DivergedError, IncompatibleError } from '../../errors/errors.ts';
+import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
 import type { Support } from '../../options.ts';
 import { emptyMembership, type Membership, type ReplicaId } from '../../paxos/membership.ts';
@@ -15,15 +15,25 @@ import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { GroupView } from '../batcher.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { RecoveredState } from '../recovery.ts';
 import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
 import { type Divergence, DivergenceDetector } from './divergence-detector.ts';
+import { DivergenceRecord } from './divergence-record.ts';
 import { QuorumClock, readWallMs } from './quorum-clock.ts';
 import { ReadGate } from './read-gate.ts';
 
 export type MemberMonitorContext = Pick<
   EngineContext,
-  'clock' | 'log' | 'logger' | 'pushInput' | 'self' | 'send' | 'wake'
+  | 'clock'
+  | 'hasPassedRollbackCheck'
+  | 'log'
+  | 'logger'
+  | 'persist'
+  | 'pushInput'
+  | 'self'
+  | 'send'
+  | 'wake'
 >;
 
 export interface MemberMonitorOptions {
@@ -32,6 +42,7 @@ export interface MemberMonitorOptions {
   readonly support: Support;
   readonly limits: Limits;
   readonly timings: Timings;
+  readonly recovered: Pick<RecoveredState, 'difference'>;
   readonly application: Pick<Application, 'onReadReady' | 'progress' | 'setDivergence'>;
 }
 
@@ -65,12 +76,15 @@ export class MemberMonitor implements GroupView {
   readonly #compatibility: Compatibility;
   readonly #alarms: AlarmList;
   readonly readGate: ReadGate;
+  readonly divergenceRecord: DivergenceRecord;
   #membership: Membership = emptyMembership;
   #quorum = new Quorum(emptyMembership);
   #divergence: Divergence | undefined;
   /** Since when this replica has differed from a member without a quorum on either side. */
   #undecidedSinceMs: number | undefined;
   #refusesCalls = false;
+  /** True once a quorum has outvoted this replica, which stops when that is durable. */
+  #isStopping = false;
   #skewed: readonly ReplicaId[] = [];
   /** Why this non-member cannot join. It stops later, so a leader can read its status. */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
@@ -97,13 +111,14 @@ export class MemberMonitor implements GroupView {
       readingAgeMsMax: readingLifetimeIntervals * intervalMs,
     });
     this.#divergenceDetector = new DivergenceDetector(self);
+    this.divergenceRecord = new DivergenceRecord(context, options.recovered.difference);
     this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
     this.#alarms = new AlarmList(context.logger);
     this.readGate = new ReadGate({
       application: options.application,
       awaitsStatus: () => this.#awaitsStatus(),
       compare: () => this.#checkDivergence(context.clock.nowMs()),
-      hasUndecidedDifference: () => this.#undecidedSinceMs !== undefined,
+      hasUndecidedDifference: () => this.#undecidedSinceMs !== undefined || this.#isStopping,
     });
   }
 
@@ -344,11 +359,12 @@ export class MemberMonitor implements GroupView {
   // ---- verdicts and alarms
 
   #checkDivergence(nowMs: number): void {
+    if (this.#isStopping) return;
     const { application, timings } = this.#options;
     const divergence = this.#divergenceDetector.check(application.progress.checksums, this.#quorum);
     const isChanged = divergence?.verdict !== this.#divergence?.verdict;
     this.#divergence = divergence;
-    if (divergence?.verdict === 'this-replica') throw new DivergedError(divergence);
+    if (divergence?.verdict === 'this-replica') return this.#stop(divergence);
     if (divergence?.verdict !== 'unknown') this.#undecidedSinceMs = undefined;
     else if (this.#undecidedSinceMs === undefined) {
       this.#undecidedSinceMs = nowMs;
@@ -356,11 +372,45 @@ export class MemberMonitor implements GroupView {
       this.requestAll();
     }
     if (isChanged) this.#updateAlarms();
+    if (divergence?.verdict !== 'unknown') this.#reviewInheritedDifference();
     const undecidedMs = nowMs - (this.#undecidedSinceMs ?? Infinity);
     const mustRefuse = undecidedMs >= verdictWaitIntervals * timings.statusIntervalMs;
     if (mustRefuse === this.#refusesCalls) return;
     this.#refusesCalls = mustRefuse;
+    this.divergenceRecord.set('checksums', mustRefuse ? divergence : undefined);
+    if (this.divergenceRecord.inherited !== undefined) return; // Calls are being refused already.
     application.setDivergence(mustRefuse && divergence ? new DivergedError(divergence) : undefined);
+  }
+
+  /** The application refuses calls from its start if the log records a difference. */
+  #reviewInheritedDifference(): void {
+    const record = this.divergenceRecord;
+    if (record.inherited === undefined || !this.#context.hasPassedRollbackCheck()) return;
+    const { application } = this.#options;
+    record.review(
+      (after, slot) =>
+        application.progress.checksums.through >= slot &&
+        this.#divergenceDetector.isConfirmed({ after, slot }, this.#quorum),
+    );
+    if (record.inherited === undefined) application.setDivergence(undefined);
+  }
+
+  /** See `Engine.onLayerDivergence`. */
+  onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
+    if (this.#isStopping) return;
+    const difference = finding && { ...finding, after: Math.max(0, finding.slot - 1) };
+    if (difference?.verdict === 'this-replica') this.#stop(difference);
+    else this.divergenceRecord.set(channel, difference);
+  }
+
+  /** Stops only once the record is durable, because a `stopped` listener may end the process. */
+  #stop(finding: DivergenceFinding & { readonly after: Slot }): void {
+    const error = new DivergedError(finding);
+    this.#isStopping = true;
+    this.#options.application.setDivergence(error);
+    this.divergenceRecord.set('verdict', finding, () => {
+      throw error;
+    });
   }
 
   #updateAlarms(): void {

@@ -11,7 +11,7 @@ export interface ReadGateOptions {
   readonly application: Pick<Application, 'onReadReady' | 'progress'>;
   /** True if a connected peer has not sent its status yet, and has not had long to do so. */
   readonly awaitsStatus: () => boolean;
-  /** Compares the checksums now. Throws if this replica must stop. */
+  /** Compares the checksums now. */
   readonly compare: () => void;
   readonly hasUndecidedDifference: () => boolean;
 }

@@ -1,0 +1,31 @@
+/**
+ * Encodes the value of a `divergence` record: two little-endian 64-bit slots and one byte for what
+ * differs. A record that clears the difference has no value.
+ */
+import type { LogRecord } from '@rsl/core/protocol';
+import { getUint53, setUint53 } from './byte-view.ts';
+
+type DivergenceRecord = Extract<LogRecord, { kind: 'divergence' }>;
+
+/** The order is part of the format. */
+const subjects = ['values', 'outcomes', 'state'] as const;
+const valueBytes = 17;
+
+export function encodeDivergence({ difference }: DivergenceRecord): Uint8Array {
+  if (difference === undefined) return new Uint8Array(0);
+  const view = new DataView(new ArrayBuffer(valueBytes));
+  setUint53(view, 0, difference.after);
+  setUint53(view, 8, difference.slot);
+  view.setUint8(16, subjects.indexOf(difference.of));
+  return new Uint8Array(view.buffer);
+}
+
+/** Returns undefined if the bytes are malformed. */
+export function decodeDivergence(bytes: Uint8Array): DivergenceRecord | undefined {
+  if (bytes.length === 0) return { kind: 'divergence', difference: undefined };
+  if (bytes.length !== valueBytes) return undefined;
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const [after, slot, of] = [getUint53(view, 0), getUint53(view, 8), subjects[view.getUint8(16)]];
+  if (after < 0 || slot < 0 || of === undefined) return undefined;
+  return { kind: 'divergence', difference: { after, slot, of } };
+}
