@@ -35,8 +35,8 @@ const detector = inFile(
     {
       name: 'forgets a verdict when the confirming member restarts',
       rule: 'P7',
-      find: 'difference.isOutvoted ||= quorum',
-      replace: 'difference.isOutvoted = quorum',
+      find: 'difference.isOutvoted ||= this',
+      replace: 'difference.isOutvoted = this',
     },
     {
       name: 'ends the alarm when the differing member restarts',
@@ -352,8 +352,8 @@ const record = inFile(
       name: 'serves calls between a start with a recorded divergence and the first comparison',
       rule: 'P7',
       file: 'packages/core/src/application/local-application.ts',
-      find: 'if (options.difference !== undefined) this.setDivergence(inheritedError(options.difference));',
-      replace: 'if (options.difference !== undefined) inheritedError(options.difference);',
+      find: 'this.setDivergence(inheritedError(options.difference));',
+      replace: 'inheritedError(options.difference);',
     },
     {
       name: 'treats a state that includes the differing slot as rebuilt',
@@ -382,9 +382,8 @@ const record = inFile(
     {
       name: 'stops before the divergence record is durable',
       rule: 'P7',
-      find: "this.#context.persist({ kind: 'divergence', difference: combined }, then);",
-      replace:
-        "then();\n    this.#context.persist({ kind: 'divergence', difference: combined }, () => {});",
+      find: 'combined }, then);',
+      replace: 'combined }, () => {});\n    then();',
     },
     {
       name: 'does not record the divergence alarm',

@@ -30,7 +30,6 @@ export async function startWorkerEngine<C, R>(
   launchThread: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
-  const { layers = [], stateMachine } = options;
   const data = createEngineData(options, resolved, context);
   const handle = launchThread(data);
   let applicationLayers: ApplicationLayers | undefined;
@@ -50,14 +49,14 @@ export async function startWorkerEngine<C, R>(
       difference,
       clock,
       logger,
-      stateMachine,
+      stateMachine: options.stateMachine,
       metrics,
       emit: events.emit.bind(events) as ReplicaEventEmitter['emit'],
       engine: () => engine,
     });
     const onFailure = (error: RslError): void => handle.failStartup(error);
     const send = (request: WorkerRequest): void => handle.send(request);
-    applicationLayers = await ApplicationLayers.open(layers, context, {
+    applicationLayers = await ApplicationLayers.open(options.layers ?? [], context, {
       ...application.layerServices,
       group,
       initialState,
@@ -67,9 +66,9 @@ export async function startWorkerEngine<C, R>(
       fail: (error) => (startedEngine ? startedEngine.fail(error) : onFailure(asRslError(error))),
     });
     application.attachLayers(applicationLayers);
-    const restoreSource = applicationLayers.isEmpty ? undefined : applicationLayers;
+    const source = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
-    await openStateMachine(logBounds, stateMachine, progress, restoreSource);
+    await openStateMachine(logBounds, options.stateMachine, progress, source);
     checkAddedSkips(skips.addedSlots, progress);
     send({ kind: 'state-restored', through: progress.stateThrough });
     const deps = { ...data, application, clock, logger, counters, send, onFailure };
