@@ -39,8 +39,8 @@ export interface ReplicaOptions<C, R> {
    * every replica. List only slots that no replica has executed, and list them on every replica.
    * Skipped commands fail with RSL_SLOT_SKIPPED. See docs/guide/operations.md.
    *
-   * The replica records the slots in its log, so later starts skip them without this option. Only
-   * a slot more than `slotsInFlightMax` past the end of the log is forgotten when it is omitted.
+   * The replica records the slots in its log, so later starts skip them without this option. The
+   * exception is a slot more than `slotsInFlightMax` past the end of the log, which is forgotten.
    * A slot that the replica's snapshot shows as executed is refused with RSL_INVALID_OPTION.
    */
   readonly skip?: readonly Slot[];
@@ -48,7 +48,8 @@ export interface ReplicaOptions<C, R> {
   readonly unskip?: readonly Slot[];
   /**
    * Protocol plug-ins, such as `snapshots({…})` from @rsl/snapshot. Each wraps those after it, and
-   * needs a distinct `channel` number. The list must be the same on every member.
+   * needs a distinct `channel` number. All members need the same layers, except while a rolling
+   * restart adds one; see docs/guide/upgrades.md.
    */
   readonly layers?: readonly Layer[];
   /**
@@ -124,7 +125,7 @@ export interface MemberStatus {
   readonly addresses: Readonly<Record<string, string>>;
   /** Whether this replica is connected to the member. Always true for the replica itself. */
   readonly connected: boolean;
-  /** The highest application version that the member agrees to. Undefined until it has replied. */
+  /** The highest application version that the member allows. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
 }
 
@@ -135,8 +136,8 @@ export interface Alarm {
    *   and this replica rejects reads and new commands with RSL_DIVERGED.
    * - `clock-skew`: the wall clock of `member` is more than `clockSkewMsMax` from a quorum's.
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time follows a slow clock.
-   * - `time-ahead`: replicated time is ahead of the clocks and stands still; see `resetTime`.
-   * - `layers-differ`: `member` has other layers than this replica.
+   * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
+   * - `layers-differ`: `member` and this replica have different layers.
    */
   readonly kind: 'diverged' | 'clock-skew' | 'clocks-disagree' | 'time-ahead' | 'layers-differ';
   readonly member?: ReplicaId;
@@ -350,7 +351,7 @@ export interface SessionRelay {
 /** The commands that were executed in one slot. They are identical on every replica. */
 export interface ExecutedSlot<C = Uint8Array> {
   readonly slot: Slot;
-  /** Replicated time: the leader's clock in Unix ms. Only `resetTime` makes it decrease. */
+  /** Replicated time in Unix milliseconds. Only `resetTime` makes it decrease. */
   readonly timeMs: number;
   /**
    * The commands in execution order; a resent command appears only where it was executed. Empty if

@@ -84,7 +84,7 @@ export interface ValueCodec {
   decode(bytes: Uint8Array): unknown;
   /**
    * Called before a command is decoded. Throw to fail it with RSL_COMMAND_UNREADABLE. Reject input
-   * that `decode` would take too long for, or would not decode alike on every replica.
+   * that `decode` would take too long for, or might decode differently on some replicas.
    */
   checkCommand?(bytes: Uint8Array): void;
 }
@@ -252,7 +252,7 @@ function pushException(exception: unknown, slot: Slot, results: BatchResults): v
   results.push(result, error);
 }
 
-/** A failure to encode is no error of the command: replicas that skip encoding would not see it. */
+/** A failure to encode is not a command error, as replicas that skip encoding would not see it. */
 function pushEncoded(tag: number, value: unknown, codec: ValueCodec, results: BatchResults): void {
   let result: Uint8Array;
   try {

@@ -29,7 +29,7 @@ export interface StateDifference {
   readonly others: readonly ReplicaId[];
 }
 
-/** Replaces all that the receiver knows about the sender's state, which a restart may change. */
+/** Replaces the sender's earlier digests, because a restart may have changed its state. */
 export interface DigestsMessage {
   readonly kind: 'digests';
   /** The sender's latest digests, oldest first. */

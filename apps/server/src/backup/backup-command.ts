@@ -62,7 +62,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .description('Executes the log of a stopped replica without modifying its data.')
     .requiredOption('--data <directory>', 'data directory of the replica')
     .option('--through <slot>', 'last slot to execute (default: last decided slot)', parseSlot)
-    .option('--skip-slot <n>', 'skip this slot, besides the recorded ones', collectSkipSlot, [])
+    .option('--skip-slot <n>', 'skip this slot and the recorded ones', collectSkipSlot, [])
     .option('--to <directory>', 'new or empty directory for a snapshot of the resulting state')
     .action((options: ReplayOptions) => actions.replay(options));
   addRecoverCommand(root, actions);

@@ -21,7 +21,7 @@ export interface MembersState extends GroupStatus {
 /** The reply to RSL.MEMBERS LIST. */
 export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms' | 'settings'> {
   readonly members: readonly (MembersState['members'][number] & {
-    /** The highest version that the member agrees to, if it has reported one. */
+    /** The highest version that the member allows, if it has reported one. */
     readonly applicationVersion: number | undefined;
   })[];
 }

@@ -28,7 +28,7 @@ export function addRecoverCommand(root: Command, actions: RecoverActions): void 
     .requiredOption('--to <directory>', 'data directory of the new replica (empty or missing)')
     .option('--id <n>', 'ID of the new replica (default: unchanged)', parseReplicaId)
     .option('--group <name>', 'name of the new group (default: unchanged)', parseGroupName)
-    .option('--skip-slot <n>', 'skip this slot, besides the recorded ones', collectSkipSlot, [])
+    .option('--skip-slot <n>', 'skip this slot and the recorded ones', collectSkipSlot, [])
     .option('--yes', 'do not ask for confirmation', false)
     .action((options: RecoverOptions) => actions.recover(options));
 }

@@ -20,7 +20,7 @@ export class Keyspace {
   groupVersion = 1;
   /** The clock for expiry: replicated time plus `timeOffsetMs`. It never decreases. */
   timeMs = 0;
-  /** The total by which operators have set replicated time back. */
+  /** How far operators have set replicated time back, in total. */
   timeOffsetMs = 0;
   changes = 0; // The number of changes to the keyspace so far.
   readonly #index = new KeyIndex();

@@ -87,7 +87,7 @@ test('reset-time repairs a group in which all clocks were a year ahead', async (
   await Promise.all(ids.map((id) => setClock(id, 'right')));
   for (const id of ids) await expect.poll(() => alarmsOf(id)).toEqual(['time-ahead']);
 
-  // Replicated time stands still.
+  // Replicated time is frozen.
   expect(await call(1, 'SET', 'lock', 'x', 'PX', 1)).toBe('OK');
   expect((await group.runCli(1, 'members', 'list')).output).toMatch(/time-ahead: .*reset-time/);
   expect(await call(1, 'PTTL', 'lock')).toBe(1);

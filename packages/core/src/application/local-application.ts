@@ -160,7 +160,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (this.#closed !== undefined) throw closedError(this.#closed.failure);
   }
 
-  /** A replica that may be wrong serves no reads, and no commands, whose results are reads too. */
+  /** A replica that may be wrong rejects reads, and also commands, whose results expose state. */
   throwIfDiverged(): void {
     if (this.#divergences.size > 0) throw this.#divergences.values().next().value;
   }

@@ -21,7 +21,7 @@ export interface Checksums {
 export interface Comparison {
   /** The comparison covers only the slots after this one. 0 if it covers the whole log. */
   readonly after: Slot;
-  /** The last shared slot at which, and before which, no checksum differs. */
+  /** The last shared slot up to which no checksum differs. */
   readonly equalThrough: Slot;
   /** The first shared slot at which a checksum differs. */
   readonly difference: { readonly slot: Slot; readonly of: keyof Checksums } | undefined;

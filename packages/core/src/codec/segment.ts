@@ -3,7 +3,7 @@
  * A segment is copied into a batch exactly as the origin encoded it. All fields are little-endian.
  *
  *    0  u16  origin replica ID
- *    2  u16  kind: 0 plain commands, 1 commands of one client session, 2 session control commands
+ *    2  u16  kind: 0 plain commands, 1 commands of one client session, 2 control commands
  *    4  u32  command count
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command

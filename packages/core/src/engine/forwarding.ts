@@ -215,7 +215,7 @@ export class ForwardQueue {
 const isFrom = (header: SegmentHeader, from: ReplicaId, runId: number): boolean =>
   header.origin === from && header.runId === runId && header.count > 0;
 
-/** Throws if a session control command is malformed. Once decided, it would crash every replica. */
+/** Throws if a control command is malformed. Once decided, it would crash every replica. */
 function checkControlCommands(segments: Uint8Array, headers: readonly SegmentHeader[]): void {
   let offset = 0;
   for (const header of headers) {

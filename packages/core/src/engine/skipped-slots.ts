@@ -12,7 +12,7 @@ import type { RecoveredState } from './recovery.ts';
 export interface SkipPlan {
   /** The slots to skip, in ascending order. */
   readonly slots: readonly Slot[];
-  /** The slots that the `skip` option adds, and that are not beyond the end of the log. */
+  /** The slots that the `skip` option adds, except those beyond the end of the log. */
   readonly addedSlots: readonly Slot[];
   /** Makes `slots` durable, unless the log already lists them. Call it before replaying the log. */
   record(): Promise<void>;

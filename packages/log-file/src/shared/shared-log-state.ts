@@ -91,7 +91,7 @@ export class SharedLogState extends SegmentCatalog {
     for (const { id, entry, metadata, votes } of this.owners.values())
       records.set(id, [{ kind: 'owner', owner: entry }, ...endMarkerRecords(metadata, votes)]);
     const { store, position, firstSlot } = this;
-    // The marker excuses no missing segment, as compaction may have moved its values to the tail.
+    // The marker permits no missing segment, as compaction may have moved its values to the tail.
     return { store, position, firstSlot, oldestNeededSegment: 0, records };
   }
 

@@ -295,7 +295,7 @@ export class SnapshotService implements ApplicationLayer {
   async #read(request: SnapshotRequest & { kind: 'read' }): Promise<void> {
     const { digest, requestId } = request;
     const { divergence, readers } = this.#startedComponents;
-    // A peer that loaded a wrong state would form a quorum with this replica, against a right one.
+    // A peer that loaded a wrong state would join this replica in outvoting a correct member.
     const refusal = divergence.error?.code;
     if (refusal !== undefined)
       return this.#respond({ kind: 'read-failed', requestId, code: refusal });

@@ -124,7 +124,7 @@ export class MemberMonitor implements GroupView {
     return timeMs;
   }
 
-  /** Missing readings are awaited briefly, since the only peer that has replied may be wrong. */
+  /** Waits briefly for missing readings, since the only peer that has replied may be wrong. */
   #isAwaitingReadings(nowMs: number, wallMs: number): boolean {
     return this.#quorum.voters.some((id) => {
       const poll = this.#polls.get(id);
@@ -138,7 +138,7 @@ export class MemberMonitor implements GroupView {
     return !this.#quorumClock.hasAgreement(this.#quorum, clock.nowMs(), readWallMs(clock));
   }
 
-  /** Takes the later estimate: the wall clock can be set back, and a suspend stops the other. */
+  /** Takes the later estimate, as the wall clock can go back and the monotonic one can pause. */
   estimateTimeMs(): number {
     const { clock } = this.#context;
     return Math.max(

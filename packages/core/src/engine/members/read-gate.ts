@@ -9,7 +9,7 @@ import type { Slot } from '../../paxos/slot.ts';
 
 export interface ReadGateOptions {
   readonly application: Pick<Application, 'onReadReady' | 'progress'>;
-  /** True if a connected peer has not sent its status yet, and has not had long to do so. */
+  /** True if a connected peer has not sent its status yet, and the wait has not timed out. */
   readonly awaitsStatus: () => boolean;
   /** Compares the checksums now. Throws if this replica must stop. */
   readonly compare: () => void;

@@ -31,7 +31,7 @@ export class TimeChecker {
     this.timeMs = timeMs;
   }
 
-  /** True if time was reset in a slot that follows `after` and does not follow `through`. */
+  /** True if time was reset in a slot after `after`, up to and including `through`. */
   wasResetBetween(after: Slot, through: Slot): boolean {
     return this.#resetSlots.some((slot) => after < slot && slot <= through);
   }
