@@ -15,6 +15,12 @@ const divergenceDetector = inFile(
       replace: "if (ids.length > 0) return 'this-replica';",
     },
     {
+      name: 'ends a digest alarm when the differing peer restarts',
+      rule: 'P7',
+      find: '[...message.digests, ...this.#disputedDigestOf(from)]',
+      replace: 'message.digests',
+    },
+    {
       name: 'counts peers with different digests as one quorum',
       rule: 'P7',
       find: 'differing.filter(([, other]) => other === digest)',

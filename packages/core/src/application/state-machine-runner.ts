@@ -211,7 +211,7 @@ export class StateMachineRunner {
     this.#recordExecuted(slot, isUsableBatch && !isSkipped ? value : undefined);
     ensures(
       () => this.timeMs >= before.timeMs,
-      'executed-2 replicated time never decreases (P10)',
+      'executed-2 only a reset lowers replicated time (P10)',
       () => !isUsableBatch || !this.#plan.resetsTime,
     );
     ensures(

@@ -72,7 +72,7 @@ function readControl(reader: ByteReader): Control {
   if (kind === 3) return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
   if (kind === 4) return { kind: 'settings', settings: readGroupSettings(reader) };
   if (kind === 5) return { kind: 'reset-time' };
-  throw new FrameError(`unknown session control kind ${kind}`);
+  throw new FrameError(`unknown control command kind ${kind}`);
 }
 
 export function encodeSessionKey(key: SessionKey): Uint8Array {

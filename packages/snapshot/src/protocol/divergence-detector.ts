@@ -65,12 +65,19 @@ export class DivergenceDetector {
   onMessage(from: ReplicaId, message: DigestsMessage, nowMs: number, out: SnapshotOutbox): void {
     if (message.isRequest) this.#send([from], { isRequest: false }, out);
     if (!this.#peerDigests.has(from) && this.#peerDigests.size >= peersMax) return;
-    this.#peerDigests.set(from, message.digests);
+    this.#peerDigests.set(from, [...message.digests, ...this.#disputedDigestOf(from)]);
     // A member that is still computing its digest may yet confirm this replica, however slow it is.
     if (this.#deadlineMs !== undefined && message.hashingSlot === this.#difference?.slot) {
       this.#deadlineMs = nowMs + this.#context.options.digestWaitMs;
     }
     this.#compare(nowMs, out);
+  }
+
+  /** A peer forgets its digests at a restart, which does not show that this replica is right. */
+  #disputedDigestOf(peer: ReplicaId): StateDigest[] {
+    const isDisputed = this.#difference?.verdict === 'unknown';
+    const digest = isDisputed ? this.#digestAt(peer, this.#difference?.slot ?? 0) : undefined;
+    return digest === undefined ? [] : [digest];
   }
 
   /** Exchanges digests, since either side may have missed some, or restarted with a new state. */

@@ -173,9 +173,18 @@ test('a quorum that agrees in a later slot settles an earlier difference', () =>
   expect(fixture.receive(2, 20, 'c').verdicts.at(-1)).toBe('divergence-ended');
 });
 
-test('a difference ends when either side has replaced its state', () => {
+test('a difference without a verdict outlasts a restart of the peer', () => {
+  const fixture = new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b').receiveMessage(2, {});
+  expect(fixture.verdicts).toEqual([['unknown', [2]]]);
+  fixture.saveLocal(20, 'c').receiveMessage(2, { digests: [toStateDigest(20, 'c')] });
+  expect(fixture.verdicts.at(-1)).toBe('divergence-ended');
+});
+
+test('a difference ends when this replica or the outvoted peer has replaced its state', () => {
   const differ = () => new Fixture(3).saveLocal(10, 'a').receive(2, 10, 'b');
-  expect(differ().receiveMessage(2, {}).verdicts.at(-1)).toBe('divergence-ended');
+  expect(differ().receive(3, 10, 'a').receiveMessage(2, {}).verdicts.at(-1)).toBe(
+    'divergence-ended',
+  );
   const installed = differ().install();
   expect(installed.verdicts.at(-1)).toBe('divergence-ended');
   expect(installed.sent.at(-1)?.message).toEqual(noDigests);
