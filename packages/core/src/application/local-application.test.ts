@@ -117,7 +117,7 @@ test('delays reads until a snapshot has loaded completely', async () => {
   expect(resolved).toEqual(['latest at 3', '0 at 3', '1 at 3', '3 at 3']);
 });
 
-test('saves equal bytes for a comparison, whether or not a state machine is persistent', async () => {
+test('saves equal bytes for a comparison, whether or not the machine is persistent', async () => {
   const persistent = Object.assign(new FailingMachine(), { open: async () => 0 });
   const images = [new FailingMachine(), persistent].map(async (machine) => {
     const { application } = setUp(machine);
