@@ -83,10 +83,11 @@ export interface ValueCodec {
   /** The inverse of `encode`, within the limits of the encoding. */
   decode(bytes: Uint8Array): unknown;
   /**
-   * Called before a command is decoded. Throw to fail it with RSL_COMMAND_UNREADABLE. Reject input
-   * that `decode` would take too long for, or might decode differently on some replicas.
+   * Used instead of `decode` for commands, which may come from any client. Decodes the range
+   * [start, end) of `bytes`. Throw to fail the command with RSL_COMMAND_UNREADABLE. Reject input
+   * that would take too long to decode, or might decode differently on some replicas.
    */
-  checkCommand?(bytes: Uint8Array): void;
+  decodeCommand?(bytes: Uint8Array, start: number, end: number): unknown;
 }
 
 const packr = new Packr({ useRecords: false });
@@ -103,7 +104,11 @@ export const msgpack: ValueCodec = {
   // The packer reuses its buffer, so the result must be copied.
   encode: (value) => canonicalizeNaNs(Uint8Array.prototype.slice.call(pack(value))),
   decode: (bytes) => unpackr.unpack(bytes),
-  checkCommand: checkMsgpack,
+  decodeCommand(bytes, start, end) {
+    checkMsgpack(bytes, start, end);
+    // Decoding a range lets msgpackr reuse one DataView for all commands of a batch.
+    return unpackr.unpack(bytes, { start, end });
+  },
 };
 
 function pack(value: unknown): Uint8Array {
@@ -116,13 +121,15 @@ function pack(value: unknown): Uint8Array {
 }
 
 /**
- * Decodes the range [start, end) of `bytes`. A decoded binary value has the class of the codec's
- * input, so that class must not depend on whether the command came from a socket or from the log.
+ * A decoded binary value has the class of the codec's input, so that class must not depend on
+ * whether the command came from a socket (a Buffer) or from the log.
  */
-function decodeCommand(codec: ValueCodec, bytes: Uint8Array, start: number, end: number): unknown {
-  const command = new Uint8Array(bytes.buffer, bytes.byteOffset + start, end - start);
-  codec.checkCommand?.(command);
-  return codec.decode(command);
+const plainViewOf = (bytes: Uint8Array): Uint8Array =>
+  new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+
+function decodeCommand(codec: ValueCodec, view: Uint8Array, start: number, end: number): unknown {
+  if (codec.decodeCommand === undefined) return codec.decode(view.subarray(start, end));
+  return codec.decodeCommand(view, start, end);
 }
 
 /**
@@ -146,7 +153,7 @@ export function typed<C, R, S>(
     throw new InvalidOptionError('stateMachine.onException', reason);
   }
   const commandVersion = (bytes: Uint8Array, start: number, end: number): number | undefined =>
-    machine.commandVersion?.(decodeCommand(codec, bytes, start, end) as C);
+    machine.commandVersion?.(decodeCommand(codec, plainViewOf(bytes), start, end) as C);
   const timeReset = machine.timeReset?.bind(machine);
   const open = machine.open?.bind(machine);
   const wakeAtMs = machine.wakeAtMs?.bind(machine);
@@ -154,7 +161,7 @@ export function typed<C, R, S>(
   return {
     codec: {
       encodeCommand: (command) => codec.encode(command),
-      decodeCommand: (bytes) => decodeCommand(codec, bytes, 0, bytes.length) as C,
+      decodeCommand: (bytes) => decodeCommand(codec, plainViewOf(bytes), 0, bytes.length) as C,
       decodeResult: (bytes) => decodeResult(codec, bytes) as R,
     },
     version,
@@ -180,11 +187,12 @@ function executeAll<C, R, S>(
   results: BatchResults,
 ): void {
   const { slot, timeMs, version, live } = batch;
+  const view = plainViewOf(batch.bytes);
   machine.beginSlot?.({ slot, timeMs, version, live });
   for (let offset = 0; offset < batch.count; offset += 1) {
     let command: C;
     try {
-      command = decodeCommand(codec, batch.bytes, batch.start(offset), batch.end(offset)) as C;
+      command = decodeCommand(codec, view, batch.start(offset), batch.end(offset)) as C;
     } catch (exception) {
       const error = new CommandUnreadableError(exception);
       results.recordError(error.code, error);

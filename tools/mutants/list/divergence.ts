@@ -293,7 +293,7 @@ const typed = inFile(
     {
       name: 'decodes a command without checking it',
       rule: 'P7',
-      find: '  codec.checkCommand?.(command);\n',
+      find: '    checkMsgpack(bytes, start, end);\n',
       replace: '',
     },
     {

@@ -16,13 +16,13 @@ const fixedSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 1, 2, 4, 8, 16];
 const undefinedExtension = 0;
 const timestampExtension = 0xff;
 
-/** Throws unless `bytes` holds exactly one value that is safe to decode. Allocates nothing. */
-export function checkMsgpack(bytes: Uint8Array): void {
-  let position = 0;
+/** Throws unless the range holds exactly one value that is safe to decode. Allocates nothing. */
+export function checkMsgpack(bytes: Uint8Array, start = 0, end = bytes.length): void {
+  let position = start;
   let depth = 0;
   let remaining = 1;
   while (remaining > 0) {
-    if (position >= bytes.length) throw new Error('the MessagePack value is incomplete');
+    if (position >= end) throw new Error('the MessagePack value is incomplete');
     const token = bytes[position] as number;
     const children = childCountAt(bytes, position, token);
     position = endOfToken(bytes, position, token, checkExtension);
@@ -36,8 +36,8 @@ export function checkMsgpack(bytes: Uint8Array): void {
     }
     for (; remaining === 0 && depth > 0; depth -= 1) remaining = enclosing[depth - 1] as number;
   }
-  if (position !== bytes.length)
-    throw new Error(`expected ${position} bytes of MessagePack, got ${bytes.length}`);
+  if (position !== end)
+    throw new Error(`expected ${position - start} bytes of MessagePack, got ${end - start}`);
 }
 
 const float64Token = 0xcb;
