@@ -103,10 +103,11 @@ export class ResultDispatcher implements BatchResults {
   dispatch(skipError?: RslError): void {
     if (!this.#hasLocalCommands) return;
     this.#hasLocalCommands = false;
+    const hasErrors = this.#errors.size > 0;
     for (let position = 0; position < this.#reader.count; position += 1) {
       const sequence = this.#sequences[position] as number;
       if (sequence === 0) continue;
-      if (this.#errors.size > 0 && this.#errors.has(position)) {
+      if (hasErrors && this.#errors.has(position)) {
         this.#settle(sequence, this.#errors.get(position));
       } else if (this.#plan.hasResult(position)) {
         const { results } = this.#plan;

@@ -15,8 +15,12 @@ export const isPacked = (commands: CommandList): commands is PackedCommands =>
  */
 export function commandSizesOf(commands: CommandList): readonly [total: number, largest: number] {
   let [total, largest] = [0, 0];
+  const offsets = isPacked(commands) ? commands.offsets : undefined;
   for (let i = 0, count = commandCountOf(commands); i < count; i += 1) {
-    const length = lengthOf(commands, i);
+    const length =
+      offsets === undefined
+        ? lengthOf((commands as readonly unknown[])[i])
+        : (offsets[i + 1] as number) - (offsets[i] as number);
     total += length;
     if (length > largest) largest = length;
   }
@@ -29,10 +33,7 @@ export const commandAt = (commands: CommandList, i: number): Uint8Array =>
     ? commands.bytes.subarray(commands.offsets[i], commands.offsets[i + 1])
     : (commands[i] as Uint8Array);
 
-function lengthOf(commands: CommandList, i: number): number {
-  if (isPacked(commands))
-    return (commands.offsets[i + 1] as number) - (commands.offsets[i] as number);
-  const command: unknown = commands[i];
+function lengthOf(command: unknown): number {
   // `instanceof` is faster, but is false for an array from another `vm` context.
   if (command instanceof Uint8Array || isUint8Array(command)) return command.length;
   const type = Object.prototype.toString.call(command).slice('[object '.length, -1);
