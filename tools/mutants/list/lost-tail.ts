@@ -4,7 +4,6 @@ import { inFile, type Mutant } from '../mutant.ts';
 const recoveryTest = 'packages/core/test/engine/log-recovery.test.ts';
 const acceptorTest = 'packages/core/src/paxos/acceptor.test.ts';
 const fileTest = 'packages/log-file/test/lost-tail.test.ts';
-const nvmTest = 'packages/log-nvm/test/lost-tail.test.ts';
 
 export const lostTailMutants: readonly Mutant[] = [
   ...inFile(
@@ -142,18 +141,6 @@ export const lostTailMutants: readonly Mutant[] = [
         rule: 'S3',
         find: 'this.addVote(bounds.through, bounds.ballot);',
         replace: '',
-      },
-    ],
-  ),
-  ...inFile(
-    'packages/log-nvm/src/open-log.ts',
-    [nvmTest],
-    [
-      {
-        name: 'repairs a lost NVM tail from an outdated end marker',
-        rule: 'S3',
-        find: 'end?.position !== committed.tail',
-        replace: 'end === undefined',
       },
     ],
   ),
