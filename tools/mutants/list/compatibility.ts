@@ -189,6 +189,7 @@ export const compatibilityMutants: readonly Mutant[] = [
       rule: 'V4',
       find: 'isLimitKnown ? bytesMax : Math.min(',
       replace: 'isLimitKnown ? bytesMax : Math.max(',
+      killers: ['packages/core/src/proposals/proposal-queue.test.ts'],
     },
     {
       name: "resends a command above the group's new size limit",
