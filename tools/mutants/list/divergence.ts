@@ -326,7 +326,7 @@ const guard = inFile(
 
 const commandList = inFile(
   'packages/core/src/proposals/command-list.ts',
-  ['packages/core/test/divergence/poison-commands.test.ts'],
+  ['packages/core/src/proposals/proposal-queue.test.ts'],
   [
     {
       name: 'queues a command that is not a Uint8Array',
@@ -382,6 +382,7 @@ const record = inFile(
       rule: 'P7',
       find: 'if (isConfirmed(isRebuilt ? Infinity : after, slot))',
       replace: 'if (isRebuilt || isConfirmed(after, slot))',
+      killers: ['packages/core/src/engine/members/divergence-record.test.ts'],
     },
     {
       name: 'lets checksums clear a difference of whole states',
@@ -400,6 +401,7 @@ const record = inFile(
       rule: 'P7',
       find: 'combined }, then);',
       replace: 'combined }, () => {});\n    then();',
+      killers: ['packages/core/src/engine/members/divergence-record.test.ts'],
     },
     {
       name: 'does not record the divergence alarm',

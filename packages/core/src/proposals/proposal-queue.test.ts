@@ -169,3 +169,8 @@ test("keeps segments small enough for any member until the group's size limit is
   proposals.setGroupLimit(1_000_000);
   expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(84);
 });
+
+test('refuses a command that is not a Uint8Array', () => {
+  const { proposals, caller } = setUp();
+  expect(() => proposals.add(['text' as never], caller, 100)).toThrow('expected a Uint8Array');
+});

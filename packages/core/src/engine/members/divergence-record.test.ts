@@ -1,5 +1,5 @@
 /** Tests which states a recorded difference applies to, and how findings are combined. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import type { LogRecord, RecordedDifference } from '../../paxos/log-record.ts';
 import { DivergenceRecord } from './divergence-record.ts';
 
@@ -33,4 +33,20 @@ test('the record covers every finding that has not ended', () => {
     { kind: 'divergence', difference: { after: 16, slot: 50, of: 'state' } },
     { kind: 'divergence', difference: first },
   ]);
+});
+
+test('a rebuilt state keeps the difference until it has been compared', () => {
+  const { record } = open({ after: 16, slot: 32, of: 'outcomes' }, 0);
+  record.review(() => false);
+  expect(record.inherited).toBeDefined();
+});
+
+test('the caller continues only when the record is durable', () => {
+  const writes: (() => void)[] = [];
+  const record = new DivergenceRecord({ persist: (_, then) => void writes.push(then) }, undefined);
+  const then = vi.fn();
+  record.set('verdict', { after: 16, slot: 32, of: 'outcomes' }, then);
+  expect(then).not.toHaveBeenCalled();
+  writes[0]?.();
+  expect(then).toHaveBeenCalledOnce();
 });
