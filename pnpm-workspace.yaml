@@ -20,6 +20,7 @@ catalog:
   birpc: 4.2.0
   commander: 14.0.3
   fast-check: 4.10.2
+  fastest-levenshtein: 1.0.16
   get-port: 7.2.0
   hdr-histogram-js: 3.0.1
   ioredis: 6.0.0
@@ -39,4 +40,6 @@ catalog:
   typescript: 6.0.3
   typescript7: npm:typescript@7.0.2
   uplot: 1.6.32
+  valibot: 1.6.0
   vitest: 4.1.12
+  zod: 4.6.7

@@ -13,8 +13,8 @@ export default defineConfig(
       'simulator/index': 'src/simulator/index.ts',
       'testing/index': 'src/testing/index.ts',
     },
-    // Bundled, because its optional dependency has an install script that our users would
-    // have to approve.
-    bundle: ['msgpackr'],
+    // Bundled, so that core has no dependencies. msgpackr's optional one has an install script,
+    // which users would have to approve.
+    bundle: ['fastest-levenshtein', 'msgpackr'],
   }),
 );

@@ -54,7 +54,34 @@ export { sessionLimits } from './sessions/session-limits.ts';
 export type { SessionId } from './sessions/session-key.ts';
 export { startReplica } from './start-replica.ts';
 export {
-  type CommandContext,
+  type Commands,
+  defineMachine,
+  type Machine,
+  type MachineInstance,
+  type Queries,
+  type State,
+} from './machine/define-machine.ts';
+export type {
+  ArgumentOf,
+  Call,
+  CommandCalls,
+  CommandContext,
+  CommandHandlers,
+  MachineContext,
+  MachineDefinition,
+  QueryCallOptions,
+  QueryCalls,
+  QueryHandlers,
+  ResultOf,
+  Schema,
+  SchemaResult,
+  StoredPosition,
+  Synchronous,
+} from './machine/definition.ts';
+export type { Invocation } from './machine/machine-codec.ts';
+export type { Classes } from './values/class-table.ts';
+export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
+export {
   msgpack,
   type TypedStateMachine,
   typed,

@@ -13,7 +13,6 @@ export {
   type SnapshotProtocolOptions,
 } from './protocol/protocol-options.ts';
 export type { FileSnapshotsOptions } from './store/store-options.ts';
-export { type FrozenMap, SnapshotMap } from './snapshot-map.ts';
 export {
   snapshotsWorkerEntry,
   type Snapshots,

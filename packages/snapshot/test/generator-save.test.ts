@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { imageLayout } from '../src/image-layout.ts';
 import { inspectSnapshots } from '../src/inspect/index.ts';
 import { writeSnapshot } from '../src/offline/write-snapshot.ts';
-import { SnapshotMap } from '../src/snapshot-map.ts';
+import { SnapshotMap } from '@rsl/core';
 import { membershipOf } from './offline/decided-log.ts';
 import { createTempDirectory } from './store-fixture.ts';
 

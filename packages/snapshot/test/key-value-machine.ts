@@ -1,6 +1,6 @@
 /** A key-value state machine for tests, built on `SnapshotMap`. */
 import type { Batch, BatchResults, StateMachine } from '@rsl/core/protocol';
-import { SnapshotMap } from '../src/snapshot-map.ts';
+import { SnapshotMap } from '@rsl/core';
 
 const emptyResult = new Uint8Array(0);
 

@@ -1,5 +1,5 @@
 /** The tsup configuration that every published package shares. */
-import { copyFileSync, mkdirSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync } from 'node:fs';
 import type { Options } from 'tsup';
 
 export type PackageBuildOptions = {
@@ -75,7 +75,9 @@ function configureJavaScript(
     async onSuccess() {
       for (const dependency of bundle) {
         mkdirSync('dist/licenses', { recursive: true });
-        copyFileSync(`node_modules/${dependency}/LICENSE`, `dist/licenses/${dependency}.txt`);
+        const directory = `node_modules/${dependency}`;
+        const license = readdirSync(directory).find((file) => file.startsWith('LICENSE'));
+        copyFileSync(`${directory}/${license}`, `dist/licenses/${dependency}.txt`);
       }
     },
   };

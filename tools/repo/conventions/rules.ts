@@ -8,7 +8,7 @@ export const filesPerFolderMax = 25;
 export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/addon': ['@rsl/core'],
   'packages/contracts': [],
-  'packages/core': ['@rsl/contracts', 'msgpackr'],
+  'packages/core': ['@rsl/contracts', 'fastest-levenshtein', 'msgpackr'],
   'packages/config-change': ['@rsl/contracts', '@rsl/core'],
   'packages/log-file': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/log-nvm': ['@rsl/addon', '@rsl/contracts', '@rsl/core', '@rsl/storage'],
@@ -87,6 +87,7 @@ const coreBase = [
   'events.ts',
   'limits.ts',
   'options.ts',
+  'suggest.ts',
   'unreachable.ts',
 ];
 
@@ -110,7 +111,9 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     metrics: coreBase,
     proposals: coreBase,
     lanes: coreBase,
-    client: [...coreBase, 'proposals', 'raw-codec.ts'],
+    values: ['codec', 'errors'],
+    machine: [...coreBase, 'values'],
+    client: [...coreBase, 'machine', 'proposals', 'raw-codec.ts'],
     // The engine and the application know each other only through boundary.ts.
     engine: [...coreBase, 'boundary.ts', 'metrics'],
     application: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
@@ -145,7 +148,6 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'errors.ts',
       'image-layout.ts',
       'integer-options.ts',
-      'late-freeze.ts',
       'messages.ts',
       'stream-content.ts',
     ],

@@ -1,5 +1,5 @@
 /** Looks up entries by key, without the size limit or long resize pauses of a single Map. */
-import { SnapshotMap } from '@rsl/snapshot';
+import { SnapshotMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
 
 /** A single Map is fastest, but growing one beyond this size blocks the event loop for too long. */

@@ -1,5 +1,5 @@
 /** An immutable point-in-time view of a keyspace, from which a snapshot is saved. */
-import type { FrozenMap } from '@rsl/snapshot';
+import type { FrozenMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 

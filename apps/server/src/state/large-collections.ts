@@ -1,5 +1,5 @@
 /** Hashes and sets that are too large to copy whole when they change during a snapshot save. */
-import { type FrozenMap, SnapshotMap } from '@rsl/snapshot';
+import { type FrozenMap, SnapshotMap } from '@rsl/core';
 
 /** A hash or set with more items than this becomes a LargeHash or LargeSet. */
 export const smallItemsMax = 128;

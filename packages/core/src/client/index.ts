@@ -12,6 +12,8 @@ export {
   defaultClientTimings,
   type QueryOptions,
 } from './client-options.ts';
+export { machineCodec } from '../machine/machine-codec.ts';
+export { machineCalls } from './machine-client.ts';
 export { type ClientServer, serveClients, type ServeClientsOptions } from './serve-clients.ts';
 export type {
   ClientConnection,

@@ -83,6 +83,19 @@ export const errorCodes = {
     meaning: "The state machine's codec cannot decode the command.",
     action: 'Use the same codec as the replicas, and only values that the codec supports.',
   },
+  RSL_INVALID_ARGUMENT: {
+    class: 'InvalidArgumentError',
+    outcome: 'not-executed',
+    meaning: "The command's schema rejected its argument.",
+    action: 'Correct the parts of the argument that the message lists.',
+  },
+  RSL_UNSUPPORTED_VALUE: {
+    class: 'UnsupportedValueError',
+    outcome: 'not-executed',
+    meaning:
+      'An argument, the result of a query or the state holds a value that cannot be encoded.',
+    action: 'Replace the value at the path in the message, or add its class to `classes`.',
+  },
   RSL_COMMAND_EXCEPTION: {
     class: 'CommandExceptionError',
     outcome: 'executed',

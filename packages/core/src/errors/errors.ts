@@ -372,6 +372,22 @@ export class VersionNotActiveError extends RslError {
   }
 }
 
+/** A command's schema rejected its argument. */
+export class InvalidArgumentError extends RslError {
+  override readonly name = 'InvalidArgumentError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_INVALID_ARGUMENT', 'not-executed', message, options);
+  }
+}
+
+/** A value would not survive encoding. The message starts with the value's path. */
+export class UnsupportedValueError extends RslError {
+  override readonly name = 'UnsupportedValueError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_UNSUPPORTED_VALUE', 'not-executed', message, options);
+  }
+}
+
 /** The client's session has ended. The command may have executed on an earlier attempt. */
 export class SessionExpiredError extends RslError {
   override readonly name = 'SessionExpiredError';

@@ -124,6 +124,11 @@ export interface CommandCodec<C, R> {
    * depth of nesting, or a command may overflow the stack on some replicas only.
    */
   decodeCommand?(bytes: Uint8Array): C;
+  /**
+   * Validates a remote client's command, in place of `decodeCommand`, and returns the bytes to
+   * propose. Throws an RslError to reject the command before it enters the log.
+   */
+  admitCommand?(bytes: Uint8Array): Uint8Array;
   /** Encodes a query. By default, queries are passed through as bytes. */
   encodeQuery?(query: unknown): Uint8Array;
   /** Decodes the bytes that `StateMachine.query` returned. */

@@ -6,7 +6,7 @@ import type {
   SnapshotStore,
   SnapshotWriter,
 } from '@rsl/core/protocol';
-import { withFreezeCheck } from '../late-freeze.ts';
+import { withFreezeCheck } from '@rsl/core/protocol';
 
 export const saveAbortedError = new Error('the save was aborted');
 

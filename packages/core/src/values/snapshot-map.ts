@@ -11,11 +11,27 @@ type Key = string | number;
 const wasAbsent = Symbol('was absent');
 type OldValue<V> = V | typeof wasAbsent;
 
+/** Told about the objects that pass through a map while a save of the map is open. */
+export interface ValueObserver {
+  /** Called before the map hands out `value`, which the receiver may change in place. */
+  onRead(value: unknown): void;
+  onStored(value: unknown): void;
+}
+
+/** Like `freeze`, for a save that uses `observer` to copy each value before it can change. */
+export let freezeForSave: <K extends Key, V>(
+  map: SnapshotMap<K, V>,
+  observer: ValueObserver,
+) => FrozenMap<K, V>;
+
 /**
  * A map that can be frozen: `freeze()` returns a view of its current entries, which can be iterated
  * gradually while the map continues to change. Freezing costs one pointer per 8,192 entries. When
  * a key changes before an open view has visited it, the view retains the old value, so a view's
- * memory use grows with the changes. Do not mutate values in place, or views will see the change.
+ * memory use grows with the changes. A view shows changes that are made to a value in place.
+ *
+ * In the state of `defineMachine`, use this map like a `Map` for any large collection. The library
+ * saves it gradually, and values may be changed in place.
  *
  * Keys are hashed to shards, which are split one at a time (linear hashing: W. Litwin, VLDB 1980),
  * so no call stalls to rehash all entries, and size is limited only by memory. Iteration is in
@@ -32,13 +48,19 @@ export class SnapshotMap<K extends Key, V> {
   #lastChangeStamp = 0;
   readonly #views = new Set<View<K, V>>();
 
+  static {
+    freezeForSave = (map, observer) => map.#openView(observer);
+  }
+
   get size(): number {
     return this.#size;
   }
 
   /** Returns the current value of the key, regardless of open views. */
   get(key: K): V | undefined {
-    return this.#shardOf(key).get(key);
+    const value = this.#shardOf(key).get(key);
+    if (this.#views.size > 0) this.#onRead(value);
+    return value;
   }
 
   /** Returns whether the key is currently present. */
@@ -50,7 +72,10 @@ export class SnapshotMap<K extends Key, V> {
   set(key: K, value: V): this {
     const index = this.#indexOf(key);
     const shard = this.#shards[index] as Map<K, V>;
-    if (this.#views.size > 0) this.#preserveOldValue(index, shard, key);
+    if (this.#views.size > 0) {
+      this.#preserveOldValue(index, shard, key);
+      for (const { observer } of this.#views) observer?.onStored(value);
+    }
     const sizeBefore = shard.size;
     shard.set(key, value);
     this.#lastChangeStamp = currentChangeStamp();
@@ -95,12 +120,23 @@ export class SnapshotMap<K extends Key, V> {
    */
   freeze(): FrozenMap<K, V> {
     checkFreeze(this.#lastChangeStamp);
+    return this.#openView(undefined);
+  }
+
+  #openView(observer: ValueObserver | undefined): View<K, V> {
     const order = shardIndexes(this.#level, this.#nextSplit);
-    const view: View<K, V> = new View(this.#size, [...this.#shards], order, () =>
-      this.#views.delete(view),
-    );
+    const view: View<K, V> = new View(this.#size, [...this.#shards], order, {
+      observer,
+      // A save changes no value, so other saves need not copy what it reads.
+      onRead: observer === undefined ? (value) => this.#onRead(value) : undefined,
+      onClosed: () => this.#views.delete(view),
+    });
     this.#views.add(view);
     return view;
+  }
+
+  #onRead(value: unknown): void {
+    for (const { observer } of this.#views) observer?.onRead(value);
   }
 
   #preserveOldValue(index: number, shard: Map<K, V>, key: K): void {
@@ -152,9 +188,16 @@ export interface FrozenMap<K, V> extends Iterable<[K, V]> {
   close(): void;
 }
 
+interface ViewHooks {
+  readonly observer: ValueObserver | undefined;
+  readonly onRead: ((value: unknown) => void) | undefined;
+  readonly onClosed: () => void;
+}
+
 class View<K extends Key, V> implements FrozenMap<K, V> {
   readonly size: number;
-  readonly #onClosed: () => void;
+  readonly observer: ValueObserver | undefined;
+  readonly #hooks: ViewHooks;
   /** The shards at the time of the freeze. Each is dropped once it has been visited. */
   #shards: (Map<K, V> | undefined)[];
   readonly #order: Iterable<number>;
@@ -162,11 +205,12 @@ class View<K extends Key, V> implements FrozenMap<K, V> {
   readonly #oldValues = new Map<number, Map<K, OldValue<V>>>();
   #isConsumed = false;
 
-  constructor(size: number, shards: Map<K, V>[], order: Iterable<number>, onClosed: () => void) {
+  constructor(size: number, shards: Map<K, V>[], order: Iterable<number>, hooks: ViewHooks) {
     this.size = size;
     this.#shards = shards;
     this.#order = order;
-    this.#onClosed = onClosed;
+    this.#hooks = hooks;
+    this.observer = hooks.observer;
   }
 
   /** Call before changing `key`. Ignores shards already visited, or replaced since the freeze. */
@@ -186,7 +230,10 @@ class View<K extends Key, V> implements FrozenMap<K, V> {
       for (const index of this.#order) {
         const entries = this.#takeShard(index);
         remaining -= entries.length;
-        yield* sortEntries(entries);
+        for (const entry of sortEntries(entries)) {
+          this.#hooks.onRead?.(entry[1]);
+          yield entry;
+        }
       }
       ensures(
         () => remaining === 0 || this.#shards.length === 0,
@@ -201,7 +248,7 @@ class View<K extends Key, V> implements FrozenMap<K, V> {
     this.#isConsumed = true;
     this.#shards = [];
     this.#oldValues.clear();
-    this.#onClosed();
+    this.#hooks.onClosed();
   }
 
   /** Returns the entries that the shard had at the time of the freeze, and drops the shard. */

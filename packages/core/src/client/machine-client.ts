@@ -1,0 +1,20 @@
+/** Calls the commands and queries of a defined machine through a remote client. */
+import { callsOfAnyName } from '../machine/calls.ts';
+import type { Commands, Machine, Queries } from '../machine/define-machine.ts';
+import type { Invocation } from '../machine/machine-codec.ts';
+import type { Client } from './client.ts';
+
+/**
+ * Returns the functions of the machine `M`, for a client that was created with `machineCodec()`.
+ * `connect` from @rsl/node does both.
+ */
+export function machineCalls<M extends Machine>(
+  client: Client<Invocation, unknown>,
+): { readonly commands: Commands<M>; readonly queries: Queries<M> } {
+  return {
+    commands: callsOfAnyName((call, options) => client.propose(call, options)) as Commands<M>,
+    queries: callsOfAnyName((call, { consistency: level = 'linearizable', ...options } = {}) =>
+      client.query(call, { ...options, level }),
+    ) as Queries<M>,
+  };
+}

@@ -1,0 +1,166 @@
+/** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
+import { types } from 'node:util';
+import type { Replica } from '../api.ts';
+import { applicationVersionMax } from '../codec/group-settings.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
+import { checkInteger } from '../options.ts';
+import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
+import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
+import { ClassTable } from '../values/class-table.ts';
+import type {
+  AnyDefinition,
+  CommandCalls,
+  CommandHandlers,
+  MachineDefinition,
+  QueryCalls,
+  QueryHandlers,
+  Schema,
+} from './definition.ts';
+import { nameBytesMax } from './handler-table.ts';
+import type { Invocation } from './machine-codec.ts';
+import { RunningMachine } from './running-machine.ts';
+
+/** A machine's definition. `S` is its state; `C` and `Q` are its command and query functions. */
+export interface Machine<S = unknown, C = unknown, Q = unknown> {
+  /**
+   * Creates the state machine of one replica, for `startReplica`. `startNode` does this itself.
+   * Throws RSL_UNSUPPORTED_VALUE if the initial state could not be saved.
+   */
+  create(): MachineInstance<S, C, Q>;
+}
+
+/** The state machine of one replica. */
+export interface MachineInstance<S = unknown, C = unknown, Q = unknown> extends StateMachine {
+  readonly codec: CommandCodec<Invocation, unknown>;
+  /** The current state, for tests and debugging. Never change it, and do not keep parts of it. */
+  readonly state: S;
+  /** Returns the commands as functions that propose through a replica or one of its sessions. */
+  commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): C;
+  /** Returns the queries as functions. `replica` must be the one that runs this instance. */
+  queries(replica: Pick<Replica, 'barrier'>): Q;
+}
+
+/** The command functions of a machine, as in `Commands<typeof bank>`. */
+export type Commands<M> = M extends Machine<unknown, infer C> ? C : never;
+/** The query functions of a machine. */
+export type Queries<M> = M extends Machine<unknown, unknown, infer Q> ? Q : never;
+/** The state of a machine. */
+export type State<M> = M extends Machine<infer S> ? S : never;
+
+/**
+ * Defines a replicated state machine by its state, commands and queries. The library encodes the
+ * arguments and results, and saves and restores the state; docs/guide/machines.md lists the values
+ * that it supports. Throws RSL_INVALID_OPTION if the definition is invalid.
+ */
+export function defineMachine<
+  S,
+  C extends CommandHandlers<S, V>,
+  Q extends QueryHandlers<S>,
+  V extends Readonly<Record<string, Schema>> = Record<never, never>,
+>(
+  definition: MachineDefinition<S, C, Q, V>,
+): Machine<S, CommandCalls<C, V>, string extends keyof Q ? Record<never, never> : QueryCalls<Q>>;
+export function defineMachine(definition: AnyDefinition): Machine {
+  checkDefinition(definition);
+  const classes = new ClassTable(definition.classes);
+  return Object.freeze({ create: () => new RunningMachine(definition, classes) });
+}
+
+/** True for the synchronous functions among the options. */
+const optionNames: OptionNames<AnyDefinition> = {
+  state: true,
+  classes: false,
+  schemas: false,
+  commands: false,
+  queries: false,
+  onException: false,
+  version: false,
+  introducedIn: false,
+  migrate: false,
+  beginSlot: true,
+  endSlot: true,
+  wakeAtMs: true,
+  sessionEnded: true,
+  timeReset: true,
+  open: false,
+  save: true,
+  load: true,
+};
+
+function checkDefinition(definition: AnyDefinition): void {
+  checkOptionNames(definition, optionNames);
+  const { commands, queries = {}, schemas = {}, onException = 'reject' } = definition;
+  for (const [name, isFunction] of Object.entries(optionNames)) {
+    const value: unknown = definition[name as keyof AnyDefinition];
+    if (isFunction === true && (value !== undefined || name === 'state'))
+      checkFunction(name, value);
+  }
+  checkHandlers('commands', commands);
+  checkHandlers('queries', queries);
+  for (const [name, schema] of Object.entries(schemas)) {
+    checkDefined(`schemas.${name}`, name, Object.keys(commands));
+    if (typeof schema?.['~standard']?.validate !== 'function')
+      throw new InvalidOptionError(`schemas.${name}`, 'expected a Standard Schema, as from zod');
+  }
+  if (onException !== 'reject' && onException !== 'stop') {
+    const reason = `expected reject or stop, got ${String(onException)}`;
+    throw new InvalidOptionError('onException', reason);
+  }
+  checkVersions(definition);
+  checkStorage(definition);
+}
+
+function checkHandlers(option: string, handlers: unknown): void {
+  if (typeof handlers !== 'object' || handlers === null)
+    throw new InvalidOptionError(option, 'expected an object with one function for each name');
+  for (const [name, handler] of Object.entries(handlers)) {
+    checkFunction(`${option}.${name}`, handler);
+    if (name === 'then')
+      throw new InvalidOptionError(`${option}.then`, '`await` would call it; use another name');
+    if (Buffer.byteLength(name) > nameBytesMax)
+      throw new InvalidOptionError(`${option}.${name}`, `the name exceeds ${nameBytesMax} bytes`);
+  }
+}
+
+function checkFunction(option: string, value: unknown): void {
+  if (typeof value !== 'function')
+    throw new InvalidOptionError(option, `expected a function, got ${typeof value}`);
+  if (!types.isAsyncFunction(value) && !types.isGeneratorFunction(value)) return;
+  const reason =
+    'must be synchronous, because every replica has to run it to the end in log order. ' +
+    'Do the I/O in the caller, and pass its result as an argument';
+  throw new InvalidOptionError(option, reason);
+}
+
+function checkDefined(option: string, name: string, defined: readonly string[]): void {
+  if (defined.includes(name)) return;
+  throw new InvalidOptionError(option, `no handler has this name; ${suggestName(name, defined)}`);
+}
+
+function checkVersions(definition: AnyDefinition): void {
+  const { commands, introducedIn = {}, migrate = {}, queries = {}, version = 1 } = definition;
+  checkInteger('version', version, 1, applicationVersionMax);
+  const checkVersion = (option: string, value: number, min: number): void => {
+    if (value > version)
+      throw new InvalidOptionError(option, `is above version ${version}; raise \`version\``);
+    checkInteger(option, value, min, version);
+  };
+  for (const [name, introduced] of Object.entries(introducedIn)) {
+    checkDefined(`introducedIn.${name}`, name, Object.keys({ ...commands, ...queries }));
+    checkVersion(`introducedIn.${name}`, introduced ?? 1, 1);
+  }
+  if (typeof migrate !== 'object' || migrate === null)
+    throw new InvalidOptionError('migrate', 'expected functions by version, as in { 2(state) {} }');
+  for (const [target, migration] of Object.entries(migrate)) {
+    checkVersion(`migrate.${target}`, Number(target), 2);
+    checkFunction(`migrate.${target}`, migration);
+  }
+}
+
+function checkStorage({ load, open, save }: AnyDefinition): void {
+  if (open !== undefined && typeof open !== 'function')
+    throw new InvalidOptionError('open', `expected a function, got ${typeof open}`);
+  if ((open ?? save ?? load) === undefined || (save !== undefined && load !== undefined)) return;
+  const reason = 'is required, because a machine with open, save or load needs both save and load';
+  throw new InvalidOptionError(save === undefined ? 'save' : 'load', reason);
+}

@@ -1,0 +1,198 @@
+/** The types of a machine's definition, and of the calls that are derived from it. */
+import type { CallOptions, ReadLevel } from '../api.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { SessionId } from '../sessions/session-key.ts';
+import type { Classes } from '../values/class-table.ts';
+
+/** What a hook knows about the slot that is executing. Only `live` differs between replicas. */
+export interface MachineContext {
+  /** Replicated time: the leader's clock when it proposed the slot. Use it in place of `Date`. */
+  readonly now: Date;
+  /** `now` in Unix milliseconds. Only `resetTime` makes it decrease. */
+  readonly timeMs: number;
+  /** Use it in place of `Math.random`. The numbers are predictable, so derive no secret from them. */
+  readonly random: () => number;
+  /** The position in the log. One slot can hold many commands. */
+  readonly slot: Slot;
+  /** The application version that the group runs. */
+  readonly version: number;
+  /** False while the log is replayed at startup. The state and the results must not depend on it. */
+  readonly live: boolean;
+}
+
+/** The third argument of a command's handler. */
+export interface CommandContext extends MachineContext {
+  /** The command's index within its slot. `(slot, offset)` orders all commands. */
+  readonly offset: number;
+  /** The session that sent the command. Commands of remote clients always have one. */
+  readonly session: SessionId | undefined;
+}
+
+/** A validator from any library that implements https://standardschema.dev, such as zod. */
+export interface Schema<Input = unknown, Output = unknown> {
+  readonly '~standard': {
+    readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
+    readonly types?: { readonly input: Input; readonly output: Output } | undefined;
+  };
+}
+
+/** What a `Schema` returns: the valid value, or what is wrong with the input. */
+export type SchemaResult<Output> =
+  | { readonly value: Output; readonly issues?: undefined }
+  | {
+      readonly issues: readonly {
+        readonly message: string;
+        readonly path?: readonly (PropertyKey | { readonly key: PropertyKey })[] | undefined;
+      }[];
+    };
+
+/** The handlers of commands. A handler that has a schema receives the schema's output. */
+export type CommandHandlers<S, V> = {
+  readonly [name: string]: (state: S, args: never, context: CommandContext) => unknown;
+} & {
+  readonly [K in keyof V]: (
+    state: S,
+    args: V[K] extends Schema<unknown, infer Output> ? Output : never,
+    context: CommandContext,
+  ) => unknown;
+};
+
+/** The handlers of queries. */
+export type QueryHandlers<S> = Readonly<Record<string, (state: S, args: never) => unknown>>;
+
+/** Turns a handler that returns a promise into a type error. */
+export type Synchronous<H> = {
+  readonly [K in keyof H]: H[K] extends (...args: never) => infer R
+    ? 0 extends 1 & R
+      ? unknown
+      : [Extract<R, PromiseLike<unknown>>] extends [never]
+        ? unknown
+        : 'a handler must be synchronous, so it cannot be async or return a promise'
+    : unknown;
+};
+
+/** How far a state that the machine stores itself has come: slot 0 and version 1 if it is new. */
+export interface StoredPosition {
+  readonly slot: Slot;
+  readonly version: number;
+}
+
+/**
+ * The argument of `defineMachine`. Every function in it must be synchronous, except `open`, and
+ * deterministic: it may depend only on its arguments.
+ */
+export interface MachineDefinition<S, C, Q, V> {
+  /**
+   * Creates the initial state, anew for each replica. It is the state at version 1, to which
+   * `migrate` is applied, so it must not change once a group has run with it.
+   */
+  readonly state: () => S;
+  /**
+   * The classes whose instances may appear in the state, in arguments and in results. An instance
+   * is restored from its fields, without running the constructor.
+   */
+  readonly classes?: Classes;
+  /**
+   * Validators for the arguments of commands, by command name. A replica runs the validator before
+   * the command enters the log, and rejects an invalid command with RSL_INVALID_ARGUMENT.
+   */
+  readonly schemas?: V;
+  /**
+   * The functions that change the state: `(state, args, context) => result`. Throw an
+   * ApplicationError to give the caller an error. Changes made before an exception remain.
+   */
+  readonly commands: C & Synchronous<C>;
+  /** The functions that read the state: `(state, args) => result`. They must not change it. */
+  readonly queries?: Q & Synchronous<Q>;
+  /**
+   * What happens if a command throws something other than an ApplicationError.
+   * - `reject`, the default: the caller gets RSL_COMMAND_EXCEPTION, the exception is logged, and
+   *   the replica continues.
+   * - `stop`: the replica stops with RSL_STATE_MACHINE_FAILED. One bad command then stops the whole
+   *   group, so use this only if a partly executed command is worse than an outage.
+   */
+  readonly onException?: 'reject' | 'stop';
+  /**
+   * The application version of this code: 1 to 65,535, and 1 by default. Raise it when you add a
+   * command or change what one does. See docs/guide/upgrades.md.
+   */
+  readonly version?: number;
+  /**
+   * The version that introduced each command or query; 1 by default. Calls fail with
+   * RSL_VERSION_NOT_ACTIVE until all voters run that version.
+   */
+  readonly introducedIn?: { readonly [K in NoInfer<keyof C | keyof Q>]?: number };
+  /**
+   * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same
+   * slot on every replica, when the group moves to version n. A new group runs every migration.
+   */
+  readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => void>>;
+  /** Runs before the commands of each slot, even if it has none. An exception stops the replica. */
+  readonly beginSlot?: (state: S, context: MachineContext) => void;
+  /** Runs after the commands of each slot. An exception stops the replica. */
+  readonly endSlot?: (state: S, context: MachineContext) => void;
+  /**
+   * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
+   * slot at that time, so that `beginSlot` runs even if nobody sends a command.
+   */
+  readonly wakeAtMs?: (state: S) => number | undefined;
+  /** Runs when a session is closed or expires, so that state tied to it can be deleted. */
+  readonly sessionEnded?: (state: S, session: SessionId, context: MachineContext) => void;
+  /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
+  readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => void;
+  /**
+   * For a state that is kept on disk: opens it, and returns the last slot whose changes are all
+   * durable, with that slot's `context.version`. Execution resumes after that slot. Requires `save`
+   * and `load`.
+   */
+  readonly open?: (state: S) => StoredPosition | Promise<StoredPosition>;
+  /** For a state that is not plain data, such as a database: returns all of it as plain data. */
+  readonly save?: (state: S) => unknown;
+  /** Replaces the contents of `state` with a value that `save` returned at `position`. */
+  readonly load?: (state: S, saved: never, position: StoredPosition) => void;
+}
+
+/** A definition whose types have been erased, as the library uses it. */
+export type AnyDefinition = MachineDefinition<
+  unknown,
+  Readonly<Record<string, (state: unknown, args: unknown, context: CommandContext) => unknown>>,
+  Readonly<Record<string, (state: unknown, args: unknown) => unknown>>,
+  Readonly<Record<string, Schema>>
+>;
+
+/** Options for a query. */
+export interface QueryCallOptions extends CallOptions {
+  /** Defaults to `linearizable`. */
+  readonly consistency?: ReadLevel;
+}
+
+/** A function with one argument, which is optional if it may be undefined, and options. */
+export type Call<Args, Result, Options> = [Args] extends [never]
+  ? (args?: undefined, options?: Options) => Promise<Result>
+  : undefined extends Args
+    ? (args?: Args, options?: Options) => Promise<Result>
+    : (args: Args, options?: Options) => Promise<Result>;
+
+/** The type of a handler's argument; `never` if it takes none. */
+export type ArgumentOf<H> = H extends (state: never, ...rest: infer P) => unknown
+  ? P extends readonly []
+    ? never
+    : P[0]
+  : never;
+
+/** The type of a handler's result. */
+export type ResultOf<H> = H extends (...args: never) => infer R ? R : never;
+
+/** The functions that call the command handlers `C`, whose schemas are `V`. */
+export type CommandCalls<C, V> = {
+  readonly [K in keyof C]: Call<
+    K extends keyof V ? (V[K] extends Schema<infer Input> ? Input : never) : ArgumentOf<C[K]>,
+    ResultOf<C[K]>,
+    CallOptions
+  >;
+};
+
+/** The functions that call the query handlers `Q`. */
+export type QueryCalls<Q> = {
+  readonly [K in keyof Q]: Call<ArgumentOf<Q[K]>, ResultOf<Q[K]>, QueryCallOptions>;
+};

@@ -1,0 +1,75 @@
+/** Finds the handler of a command or query by its name, also without decoding the call. */
+import { VersionNotActiveError } from '../errors/errors.ts';
+import { suggestName } from '../suggest.ts';
+import { firstTokenAt } from '../values/tokens.ts';
+import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
+
+/** A name of this length still fits in a MessagePack string with a one-byte length. */
+export const nameBytesMax = 64;
+
+export interface Handler {
+  readonly name: string;
+  readonly nameBytes: Uint8Array;
+  readonly run: (state: unknown, args: unknown, context: CommandContext) => unknown;
+  /** The application version that introduced the handler. */
+  readonly version: number;
+  readonly schema: Schema | undefined;
+}
+
+export class HandlerTable {
+  readonly #kind: 'command' | 'query';
+  readonly #byName = new Map<string, Handler>();
+  readonly #byLength: Handler[][] = Array.from({ length: nameBytesMax + 1 }, () => []);
+
+  constructor(definition: AnyDefinition, kind: 'command' | 'query') {
+    this.#kind = kind;
+    const handlers = (kind === 'command' ? definition.commands : definition.queries) ?? {};
+    const versions = new Map(Object.entries(definition.introducedIn ?? {}));
+    const schemas = new Map(kind === 'command' ? Object.entries(definition.schemas ?? {}) : []);
+    for (const [name, run] of Object.entries<Handler['run']>(handlers)) {
+      const handler: Handler = {
+        name,
+        nameBytes: Buffer.from(name),
+        run: run.bind(handlers), // So that one handler can call another through `this`.
+        version: versions.get(name) ?? 1,
+        schema: schemas.get(name),
+      };
+      this.#byName.set(name, handler);
+      this.#byLength[handler.nameBytes.length]?.push(handler);
+    }
+  }
+
+  get names(): string[] {
+    return [...this.#byName.keys()];
+  }
+
+  find(name: string): Handler | undefined {
+    return this.#byName.get(name);
+  }
+
+  /** Throws RSL_VERSION_NOT_ACTIVE for an unknown name, which a later version may define. */
+  get(name: string): Handler {
+    const handler = this.#byName.get(name);
+    if (handler !== undefined) return handler;
+    throw new VersionNotActiveError(
+      `this replica has no ${this.#kind} named ${name.slice(0, nameBytesMax)} ` +
+        `(${suggestName(name, this.names)}). If it is new, retry once every voter is upgraded`,
+    );
+  }
+
+  /** Finds the handler of the encoded call in [start, end). Throws if the call has no name. */
+  findEncoded(bytes: Uint8Array, start: number, end: number): Handler | undefined {
+    const position = firstTokenAt(bytes, start);
+    const type = bytes[position] ?? 0;
+    const isShort = type >= 0xa0 && type < 0xc0;
+    const from = position + (isShort ? 1 : 2);
+    const length = isShort ? type - 0xa0 : (bytes[position + 1] ?? 0);
+    if ((!isShort && type !== 0xd9) || from + length > end) throw new Error('the call has no name');
+    for (const handler of this.#byLength[length] ?? []) {
+      let i = 0;
+      while (i < length && handler.nameBytes[i] === bytes[from + i]) i += 1;
+      if (i === length) return handler;
+    }
+    return undefined;
+  }
+}

@@ -1,0 +1,174 @@
+/**
+ * Encodes the calls and results of a defined machine. A call is its name followed by the tokens of
+ * its argument. A result is one of `resultKinds` followed by the tokens of a value.
+ */
+import {
+  ApplicationError,
+  CommandExceptionError,
+  CommandUnreadableError,
+  InvalidArgumentError,
+  InvalidOptionError,
+  ResultGoneError,
+  UnsupportedValueError,
+} from '../errors/errors.ts';
+import type { CommandCodec } from '../ports/state-machine.ts';
+import { ClassTable, type Classes } from '../values/class-table.ts';
+import { propertyPath } from '../values/contents.ts';
+import { packTokens, unpackTokens } from '../values/tokens.ts';
+import { readValue, writeValue } from '../values/value-codec.ts';
+import type { Handler, HandlerTable } from './handler-table.ts';
+
+/** A call of a command or query: its name and its argument. */
+export interface Invocation {
+  readonly name: string;
+  readonly args?: unknown;
+}
+
+/** A handler that recurses into a deeper argument could overflow the stack on some replicas only. */
+export const argumentDepthMax = 256;
+
+export const resultKinds = {
+  value: 0,
+  applicationError: 1, // [code, message, data]
+  exception: 2, // The slot. The message is left out, as it varies with the version of Node.
+  unreadable: 3,
+  unsupportedResult: 4, // The reason.
+} as const;
+
+/** Returns a view with the same bytes, on which msgpackr can cache its DataView. */
+export const viewOf = (bytes: Uint8Array): Uint8Array =>
+  new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+
+export class MachineCodec implements CommandCodec<Invocation, unknown> {
+  readonly #classes: ClassTable;
+  /** Undefined in a client, which knows only the machine's type. */
+  readonly #commands: HandlerTable | undefined;
+
+  constructor(classes: ClassTable, commands?: HandlerTable) {
+    this.#classes = classes;
+    this.#commands = commands;
+  }
+
+  encodeCommand({ name, args }: Invocation): Uint8Array {
+    const handler = this.#commands?.get(name);
+    return this.#encodeCall(name, handler?.schema === undefined ? args : validate(handler, args));
+  }
+
+  admitCommand(bytes: Uint8Array): Uint8Array {
+    let command: Invocation;
+    try {
+      command = this.decodeCommand(bytes);
+    } catch (cause) {
+      throw new CommandUnreadableError(cause);
+    }
+    const schema = this.#commands?.get(command.name).schema;
+    return schema === undefined ? bytes : this.encodeCommand(command);
+  }
+
+  decodeCommand(bytes: Uint8Array): Invocation {
+    return this.decodeCall(viewOf(bytes), 0, bytes.length);
+  }
+
+  decodeCall(view: Uint8Array, start: number, end: number): Invocation {
+    const tokens = unpackTokens(view, start, end);
+    const name = tokens[0];
+    if (typeof name !== 'string') throw new Error('the call has no name');
+    return { name, args: readValue(tokens, 1, this.#classes, argumentDepthMax) };
+  }
+
+  encodeQuery(query: unknown): Uint8Array {
+    const { name, args } = query as Invocation;
+    return this.#encodeCall(name, args);
+  }
+
+  #encodeCall(name: string, args: unknown): Uint8Array {
+    return packTokens(writeValue([name], args, 'args', this.#classes, argumentDepthMax));
+  }
+
+  /** Never throws: a value that cannot be encoded becomes an error for the caller. */
+  encodeResult(kind: number, value: unknown): Uint8Array {
+    try {
+      const name = kind === resultKinds.value ? 'result' : 'error';
+      return packTokens(writeValue([kind], value, name, this.#classes));
+    } catch (error) {
+      const reason = error instanceof UnsupportedValueError ? error.message : 'reading it failed';
+      return this.encodeResult(resultKinds.unsupportedResult, reason);
+    }
+  }
+
+  decodeResult(bytes: Uint8Array): unknown {
+    const lost = (reason: string, options?: ErrorOptions): Error =>
+      new ResultGoneError(`the command executed, but its result is unusable: ${reason}`, options);
+    return this.#decodeResult(bytes, lost);
+  }
+
+  decodeQueryResult(bytes: Uint8Array): unknown {
+    return this.#decodeResult(
+      bytes,
+      (reason, options) => new UnsupportedValueError(reason, options),
+    );
+  }
+
+  #decodeResult(
+    bytes: Uint8Array,
+    unusable: (reason: string, options?: ErrorOptions) => Error,
+  ): unknown {
+    let kind: unknown;
+    let value: unknown;
+    try {
+      const tokens = unpackTokens(viewOf(bytes), 0, bytes.length);
+      kind = tokens[0];
+      value = readValue(tokens, 1, this.#classes);
+    } catch (cause) {
+      throw unusable((cause as Error).message, { cause });
+    }
+    if (kind === resultKinds.value) return value;
+    if (kind === resultKinds.exception) throw new CommandExceptionError(value as number);
+    if (kind === resultKinds.unreadable) throw new CommandUnreadableError();
+    if (kind !== resultKinds.applicationError) throw unusable(String(value));
+    const { code, message, data } = value as ErrorFields;
+    throw new ApplicationError(code, message, data);
+  }
+}
+
+/** The codec for `connectClient`. `classes` must list the classes in arguments and results. */
+export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknown> =>
+  new MachineCodec(new ClassTable(classes));
+
+export type ErrorFields = Pick<ApplicationError, 'code' | 'message' | 'data'>;
+
+/** The fields of an ApplicationError. Undefined for other values, even one that throws if read. */
+export function applicationErrorOf(exception: unknown): ErrorFields | undefined {
+  try {
+    if (!(exception instanceof ApplicationError)) return undefined;
+    return { code: String(exception.code), message: exception.message, data: exception.data };
+  } catch {
+    return undefined;
+  }
+}
+
+const shownIssuesMax = 5;
+
+/** Returns the schema's output, which is what enters the log. Throws RSL_INVALID_ARGUMENT. */
+function validate({ name, schema }: Handler, args: unknown): unknown {
+  let result;
+  try {
+    result = schema?.['~standard'].validate(args) ?? { value: args };
+  } catch (cause) {
+    throw new InvalidArgumentError(`the schema of ${name} threw ${String(cause)}`, { cause });
+  }
+  if (result instanceof Promise) {
+    result.catch(() => {});
+    const reason = 'is asynchronous, which would reorder commands; use a synchronous schema';
+    throw new InvalidOptionError(`schemas.${name}`, reason);
+  }
+  if (result.issues === undefined) return result.value;
+  const issues = result.issues.slice(0, shownIssuesMax).map(({ message, path = [] }) => {
+    const keys = path.map((step) => (typeof step === 'object' ? step.key : step));
+    const steps = keys.map((key) =>
+      typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`,
+    );
+    return `args${steps.join('')}: ${message.slice(0, 200)}`;
+  });
+  throw new InvalidArgumentError(`invalid argument for ${name}: ${issues.join('; ')}`);
+}

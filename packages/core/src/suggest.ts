@@ -1,0 +1,38 @@
+/** Finds misspelt names, for error messages. */
+import { closest, distance } from 'fastest-levenshtein';
+import { InvalidOptionError } from './errors/errors.ts';
+
+/** Returns the name that the user probably meant or, if none is similar, the valid names. */
+export function suggestName(name: string, known: readonly string[]): string {
+  if (known.length === 0) return 'none are defined';
+  const lowerCase = known.map((candidate) => candidate.toLowerCase());
+  const given = name.slice(0, 64).toLowerCase();
+  const nearest = closest(given, lowerCase);
+  const index =
+    distance(given, nearest) <= Math.ceil(given.length / 3)
+      ? lowerCase.indexOf(nearest)
+      : lowerCase.findIndex((candidate) => given.length > 2 && candidate.startsWith(given));
+  return index < 0 ? `expected one of ${known.join(', ')}` : `did you mean ${known[index]}?`;
+}
+
+/** Lists every key of `T`, so that the compiler notices an option that is missing from the list. */
+export type OptionNames<T> = Readonly<Record<keyof T, unknown>>;
+
+/**
+ * Throws RSL_INVALID_OPTION, with a suggestion, if `options` has a key that `known` lacks. `prefix`
+ * is put before the key in the message, as in `limits.`.
+ */
+export function checkOptionNames(options: unknown, known: object, prefix = ''): void {
+  if (typeof options !== 'object' || options === null) {
+    const got = options === null ? 'null' : typeof options;
+    throw new InvalidOptionError(
+      prefix.slice(0, -1) || 'options',
+      `expected an object, got ${got}`,
+    );
+  }
+  for (const name in options) {
+    if (Object.hasOwn(known, name) || !Object.hasOwn(options, name)) continue;
+    const advice = suggestName(name, Object.keys(known));
+    throw new InvalidOptionError(`${prefix}${name}`, `unknown option; ${advice}`);
+  }
+}

@@ -1,0 +1,68 @@
+/**
+ * A map from objects to integers that never stalls the event loop. A `Map` or `WeakMap` rehashes
+ * all of its entries at once, so beyond a limit the integer is kept in the object itself, in a
+ * private field that no other code can see.
+ */
+
+const mappedObjectsMax = 32_768;
+
+/** A subclass adds its private fields to whatever object the base constructor returns. */
+const ReturnsArgument = function (object: object) {
+  return object;
+} as unknown as new (
+  object: object,
+) => object;
+
+function createField() {
+  return class Field extends ReturnsArgument {
+    /** Stored values below this one are left over from earlier users of the field. */
+    static base = 0;
+    #value = 0;
+
+    static get(object: object): number {
+      return #value in object ? object.#value : -1;
+    }
+
+    /** Returns false if the field cannot be added. */
+    static set(object: object, value: number): boolean {
+      if (#value in object) object.#value = value;
+      else if (Object.isExtensible(object)) new Field(object).#value = value;
+      else return false;
+      return true;
+    }
+  };
+}
+
+type Field = ReturnType<typeof createField>;
+
+/** Fields are reused, so an object gains only as many as there are concurrent saves. */
+const idleFields: Field[] = [];
+
+export class ObjectMarks {
+  readonly #mapped = new Map<object, number>();
+  #field: Field | undefined;
+  #highest = 0;
+
+  get(object: object): number | undefined {
+    const field = this.#field;
+    const stored = field === undefined ? -1 : field.get(object) - field.base;
+    return stored >= 0 ? stored : this.#mapped.get(object);
+  }
+
+  /** `mark` must not be negative. */
+  set(object: object, mark: number): void {
+    if (this.#mapped.size >= mappedObjectsMax) this.#field ??= idleFields.pop() ?? createField();
+    this.#highest = Math.max(this.#highest, mark);
+    const field = this.#field;
+    if (field?.set(object, field.base + mark) !== true) this.#mapped.set(object, mark);
+  }
+
+  /** Forgets all marks. */
+  release(): void {
+    this.#mapped.clear();
+    if (this.#field === undefined) return;
+    this.#field.base += this.#highest + 1;
+    idleFields.push(this.#field);
+    this.#field = undefined;
+  }
+}

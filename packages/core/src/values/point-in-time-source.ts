@@ -1,0 +1,93 @@
+/**
+ * Presents a state as it was when a save began, while commands keep changing it in place.
+ *
+ * To *capture* an object is to take a shallow copy of it and of every object that it leads to,
+ * stopping at each `SnapshotMap`, which is frozen instead. The root is captured at once. A frozen
+ * map reports each value before a handler gets it, and the value is captured then. So a handler can
+ * reach only objects that have been captured or are new. The writer visits the objects in an order
+ * that depends only on the state, so all replicas write the same bytes whatever their handlers
+ * touched, and an object that several entries share stays shared.
+ */
+import type { ClassTable } from './class-table.ts';
+import { Contents, readContents } from './contents.ts';
+import { ObjectMarks } from './object-marks.ts';
+import { freezeForSave, type SnapshotMap, type ValueObserver } from './snapshot-map.ts';
+import { tags } from './tokens.ts';
+import type { ObjectSource } from './value-writer.ts';
+
+/** The mark of an object that was stored after the save began. */
+const newMark = 0;
+/** Other marks are odd for a captured object, and even for one that has been written. */
+const capturedMark = (index: number): number => 2 * index + 1;
+const writtenMark = (number: number): number => 2 * number + 2;
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+export class PointInTimeSource implements ObjectSource, ValueObserver {
+  readonly #classes: ClassTable;
+  readonly #marks = new ObjectMarks();
+  /** The copies that have not been written yet, and the unused positions among them. */
+  readonly #captured: (Contents | undefined)[] = [];
+  readonly #freeIndexes: number[] = [];
+
+  constructor(classes: ClassTable) {
+    this.#classes = classes;
+  }
+
+  onRead(value: unknown): void {
+    if (isObject(value) && this.#marks.get(value) === undefined) this.#capture(value);
+  }
+
+  onStored(value: unknown): void {
+    if (isObject(value) && this.#marks.get(value) === undefined) this.#marks.set(value, newMark);
+  }
+
+  numberOf(object: object): number | undefined {
+    const mark = this.#marks.get(object) ?? newMark;
+    return mark === newMark || mark % 2 === 1 ? undefined : mark / 2 - 1;
+  }
+
+  take(object: object, number: number): Contents {
+    // A constant of the application can be stored anew and also be part of the old state.
+    if ((this.#marks.get(object) ?? newMark) === newMark) this.#capture(object);
+    const index = ((this.#marks.get(object) as number) - 1) / 2;
+    const contents = this.#captured[index] as Contents;
+    this.#captured[index] = undefined;
+    this.#freeIndexes.push(index);
+    this.#marks.set(object, writtenMark(number));
+    if (contents.problem !== undefined) contents.entries?.close();
+    return contents;
+  }
+
+  #capture(root: object): void {
+    const unvisited = [this.#copy(root)];
+    for (let next = unvisited.pop(); next !== undefined; next = unvisited.pop()) {
+      if (next.tag === tags.binary || next.problem !== undefined) continue;
+      for (const item of next.items)
+        if (isObject(item) && this.#marks.get(item) === undefined) unvisited.push(this.#copy(item));
+    }
+  }
+
+  /** Must not throw, because a handler may be running and other replicas may not be saving. */
+  #copy(object: object): Contents {
+    let contents: Contents;
+    try {
+      contents = readContents(object, this.#classes, true);
+      if (contents.tag === tags.snapshotMap)
+        contents.entries = freezeForSave(object as SnapshotMap<string, unknown>, this);
+    } catch (error) {
+      contents = new Contents(tags.object, '');
+      contents.problem = ` cannot be read: ${String(error)}`;
+    }
+    const index = this.#freeIndexes.pop() ?? this.#captured.length;
+    this.#captured[index] = contents;
+    this.#marks.set(object, capturedMark(index));
+    return contents;
+  }
+
+  /** Must be called, so that the maps stop reporting to this save. */
+  close(): void {
+    for (const contents of this.#captured) contents?.entries?.close();
+    this.#marks.release();
+  }
+}

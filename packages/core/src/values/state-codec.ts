@@ -1,0 +1,95 @@
+/**
+ * Saves and loads a whole state. The bytes are a series of parts, each a u32 length (little-endian)
+ * and an array of tokens. The first two tokens are the format and the state's application version.
+ */
+import { put32, u32At } from '../codec/bytes.ts';
+import type { ClassTable } from './class-table.ts';
+import { PointInTimeSource } from './point-in-time-source.ts';
+import { packTokens, unpackTokens } from './tokens.ts';
+import { ValueReader } from './value-reader.ts';
+import { ValueWriter } from './value-writer.ts';
+
+const format = 1;
+const lengthBytes = 4;
+/** About the size of a part in bytes. Writing one takes a few milliseconds. */
+const partWeight = 64 * 1024;
+
+export interface VersionedState {
+  readonly state: unknown;
+  readonly version: number;
+}
+
+/**
+ * Yields the state as it is at the first call of `next`. Throws RSL_UNSUPPORTED_VALUE on reaching
+ * a value that cannot be restored exactly.
+ */
+export function* saveState(
+  { state, version }: VersionedState,
+  classes: ClassTable,
+): Generator<Uint8Array, void, void> {
+  const source = new PointInTimeSource(classes);
+  const writer = new ValueWriter([format, version], source, 'state');
+  try {
+    writer.write(state);
+    for (let isDone = false; !isDone; ) {
+      isDone = writer.resume(partWeight);
+      const packed = packTokens(writer.tokens);
+      const part = new Uint8Array(lengthBytes + packed.length);
+      put32(part, 0, packed.length);
+      part.set(packed, lengthBytes);
+      writer.tokens = [];
+      writer.weight = 0;
+      yield part;
+    }
+  } finally {
+    writer.close();
+    source.close();
+  }
+}
+
+/** Rebuilds a state from the output of `saveState`, which may be split at any positions. */
+export class StateLoader {
+  readonly #reader: ValueReader;
+  #chunks: Uint8Array[] = [];
+  #bufferedBytes = 0;
+  /** Nothing can be decoded until this many bytes are buffered. */
+  #neededBytes = lengthBytes;
+  #version: number | undefined;
+
+  constructor(classes: ClassTable) {
+    this.#reader = new ValueReader(classes);
+  }
+
+  add(chunk: Uint8Array): void {
+    this.#chunks.push(chunk);
+    this.#bufferedBytes += chunk.length;
+    if (this.#bufferedBytes < this.#neededBytes) return;
+    const bytes = Buffer.concat(this.#chunks);
+    let start = 0;
+    for (;;) {
+      const available = bytes.length - start;
+      this.#neededBytes = lengthBytes + (available < lengthBytes ? 0 : u32At(bytes, start));
+      if (available < this.#neededBytes) break;
+      this.#read(unpackTokens(bytes, start + lengthBytes, start + this.#neededBytes));
+      start += this.#neededBytes;
+    }
+    this.#chunks = [bytes.subarray(start)];
+    this.#bufferedBytes = bytes.length - start;
+  }
+
+  #read(tokens: readonly unknown[]): void {
+    if (this.#version !== undefined) return this.#reader.read(tokens, 0);
+    const [savedFormat, version] = tokens;
+    if (savedFormat !== format || typeof version !== 'number') throw foreignSnapshotError();
+    this.#version = version;
+    this.#reader.read(tokens, 2);
+  }
+
+  end(): VersionedState {
+    if (this.#version === undefined || this.#bufferedBytes > 0) throw foreignSnapshotError();
+    return { state: this.#reader.end(), version: this.#version };
+  }
+}
+
+const foreignSnapshotError = (): Error =>
+  new Error('the snapshot is incomplete, or was not saved by a machine from defineMachine');

@@ -1,0 +1,102 @@
+/**
+ * The encoding of JavaScript values. A value is flattened into a list of *tokens*, which msgpackr
+ * packs as one MessagePack array. msgpackr thus sees only scalars that it preserves exactly, and
+ * neither side recurses, so a long linked list cannot overflow the stack.
+ *
+ * A boolean, and an ordinary number, string or 64-bit bigint, is one token. Any other value starts
+ * with `null` and a tag, followed by the tokens listed below. Objects are numbered in order of
+ * appearance. Replicas compare these bytes, so the encoding of a value must never change.
+ */
+import { Packr } from 'msgpackr/pack';
+import { Unpackr } from 'msgpackr/unpack';
+
+export const tags = {
+  null: 0,
+  undefined: 1,
+  negativeZero: 2,
+  nan: 3, // The bits of a NaN differ between processors.
+  bigint: 4, // Hexadecimal digits, with a sign.
+  utf16: 5, // The code units of a string that UTF-8 would change.
+  hole: 6, // A missing element of a sparse array.
+  reference: 7, // The number of an earlier object.
+  integrity: 8, // The `Integrity` of the object that follows.
+  date: 9, // Unix milliseconds, or null for an invalid date.
+  binary: 10, // The name of the type, and the bytes.
+  // Containers: the number of items, then the items. Keys and values alternate.
+  array: 11,
+  set: 12,
+  map: 13,
+  snapshotMap: 14,
+  object: 15,
+  nullPrototypeObject: 16,
+  instance: 17, // The name of the class comes first.
+} as const;
+
+/** 0 for an ordinary object; 1 if it is not extensible, 2 if it is sealed, 3 if it is frozen. */
+export type Integrity = 0 | 1 | 2 | 3;
+
+const packr = new Packr({ useRecords: false });
+const unpackr = new Unpackr({ useRecords: false });
+
+/** msgpackr keeps a buffer of several times the largest output, unless it is given a new one. */
+const packBufferBytes = 64 * 1024;
+const retainedOutputBytesMax = 1024 * 1024;
+
+/** Returns a view of msgpackr's buffer. msgpackr does not write to that range again. */
+export function packTokens(tokens: readonly unknown[]): Uint8Array {
+  const bytes = packr.pack(tokens);
+  if (bytes.length > retainedOutputBytesMax)
+    packr.useBuffer(Buffer.allocUnsafeSlow(packBufferBytes));
+  return bytes;
+}
+
+/** Decodes the range [start, end) of untrusted bytes. Binary tokens are views of `bytes`. */
+export function unpackTokens(bytes: Uint8Array, start: number, end: number): unknown[] {
+  checkScalarArray(bytes, start, end);
+  // msgpackr caches a DataView in a property of its input, which therefore must not be the user's.
+  return unpackr.unpack(bytes, { start, end }) as unknown[];
+}
+
+/** The position of the first token of the array at `start`. Throws if there is no array. */
+export function firstTokenAt(bytes: Uint8Array, start: number): number {
+  const type = bytes[start] ?? 0;
+  if (type >= 0x90 && type <= 0x9f) return start + 1;
+  if (type === 0xdc || type === 0xdd) return start + (type === 0xdc ? 3 : 5);
+  throw new Error('the bytes do not start with a MessagePack array');
+}
+
+/**
+ * Throws unless the range holds exactly one array of scalars. Nested input could overflow the stack
+ * on some replicas only, and msgpackr's extensions let a few bytes expand to a huge value.
+ */
+function checkScalarArray(bytes: Uint8Array, start: number, end: number): void {
+  let position = firstTokenAt(bytes, start);
+  const lengthBytes = position - start - 1;
+  let count =
+    lengthBytes === 0 ? (bytes[start] as number) - 0x90 : uintAt(bytes, start + 1, lengthBytes);
+  for (; count > 0 && position < end; count -= 1) position = endOfScalar(bytes, position);
+  if (count > 0 || position !== end)
+    throw new Error(`the MessagePack array does not fill its ${end - start} bytes exactly`);
+}
+
+/** The payload sizes of the types 0xca (float 32) to 0xd3 (int 64). */
+const numberSizes = [4, 8, 1, 2, 4, 8, 1, 2, 4, 8];
+
+function endOfScalar(bytes: Uint8Array, position: number): number {
+  const type = bytes[position] as number;
+  const next = position + 1;
+  if (type < 0x80 || type >= 0xe0 || type === 0xc0 || type === 0xc2 || type === 0xc3) return next;
+  if (type >= 0xa0 && type < 0xc0) return next + type - 0xa0;
+  if (type >= 0xca && type <= 0xd3) return next + (numberSizes[type - 0xca] as number);
+  const isBinary = type >= 0xc4 && type <= 0xc6;
+  if (!isBinary && (type < 0xd9 || type > 0xdb))
+    throw new Error(`the MessagePack type 0x${type.toString(16)} is not allowed here`);
+  const lengthBytes = 1 << (type - (isBinary ? 0xc4 : 0xd9));
+  return next + lengthBytes + uintAt(bytes, next, lengthBytes);
+}
+
+function uintAt(bytes: Uint8Array, position: number, width: number): number {
+  let value = 0;
+  for (let i = 0; i < width; i += 1) value = value * 256 + (bytes[position + i] ?? 0);
+  return value;
+}

@@ -1,0 +1,82 @@
+/** Encodes and decodes arguments and results, each of which is handled in one call. */
+import type { ClassTable } from './class-table.ts';
+import { type Contents, readContents } from './contents.ts';
+import { ObjectMarks } from './object-marks.ts';
+import type { SnapshotMap } from './snapshot-map.ts';
+import { tags } from './tokens.ts';
+import { ValueReader } from './value-reader.ts';
+import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
+
+/** Searching this many objects is faster than creating a map of them. */
+const searchedObjectsMax = 16;
+
+/** Reads each object at the moment when the writer reaches it. */
+class LiveSource implements ObjectSource {
+  readonly #classes: ClassTable;
+  readonly #firstObjects: object[] = [];
+  #laterObjects: ObjectMarks | undefined;
+
+  constructor(classes: ClassTable) {
+    this.#classes = classes;
+  }
+
+  numberOf(object: object): number | undefined {
+    const index = this.#firstObjects.indexOf(object);
+    return index >= 0 ? index : this.#laterObjects?.get(object);
+  }
+
+  take(object: object, number: number): Contents {
+    if (number < searchedObjectsMax) this.#firstObjects.push(object);
+    else (this.#laterObjects ??= new ObjectMarks()).set(object, number);
+    const contents = readContents(object, this.#classes, false);
+    if (contents.tag === tags.snapshotMap && contents.problem === undefined)
+      contents.entries = (object as SnapshotMap<string, unknown>).freeze();
+    return contents;
+  }
+
+  release(): void {
+    this.#laterObjects?.release();
+  }
+}
+
+/**
+ * Appends the tokens of `value` and returns `tokens`. Throws RSL_UNSUPPORTED_VALUE, with a path
+ * that starts with `name`, if decoding would not give back the same value.
+ */
+export function writeValue(
+  tokens: unknown[],
+  value: unknown,
+  name: string,
+  classes: ClassTable,
+  depthMax?: number,
+): unknown[] {
+  if (writePrimitive(tokens, value)) return tokens;
+  const source = new LiveSource(classes);
+  const writer = new ValueWriter(tokens, source, name, depthMax);
+  try {
+    writer.write(value);
+    writer.resume();
+  } finally {
+    writer.close();
+    source.release();
+  }
+  return tokens;
+}
+
+/** Returns the value whose tokens run from `position` to the end. Throws if they are malformed. */
+export function readValue(
+  tokens: readonly unknown[],
+  position: number,
+  classes: ClassTable,
+  depthMax?: number,
+): unknown {
+  const first = tokens[position];
+  if (position === tokens.length - 1 && typeof first !== 'object') return first;
+  const reader = new ValueReader(classes, depthMax);
+  reader.read(tokens, position);
+  return reader.end();
+}
+
+/** Returns what a remote receiver of `value` would get. Throws like `writeValue`. */
+export const copyValue = (value: unknown, name: string, classes: ClassTable): unknown =>
+  readValue(writeValue([], value, name, classes), 0, classes);

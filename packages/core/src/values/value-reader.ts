@@ -1,0 +1,193 @@
+/** Rebuilds a value from untrusted tokens, which may arrive in several parts. */
+import { binaryTypes, type ClassTable } from './class-table.ts';
+import { hole } from './contents.ts';
+import { SnapshotMap } from './snapshot-map.ts';
+import { tags } from './tokens.ts';
+
+/** A container that still lacks items. */
+interface Frame {
+  readonly target: object;
+  readonly tag: number;
+  readonly integrity: number;
+  remaining: number;
+  /** The key whose value comes next. */
+  key: unknown;
+}
+
+export class ValueReader {
+  readonly #classes: ClassTable;
+  readonly #depthMax: number;
+  readonly #objects: object[] = [];
+  readonly #stack: Frame[] = [];
+  #tokens: readonly unknown[] = [];
+  #position = 0;
+  #hasValue = false;
+  #value: unknown;
+
+  constructor(classes: ClassTable, depthMax = Infinity) {
+    this.#classes = classes;
+    this.#depthMax = depthMax;
+  }
+
+  /** Consumes the tokens from `position` on. They must end with a whole item. */
+  read(tokens: readonly unknown[], position: number): void {
+    const stack = this.#stack;
+    this.#tokens = tokens;
+    this.#position = position;
+    while (this.#position < tokens.length) {
+      const parent = stack.length === 0 ? undefined : stack[stack.length - 1];
+      const item = this.#readItem();
+      if (item === hole && parent?.tag !== tags.array) throw malformed('a hole outside an array');
+      if (parent !== undefined) addItem(parent, item);
+      else if (this.#hasValue) throw malformed('data after its end');
+      else this.#value = item;
+      this.#hasValue = true;
+      while (stack.length > 0 && (stack[stack.length - 1] as Frame).remaining === 0) {
+        const { target, integrity } = stack.pop() as Frame;
+        restrict(target, integrity);
+      }
+    }
+  }
+
+  /** Returns the value. Throws if it is incomplete. */
+  end(): unknown {
+    if (!this.#hasValue || this.#stack.length > 0) throw malformed('too few items');
+    return this.#value;
+  }
+
+  #readItem(): unknown {
+    const token = this.#next();
+    if (token === null) return this.#readTagged(this.#nextInteger());
+    if (typeof token === 'object') throw malformed('binary data without a type');
+    return token;
+  }
+
+  #readTagged(tag: number): unknown {
+    switch (tag) {
+      case tags.null:
+        return null;
+      case tags.undefined:
+        return undefined;
+      case tags.negativeZero:
+        return -0;
+      case tags.nan:
+        return Number.NaN;
+      case tags.hole:
+        return hole;
+      case tags.bigint: {
+        const text = this.#nextString();
+        return text.startsWith('-') ? -BigInt(`0x${text.slice(1)}`) : BigInt(`0x${text}`);
+      }
+      case tags.utf16:
+        return Buffer.from(this.#nextBytes()).toString('utf16le');
+      case tags.reference: {
+        const object = this.#objects[this.#nextInteger()];
+        if (object === undefined) throw malformed('a reference to no object');
+        return object;
+      }
+      case tags.integrity: {
+        const integrity = this.#nextInteger();
+        if (this.#next() !== null) throw malformed('a frozen primitive');
+        return this.#readObject(this.#nextInteger(), integrity);
+      }
+      default:
+        return this.#readObject(tag, 0);
+    }
+  }
+
+  #readObject(tag: number, integrity: number): object {
+    if (this.#stack.length >= this.#depthMax)
+      throw malformed(`more than ${this.#depthMax} levels of nesting`);
+    const target = this.#create(tag);
+    this.#objects.push(target);
+    const remaining = tag < tags.array ? 0 : this.#nextInteger();
+    if (tag >= tags.map && remaining % 2 !== 0) throw malformed('a key without a value');
+    this.#stack.push({ target, tag, integrity, remaining, key: undefined });
+    return target;
+  }
+
+  #create(tag: number): object {
+    switch (tag) {
+      case tags.object:
+        return {};
+      case tags.array:
+        return [];
+      case tags.instance:
+        return this.#classes.instantiate(this.#nextString());
+      case tags.nullPrototypeObject:
+        return Object.create(null) as object;
+      case tags.set:
+        return new Set();
+      case tags.map:
+        return new Map();
+      case tags.snapshotMap:
+        return new SnapshotMap();
+      case tags.date: {
+        const timeMs = this.#next();
+        return new Date(typeof timeMs === 'number' ? timeMs : Number.NaN);
+      }
+      case tags.binary: {
+        const create = binaryTypes.get(this.#nextString());
+        if (create === undefined) throw malformed('an unknown binary type');
+        // The token is a view of the log or of a network buffer, so the receiver gets a copy.
+        return create(new Uint8Array(this.#nextBytes()).buffer);
+      }
+      default:
+        throw malformed(`the unknown tag ${tag}`);
+    }
+  }
+
+  #next(): unknown {
+    if (this.#position >= this.#tokens.length) throw malformed('an incomplete item');
+    this.#position += 1;
+    return this.#tokens[this.#position - 1];
+  }
+
+  #nextInteger(): number {
+    const token = this.#next();
+    if (typeof token === 'number' && Number.isSafeInteger(token) && token >= 0) return token;
+    throw malformed('something else in place of an integer');
+  }
+
+  #nextString(): string {
+    const token = this.#next();
+    if (typeof token === 'string') return token;
+    throw malformed('something else in place of a string');
+  }
+
+  #nextBytes(): Uint8Array {
+    const token = this.#next();
+    if (typeof token === 'object' && token !== null) return token as Uint8Array;
+    throw malformed('something else in place of binary data');
+  }
+}
+
+const malformed = (what: string): Error => new Error(`the encoded value has ${what}`);
+
+function addItem(frame: Frame, item: unknown): void {
+  const { tag, target } = frame;
+  frame.remaining -= 1;
+  if (tag === tags.array) {
+    if (item === hole) (target as unknown[]).length += 1;
+    else (target as unknown[]).push(item);
+  } else if (tag === tags.set) (target as Set<unknown>).add(item);
+  else if (frame.remaining % 2 === 1) frame.key = item;
+  else if (tag >= tags.object) addProperty(frame, item);
+  else (target as Map<unknown, unknown>).set(frame.key, item);
+}
+
+function addProperty({ key, tag, target }: Frame, value: unknown): void {
+  if (typeof key !== 'string') throw malformed('a property name that is not a string');
+  // An assignment would run an inherited setter, such as `__proto__`.
+  if (tag === tags.instance ? key in target : key === '__proto__') {
+    const descriptor = { value, writable: true, enumerable: true, configurable: true };
+    Object.defineProperty(target, key, descriptor);
+  } else (target as Record<string, unknown>)[key] = value;
+}
+
+function restrict(object: object, integrity: number): void {
+  if (integrity === 0) return;
+  if (integrity === 1) Object.preventExtensions(object);
+  else if (integrity === 2) Object.seal(object);
+  else Object.freeze(object);
+}
