@@ -24,7 +24,7 @@ async function simulate(seed: number, stateMachine = createBank): Promise<Simula
   });
   const report = await simulation.run();
   // The simulator has checked that the replicas agree, so it is enough to inspect one of them.
-  const saved = simulation.processes[0]?.stateMachine?.save() ?? [];
+  const saved = simulation.processes[0]?.stateMachine?.save(1) ?? [];
   const balances = msgpack.decode(Buffer.concat([...(saved as Iterable<Uint8Array>)])) as Balances;
   const amounts = balances.map(([, amount]) => amount);
   expect(amounts.reduce((sum, amount) => sum + amount, 0)).toBe(total);

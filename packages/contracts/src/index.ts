@@ -37,7 +37,12 @@ export class ContractViolation extends Error {
 /** A predicate on `T`, or a pair in which `holds` is checked only if `when` returns true. */
 export type Clause<T> =
   | ((subject: T) => boolean)
-  | { readonly when: (subject: T) => boolean; readonly holds: (subject: T) => boolean };
+  | {
+      /** Selects the subjects to which the clause applies. */
+      readonly when: (subject: T) => boolean;
+      /** Must be true of those subjects. */
+      readonly holds: (subject: T) => boolean;
+    };
 
 /** A table of clauses about one function or state, keyed by contract description. */
 export type Clauses<T> = Readonly<Record<string, Clause<T>>>;

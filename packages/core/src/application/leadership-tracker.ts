@@ -15,7 +15,7 @@ export class LeadershipTracker implements LeadershipListener {
   readonly #emit: EmitEvent;
   #current: Leadership | undefined;
   #controller: AbortController | undefined;
-  /** Maintained only in builds with runtime assertions (`CONTRACTS`), for the check in `begin`. */
+  /** Maintained only in builds that check contracts, for the check in `begin`. */
   #lastBallot: Ballot = zeroBallot;
 
   constructor(emit: EmitEvent) {

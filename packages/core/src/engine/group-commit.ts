@@ -21,7 +21,7 @@ export class GroupCommit {
   #queuedBytes = 0;
   #needsFlush = false;
   #callbacks: (() => void)[] = [];
-  /** `#completedAppends` and `#hasFailed` are used only by runtime assertions (`CONTRACTS`). */
+  /** `#completedAppends` and `#hasFailed` are used only by contracts. */
   #completedAppends = 0;
   #hasFailed = false;
   appends = 0;

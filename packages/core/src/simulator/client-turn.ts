@@ -30,6 +30,7 @@ export interface ClientTurnOptions {
   readonly world: SimWorld;
   readonly process: SimProcess;
   readonly checkers: CheckerSet;
+  /** Returns a number that no other command of the run has. */
   readonly nextCommandId: () => number;
   readonly session: SimSession;
 }

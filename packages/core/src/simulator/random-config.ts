@@ -54,6 +54,7 @@ export function shouldTakeTurn(
   return !isPaused && (loadDivisor === 1 || random.nextInt(loadDivisor) === 0);
 }
 
+/** The lease setting of a simulated group, and the clock rates that are safe with it. */
 export interface ClockConfig {
   /** Undefined disables leases. */
   readonly lease: LeaseOptions | undefined;

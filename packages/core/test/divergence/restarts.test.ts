@@ -277,7 +277,9 @@ test.each([
   const { cluster } = await startPersistent(() => false, { useWorker, layers });
   await proposeSome(cluster);
   const error = new DivergedError({ slot: 2, of: 'state', verdict, others: [1] });
-  contexts.get(2)?.setDivergence(new DivergedError({ ...error, verdict: 'unknown' }));
+  contexts
+    .get(2)
+    ?.setDivergence(new DivergedError({ slot: 2, of: 'state', verdict: 'unknown', others: [1] }));
   contexts.get(2)?.setDivergence(undefined);
   if (verdict === 'unknown') contexts.get(3)?.setDivergence(error);
   else contexts.get(3)?.fail(error);
