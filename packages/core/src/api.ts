@@ -333,8 +333,10 @@ export interface SessionRelay {
   /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
   open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
   /**
-   * Like `Replica.proposeMany`, but takes ownership of the bytes. If the codec's `decodeCommand`
-   * throws for any command, this method throws RSL_COMMAND_UNREADABLE and proposes none of them.
+   * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
+   * the codec's `admitCommand` or `decodeCommand`. Throws only for an invalid range or timeout.
+   * `results` receives all other errors, possibly before this method returns, and a rejected command
+   * does not affect the others. The outcome `not-executed` applies only to this copy of a command.
    */
   propose(
     range: SessionCommandRange,

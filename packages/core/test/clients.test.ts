@@ -67,7 +67,7 @@ test('proposes commands, runs queries and reads the status', async () => {
   expect(textOf(await client.propose(bytesOf('a')))).toBe('a: 1');
   expect(textOf(await client.propose(bytesOf('a')))).toBe('a: 2');
   expect(textOf(await client.query(bytesOf('a')))).toBe('2');
-  expect(textOf(await client.query(bytesOf('b'), { level: 'local' }))).toBe('0');
+  expect(textOf(await client.query(bytesOf('b'), { consistency: 'local' }))).toBe('0');
   expect(await client.status()).toMatchObject({ group: 'tested', configuration: 1 });
   expect(client.session).toMatch(/^\d+\.\d+$/);
   expect([...machineOf(1).sessions]).toEqual([client.session]);
@@ -85,7 +85,9 @@ test('an atLeast query on another replica never returns an older state (Q3)', as
     const firstRead = Number(textOf(await client1.query(bytesOf('a'))));
     const atLeast = client1.seenThrough;
     expect(atLeast).toBeGreaterThanOrEqual(i);
-    const secondRead = Number(textOf(await client2.query(bytesOf('a'), { level: { atLeast } })));
+    const secondRead = Number(
+      textOf(await client2.query(bytesOf('a'), { consistency: { atLeast } })),
+    );
     expect([firstRead, secondRead >= firstRead]).toEqual([i, true]);
     expect(client2.seenThrough).toBeGreaterThanOrEqual(atLeast);
   }
@@ -93,10 +95,13 @@ test('an atLeast query on another replica never returns an older state (Q3)', as
 
 test('rejects an atLeast query for an unreached or invalid slot', async () => {
   await startCountingCluster();
-  const unreached = connect().query(bytesOf('a'), { level: { atLeast: 1_000 }, timeoutMs: 50 });
+  const unreached = connect().query(bytesOf('a'), {
+    consistency: { atLeast: 1_000 },
+    timeoutMs: 50,
+  });
   await expect(unreached).rejects.toMatchObject({ code: 'RSL_SLOT_NOT_REACHED', outcome: 'none' });
   for (const atLeast of [-1, 0.5, Number.NaN]) {
-    const invalid = connect().query(bytesOf('a'), { level: { atLeast } });
+    const invalid = connect().query(bytesOf('a'), { consistency: { atLeast } });
     await expect(invalid).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   }
 });
@@ -131,7 +136,7 @@ test('queryMany fails every query if the slot is not reached', async () => {
   const outcomes: string[] = [];
   const result = (): void => void outcomes.push('a result');
   const error = (i: number, { code }: RslError): void => void outcomes.push(`${i} ${code}`);
-  const options = { level: { atLeast: 1_000 }, timeoutMs: 50 };
+  const options = { consistency: { atLeast: 1_000 }, timeoutMs: 50 };
   connect().queryMany([bytesOf('a'), bytesOf('b')], { result, error }, options);
   await until('both outcomes', () => outcomes.length === 2);
   expect(outcomes).toEqual(['0 RSL_SLOT_NOT_REACHED', '1 RSL_SLOT_NOT_REACHED']);
@@ -211,8 +216,8 @@ test('a timeout has an unknown outcome only if the command was sent', async () =
   await expect(sent).rejects.toMatchObject({ code: 'RSL_OUTCOME_UNKNOWN' });
   await cluster.stop(leader.id);
   await until('the client to disconnect', () => client.connectedTo === undefined);
-  const unsent = client.propose(bytesOf('c'), { timeoutMs: 300 });
-  await expect(unsent).rejects.toMatchObject({ code: 'RSL_NOT_LEADER' });
+  const unsent = client.propose(bytesOf('c'), { timeoutMs: 1_000 });
+  await expect(unsent).rejects.toMatchObject({ code: 'RSL_UNREACHABLE', outcome: 'not-executed' });
 });
 
 test('an AbortSignal that fires before or just after propose rejects the command', async () => {
@@ -244,13 +249,19 @@ test('RSL_OVERLOADED names the limit that was reached', async () => {
   await status;
 });
 
-test('replicas refuse a client of another group', async () => {
-  await startCluster();
-  const client = connect({ group: 'another' });
-  await expect(client.propose(bytesOf('a'), { timeoutMs: 200 })).rejects.toMatchObject({
-    code: 'RSL_NOT_LEADER',
-  });
-  expect(client.connectedTo).toBeUndefined();
+test('commands beyond the session window wait for their turn', async () => {
+  await startCountingCluster();
+  const client = connect();
+  const results = Array.from({ length: 5_000 }, () => client.propose(bytesOf('a')));
+  expect((await Promise.all(results)).map(textOf)).toEqual(results.map((_, i) => `a: ${i + 1}`));
+});
+
+test('close lets a command that was just submitted finish', async () => {
+  await startCountingCluster();
+  const client = connect();
+  await client.propose(bytesOf('a'));
+  const [result] = await Promise.all([client.propose(bytesOf('a')), client.close()]);
+  expect(textOf(result)).toBe('a: 2');
 });
 
 test('an idle client keeps its session alive beyond the TTL', async () => {
@@ -291,7 +302,10 @@ test('connectClient rejects an invalid option and names it', async () => {
     ['group', { group: '' }],
     ['addresses', { addresses: [] }],
     ['sessionTtlMs', { sessionTtlMs: 999 }],
-    ['limits.pendingCommandsMax', { limits: { pendingCommandsMax: 4_097 } }],
+    ['limits.pendingCommandsMax', { limits: { pendingCommandsMax: 0 } }],
+    ['addresses', { addresses: [7001 as never] }],
+    ['connector', { connector: {} as never }],
+    ['adresses', { adresses: [] } as object],
     ['limits.noSuchLimit', { limits: { noSuchLimit: 1 } as never }],
     ['timings.tickMs', { timings: { tickMs: 0 } }],
     ['timings.responseTimeoutMsMax', { timings: { responseTimeoutMsMax: 10_000 } }],
@@ -305,9 +319,11 @@ test('connectClient rejects an invalid option and names it', async () => {
   }
 });
 
-test('serveClients rejects an invalid connectionCommandsMax', async () => {
+test('serveClients rejects an invalid or unknown option', async () => {
   await startCluster();
   const listen = network.listener('client:elsewhere');
   const served = serveClients(cluster.replica(1), { listen, connectionCommandsMax: 0 });
   await expect(served).rejects.toMatchObject({ option: 'connectionCommandsMax' });
+  const misspelt = serveClients(cluster.replica(1), { listen, statemachine: {} } as never);
+  await expect(misspelt).rejects.toThrow('did you mean stateMachine?');
 });

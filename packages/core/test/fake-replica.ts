@@ -33,7 +33,7 @@ export class FakeReplica {
 
   acceptConnection(leader = ''): void {
     this.on.open();
-    this.send({ kind: 'welcome', replica: 7, leader, commandBytesMax: 1_000 });
+    this.send({ kind: 'welcome', replica: 7, leader, condition: 'is up', commandBytesMax: 1_000 });
   }
 
   /** Removes and returns the received messages of this kind. */

@@ -109,4 +109,5 @@ const expectedErrorCodes: ReadonlySet<string> = new Set([
   'RSL_OVERLOADED',
   'RSL_RESULT_GONE',
   'RSL_SESSION_EXPIRED',
+  'RSL_UNREACHABLE',
 ]);

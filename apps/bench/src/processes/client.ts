@@ -126,8 +126,8 @@ function createSender(client: Client, reads: Workload['reads']): SendCommands {
     return (commands, results) => client.proposeMany(commands, results, { timeoutMs });
   }
   return (queries, results) => {
-    const level = reads === 'at-least' ? { atLeast: client.seenThrough } : reads;
-    client.queryMany(queries, results, { level, timeoutMs });
+    const consistency = reads === 'at-least' ? { atLeast: client.seenThrough } : reads;
+    client.queryMany(queries, results, { consistency, timeoutMs });
   };
 }
 

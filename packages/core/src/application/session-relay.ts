@@ -6,7 +6,8 @@ import type {
   SessionRelay,
   SessionCommandRange,
 } from '../api.ts';
-import { CommandUnreadableError, InvalidOptionError } from '../errors/errors.ts';
+import { asRslError } from '../errors/as-rsl-error.ts';
+import { CommandUnreadableError, InvalidOptionError, RslError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { type SessionControl, decodeSessionKey, encodeControl } from '../sessions/control.ts';
@@ -19,12 +20,23 @@ import {
 } from '../sessions/session-key.ts';
 import type { ProposalApi, SessionTag } from '../proposals/proposal-api.ts';
 import { commandAt, commandCountOf } from '../proposals/command-list.ts';
-import { controlMarker } from '../proposals/proposal-ring.ts';
+import { controlMarker, type SessionRef } from '../proposals/proposal-ring.ts';
 
 const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
 
-type EncodedApi = Pick<ProposalApi<unknown, unknown>, 'proposeEncoded' | 'proposeMany'>;
-type Decoder = Pick<CommandCodec<unknown, unknown>, 'decodeCommand'>;
+type EncodedApi = Pick<
+  ProposalApi<unknown, unknown>,
+  'computeDeadline' | 'guard' | 'proposeEncoded' | 'proposeMany'
+>;
+type Decoder = Pick<CommandCodec<unknown, unknown>, 'admitCommand' | 'decodeCommand'>;
+
+/** One call of `propose`. */
+interface RelayedCall {
+  readonly session: SessionRef;
+  readonly firstSequence: number;
+  readonly results: Required<ResultListener>;
+  readonly options: { readonly timeoutMs?: number };
+}
 
 export class LocalSessionRelay implements SessionRelay {
   readonly #api: EncodedApi;
@@ -51,9 +63,46 @@ export class LocalSessionRelay implements SessionRelay {
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
     checkInteger('firstSequence', firstSequence, 1, firstSequenceMax);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
-    checkDecodable(commands, this.#codec);
-    const tag = { session: { slot, offset, acknowledged }, firstSessionSequence: firstSequence };
-    this.#api.proposeMany(commands, results, options, tag);
+    this.#api.computeDeadline(options.timeoutMs); // An invalid timeout must throw.
+    const sessionRef = { slot, offset, acknowledged };
+    const call = { session: sessionRef, firstSequence, results: this.#api.guard(results), options };
+    const { admitCommand, decodeCommand } = this.#codec;
+    if ((admitCommand ?? decodeCommand) === undefined) this.#proposeRun(call, 0, commands);
+    else this.#proposeAdmitted(call, commands);
+  }
+
+  /** A rejected command leaves a gap in the session's numbering, which sessions allow. */
+  #proposeAdmitted(call: RelayedCall, commands: CommandList): void {
+    const count = commandCountOf(commands);
+    let run: Uint8Array[] = [];
+    for (let i = 0; i < count; i += 1) {
+      const admitted = admit(commandAt(commands, i), this.#codec);
+      if (admitted instanceof RslError) {
+        this.#proposeRun(call, i - run.length, run);
+        run = [];
+        call.results.error(i, admitted);
+      } else run.push(admitted);
+    }
+    this.#proposeRun(call, count - run.length, run);
+  }
+
+  /** Proposes consecutive commands of a call. The first has the index `from` in that call. */
+  #proposeRun(call: RelayedCall, from: number, run: CommandList): void {
+    const count = commandCountOf(run);
+    if (count === 0) return;
+    const { firstSequence, options, results, session } = call;
+    const tag = { session, firstSessionSequence: firstSequence + from };
+    try {
+      this.#api.proposeMany(run, from === 0 ? results : shifted(results, from), options, tag);
+    } catch (thrown) {
+      const error = asRslError(thrown);
+      // Proposing the commands one by one confines the error to the command that caused it.
+      const isSplit = count > 1 && commandErrorCodes.has(error.code);
+      for (let i = 0; i < count; i += 1) {
+        if (isSplit) this.#proposeRun(call, from + i, [commandAt(run, i)]);
+        else results.error(from + i, error);
+      }
+    }
   }
 
   async keepAlive(
@@ -81,16 +130,32 @@ export class LocalSessionRelay implements SessionRelay {
   }
 }
 
-/** Keeps undecodable commands out of the log. A raw state machine would stop on executing one. */
-function checkDecodable(commands: CommandList, codec: Decoder): void {
-  if (codec.decodeCommand === undefined) return;
+/** The errors that one command causes, as opposed to the condition of the replica. */
+const commandErrorCodes: ReadonlySet<string> = new Set([
+  'RSL_COMMAND_TOO_LARGE',
+  'RSL_COMMAND_UNREADABLE',
+]);
+
+/**
+ * Returns the bytes to propose, or the reason to keep the command out of the log. A raw state
+ * machine would stop on executing a command that it cannot decode.
+ */
+function admit(command: Uint8Array, codec: Decoder): Uint8Array | RslError {
   try {
-    for (let i = 0; i < commandCountOf(commands); i += 1)
-      codec.decodeCommand(commandAt(commands, i));
+    if (codec.admitCommand !== undefined) return codec.admitCommand(command);
+    codec.decodeCommand?.(command);
+    return command;
   } catch (cause) {
-    throw new CommandUnreadableError(cause);
+    const isRejection = codec.admitCommand !== undefined && cause instanceof RslError;
+    return isRejection ? cause : new CommandUnreadableError(cause);
   }
 }
+
+const shifted = (results: Required<ResultListener>, by: number): ResultListener => ({
+  result: (i, result) => results.result(by + i, result),
+  resultRange: (i, bytes, start, end) => results.resultRange(by + i, bytes, start, end),
+  error: (i, error) => results.error(by + i, error),
+});
 
 function parseKey(session: SessionId): SessionKey {
   const key = parseSessionId(session);

@@ -29,16 +29,25 @@ const requestBody: Arbitrary<RequestBody> = fc.oneof(
   fc.record({ what: kind('open'), ttlMs: u32 }),
   fc.record({ what: kind('use'), session: text, acknowledged: u53 }),
   fc.record({ what: kind('close'), session: text }),
-  fc.record({ what: kind('query'), level: fc.oneof(text, fc.record({ atLeast: fc.nat() })) }),
+  fc.record({
+    what: kind('queries'),
+    consistency: fc.oneof(kind('local'), kind('linearizable'), fc.record({ atLeast: fc.nat() })),
+  }),
   fc.record({ what: kind('status') }),
   fc.record({ what: kind('watch'), on: fc.boolean() }),
 );
 
 const message: Arbitrary<ClientMessage> = fc.oneof(
   fc.record({ kind: kind('hello'), version: u16, group: text }),
-  fc.record({ kind: kind('welcome'), replica: u16, leader: text, commandBytesMax: u32 }),
+  fc.record({
+    kind: kind('welcome'),
+    replica: u16,
+    leader: text,
+    condition: text,
+    commandBytesMax: u32,
+  }),
   fc.record({ kind: kind('refused'), reason: text }),
-  fc.record({ kind: kind('leader'), address: text }),
+  fc.record({ kind: kind('leader'), address: text, condition: text }),
   fc.record({ kind: kind('commands'), timeoutMs: u32, segment: bytes }),
   fc.record({ kind: kind('results'), segment: bytes }),
   fc.record({ kind: kind('failed'), slot: u53, offset: u32, sequence: u53, error: wireError }),
@@ -79,13 +88,13 @@ test('throws only FrameError for a corrupt frame', () => {
 });
 
 test('rejects an unknown or malformed request body', () => {
-  const levels = [undefined, null, 7, {}, { atLeast: '7' }];
+  const levels = [undefined, null, 7, 'wrong', {}, { atLeast: '7' }];
   for (const invalid of [
     { what: 'open' },
     { what: 'use', session: 'x' },
     { what: 'dance' },
     null,
-    ...levels.map((level) => ({ what: 'query', level })),
+    ...levels.map((consistency) => ({ what: 'queries', consistency })),
   ]) {
     const request = { kind: 'request', number: 1, timeoutMs: 1, bytes: new Uint8Array(0) } as const;
     const frame = frameOf({ ...request, body: invalid as unknown as RequestBody });

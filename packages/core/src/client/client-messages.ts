@@ -11,6 +11,7 @@
  *     │ ◀─ results 1 … 64 ─────────── │
  *     │ ◀─ leader (address) ───────── │  the client reconnects there and resends 65 … 80
  */
+import type { ReadLevel } from '../api.ts';
 import { FrameWriter, channels, type Frame } from '../codec/frame.ts';
 import { FrameError, type Outcome } from '../errors/errors.ts';
 import { noGroup } from '../paxos/membership.ts';
@@ -24,16 +25,19 @@ export interface Hello {
   readonly group: string;
 }
 
-/** The leader's client address. Empty if the leader is unknown or does not serve clients. */
 export interface LeaderHint {
   readonly kind: 'leader';
+  /** The leader's client address. Empty if the leader is unknown or does not serve clients. */
   readonly address: string;
+  /** Describes the sender for error messages, as in `knows no leader`. */
+  readonly condition: string;
 }
 
 export interface Welcome {
   readonly kind: 'welcome';
   readonly replica: number;
   readonly leader: string; // The leader's client address, as in `LeaderHint`.
+  readonly condition: string; // As in `LeaderHint`.
   readonly commandBytesMax: number;
 }
 
@@ -69,6 +73,8 @@ export interface WireError {
   readonly code: string;
   readonly outcome: Outcome;
   readonly message: string;
+  /** The fields that the error's class adds, such as `limit`. */
+  readonly fields?: Readonly<Record<string, unknown>>;
 }
 
 /** Any request other than a command. The reply carries the same `number`. `body` is JSON. */
@@ -77,7 +83,7 @@ export interface ClientRequest {
   readonly number: number;
   readonly timeoutMs: number;
   readonly body: RequestBody;
-  /** The encoded query, or a batch of queries if `body.what` is 'queries' (see query-batch.ts). */
+  /** A batch of queries (see query-batch.ts) if `body.what` is 'queries'; otherwise empty. */
   readonly bytes: Uint8Array;
 }
 
@@ -86,14 +92,14 @@ export type RequestBody =
   | { readonly what: 'open'; readonly ttlMs: number }
   | { readonly what: 'use'; readonly session: string; readonly acknowledged: number }
   | { readonly what: 'close'; readonly session: string }
-  | { readonly what: 'query' | 'queries'; readonly level: string | { readonly atLeast: number } }
+  | { readonly what: 'queries'; readonly consistency: ReadLevel }
   | { readonly what: 'status' }
   | { readonly what: 'watch'; readonly on: boolean };
 
 export interface ClientResponse {
   readonly kind: 'response';
   readonly number: number;
-  /** For a query, the exact slot that the result reflects; otherwise 0. */
+  /** For queries, the exact slot that the results reflect; otherwise 0. */
   readonly slot: number;
   readonly bytes: Uint8Array;
 }
@@ -165,11 +171,13 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     case 'welcome':
       fields.u16(message.replica);
       fields.u32(message.commandBytesMax);
-      return writeText(message.leader, out);
+      writeText(message.leader, out);
+      return writeText(message.condition, out);
     case 'refused':
       return writeText(message.reason, out);
     case 'leader':
-      return writeText(message.address, out);
+      writeText(message.address, out);
+      return writeText(message.condition, out);
     case 'commands':
       fields.u32(message.timeoutMs);
       return out.bytes(message.segment);
@@ -219,12 +227,12 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'welcome': {
       const replica = fields.u16();
       const commandBytesMax = fields.u32();
-      return { kind, replica, commandBytesMax, leader: textOf(next()) };
+      return { kind, replica, commandBytesMax, leader: textOf(next()), condition: textOf(next()) };
     }
     case 'refused':
       return { kind, reason: textOf(next()) };
     case 'leader':
-      return { kind, address: textOf(next()) };
+      return { kind, address: textOf(next()), condition: textOf(next()) };
     case 'commands':
       return { kind, timeoutMs: fields.u32(), segment: next() };
     case 'results':
@@ -265,34 +273,37 @@ export function parseJsonObject(value: Uint8Array): Readonly<Record<string, unkn
 
 const outcomes: readonly string[] = ['not-executed', 'executed', 'unknown', 'none'];
 
-function parseWireError(value: Uint8Array): WireError {
-  const { code, outcome, message } = parseJsonObject(value);
+const parseWireError = (value: Uint8Array): WireError => checkWireError(parseJsonObject(value));
+
+export function checkWireError(parsed: Readonly<Record<string, unknown>>): WireError {
+  const { code, fields, outcome, message } = parsed;
   if (typeof code !== 'string' || typeof message !== 'string') {
     throw new FrameError('malformed error frame: code and message must be strings');
   }
   if (typeof outcome !== 'string' || !outcomes.includes(outcome)) {
     throw new FrameError('malformed error frame: unknown outcome');
   }
-  return { code, outcome: outcome as Outcome, message };
+  const error = { code, outcome: outcome as Outcome, message };
+  return typeof fields === 'object' ? { ...error, fields: { ...fields } } : error;
 }
 
 function parseRequestBody(value: Uint8Array): RequestBody {
-  const { acknowledged, level, on, session, ttlMs, what } = parseJsonObject(value);
+  const { acknowledged, consistency, on, session, ttlMs, what } = parseJsonObject(value);
   const hasSession = typeof session === 'string';
   if (what === 'open' && typeof ttlMs === 'number') return { what, ttlMs };
   if (what === 'use' && hasSession && typeof acknowledged === 'number') {
     return { what, session, acknowledged };
   }
   if (what === 'close' && hasSession) return { what, session };
-  if (what === 'query' || what === 'queries') return { what, level: parseLevel(level) };
+  if (what === 'queries') return { what, consistency: parseConsistency(consistency) };
   if (what === 'status') return { what };
   if (what === 'watch' && typeof on === 'boolean') return { what, on };
   throw new FrameError('unknown or malformed request');
 }
 
-function parseLevel(level: unknown): string | { readonly atLeast: number } {
-  if (typeof level === 'string') return level;
-  const { atLeast } = (level ?? {}) as { readonly atLeast?: unknown };
+function parseConsistency(consistency: unknown): ReadLevel {
+  if (consistency === 'linearizable' || consistency === 'local') return consistency;
+  const { atLeast } = (consistency ?? {}) as { readonly atLeast?: unknown };
   if (typeof atLeast === 'number') return { atLeast };
-  throw new FrameError('malformed read level');
+  throw new FrameError('malformed consistency level');
 }

@@ -8,20 +8,26 @@ import type { Logger } from '../ports/logger.ts';
 import type { Random } from '../ports/random.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
+import { checkOptionNames, type OptionNames } from '../suggest.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
 /** The default limits of a client. */
 export const defaultClientLimits = {
-  /** Counts every command since the oldest pending one, even if it has finished. At most 4,096. */
-  pendingCommandsMax: sessionLimits.sessionWindowMax as number,
+  /**
+   * Counts every command since the oldest pending one, even if it has finished. The client sends
+   * the first 4,096 of them, and the others wait.
+   */
+  pendingCommandsMax: 65_536,
+  pendingQueriesMax: 65_536,
+  /** The total size of the pending commands and, separately, that of the pending queries. */
   pendingBytesMax: 16 * MiB,
   /** The size of one encoded command. If the replica has a lower limit, that limit applies. */
   commandBytesMax: 1 * MiB,
-  /** Queries and other requests that await a response. */
+  /** Other requests that await a response, such as calls to `status`. */
   pendingRequestsMax: 1_024,
-  /** The count and total size of the commands in one frame. A larger command is sent alone. */
+  /** The count and total size of the commands or queries in a frame. A larger one is sent alone. */
   frameCommandsMax: 1_024,
   frameCommandBytesMax: 256 * KiB,
 } as const;
@@ -68,7 +74,7 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   /**
    * With `leader`, the default, the client connects to the current leader. With `any`, it uses the
    * first replica that accepts a connection, and that replica forwards commands to the leader. Use
-   * `any` to spread queries at the read levels `local` and `atLeast` across the replicas.
+   * `any` to spread queries at the consistency levels `local` and `atLeast` across the replicas.
    */
   readonly connectTo?: 'leader' | 'any';
   /** The state machine's codec, such as `typed(…).codec`. Defaults to raw bytes. */
@@ -89,8 +95,28 @@ export interface QueryOptions extends CallOptions {
    * Defaults to `linearizable`. `local` and `atLeast` read the connected replica's state. `atLeast`
    * first waits for the given slot to execute, and fails with RSL_SLOT_NOT_REACHED on timeout.
    */
-  readonly level?: ReadLevel;
+  readonly consistency?: ReadLevel;
 }
+
+export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
+export const queryOptionNames: OptionNames<QueryOptions> = {
+  ...callOptionNames,
+  consistency: true,
+};
+
+const clientOptionNames: OptionNames<ClientOptions> = {
+  group: true,
+  addresses: true,
+  connector: true,
+  connectTo: true,
+  codec: true,
+  sessionTtlMs: true,
+  limits: true,
+  timings: true,
+  logger: true,
+  clock: true,
+  random: true,
+};
 
 export interface ResolvedClientOptions {
   readonly limits: ClientLimits;
@@ -101,10 +127,19 @@ export interface ResolvedClientOptions {
 
 /** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
 export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
+  checkOptionNames(options, clientOptionNames);
+  checkOptionNames(options.limits ?? {}, defaultClientLimits, 'limits.');
+  checkOptionNames(options.timings ?? {}, defaultClientTimings, 'timings.');
   const { addresses, connectTo = 'leader', group, sessionTtlMs: ttlMs = 30_000 } = options;
   checkGroup(group);
   if (!Array.isArray(addresses) || addresses.length < 1 || addresses.length > 64) {
     throw new InvalidOptionError('addresses', 'expected an array of 1 to 64 addresses');
+  }
+  if (!addresses.every((address) => typeof address === 'string' && address !== '')) {
+    throw new InvalidOptionError('addresses', "expected strings such as '127.0.0.1:7001'");
+  }
+  if (typeof options.connector?.connect !== 'function') {
+    throw new InvalidOptionError('connector', 'expected a connector, such as tcpConnector()');
   }
   if (connectTo !== 'leader' && connectTo !== 'any') {
     throw new InvalidOptionError(
@@ -112,7 +147,7 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
       `expected 'leader' or 'any', got ${String(connectTo)}`,
     );
   }
-  const { sessionTtlMsMax, sessionTtlMsMin, sessionWindowMax } = sessionLimits;
+  const { sessionTtlMsMax, sessionTtlMsMin } = sessionLimits;
   checkInteger('sessionTtlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
   const limits = mergeWithDefaults('limits', defaultClientLimits, options.limits, optionValueMax);
   const timings = mergeWithDefaults(
@@ -121,7 +156,6 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
     options.timings,
     optionValueMax,
   );
-  checkInteger('limits.pendingCommandsMax', limits.pendingCommandsMax, 1, sessionWindowMax);
   // After `relayTimeoutMs` the replica reports failure itself, so a longer timeout never fires.
   checkInteger('timings.responseTimeoutMsMax', timings.responseTimeoutMsMax, 1, relayTimeoutMs - 1);
   for (const name of ['responseTimeout', 'cooldown', 'retry'] as const) {

@@ -1,32 +1,38 @@
 /** The client: proposes commands to a group and queries it, from a process outside the group. */
-import type { CallOptions, ResultListener, ReadLevel, ReplicaStatus } from '../api.ts';
+import type { CallOptions, ResultListener, ReplicaStatus } from '../api.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
-import { GuardedResultListener } from '../proposals/guarded-results.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
-import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { type Logger, silentLogger } from '../ports/logger.ts';
-import type { CommandCodec } from '../ports/state-machine.ts';
 import { rawCodec } from '../raw-codec.ts';
 import type { SessionId } from '../sessions/session-key.ts';
-import type { ClientResponse, RequestBody } from './client-messages.ts';
+import { checkOptionNames } from '../suggest.ts';
 import {
   validateClientOptions,
-  type ClientLimits,
+  callOptionNames,
   type ClientOptions,
   type QueryOptions,
 } from './client-options.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
-import { sendQueryBatch } from './query-batch.ts';
+import { QueryApi } from './query-api.ts';
 
-/** A connection to a group. Call its methods only from the thread that created it. */
+/**
+ * A connection to a group. Call its methods only from the thread that created it. Like a socket, a
+ * client keeps the process alive until it is closed.
+ *
+ * A call that times out rejects with RSL_UNREACHABLE if no replica was reached, and otherwise with
+ * RSL_NOT_LEADER. If every address belongs to another group or protocol, calls reject with
+ * RSL_CLIENT_REFUSED without waiting. These errors say what each address answered.
+ */
 export interface Client<C = Uint8Array, R = Uint8Array> {
   /**
    * Executes a command once and resolves with its result. The client resends the command across
    * leader changes and reconnects, and its session prevents duplicates. Rejects with
    * RSL_OUTCOME_UNKNOWN on a timeout after the command was sent, RSL_SESSION_EXPIRED if the session
-   * ends first, or RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`).
+   * ends first, or RSL_OVERLOADED if too many commands are pending (`pendingCommandsMax`). If a
+   * replica rejects a resent command whose earlier copy may execute, the error is
+   * RSL_OUTCOME_UNKNOWN, and its `cause` is the rejection.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
   /** Like `propose`, but takes encoded commands and a listener. If it throws, nothing is sent. */
@@ -35,18 +41,22 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
     results: ResultListener,
     options?: { readonly timeoutMs?: number },
   ): void;
-  /** Runs `StateMachine.query` on the connected replica. */
+  /**
+   * Runs `StateMachine.query` on the connected replica. The calls of one pass of the event loop
+   * share a request and a read barrier. Do not modify a query given as bytes until the call ends.
+   * Rejects with RSL_OVERLOADED if too many queries are pending (`pendingQueriesMax`).
+   */
   query<Q = Uint8Array, A = Uint8Array>(query: Q, options?: QueryOptions): Promise<A>;
   /**
    * Like `query`, but takes encoded queries and passes the encoded results to a listener. A large
    * call is split into several requests, so later queries may see a later state than earlier ones.
-   * Throws only for invalid options, before sending anything.
+   * If it throws, nothing is sent.
    */
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options?: QueryOptions): void;
   /**
-   * The highest slot reflected by any query result so far, or 0. Pass it as `level: { atLeast }` to
-   * get monotonic reads across replicas. To read your own writes, make the state machine include
-   * the slot number in each command's result, and pass that slot instead.
+   * The highest slot reflected by any query result so far, or 0. Pass it as `consistency:
+   * { atLeast }` to get monotonic reads across replicas. Linearizable queries see all completed
+   * writes. For `atLeast` to see a write, pass the slot of that command, taken from its result.
    */
   readonly seenThrough: Slot;
   /** Fetches the status of the connected replica. */
@@ -57,12 +67,14 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   readonly connectedTo: string | undefined;
   /** The session's ID. The first command opens a session, and an expired session is replaced. */
   readonly session: SessionId | undefined;
-  /** Closes the session if connected (waiting up to 1 s), then fails pending calls. Idempotent. */
+  /**
+   * Rejects new calls, closes the session if connected (waiting up to 1 s), and then fails the calls
+   * that are still pending. Idempotent.
+   */
   close(): Promise<void>;
 }
 
-const closeTimeoutMs = 1_000;
-const emptyBytes = new Uint8Array(0);
+const proposeManyOptionNames = { timeoutMs: true };
 
 /**
  * Creates a client. It connects in the background and keeps reconnecting until it is closed. Throws
@@ -76,31 +88,26 @@ export function connectClient<C = Uint8Array, R = Uint8Array>(
 
 class RunningClient<C, R> implements Client<C, R> {
   readonly #proposalApi: ProposalApi<C, R>;
-  readonly #codec: CommandCodec<C, R>;
+  readonly #queryApi: QueryApi;
   readonly #dispatcher: RequestDispatcher;
-  readonly #limits: ClientLimits;
   readonly #logger: Logger;
   readonly #stopTicks: () => void;
   readonly #watchers = new Set<(status: ReplicaStatus) => void>();
   #closing: Promise<void> | undefined;
-  #seenThrough: Slot = 0;
 
   constructor(options: ClientOptions<C, R>) {
     const resolved = validateClientOptions(options);
     const { clock = systemClock, logger = silentLogger, random = systemRandom } = options;
     const { addresses, connector, group } = options;
-    this.#codec = options.codec ?? rawCodec<C, R>();
-    this.#limits = resolved.limits;
+    const codec = options.codec ?? rawCodec<C, R>();
     this.#logger = logger;
     const onStatus = (bytes: Uint8Array): void => this.#onStatus(bytes);
     const context = { addresses, connector, group, clock, logger, random, onStatus };
     this.#dispatcher = new RequestDispatcher({ ...resolved, ...context });
-    this.#proposalApi = new ProposalApi({
-      target: this.#dispatcher,
-      codec: this.#codec,
-      clock,
-      logger,
-    });
+    const target = this.#dispatcher;
+    this.#proposalApi = new ProposalApi({ target, codec, clock, logger });
+    const computeDeadline = (timeoutMs?: number) => this.#proposalApi.computeDeadline(timeoutMs);
+    this.#queryApi = new QueryApi({ target, codec, logger, computeDeadline });
     this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());
   }
 
@@ -113,10 +120,15 @@ class RunningClient<C, R> implements Client<C, R> {
   }
 
   get seenThrough(): Slot {
-    return this.#seenThrough;
+    return this.#dispatcher.seenThrough;
   }
 
   propose(command: C, options: CallOptions = {}): Promise<R> {
+    try {
+      checkOptionNames(options, callOptionNames);
+    } catch (error) {
+      return Promise.reject(error as Error);
+    }
     return this.#proposalApi.propose(command, options);
   }
 
@@ -125,33 +137,23 @@ class RunningClient<C, R> implements Client<C, R> {
     results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
   ): void {
+    checkOptionNames(options, proposeManyOptionNames);
     this.#proposalApi.proposeMany(commands, results, options);
   }
 
-  async query<Q, A>(query: Q, options: QueryOptions = {}): Promise<A> {
-    const bytes = this.#codec.encodeQuery?.(query) ?? (query as Uint8Array);
-    const body = { what: 'query', level: levelOf(options) } as const;
-    const response = await this.#request(body, options, bytes);
-    this.#seenThrough = Math.max(this.#seenThrough, response.slot);
-    return (this.#codec.decodeQueryResult?.(response.bytes) ?? response.bytes) as A;
+  query<Q, A>(query: Q, options?: QueryOptions): Promise<A> {
+    return this.#queryApi.query(query, options) as Promise<A>;
   }
 
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options: QueryOptions = {}) {
-    const { frameCommandBytesMax, frameCommandsMax } = this.#limits;
-    const body = { what: 'queries', level: levelOf(options) } as const;
-    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    const request = async (bytes: Uint8Array): Promise<Uint8Array> => {
-      const response = await this.#dispatcher.request(body, bytes, deadlineMs, options.signal);
-      this.#seenThrough = Math.max(this.#seenThrough, response.slot);
-      return response.bytes;
-    };
-    const guarded = new GuardedResultListener(results, undefined, this.#logger);
-    const batch = { queries, results: guarded, request };
-    void sendQueryBatch(batch, frameCommandsMax, frameCommandBytesMax);
+    this.#queryApi.queryMany(queries, results, options);
   }
 
   async status(options: CallOptions = {}): Promise<ReplicaStatus> {
-    return parseStatus((await this.#request({ what: 'status' }, options)).bytes);
+    checkOptionNames(options, callOptionNames);
+    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
+    const response = await this.#dispatcher.request({ what: 'status' }, deadlineMs, options.signal);
+    return parseStatus(response.bytes);
   }
 
   watch(listener: (status: ReplicaStatus) => void): () => void {
@@ -169,22 +171,9 @@ class RunningClient<C, R> implements Client<C, R> {
   }
 
   async #close(): Promise<void> {
-    const { session } = this;
-    if (session !== undefined && this.connectedTo !== undefined) {
-      const options = { timeoutMs: closeTimeoutMs };
-      await this.#request({ what: 'close', session }, options).catch(() => undefined);
-    }
+    await this.#dispatcher.closeSession();
     this.#stopTicks();
     this.#dispatcher.close();
-  }
-
-  async #request(
-    body: RequestBody,
-    options: CallOptions,
-    bytes: Uint8Array = emptyBytes,
-  ): Promise<ClientResponse> {
-    const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
-    return this.#dispatcher.request(body, bytes, deadlineMs, options.signal);
   }
 
   #onStatus(bytes: Uint8Array): void {
@@ -197,12 +186,6 @@ class RunningClient<C, R> implements Client<C, R> {
       }
     }
   }
-}
-
-function levelOf({ level = 'linearizable' }: QueryOptions): ReadLevel {
-  // Validate here: JSON cannot encode NaN, so the replica would reject the frame as malformed.
-  if (typeof level === 'object') checkInteger('atLeast', level.atLeast, 0, Number.MAX_SAFE_INTEGER);
-  return level;
 }
 
 const parseStatus = (bytes: Uint8Array): ReplicaStatus =>

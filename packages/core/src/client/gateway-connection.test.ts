@@ -14,6 +14,9 @@ import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors
 import { silentLogger } from '../ports/logger.ts';
 import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
 import { GatewayConnection } from './gateway-connection.ts';
+import { encodeQueries, readResponse } from './query-batch.ts';
+
+const hint = { kind: 'leader', address: 'there', condition: 'is up' } as const;
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (result: Uint8Array): string => new TextDecoder().decode(result);
@@ -86,7 +89,7 @@ function createFixture(commandsMax = 100) {
       if (query.length === 0) throw new Error('empty query');
       return bytes(`about ${text(query)}`);
     },
-    leaderAddress: () => 'there',
+    leaderHint: () => hint,
     commandsMax,
     logger: silentLogger,
     defer: (run) => void deferred.push(run),
@@ -117,10 +120,20 @@ const results = (sent: readonly ClientMessage[]): string[] =>
     return [`${header.session?.firstSequence}: ${items}`];
   });
 
+/** Formats a response to queries as their results or error codes. */
+function answers(message: ClientMessage | undefined): string {
+  if (message?.kind !== 'response') return `${message?.kind}`;
+  const { count, failures, offsets } = readResponse(message.bytes, 99);
+  const resultAt = (i: number): string => text(message.bytes.subarray(offsets[i], offsets[i + 1]));
+  return Array.from({ length: count }, (_, i) => failures.get(i)?.code ?? resultAt(i)).join();
+}
+
 test("welcomes a client of the same group and sends the leader's address", () => {
   const { handshake, sent } = createFixture();
   handshake();
-  expect(sent).toEqual([{ kind: 'welcome', replica: 3, leader: 'there', commandBytesMax: 99 }]);
+  expect(sent).toEqual([
+    { kind: 'welcome', replica: 3, leader: 'there', condition: 'is up', commandBytesMax: 99 },
+  ]);
 });
 
 test('refuses a client with another group or protocol version', () => {
@@ -138,7 +151,7 @@ test('aborts pending reads when the client disconnects', async () => {
   process.on('warning', warned);
   const { calls, gateway, handshake, receive } = createFixture();
   handshake();
-  const body = { what: 'query', level: 'linearizable' } as const;
+  const body = { what: 'queries', consistency: 'linearizable' } as const;
   for (let number = 0; number < 20; number += 1) {
     receive({ kind: 'request', number, timeoutMs: 2 ** 31 - 1, body, bytes: bytes('x') });
   }
@@ -198,32 +211,31 @@ test('answers each kind of request with a response or an error', async () => {
       number,
       timeoutMs: 50,
       body: query as never,
-      bytes: bytes(payload),
+      bytes: encodeQueries([bytes(payload)]),
     });
-  request(1, { what: 'query', level: 'linearizable' }, 'x');
-  request(2, { what: 'query', level: 'local' });
-  request(3, { what: 'query', level: 'wrong' }, 'x');
+  request(1, { what: 'queries', consistency: 'linearizable' }, 'x');
+  request(2, { what: 'queries', consistency: 'local' });
   request(4, { what: 'open', ttlMs: 4_000 });
   request(5, { what: 'use', session: '5.2', acknowledged: 9 });
   request(6, { what: 'close', session: '5.2' });
-  request(7, { what: 'query', level: { atLeast: 9 } }, 'at a slot');
+  request(7, { what: 'queries', consistency: { atLeast: 9 } }, 'at a slot');
   await turn();
   const levels = ['barrier linearizable', 'barrier local', 'barrier 9'];
   expect(calls.toSorted()).toEqual([...levels, 'open 4000', 'use 5.2 9'].toSorted());
   const responses = new Map(
     sent.flatMap((m) => {
+      if (m.kind === 'response' && m.slot > 0) return [[m.number, `${m.slot} ${answers(m)}`]];
       if (m.kind === 'response') return [[m.number, `${m.slot} ${m.bytes.length}`]];
       return m.kind === 'denied' ? [[m.number, m.error.code]] : [];
     }) as [number, string][],
   );
   expect(Object.fromEntries(responses)).toEqual({
-    1: '14 7',
-    2: 'RSL_QUERY_FAILED',
-    3: 'RSL_INVALID_OPTION',
+    1: '14 about x',
+    2: '14 RSL_QUERY_FAILED',
     4: '0 12',
     5: '0 0',
     6: 'RSL_SESSION_EXPIRED',
-    7: '14 15',
+    7: '14 about at a slot',
   });
 });
 
@@ -285,24 +297,31 @@ test('splits oversized result frames and fails a single oversized result', async
   ]);
 });
 
-test('denies an oversized response, whether it is sent at once or queued', async () => {
+test('shortens or denies an oversized response, whether it is sent at once or queued', async () => {
   const { gateway, handshake, sent, receive, state, turn } = createFixture();
   handshake();
-  state.frameBytesMax = 250;
-  const body = { what: 'query', level: 'local' } as const;
-  const request = (number: number): void =>
-    receive({ kind: 'request', number, timeoutMs: 50, body, bytes: bytes('x'.repeat(200)) });
-  request(1);
+  state.frameBytesMax = 400;
+  const body = { what: 'queries', consistency: 'local' } as const;
+  const request = (...queries: string[]): void =>
+    receive({
+      kind: 'request',
+      number: 1,
+      timeoutMs: 50,
+      body,
+      bytes: encodeQueries(queries.map(bytes)),
+    });
+  request('a', 'x'.repeat(400));
   await turn();
-  const tooLarge = { kind: 'denied', error: { code: 'RSL_QUERY_FAILED' } };
-  expect(sent.slice(1)).toMatchObject([{ ...tooLarge, number: 1 }]);
   state.isWritable = false;
-  gateway.sendLeaderHint('elsewhere');
-  request(2);
+  gateway.sendLeaderHint(hint);
+  request('x'.repeat(400), 'a');
   await turn();
   state.isWritable = true;
   gateway.drain();
-  expect(sent.slice(2)).toMatchObject([{ kind: 'leader' }, { ...tooLarge, number: 2 }]);
+  state.frameBytesMax = 200;
+  request('x'.repeat(400));
+  await turn();
+  expect(sent.slice(1).map(answers)).toEqual(['about a', 'leader', 'RSL_QUERY_FAILED', 'denied']);
 });
 
 test('sends nothing after the connection has closed', async () => {
@@ -311,7 +330,7 @@ test('sends nothing after the connection has closed', async () => {
   receive(commands(1, 'x'));
   gateway.closed();
   proposed[0]?.results.result(0, bytes('1'));
-  gateway.sendLeaderHint('elsewhere');
+  gateway.sendLeaderHint(hint);
   await turn();
   expect([sent.length, state.closeCount]).toEqual([1, 1]);
 });
@@ -319,7 +338,7 @@ test('sends nothing after the connection has closed', async () => {
 test('rejects replica-only messages and commands without a session', () => {
   const { handshake, receive } = createFixture();
   handshake();
-  expect(() => receive({ kind: 'leader', address: 'x' })).toThrow('leader message from a client');
+  expect(() => receive(hint)).toThrow('leader message from a client');
   const plain = encodeSegment({ origin: 0, runId: 0, firstSequence: 1 }, [bytes('x')]);
   expect(() => receive({ kind: 'commands', timeoutMs: 1, segment: plain })).toThrow(
     'segment of session commands',

@@ -1,15 +1,9 @@
 /** The replica's end of one client connection: relays its commands and answers its requests. */
 import { setMaxListeners } from 'node:events';
-import type { CommandList, ReadLevel, Replica } from '../api.ts';
+import type { ReadLevel, Replica } from '../api.ts';
 import { readFrame } from '../codec/frame.ts';
 import { checkSegment, commandOffsetsOf, type SegmentSession } from '../codec/segment.ts';
-import {
-  FrameError,
-  InvalidOptionError,
-  QueryFailedError,
-  ResultGoneError,
-} from '../errors/errors.ts';
-import { commandAt, commandCountOf } from '../proposals/command-list.ts';
+import { FrameError, QueryFailedError, ResultGoneError } from '../errors/errors.ts';
 import type { ClientConnection, ClientConnectionEvents } from '../ports/client-transport.ts';
 import type { Logger } from '../ports/logger.ts';
 import { encodeSessionKey } from '../sessions/control.ts';
@@ -22,21 +16,30 @@ import {
   type ClientMessage,
   clientProtocolVersion,
   type Hello,
+  type LeaderHint,
   type RequestBody,
   readClientMessage,
 } from './client-messages.ts';
-import { executeQueryBatch } from './query-batch.ts';
+import { executeQueryBatch, shortenResponse } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
 
 type Query = (query: Uint8Array) => Uint8Array;
+
+interface Answer {
+  readonly slot: number;
+  readonly bytes: Uint8Array;
+}
+
+/** `isQueryBatch` marks a response that can be shortened if it does not fit in a frame. */
+type OutgoingMessage = ClientMessage & { readonly isQueryBatch?: boolean };
 
 export interface GatewayContext {
   readonly replica: Pick<Replica, 'barrier' | 'executedThrough' | 'limits' | 'relay' | 'status'>;
   readonly connection: ClientConnection;
   /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
   readonly query: Query | undefined;
-  readonly leaderAddress: () => string;
+  readonly leaderHint: () => LeaderHint;
   /** Reading from the client pauses while this many commands and requests are pending. */
   readonly commandsMax: number;
   readonly logger: Logger;
@@ -53,7 +56,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   /** Aborts pending reads when the connection closes. */
   readonly #abort = new AbortController();
   /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
-  #backlog: ClientMessage[] = [];
+  #backlog: OutgoingMessage[] = [];
   #hasHandshake = false;
   #isClosed = false;
   #isReadingPaused = false;
@@ -97,8 +100,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context.connection.close();
   }
 
-  sendLeaderHint(address: string): void {
-    if (this.#hasHandshake) this.#sendOrQueue({ kind: 'leader', address });
+  sendLeaderHint(hint: LeaderHint): void {
+    if (this.#hasHandshake) this.#sendOrQueue(hint);
   }
 
   sendStatus(bytes: Uint8Array): void {
@@ -108,16 +111,19 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #onHello({ group, version }: Hello): void {
     const { group: localGroup, self } = this.#context.replica.status();
-    const { leaderAddress, replica } = this.#context;
+    const { leaderHint, replica } = this.#context;
     if (group !== localGroup || version !== clientProtocolVersion) {
-      const local = `the replica has group ${localGroup}, protocol ${clientProtocolVersion}`;
-      const reason = `${local}; the client requested ${group.slice(0, 128)}, protocol ${version}`;
+      const reason =
+        group === localGroup
+          ? `a replica with client protocol ${clientProtocolVersion}, not ${version}`
+          : `a replica of group "${localGroup}", not "${group.slice(0, 128)}"`;
       this.#sendOrQueue({ kind: 'refused', reason });
       return this.end();
     }
     this.#hasHandshake = true;
     const { commandBytesMax } = replica.limits;
-    this.#sendOrQueue({ kind: 'welcome', replica: self, leader: leaderAddress(), commandBytesMax });
+    const { address: leader, condition } = leaderHint();
+    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, commandBytesMax });
   }
 
   /** `segment` holds a header and a run of consecutively numbered commands from one session. */
@@ -129,10 +135,6 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
     this.#updatePending(header.count);
-    this.#propose(session, commands, timeoutMs);
-  }
-
-  #propose(session: SegmentSession, commands: CommandList, timeoutMs: number): void {
     const { firstSequence, acknowledged } = session;
     const range = { session: sessionIdOf(session), firstSequence, acknowledged };
     const results = {
@@ -145,18 +147,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     try {
       this.#context.replica.relay.propose(range, commands, results, clampTimeout(timeoutMs));
     } catch (error) {
-      const count = commandCountOf(commands);
-      // If any command is undecodable or too large, propose each one separately. Reporting the
-      // others as `not-executed` could be wrong, because the client may be resending them.
-      const { code } = toWireError(error);
-      const isCommandInvalid =
-        code === 'RSL_COMMAND_UNREADABLE' || code === 'RSL_COMMAND_TOO_LARGE';
-      for (let i = 0; i < count; i += 1) {
-        const single = { ...session, firstSequence: firstSequence + i };
-        if (isCommandInvalid && count > 1)
-          this.#propose(single, [commandAt(commands, i)], timeoutMs);
-        else results.error(i, error);
-      }
+      for (let i = 0; i < header.count; i += 1) results.error(i, error);
     }
   }
 
@@ -183,7 +174,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#updatePending(1);
     try {
       const response = await this.#handleRequest(body, bytes, clampTimeout(timeoutMs));
-      if (!this.#isClosed) this.#sendOrQueue({ kind: 'response', number, ...response });
+      const isQueryBatch = body.what === 'queries';
+      this.#sendOrQueue({ kind: 'response', number, ...response, isQueryBatch });
     } catch (error) {
       if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
     }
@@ -194,7 +186,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     body: RequestBody,
     bytes: Uint8Array,
     options: { readonly timeoutMs: number },
-  ): Promise<{ readonly slot: number; readonly bytes: Uint8Array }> {
+  ): Promise<Answer> {
     const { relay } = this.#context.replica;
     switch (body.what) {
       case 'open': {
@@ -207,14 +199,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       case 'close':
         await relay.close(body.session, options);
         return { slot: 0, bytes: emptyBytes };
-      case 'query':
-        return this.#query(body.level, options, (query) => query(bytes));
-      case 'queries': {
-        const { commandBytesMax } = this.#context.replica.limits;
-        const runBatch = (query: Query): Uint8Array =>
-          executeQueryBatch(bytes, query, commandBytesMax);
-        return this.#query(body.level, options, runBatch);
-      }
+      case 'queries':
+        return this.#query(bytes, body.consistency, options);
       case 'status':
         return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
       case 'watch':
@@ -225,21 +211,17 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
   }
 
-  /** Waits until a read at `level` is allowed. Returns the result and the slot that it reflects. */
+  /** Runs all queries after one barrier. Returns the results and the slot that they reflect. */
   async #query(
-    level: string | { readonly atLeast: number },
+    queries: Uint8Array,
+    consistency: ReadLevel,
     options: { readonly timeoutMs: number },
-    run: (query: Query) => Uint8Array,
-  ): Promise<{ readonly slot: number; readonly bytes: Uint8Array }> {
+  ): Promise<Answer> {
     const { query, replica } = this.#context;
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
-    await replica.barrier(parseLevel(level), { ...options, signal: this.#abort.signal });
-    try {
-      // Report the current slot, because more slots may have executed since the barrier resolved.
-      return { slot: replica.executedThrough, bytes: run(query) };
-    } catch (error) {
-      throw new QueryFailedError(String(error), { cause: error });
-    }
+    await replica.barrier(consistency, { ...options, signal: this.#abort.signal });
+    // Report the current slot, because more slots may have executed since the barrier resolved.
+    return { slot: replica.executedThrough, bytes: executeQueryBatch(queries, query) };
   }
 
   /** Adjusts the pending count (`delta` may be 0), then pauses or resumes reading as needed. */
@@ -254,20 +236,22 @@ export class GatewayConnection implements ClientConnectionEvents {
     else connection.resume();
   }
 
-  #sendOrQueue(message: ClientMessage): void {
+  #sendOrQueue(message: OutgoingMessage): void {
     if (this.#isClosed) return;
     if (this.#backlog.length > 0 || !this.#send(message)) this.#backlog.push(message);
     if (this.#backlog.length > 0) this.#updatePending(0);
   }
 
-  /** Returns false if the send queue is full. Replaces an oversized response with an error. */
-  #send(message: ClientMessage): boolean {
+  /** Returns false if the send queue is full. Shortens or denies an oversized response. */
+  #send(message: OutgoingMessage): boolean {
     const { connection } = this.#context;
     try {
       return connection.send(encodeClientMessage(message));
     } catch (error) {
       if (!(error instanceof RangeError) || message.kind !== 'response') throw error;
       const tooLarge = new QueryFailedError(`the response is too large: ${error.message}`);
+      const bytes = message.isQueryBatch ? shortenResponse(message.bytes, tooLarge) : undefined;
+      if (bytes !== undefined) return this.#send({ ...message, bytes });
       return this.#send({ kind: 'denied', number: message.number, error: toWireError(tooLarge) });
     }
   }
@@ -311,9 +295,3 @@ export class GatewayConnection implements ClientConnectionEvents {
 const clampTimeout = (timeoutMs: number): { readonly timeoutMs: number } => ({
   timeoutMs: Math.min(timeoutMsMax, Math.max(1, timeoutMs)),
 });
-
-function parseLevel(level: string | { readonly atLeast: number }): ReadLevel {
-  if (typeof level === 'object' || level === 'linearizable' || level === 'local') return level;
-  const expected = 'expected linearizable, local or { atLeast: slot }';
-  throw new InvalidOptionError('level', `${expected}, got ${level.slice(0, 40)}`);
-}

@@ -13,8 +13,6 @@ export function machineCalls<M extends Machine>(
 ): { readonly commands: Commands<M>; readonly queries: Queries<M> } {
   return {
     commands: callsOfAnyName((call, options) => client.propose(call, options)) as Commands<M>,
-    queries: callsOfAnyName((call, { consistency: level = 'linearizable', ...options } = {}) =>
-      client.query(call, { ...options, level }),
-    ) as Queries<M>,
+    queries: callsOfAnyName((call, options) => client.query(call, options)) as Queries<M>,
   };
 }

@@ -1,16 +1,11 @@
-/** Resends a client's requests (all calls except commands) until they are answered or time out. */
-import {
-  AbortedError,
-  NotLeaderError,
-  OverloadedError,
-  RslError,
-  SlotNotReachedError,
-} from '../errors/errors.ts';
+/** Resends a client's session, status and watch requests until they are answered or time out. */
+import { AbortedError, OverloadedError, type RslError } from '../errors/errors.ts';
 import type {
   ClientResponse,
   ClientRequest,
   RequestDenied,
   RequestBody,
+  WireError,
 } from './client-messages.ts';
 import { fromWireError } from './wire-error.ts';
 
@@ -24,6 +19,12 @@ interface PendingRequest {
 }
 
 const retryableCodes = new Set(['RSL_CLOSED', 'RSL_NOT_LEADER', 'RSL_OVERLOADED']);
+const emptyBytes = new Uint8Array(0);
+
+export const isRetryableDenial = ({ code }: WireError): boolean => retryableCodes.has(code);
+
+export const remainingMs = (deadlineMs: number, nowMs: number): number =>
+  Math.max(1, Math.ceil(deadlineMs - nowMs));
 
 export class PendingRequests {
   readonly #pendingMax: number;
@@ -43,41 +44,34 @@ export class PendingRequests {
     return false;
   }
 
-  add(
-    body: RequestBody,
-    bytes: Uint8Array,
-    deadlineMs: number,
-    signal?: AbortSignal,
-  ): Promise<ClientResponse> {
+  /** Returns an unused request number. */
+  nextNumber(): number {
+    this.#lastRequestNumber = (this.#lastRequestNumber % (2 ** 32 - 1)) + 1;
+    return this.#lastRequestNumber;
+  }
+
+  add(body: RequestBody, deadlineMs: number, signal?: AbortSignal): Promise<ClientResponse> {
     return new Promise((resolve, reject) => {
       if (signal?.aborted) throw new AbortedError(signal.reason);
       if (this.#pending.size >= this.#pendingMax) {
         const message = `too many pending requests (pendingRequestsMax = ${this.#pendingMax})`;
         throw new OverloadedError('pendingRequestsMax', `${message}; retry with backoff`);
       }
-      this.#lastRequestNumber = (this.#lastRequestNumber % (2 ** 32 - 1)) + 1;
-      const number = this.#lastRequestNumber;
+      const number = this.nextNumber();
       const onAbort = (): void => this.#fail(number, new AbortedError(signal?.reason));
       signal?.addEventListener('abort', onAbort, { once: true });
       const cleanUp = (): void => signal?.removeEventListener('abort', onAbort);
-      const request = { kind: 'request', number, body, bytes } as const;
+      const request = { kind: 'request', number, body, bytes: emptyBytes } as const;
       this.#pending.set(number, { request, deadlineMs, resolve, reject, cleanUp, isSent: false });
     });
   }
 
   /** Sends unsent requests until `send` returns false. */
   pump(nowMs: number, send: (request: ClientRequest) => boolean): void {
-    for (const [number, pending] of this.#pending) {
+    for (const pending of this.#pending.values()) {
       if (pending.isSent) continue;
-      const timeoutMs = Math.max(1, Math.ceil(pending.deadlineMs - nowMs));
-      try {
-        if (!send({ ...pending.request, timeoutMs })) return;
-        pending.isSent = true;
-      } catch (error) {
-        if (!(error instanceof RangeError)) throw error;
-        const message = `the request is too large for this connection: ${error.message}`;
-        this.#fail(number, new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', message));
-      }
+      if (!send({ ...pending.request, timeoutMs: remainingMs(pending.deadlineMs, nowMs) })) return;
+      pending.isSent = true;
     }
   }
 
@@ -94,7 +88,7 @@ export class PendingRequests {
   onDenied({ number, error }: RequestDenied): boolean {
     const pending = this.#pending.get(number);
     if (pending === undefined) return false;
-    if (retryableCodes.has(error.code)) {
+    if (isRetryableDenial(error)) {
       pending.isSent = false;
       return true;
     }
@@ -102,10 +96,10 @@ export class PendingRequests {
     return false;
   }
 
-  /** Fails overdue requests. `cause` is the connection error, if the client is disconnected. */
-  expire(nowMs: number, cause?: Error): void {
-    for (const [number, { request, deadlineMs }] of this.#pending) {
-      if (deadlineMs <= nowMs) this.#fail(number, timeoutError(request.body, cause));
+  /** Fails overdue requests. */
+  expire(nowMs: number, timeoutError: () => RslError): void {
+    for (const [number, { deadlineMs }] of this.#pending) {
+      if (deadlineMs <= nowMs) this.#fail(number, timeoutError());
     }
   }
 
@@ -123,12 +117,4 @@ export class PendingRequests {
     pending?.cleanUp();
     return pending;
   }
-}
-
-function timeoutError(body: RequestBody, cause: Error | undefined): RslError {
-  const options = cause === undefined ? undefined : { cause };
-  if ('level' in body && typeof body.level === 'object') {
-    return new SlotNotReachedError(body.level.atLeast);
-  }
-  return new NotLeaderError('no replica responded before the timeout; retry', options);
 }

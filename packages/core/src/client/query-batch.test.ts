@@ -1,90 +1,74 @@
-/** Tests how query batches are split into frames and how their failures are reported. */
+/** Tests how a batch of queries is answered, and how the failures of queries are reported. */
 import { expect, test } from 'vitest';
-import { encodeSegment } from '../codec/segment.ts';
-import type { RslError } from '../errors/errors.ts';
-import { executeQueryBatch, sendQueryBatch } from './query-batch.ts';
+import { OverloadedError, QueryFailedError } from '../errors/errors.ts';
+import { encodeQueries, executeQueryBatch, readResponse, shortenResponse } from './query-batch.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 const text = (buffer: Uint8Array): string => new TextDecoder().decode(buffer);
 
-/** Sends a batch to a fake replica. Returns the outcome of each query and the frame count. */
-async function runBatch(
-  queries: readonly string[],
-  respond: (queries: Uint8Array) => Uint8Array,
-  [countMax, bytesMax] = [1_000, 1_000_000],
-): Promise<{ readonly outcomes: readonly string[]; readonly frames: number }> {
-  const outcomes: string[] = [];
-  let frames = 0;
-  const record = (i: number, outcome: string): void => {
-    outcomes[i] = outcomes[i] === undefined ? outcome : `${outcomes[i]}, again ${outcome}`;
-  };
-  const results = {
-    result: (i: number, result: Uint8Array) => record(i, text(result)),
-    resultRange: (i: number, buffer: Uint8Array, start: number, end: number) =>
-      record(i, text(buffer.subarray(start, end))),
-    error: (i: number, { code }: RslError) => record(i, code),
-  };
-  const request = async (payload: Uint8Array): Promise<Uint8Array> => {
-    frames += 1;
-    return respond(payload);
-  };
-  await sendQueryBatch({ queries: queries.map(bytes), results, request }, countMax, bytesMax);
-  return { outcomes, frames };
+const run = (queries: readonly string[], query: (bytes: Uint8Array) => Uint8Array): Uint8Array =>
+  executeQueryBatch(encodeQueries(queries.map(bytes)), query);
+
+/** Returns the result or error code of each query. */
+function outcomesOf(response: Uint8Array | undefined = new Uint8Array(0)): string[] {
+  const { count, failures, offsets } = readResponse(response, 99);
+  return Array.from(
+    { length: count },
+    (_, i) => failures.get(i)?.code ?? text(response.subarray(offsets[i], offsets[i + 1])),
+  );
 }
 
-const twice = (query: Uint8Array): Uint8Array => bytes(`${text(query)}${text(query)}`);
+function echo(query: Uint8Array): Uint8Array {
+  if (text(query) === 'bug') throw Object.create(null);
+  if (text(query) === 'busy') throw new OverloadedError('someMax', 'busy');
+  return text(query) === 'text' ? ('text' as never) : query;
+}
 
-test('copies each result, so the state machine may reuse its buffer', async () => {
+test('copies each result, so the state machine may reuse its buffer', () => {
   const scratch = new Uint8Array(1);
-  const length = (query: Uint8Array): Uint8Array => {
-    scratch[0] = 48 + query.length;
-    return scratch;
-  };
-  const { frames, outcomes } = await runBatch(['', 'a', 'bcd'], (buffer) =>
-    executeQueryBatch(buffer, length, 99),
+  const length = (query: Uint8Array): Uint8Array => scratch.fill(48 + query.length);
+  expect(outcomesOf(run(['', 'a', 'bcd'], length))).toEqual(['0', '1', '3']);
+});
+
+test('fails only the query that throws or returns no bytes, and keeps an RslError', () => {
+  const response = run(['a', 'bug', 'busy', 'text', 'b'], echo);
+  const failed = 'RSL_QUERY_FAILED';
+  expect(outcomesOf(response)).toEqual(['a', failed, 'RSL_OVERLOADED', failed, 'b']);
+  expect(readResponse(response, 5).failures.get(2)).toStrictEqual(
+    new OverloadedError('someMax', 'busy'),
   );
-  expect([frames, outcomes]).toEqual([1, ['0', '1', '3']]);
 });
 
-test('splits a batch by count and size, and sends a large query by itself', async () => {
-  const respond = (buffer: Uint8Array): Uint8Array => executeQueryBatch(buffer, twice, 99);
-  expect(await runBatch(['a', 'b', 'c', 'd', 'e'], respond, [2, 99])).toMatchObject({ frames: 3 });
-  const { frames, outcomes } = await runBatch(['aa', 'b', 'cccc', 'd'], respond, [9, 3]);
-  expect([frames, outcomes]).toEqual([3, ['aaaa', 'bb', 'cccccccc', 'dd']]);
+test('ends a response once it is full, but never omits the first result', () => {
+  expect(
+    readResponse(
+      run(new Array(9).fill(''), () => new Uint8Array(100_000)),
+      9,
+    ).count,
+  ).toBe(3);
+  expect(
+    readResponse(
+      run(['', ''], () => new Uint8Array(2_000_000)),
+      2,
+    ).count,
+  ).toBe(1);
 });
 
-test('resends only the queries whose results did not fit in the response', async () => {
-  const large = 'x'.repeat(50_000);
-  const queries = Array.from({ length: 20 }, (_, i) => `${i} ${large}`);
-  const { frames, outcomes } = await runBatch(queries, (buffer) =>
-    executeQueryBatch(buffer, twice, 200_000),
+test('shortens a response by halves, and then fails its only query', () => {
+  const tooLarge = new QueryFailedError('too large');
+  const large = 'x'.repeat(500);
+  const two = shortenResponse(run([large, 'bug', 'a', 'b'], echo), tooLarge) as Uint8Array;
+  expect(outcomesOf(two)).toEqual([large, 'RSL_QUERY_FAILED']);
+  const one = shortenResponse(two, tooLarge) as Uint8Array;
+  expect(outcomesOf(one)).toEqual([large]);
+  const failed = shortenResponse(one, tooLarge) as Uint8Array;
+  expect(outcomesOf(failed)).toEqual(['RSL_QUERY_FAILED']);
+  expect(shortenResponse(failed, tooLarge)).toBeUndefined();
+});
+
+test('rejects an empty batch and a malformed response', () => {
+  expect(() => run([], echo)).toThrow('empty query batch');
+  expect(() => readResponse(bytes('wrong'), 1)).toThrow(
+    expect.objectContaining({ code: 'RSL_FRAME_INVALID' }),
   );
-  expect(outcomes).toEqual(queries.map((query) => query + query));
-  expect(frames).toBeGreaterThan(5);
 });
-
-test('fails only the query whose result is too large', async () => {
-  const { frames, outcomes } = await runBatch(['a', 'abc', 'b', 'def'], (buffer) =>
-    executeQueryBatch(buffer, twice, 5),
-  );
-  expect([frames, outcomes]).toEqual([1, ['aa', 'RSL_QUERY_FAILED', 'bb', 'RSL_QUERY_FAILED']]);
-});
-
-test.each([
-  ['a malformed response', () => bytes('wrong'), 'RSL_FRAME_INVALID'],
-  ['too many results', () => executeQueryBatch(threeQueries(), twice, 99), 'RSL_FRAME_INVALID'],
-  ['a failed request', () => Promise.reject(new Error('closed')) as never, 'RSL_QUERY_FAILED'],
-])('fails each query once after %s', async (_, respond, code) => {
-  const { outcomes } = await runBatch(['a', 'b'], respond);
-  expect(outcomes).toEqual([code, code]);
-});
-
-test('rejects an empty batch', () => {
-  expect(() => executeQueryBatch(encodeQueries([]), twice, 99)).toThrow('empty query batch');
-});
-
-const threeQueries = (): Uint8Array => encodeQueries(['a', 'b', 'c']);
-
-function encodeQueries(texts: readonly string[]): Uint8Array {
-  return encodeSegment({ origin: 0, runId: 0, firstSequence: 0 }, texts.map(bytes));
-}

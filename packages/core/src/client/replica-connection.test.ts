@@ -1,6 +1,7 @@
 /** Tests the handshake, reconnect backoff and leader following of ReplicaConnection. */
 import { expect, test } from 'vitest';
 import { readFrame } from '../codec/frame.ts';
+import { FrameError } from '../errors/errors.ts';
 import type { ClientConnection, ClientConnectionEvents } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import { SeededRandom } from '../testing/seeded-random.ts';
@@ -49,6 +50,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
     on: {
       up: ({ replica }) => void events.push(`up ${replica}`),
       down: (reason) => void events.push(`down: ${reason}`),
+      refused: () => void events.push('refused'),
       message: (message) => void events.push(message.kind),
       drain: () => void events.push('drain'),
     },
@@ -62,7 +64,7 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
     last().on.frame(Buffer.concat(encodeClientMessage(message)));
   const welcome = (leader = ''): void => {
     last().on.open();
-    receive({ kind: 'welcome', replica: 7, leader, commandBytesMax: 9 });
+    receive({ kind: 'welcome', replica: 7, leader, condition: 'is up', commandBytesMax: 9 });
   };
   return { dialed, receive, last, connection, events, wait, welcome };
 }
@@ -118,15 +120,15 @@ test('follows leader hints but does not return to an address during its cooldown
   welcome('a');
   expect([connection.address, dialed.length]).toEqual(['z', 2]);
   wait(cooldownMsMin - 1);
-  connection.onLeaderHint('a');
+  connection.onLeaderHint({ address: 'a', condition: 'is up' });
   expect([connection.address, dialed.length]).toEqual(['z', 2]);
   // The hint is remembered, so the replica need not repeat it.
   wait(1);
   expect(last().address).toBe('a');
   welcome();
-  connection.onLeaderHint('');
-  connection.onLeaderHint('a');
-  receive({ kind: 'leader', address: 'elsewhere' });
+  connection.onLeaderHint({ address: '', condition: 'is up' });
+  connection.onLeaderHint({ address: 'a', condition: 'is up' });
+  receive({ kind: 'leader', address: 'elsewhere', condition: 'is up' });
   expect(dialed).toHaveLength(3);
   expect(events.at(-1)).toBe('leader');
 });
@@ -204,15 +206,37 @@ test('resets the cooldown after a long-lived connection', () => {
   }
 });
 
-test('reports the reason for being disconnected', () => {
+test('reports the latest answer of an address', () => {
   const { last, connection, wait, welcome } = createFixture(['a']);
-  expect(connection.disconnectReason).toBeUndefined();
+  const report = (): string => {
+    const { code, message } = connection.timeoutError(false);
+    return `${code}${message.split('\n')[1]}`;
+  };
+  expect(report()).toBe('RSL_UNREACHABLE  a: not tried yet');
   wait(0);
-  last().on.closed(new Error('host unreachable'));
-  expect(connection.disconnectReason?.message).toBe('a: host unreachable');
+  expect(report()).toBe('RSL_UNREACHABLE  a: no answer yet');
+  last().on.closed(new Error('a: host unreachable'));
   wait(100);
+  expect(report()).toBe('RSL_UNREACHABLE  a: host unreachable');
   welcome();
-  expect(connection.disconnectReason).toBeUndefined();
+  expect(report()).toBe('RSL_NOT_LEADER  a: reached replica 7, which is up');
+  last().on.closed(undefined);
+  wait(100);
+  wait(defaultClientTimings.connectTimeoutMs);
+  expect(report()).toMatch(/^RSL_UNREACHABLE  a: handshake timed out/);
+});
+
+test('reports a refusal once every address has refused, and checks again on request', () => {
+  const { last, connection, events, receive, wait } = createFixture(['a', 'b']);
+  for (const expected of [[], ['refused']]) {
+    connection.recheckRefusals();
+    wait(50);
+    receive({ kind: 'refused', reason: 'another group' });
+    expect(events).toEqual(expected);
+    wait(50);
+    last().on.closed(new FrameError('another protocol'));
+    expect(events).toEqual([...expected, 'refused']);
+  }
 });
 
 test('ignores events from a previous connection', () => {
@@ -226,7 +250,9 @@ test('ignores events from a previous connection', () => {
   const before = [...events];
   old.on.closed(new Error('again'));
   old.on.drain();
-  old.on.frame(Buffer.concat(encodeClientMessage({ kind: 'leader', address: 'x' })));
+  old.on.frame(
+    Buffer.concat(encodeClientMessage({ kind: 'leader', address: 'x', condition: 'is up' })),
+  );
   expect([events, connection.isUp]).toEqual([before, true]);
 });
 
@@ -238,7 +264,9 @@ test('disconnects on a refusal and rejects any other message before the welcome'
   expect(dialed[0]?.isClosed).toBe(true);
   wait(100);
   last().on.open();
-  expect(() => receive({ kind: 'leader', address: 'x' })).toThrow('before a welcome');
+  expect(() => receive({ kind: 'leader', address: 'x', condition: 'is up' })).toThrow(
+    'before a welcome',
+  );
 });
 
 test('stops dialing after close', () => {

@@ -1,6 +1,6 @@
 /** Keeps a client connected to one replica at a time, preferably the leader. */
 import { readFrame } from '../codec/frame.ts';
-import { FrameError } from '../errors/errors.ts';
+import { FrameError, RslError } from '../errors/errors.ts';
 import type { ClientConnection, ClientConnector } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Random } from '../ports/random.ts';
@@ -9,16 +9,20 @@ import {
   type ClientMessage,
   clientProtocolVersion,
   readClientMessage,
+  type LeaderHint,
   type Welcome,
 } from './client-messages.ts';
 import type { ClientTimings } from './client-options.ts';
 import { AddressBackoff } from './address-backoff.ts';
+import { AddressLog } from './address-log.ts';
 
 export interface ReplicaConnectionEvents {
   /** The handshake completed. */
   up(welcome: Welcome): void;
   /** The connection was lost. Outstanding requests will get no response. */
   down(reason: string): void;
+  /** Every configured address belongs to another group or protocol. Dialing continues. */
+  refused(): void;
   message(message: ClientMessage): void;
   /** The send queue has space again. */
   drain(): void;
@@ -35,6 +39,9 @@ export interface ReplicaConnectionOptions {
   readonly on: ReplicaConnectionEvents;
 }
 
+/** Before the welcome, these errors mean that the other side speaks another protocol or version. */
+const refusalCodes: ReadonlySet<string> = new Set(['RSL_FRAME_INVALID', 'RSL_PEER_REFUSED']);
+
 export class ReplicaConnection {
   readonly #options: ReplicaConnectionOptions;
   #connection: ClientConnection | undefined;
@@ -50,12 +57,16 @@ export class ReplicaConnection {
   #upSinceMs = 0;
   #leaderAddress = ''; // As reported by the connected replica.
   readonly #backoff: AddressBackoff;
-  #lastError: Error | undefined;
+  readonly #log: AddressLog;
+  /** The ID of the connected replica, and how it last described itself. */
+  #replica = 0;
+  #condition = '';
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
     this.#nextIndex = options.random.nextInt(options.addresses.length);
     this.#backoff = new AddressBackoff(options.timings);
+    this.#log = new AddressLog(options.group, options.addresses);
   }
 
   get address(): string | undefined {
@@ -66,8 +77,38 @@ export class ReplicaConnection {
     return this.#isUp;
   }
 
-  get disconnectReason(): Error | undefined {
-    return this.#isUp ? undefined : this.#lastError;
+  /** True if the client is connected, or the last attempt at some address reached a replica. */
+  get hasReachedReplica(): boolean {
+    return this.#isUp || this.#log.hasReachedReplica;
+  }
+
+  /** Returns an error that says what each address answered. */
+  timeoutError(mayExecute: boolean): RslError {
+    return this.#log.timeoutError(mayExecute, this.hasReachedReplica);
+  }
+
+  refusalError(mayExecute: boolean): RslError {
+    return this.#log.refusalError(mayExecute);
+  }
+
+  /** Dials again soon if every address has refused, so that no call fails on an old answer. */
+  recheckRefusals(): void {
+    if (this.#isUp || !this.#log.isRefusedEverywhere) return;
+    this.#log.expireRefusals();
+    this.#failureCount = 0;
+    const { clock, timings } = this.#options;
+    this.#retryAtMs = Math.min(this.#retryAtMs, clock.nowMs() + timings.retryMsMin);
+  }
+
+  /** Records an error that the client retries, so that a later timeout can report it. */
+  onRetryableError(error: RslError): void {
+    this.#recordReplica(`it last answered: ${error.message}`, error);
+  }
+
+  #recordReplica(detail?: string, error?: Error): void {
+    const replica = `reached replica ${this.#replica}, which ${this.#condition}`;
+    const description = detail === undefined ? replica : `${replica}; ${detail}`;
+    this.#log.record(this.#address, { kind: 'replica', description, error });
   }
 
   /** Returns false, and sends nothing, if the connection is down or its send queue is full. */
@@ -82,14 +123,15 @@ export class ReplicaConnection {
     if (this.#connection === undefined) {
       if (nowMs >= this.#retryAtMs) this.#dial(nowMs);
     } else if (nowMs >= this.#handshakeDeadlineMs) {
-      this.disconnect('handshake timed out');
+      this.disconnect(`handshake timed out after ${this.#options.timings.connectTimeoutMs} ms`);
     } else if (this.#isUp) {
       this.#switchToLeader(nowMs);
     }
   }
 
-  /** `address` is empty if the leader is unknown. */
-  onLeaderHint(address: string): void {
+  onLeaderHint({ address, condition }: Omit<LeaderHint, 'kind'>): void {
+    this.#condition = condition;
+    this.#recordReplica();
     this.#leaderAddress = address;
     this.#switchToLeader(this.#options.clock.nowMs());
   }
@@ -117,6 +159,7 @@ export class ReplicaConnection {
     this.#address = this.#redirect === '' ? (addresses[this.#nextIndex] as string) : this.#redirect;
     if (this.#redirect === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
     this.#redirect = '';
+    this.#log.onDial(this.#address);
     this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
     let hasClosed = false;
@@ -130,15 +173,23 @@ export class ReplicaConnection {
       closed: (error) =>
         ifCurrent(() => {
           hasClosed = true;
-          this.disconnect(error?.message ?? 'the replica closed the connection');
+          this.#onClosed(error);
         }),
     });
     this.#connection = connection;
   }
 
+  #onClosed(error: Error | undefined): void {
+    if (error === undefined) return this.disconnect('the other side closed the connection');
+    // The report names the address already. Node's AggregateError for a host has no message.
+    const reason = (error.message || String(error)).replace(`${this.#address}: `, '');
+    const isRefusal = error instanceof RslError && refusalCodes.has(error.code);
+    this.disconnect(reason, { error, isRefusal });
+  }
+
   #onFrame(bytes: Uint8Array): void {
     const message = readClientMessage(readFrame(bytes));
-    if (message.kind === 'refused') return this.disconnect(`refused: ${message.reason}`);
+    if (message.kind === 'refused') return this.disconnect(message.reason, { isRefusal: true });
     if (message.kind !== 'welcome') {
       if (!this.#isUp) throw new FrameError(`received ${message.kind} before a welcome`);
       return this.#options.on.message(message);
@@ -147,26 +198,34 @@ export class ReplicaConnection {
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#handshakeDeadlineMs = Infinity;
     this.#failureCount = 0;
+    this.#replica = message.replica;
+    this.#log.expireRefusals();
     this.#options.on.up(message);
     // Until the client switches to the leader, the connected replica forwards commands for it.
-    this.onLeaderHint(message.leader);
+    this.onLeaderHint({ address: message.leader, condition: message.condition });
   }
 
   /** Closes the connection and schedules the next attempt, with backoff. */
-  disconnect(reason: string): void {
+  disconnect(reason: string, { error = new Error(reason), isRefusal = false } = {}): void {
     const { clock, on, random, timings } = this.#options;
     const nowMs = clock.nowMs();
     const wasUp = this.#isUp;
     this.#backoff.onDisconnect(this.#address, wasUp ? nowMs - this.#upSinceMs : 0, nowMs);
-    this.#lastError = new Error(`${this.#address}: ${reason}`);
+    const kind = isRefusal ? 'refusal' : 'none';
+    if (wasUp) this.#recordReplica(reason, error);
+    else this.#log.record(this.#address, { kind, description: reason, error });
+    const isRefused = isRefusal && this.#log.isRefusedEverywhere;
     this.#leaderAddress = '';
     this.#connection?.close();
     this.#connection = undefined;
     this.#isUp = false;
     this.#handshakeDeadlineMs = Infinity;
-    const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** this.#failureCount);
+    // Calls are waiting to learn whether the remaining addresses refuse too.
+    const exponent = isRefusal && !isRefused ? 0 : this.#failureCount;
+    const waitMs = Math.min(timings.retryMsMax, timings.retryMsMin * 2 ** exponent);
     this.#failureCount = Math.min(16, this.#failureCount + 1);
     this.#retryAtMs = nowMs + Math.ceil(waitMs / 2) + random.nextInt(Math.ceil(waitMs / 2));
     if (wasUp) on.down(reason);
+    if (isRefused) on.refused();
   }
 }

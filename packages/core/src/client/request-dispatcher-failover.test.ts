@@ -81,7 +81,7 @@ test('stays with a replica that has nothing outstanding or keeps responding', as
 
 test('resends an unanswered request to another replica', async () => {
   const { dispatcher, replicas, turn, wait } = await createConnectedFixtureAt(['a', 'b']);
-  const response = dispatcher.request({ what: 'status' }, bytes(''), 9_000);
+  const response = dispatcher.request({ what: 'status' }, 9_000);
   await turn();
   const silent = replicas.last;
   for (let i = 0; replicas.last === silent && i < 500; i += 1) await wait(20);
@@ -107,20 +107,14 @@ test("rejects a command above the replica's size limit without sending it", asyn
   expect(outcomes).toEqual([]);
 });
 
-test('fails only the command or request that does not fit in a frame', async () => {
-  const { dispatcher, outcomes, propose, replicas, turn, wait } = await createConnectedFixture('x');
+test('fails only the command that does not fit in a frame', async () => {
+  const { outcomes, propose, replicas, turn } = await createConnectedFixture('x');
   takeCommands(replicas.last);
   replicas.last.frameBytesMax = 200;
-  propose('y'.repeat(300));
-  await turn();
-  propose('z');
+  propose('y'.repeat(300), 'z');
   await turn();
   expect(outcomes).toEqual([`${'y'.repeat(300)}: RSL_COMMAND_TOO_LARGE`]);
   expect(takeCommands(replicas.last)).toEqual(['5.2 after 0, 3: z']);
-  const response = dispatcher.request({ what: 'status' }, bytes('?'.repeat(300)), 9_000);
-  const refused = expect(response).rejects.toMatchObject({ code: 'RSL_COMMAND_TOO_LARGE' });
-  await wait(0);
-  await refused;
 });
 
 test('reports an unknown outcome if a resent command does not fit in a frame', async () => {
@@ -138,7 +132,7 @@ test('attaches the connection error as the cause of a timeout', async () => {
   const { dispatcher, propose, replicas, turn, wait } = createFixture();
   await turn();
   const errors: unknown[] = [];
-  const response = dispatcher.request({ what: 'status' }, bytes(''), 2_000).catch((e: unknown) => {
+  const response = dispatcher.request({ what: 'status' }, 2_000).catch((e: unknown) => {
     errors.push(e);
   });
   propose('x');
@@ -146,6 +140,6 @@ test('attaches the connection error as the cause of a timeout', async () => {
   await wait(1_000);
   await response;
   expect(errors).toMatchObject([
-    { code: 'RSL_NOT_LEADER', cause: { message: 'a: connection refused' } },
+    { code: 'RSL_UNREACHABLE', cause: { message: 'connection refused' } },
   ]);
 });

@@ -1,5 +1,6 @@
 /** Tests sessions, resending and error handling in RequestDispatcher, against fake replicas. */
 import { expect, test } from 'vitest';
+import { checkSegment } from '../codec/segment.ts';
 import type { Outcome } from '../errors/errors.ts';
 import {
   sendResults,
@@ -109,6 +110,83 @@ test('reports an unknown outcome if a rejection follows an uncertain attempt', a
   expect(outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
 });
 
+test('never reports a command as not executed once a copy of it may execute', async () => {
+  type Fixture = Awaited<ReturnType<typeof createConnectedFixture>>;
+  const reconnect = async ({ replicas, wait }: Fixture): Promise<void> => {
+    replicas.last.on.closed(undefined);
+    await wait(100);
+    replicas.last.acceptConnection();
+  };
+  const timeOut = ({ replicas }: Fixture) => sendFailure(replicas.last, 1, 'RSL_OUTCOME_UNKNOWN');
+  const reject = (code: string) => async (fixture: Fixture) => {
+    await fixture.wait(100);
+    sendFailure(fixture.replicas.last, 1, code, 'not-executed');
+  };
+  const endings = [
+    ...['INVALID_ARGUMENT', 'VERSION_NOT_ACTIVE', 'COMMAND_UNREADABLE', 'RETIRED'].map((code) =>
+      reject(`RSL_${code}`),
+    ),
+    ({ dispatcher }: Fixture) => dispatcher.cancel(1, 'aborted'),
+    ({ dispatcher }: Fixture) => dispatcher.close(),
+    ({ wait }: Fixture) => wait(5_000),
+    async ({ replicas, wait }: Fixture) => {
+      replicas.last.on.closed(undefined);
+      await wait(100);
+      replicas.last.send({ kind: 'refused', reason: 'another group' });
+    },
+  ];
+  for (const loseFirstCopy of [reconnect, timeOut]) {
+    for (const end of endings) {
+      const fixture = await createConnectedFixture('x');
+      await loseFirstCopy(fixture);
+      await fixture.turn();
+      await reject('RSL_OVERLOADED')(fixture);
+      await end(fixture);
+      expect(fixture.outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
+    }
+  }
+});
+
+test('reports a command as not executed if every copy was refused', async () => {
+  const { outcomes, replicas, wait } = await createConnectedFixture('x', 'y');
+  sendFailure(replicas.last, 1, 'RSL_OVERLOADED', 'not-executed');
+  sendFailure(replicas.last, 2, 'RSL_OUTCOME_UNKNOWN');
+  await wait(20);
+  sendFailure(replicas.last, 1, 'RSL_INVALID_ARGUMENT', 'not-executed');
+  expect(outcomes).toEqual(['x: RSL_INVALID_ARGUMENT']);
+});
+
+test('holds back the commands beyond the session window until results arrive', async () => {
+  const { replicas, turn } = await createConnectedFixture(...new Array(4_100).fill('x'));
+  const sentCount = (): number =>
+    replicas.last.takeReceived('commands').reduce((n, m) => n + checkSegment(m.segment).count, 0);
+  expect(sentCount()).toBe(4_096);
+  sendResults(replicas.last, 2, '2');
+  await turn();
+  expect(sentCount()).toBe(0);
+  sendFailure(replicas.last, 1, 'RSL_INVALID_ARGUMENT', 'not-executed');
+  await turn();
+  expect(sentCount()).toBe(2);
+});
+
+test('resends an unanswered query after a reconnect', async () => {
+  const { dispatcher, replicas, turn, wait } = await createConnectedFixture();
+  const query = { bytes: bytes('q'), consistency: 'local', deadlineMs: 9_000 } as const;
+  dispatcher.addQuery({
+    ...query,
+    signal: undefined,
+    place: undefined,
+    onResult() {},
+    onError() {},
+  });
+  await turn();
+  replicas.last.on.closed(undefined);
+  await wait(100);
+  replicas.last.acceptConnection();
+  await turn();
+  expect(replicas.last.takeReceived('request')).toMatchObject([{ body: { what: 'queries' } }]);
+});
+
 test('retries opening a session after a backoff', async () => {
   const { propose, replicas, turn, wait } = await createConnectedFixture();
   propose('x');
@@ -151,7 +229,7 @@ test('sends a keep-alive after a third of the session TTL', async () => {
 
 test('resends an unanswered request after a reconnect', async () => {
   const { dispatcher, replicas, turn, wait } = await createConnectedFixture();
-  const status = dispatcher.request({ what: 'status' }, bytes(''), 9_000);
+  const status = dispatcher.request({ what: 'status' }, 9_000);
   await turn();
   expect(replicas.last.takeReceived('request')).toHaveLength(1);
   replicas.last.on.closed(undefined);
@@ -167,7 +245,7 @@ test('resends an unanswered request after a reconnect', async () => {
 
 test('fails a denied request unless the error is retryable', async () => {
   const { dispatcher, replicas, turn, wait } = await createConnectedFixture();
-  const response = dispatcher.request({ what: 'query', level: 'linearizable' }, bytes(''), 9_000);
+  const response = dispatcher.request({ what: 'status' }, 9_000);
   const failed = expect(response).rejects.toMatchObject({ code: 'RSL_QUERY_FAILED' });
   await turn();
   const deny = (code: string): void => {
@@ -185,7 +263,7 @@ test('follows a leader hint and resends pending commands there', async () => {
   const { replicas, turn, wait } = await createConnectedFixture('x');
   await wait(200);
   takeCommands(replicas.last);
-  replicas.last.send({ kind: 'leader', address: 'z' });
+  replicas.last.send({ kind: 'leader', address: 'z', condition: 'is up' });
   expect(replicas.last.address).toBe('z');
   replicas.last.acceptConnection();
   await turn();
@@ -226,7 +304,7 @@ test('fails pending commands on close and rejects new calls', async () => {
   dispatcher.close();
   expect(outcomes).toEqual(['x: RSL_OUTCOME_UNKNOWN']);
   expect(() => propose('y')).toThrow('closed');
-  await expect(dispatcher.request({ what: 'status' }, bytes(''), 9_000)).rejects.toThrow('closed');
+  await expect(dispatcher.request({ what: 'status' }, 9_000)).rejects.toThrow('closed');
 });
 
 test('rejects a response to a command that was not sent', async () => {

@@ -6,7 +6,14 @@
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
 import { checkSegment, visitCommands } from '../codec/segment.ts';
-import { ClosedError, FrameError, OutcomeUnknownError, RslError } from '../errors/errors.ts';
+import {
+  ClosedError,
+  FrameError,
+  OutcomeUnknownError,
+  RslError,
+  SlotNotReachedError,
+} from '../errors/errors.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { ProposalSink } from '../proposals/proposal-api.ts';
 import type { SessionRef } from '../proposals/proposal-ring.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
@@ -15,12 +22,15 @@ import type { Logger } from '../ports/logger.ts';
 import type { Random } from '../ports/random.ts';
 import { decodeSessionKey } from '../sessions/control.ts';
 import { type SessionId, sessionIdOf } from '../sessions/session-key.ts';
+import { sessionLimits } from '../sessions/session-limits.ts';
 import type {
+  ClientRequest,
   ClientResponse,
   ClientCommands,
   CommandFailed,
   ClientMessage,
   RequestBody,
+  RequestDenied,
   Welcome,
 } from './client-messages.ts';
 import {
@@ -32,6 +42,7 @@ import {
 import { ReplicaConnection } from './replica-connection.ts';
 import { ResponseTimeout } from './response-timeout.ts';
 import { fromWireError } from './wire-error.ts';
+import { PendingQueries, type PendingQuery } from './pending-queries.ts';
 import { PendingRequests } from './pending-requests.ts';
 
 export interface RequestDispatcherOptions
@@ -46,7 +57,7 @@ export interface RequestDispatcherOptions
 
 const backoffMsMin = 10;
 const backoffMsMax = 1_000;
-const emptyBytes = new Uint8Array(0);
+const closeTimeoutMs = 1_000;
 
 /** A command that fails with one of these codes is resent after a backoff. */
 const retryableCodes: ReadonlySet<string> = new Set([
@@ -63,14 +74,15 @@ export class RequestDispatcher implements ProposalSink {
   readonly #connection: ReplicaConnection;
   readonly #proposals: ProposalQueue;
   readonly #requests: PendingRequests;
+  readonly #queries: PendingQueries;
   readonly #responseTimeout: ResponseTimeout;
   /** `commandBytesMax` is the lower of the client's limit and the connected replica's. */
   readonly #effectiveLimits: ClientLimits & { commandBytesMax: number };
   /** The log position at which the session was opened. `slot` is 0 if there is no session. */
   readonly #sessionRef: SessionRef = { slot: 0, offset: 0, acknowledged: 0 };
   #connectionCount = 0;
-  /** Only a command with a lower sequence number can have an attempt whose outcome is unknown. */
-  #uncertainBefore = 0;
+  /** Lower than `frameCommandBytesMax` once the connection has refused a frame as too large. */
+  #frameBytesMax = 0;
   #isOpeningSession = false;
   #isWatching = false;
   /** A frame of commands taken from the queue that the connection has not accepted yet. */
@@ -79,6 +91,7 @@ export class RequestDispatcher implements ProposalSink {
   #pausedUntilMs = 0;
   #backoffMs = backoffMsMin;
   #isSendScheduled = false;
+  #isAcceptingCalls = true;
   #isClosed = false;
 
   constructor(options: RequestDispatcherOptions) {
@@ -88,9 +101,11 @@ export class RequestDispatcher implements ProposalSink {
     this.#responseTimeout = new ResponseTimeout(options.timings);
     this.#proposals = new ProposalQueue({ self: 0, runId: 0, limits: this.#effectiveLimits });
     this.#requests = new PendingRequests(limits.pendingRequestsMax);
+    this.#queries = new PendingQueries(limits, () => this.#requests.nextNumber());
     const on = {
       up: (welcome: Welcome) => this.#onUp(welcome),
       down: (reason: string) => logger.debug({ reason }, 'disconnected from replica'),
+      refused: () => this.#failAll((mayExecute) => this.#connection.refusalError(mayExecute)),
       message: (message: ClientMessage) => this.#onMessage(message),
       drain: () => this.#scheduleSend(),
     };
@@ -106,10 +121,14 @@ export class RequestDispatcher implements ProposalSink {
     return this.#sessionRef.slot === 0 ? undefined : sessionIdOf(this.#sessionRef);
   }
 
+  get seenThrough(): Slot {
+    return this.#queries.seenThrough;
+  }
+
   // ---- calls from the client
 
   propose(commands: CommandList, sink: ResultListener, deadlineMs: number): number {
-    if (this.#isClosed) throw new ClosedError('the client was closed');
+    if (!this.#isAcceptingCalls) throw closedError(false);
     const { nextSequence } = this.#proposals;
     const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
     this.#scheduleSend();
@@ -122,14 +141,24 @@ export class RequestDispatcher implements ProposalSink {
 
   async request(
     body: RequestBody,
-    bytes: Uint8Array,
     deadlineMs: number,
     signal?: AbortSignal,
   ): Promise<ClientResponse> {
-    if (this.#isClosed) throw new ClosedError('the client was closed');
-    const response = this.#requests.add(body, bytes, deadlineMs, signal);
+    if (!this.#isAcceptingCalls) throw closedError(false);
+    const response = this.#requests.add(body, deadlineMs, signal);
     this.#scheduleSend();
     return response;
+  }
+
+  /** Throws unless `count` queries with a total size of `bytes` can be passed to `addQuery`. */
+  reserveQueries(count: number, bytes: number): void {
+    if (!this.#isAcceptingCalls) throw closedError(false);
+    this.#queries.checkSpace(count, bytes);
+  }
+
+  addQuery(query: PendingQuery): void {
+    this.#queries.add(query);
+    this.#scheduleSend();
   }
 
   setWatching(on: boolean): void {
@@ -137,34 +166,66 @@ export class RequestDispatcher implements ProposalSink {
     this.#sendWatch();
   }
 
+  /** Rejects new calls, and ends the session if there is a connection. Never rejects. */
+  async closeSession(): Promise<void> {
+    this.#isAcceptingCalls = false;
+    const { session } = this;
+    if (session === undefined || !this.#connection.isUp) return;
+    // Queued commands go first, or they would find their session closed.
+    this.#sendPending();
+    const deadlineMs = this.#options.clock.nowMs() + closeTimeoutMs;
+    const closed = this.#requests.add({ what: 'close', session }, deadlineMs);
+    this.#scheduleSend();
+    await closed.catch(() => undefined);
+  }
+
   close(): void {
+    this.#isAcceptingCalls = false;
     this.#isClosed = true;
     this.#connection.close();
-    this.#requests.failAll(new ClosedError('the client was closed'));
-    this.#proposals.failAll(undefined);
+    this.#failAll(closedError);
+  }
+
+  #failAll(createError: ErrorFactory): void {
+    const errorFor = shared(createError);
+    this.#requests.failAll(errorFor(false));
+    this.#queries.failAll(errorFor(false));
+    this.#proposals.rejectAll(errorFor);
   }
 
   onTick(): void {
     const nowMs = this.#options.clock.nowMs();
     const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
     if (isOverdue) this.#connection.disconnect('response timed out');
+    const callCount = this.#proposals.pendingCount + this.#queries.count + this.#requests.count;
+    if (callCount > 0) this.#connection.recheckRefusals();
     this.#connection.onTick();
-    const { disconnectReason } = this.#connection;
-    this.#proposals.expire(nowMs, disconnectReason);
-    this.#requests.expire(nowMs, disconnectReason);
+    if (callCount > 0) this.#expire(nowMs);
     if (nowMs - this.#sessionUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();
     this.#sendPending();
+  }
+
+  #expire(nowMs: number): void {
+    const errorFor = shared((mayExecute) => this.#connection.timeoutError(mayExecute));
+    this.#proposals.expire(nowMs, errorFor);
+    this.#requests.expire(nowMs, () => errorFor(false));
+    this.#queries.expire(nowMs, (consistency) =>
+      typeof consistency === 'number' && this.#connection.hasReachedReplica
+        ? new SlotNotReachedError(consistency)
+        : errorFor(false),
+    );
   }
 
   // ---- the connection
 
   get #isAwaitingResponse(): boolean {
     const { pendingCount, queuedCount } = this.#proposals;
-    return this.#connection.isUp && (pendingCount > queuedCount || this.#requests.hasInFlight);
+    const hasRequests = this.#queries.hasInFlight || this.#requests.hasInFlight;
+    return this.#connection.isUp && (pendingCount > queuedCount || hasRequests);
   }
 
   #onUp({ commandBytesMax }: Welcome): void {
-    if (this.#connectionCount > 0) this.#uncertainBefore = this.#proposals.nextSequence;
+    this.#frameBytesMax = this.#options.limits.frameCommandBytesMax;
     this.#connectionCount += 1;
     this.#effectiveLimits.commandBytesMax = Math.min(
       this.#options.limits.commandBytesMax,
@@ -173,6 +234,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#unsentFrame = undefined;
     this.#proposals.resendFromOlderBallots(this.#connectionBallot);
     this.#requests.requeueAll();
+    this.#queries.requeueAll();
     if (this.#isWatching) this.#sendWatch();
     this.#scheduleSend();
   }
@@ -189,18 +251,26 @@ export class RequestDispatcher implements ProposalSink {
         return this.#onFailed(message);
       case 'response':
         this.#responseTimeout.onResponse();
-        return this.#requests.onResponse(message);
+        this.#requests.onResponse(message);
+        this.#queries.onResponse(message);
+        // The results of some queries may not have fitted in the response.
+        return this.#queries.count > 0 ? this.#scheduleSend() : undefined;
       case 'denied':
-        if (this.#requests.onDenied(message)) this.#backOff();
-        else this.#responseTimeout.onResponse();
-        return;
+        return this.#onDenied(message);
       case 'leader':
-        return this.#connection.onLeaderHint(message.address);
+        return this.#connection.onLeaderHint(message);
       case 'status':
         return this.#options.onStatus(message.bytes);
       default:
         throw new FrameError(`unexpected ${message.kind} message from a replica`);
     }
+  }
+
+  #onDenied(message: RequestDenied): void {
+    if (this.#requests.onDenied(message) || this.#queries.onDenied(message)) {
+      this.#connection.onRetryableError(fromWireError(message.error));
+      this.#backOff();
+    } else this.#responseTimeout.onResponse();
   }
 
   /** `segment` is an encoded sequence of results, one for each of some consecutive commands. */
@@ -210,6 +280,8 @@ export class RequestDispatcher implements ProposalSink {
     if (session === undefined) throw new FrameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
+    // Sending a command does not renew the session, because the replica may reject it before the log.
+    this.#sessionUsedMs = this.#options.clock.nowMs();
     this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
     const { firstSequence } = session;
@@ -227,21 +299,13 @@ export class RequestDispatcher implements ProposalSink {
     if (error.code === 'RSL_SESSION_EXPIRED') return this.#onSessionExpired(error);
     if (!retryableCodes.has(error.code)) {
       this.#responseTimeout.onResponse();
-      return this.#proposals.reject(message.sequence, this.#adjustOutcome(message.sequence, error));
+      this.#proposals.reject(message.sequence, error);
+      return this.#scheduleSend();
     }
-    if (error.outcome !== 'not-executed') {
-      this.#uncertainBefore = Math.max(this.#uncertainBefore, message.sequence + 1);
-    }
-    this.#proposals.resend(message.sequence);
+    if (error.outcome === 'not-executed') this.#proposals.requeue(message.sequence);
+    else this.#proposals.resend(message.sequence);
+    this.#connection.onRetryableError(error);
     this.#backOff();
-  }
-
-  /** For a resent command, `not-executed` is unreliable: an earlier attempt may have executed. */
-  #adjustOutcome(sequence: number, error: RslError): RslError {
-    const isOutcomeReliable = error.outcome !== 'not-executed' || error.code === 'RSL_SLOT_SKIPPED';
-    if (isOutcomeReliable || sequence >= this.#uncertainBefore) return error;
-    const reason = 'this replica rejected the command, but an earlier attempt may have executed';
-    return new OutcomeUnknownError(`${reason}: ${error.message}`, { cause: error });
   }
 
   #checkWasSent(sequence: number): void {
@@ -260,7 +324,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#isOpeningSession = true;
     const { clock, ttlMs } = this.#options;
     const deadlineMs = clock.nowMs() + relayTimeoutMs;
-    this.#requests.add({ what: 'open', ttlMs }, emptyBytes, deadlineMs).then(
+    this.#requests.add({ what: 'open', ttlMs }, deadlineMs).then(
       ({ bytes }) => {
         this.#isOpeningSession = false;
         const { slot, offset } = decodeSessionKey(bytes);
@@ -269,8 +333,11 @@ export class RequestDispatcher implements ProposalSink {
         this.#sessionUsedMs = clock.nowMs();
         this.#scheduleSend();
       },
-      () => {
+      (error: RslError) => {
         this.#isOpeningSession = false;
+        // A timeout already describes the connection.
+        const isAnswer = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
+        if (isAnswer) this.#connection.onRetryableError(error);
         // Back off, or a group with a full disk would be flooded with requests to open a session.
         this.#backOff();
       },
@@ -284,7 +351,7 @@ export class RequestDispatcher implements ProposalSink {
     this.#sessionUsedMs = clock.nowMs();
     const acknowledged = this.#proposals.doneThrough;
     const body = { what: 'use', session, acknowledged } as const;
-    this.#requests.add(body, emptyBytes, this.#sessionUsedMs + ttlMs).catch((error: unknown) => {
+    this.#requests.add(body, this.#sessionUsedMs + ttlMs).catch((error: unknown) => {
       const isExpired = error instanceof RslError && error.code === 'RSL_SESSION_EXPIRED';
       if (isExpired && this.session === session) this.#onSessionExpired(error);
     });
@@ -313,50 +380,55 @@ export class RequestDispatcher implements ProposalSink {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
-    this.#requests.pump(nowMs, (request) => this.#connection.send(request));
-    if (this.session !== undefined) this.#sendCommands(nowMs);
+    const send = (request: ClientRequest): boolean => this.#connection.send(request);
+    this.#requests.pump(nowMs, send);
+    this.#queries.pump(nowMs, send);
+    if (this.session !== undefined) this.#sendCommands();
   }
 
-  #sendCommands(nowMs: number): void {
-    const { frameCommandBytesMax: bytesMax, frameCommandsMax: countMax } = this.#options.limits;
+  #sendCommands(): void {
     for (;;) {
       if (this.#unsentFrame !== undefined) {
         if (!this.#sendOrReject(this.#unsentFrame)) return;
         this.#unsentFrame = undefined;
       }
       this.#sessionRef.acknowledged = this.#proposals.doneThrough;
-      const segment = this.#proposals.takeSegment(this.#connectionBallot, countMax, bytesMax);
+      // The group refuses a command that is too far ahead of the acknowledged results.
+      const windowEnd = this.#sessionRef.acknowledged + sessionLimits.sessionWindowMax;
+      const windowCount = windowEnd + 1 - this.#proposals.firstQueued;
+      if (windowCount <= 0) return;
+      const countMax = Math.min(windowCount, this.#options.limits.frameCommandsMax);
+      const segment = this.#proposals.takeSegment(
+        this.#connectionBallot,
+        countMax,
+        this.#frameBytesMax,
+      );
       if (segment === undefined) return;
-      this.#sessionUsedMs = nowMs;
       this.#unsentFrame = { kind: 'commands', timeoutMs: relayTimeoutMs, segment };
     }
   }
 
-  /** Returns false under backpressure. Rejects the commands if they do not fit in a frame. */
+  /** Returns false under backpressure. Rejects a command that does not fit in a frame. */
   #sendOrReject(message: ClientCommands): boolean {
     try {
       return this.#connection.send(message);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       const { count, firstSequence } = checkSegment(message.segment);
-      const tooLarge = this.#tooLargeError(error.message);
-      for (let i = 0; i < count; i += 1) this.#proposals.reject(firstSequence + i, tooLarge);
+      if (count === 1) this.#proposals.reject(firstSequence, tooLargeError(error));
+      else {
+        this.#frameBytesMax = message.segment.length >> 1;
+        for (let i = 0; i < count; i += 1) this.#proposals.requeue(firstSequence + i);
+      }
       return true;
     }
-  }
-
-  /** After a reconnect, the outcome is unknown: an earlier attempt may have executed. */
-  #tooLargeError(detail: string): RslError {
-    const reason = `the command is too large for this connection: ${detail}`;
-    if (this.#connectionCount > 1) return new OutcomeUnknownError(reason);
-    return new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', reason);
   }
 
   #sendWatch(): void {
     if (!this.#connection.isUp) return;
     const body = { what: 'watch', on: this.#isWatching } as const;
     const deadlineMs = this.#options.clock.nowMs() + relayTimeoutMs;
-    this.#requests.add(body, emptyBytes, deadlineMs).catch(() => undefined);
+    this.#requests.add(body, deadlineMs).catch(() => undefined);
     this.#scheduleSend();
   }
 
@@ -369,3 +441,24 @@ export class RequestDispatcher implements ProposalSink {
     requires(() => this.#pausedUntilMs > nowMs, 'dispatcher-1 a backoff ends in the future (L6)');
   }
 }
+
+/** `mayExecute` is true for a command that was sent, and false for any other call. */
+type ErrorFactory = (mayExecute: boolean) => RslError;
+
+/** Creates each of the two errors at most once, because thousands of calls may fail together. */
+function shared(createError: ErrorFactory): ErrorFactory {
+  const errors: RslError[] = [];
+  return (mayExecute) => (errors[Number(mayExecute)] ??= createError(mayExecute));
+}
+
+const closedError: ErrorFactory = (mayExecute) =>
+  mayExecute
+    ? new OutcomeUnknownError('the client was closed; the command may still execute')
+    : new ClosedError('the client was closed');
+
+const tooLargeError = ({ message }: Error): RslError =>
+  new RslError(
+    'RSL_COMMAND_TOO_LARGE',
+    'not-executed',
+    `the command is too large for this connection: ${message}`,
+  );

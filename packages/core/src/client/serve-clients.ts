@@ -1,13 +1,16 @@
 /** Accepts client connections on behalf of a replica. */
-import type { Replica } from '../api.ts';
+import type { Replica, ReplicaStatus } from '../api.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { ClientConnection, ClientListener } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import { type Logger, silentLogger } from '../ports/logger.ts';
 import type { Factory } from '../ports/factory.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
+import { checkOptionNames, type OptionNames } from '../suggest.ts';
+import type { LeaderHint } from './client-messages.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 
 /** Options for `serveClients`. */
@@ -32,6 +35,14 @@ export interface ClientServer {
   close(): Promise<void>;
 }
 
+const optionNames: OptionNames<ServeClientsOptions> = {
+  listen: true,
+  stateMachine: true,
+  connectionCommandsMax: true,
+  logger: true,
+  clock: true,
+};
+
 const statusIntervalMs = 500; // How often clients that watch the replica's status are sent it.
 
 /**
@@ -43,6 +54,10 @@ export async function serveClients<C, R>(
   replica: Replica<C, R>,
   options: ServeClientsOptions,
 ): Promise<ClientServer> {
+  checkOptionNames(options, optionNames);
+  if (typeof options.listen?.open !== 'function') {
+    throw new InvalidOptionError('listen', 'expected a listener, such as tcpListener(address)');
+  }
   const { clock = systemClock, connectionCommandsMax = 16_384, logger = silentLogger } = options;
   checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
   const { group } = replica.status();
@@ -66,9 +81,9 @@ class Gateway<C, R> implements ClientServer {
     this.#listener = listener;
     const { clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
     const query = stateMachine?.query?.bind(stateMachine);
-    const leaderAddress = (): string => this.#leaderAddress();
+    const leaderHint = (): LeaderHint => this.#leaderHint();
     const defer = (run: () => void): void => clock.defer(run);
-    const sharedOptions = { replica, query, leaderAddress, commandsMax, logger, defer };
+    const sharedOptions = { replica, query, leaderHint, commandsMax, logger, defer };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({ ...sharedOptions, connection, onClosed });
@@ -108,14 +123,15 @@ class Gateway<C, R> implements ClientServer {
     await this.#listener.close();
   }
 
-  #leaderAddress(): string {
-    const { leader, members } = this.#replica.status();
-    return members.find(({ id }) => id === leader)?.addresses.client ?? '';
+  #leaderHint(): LeaderHint {
+    const status = this.#replica.status();
+    const address = status.members.find(({ id }) => id === status.leader)?.addresses.client ?? '';
+    return { kind: 'leader', address, condition: conditionOf(status) };
   }
 
   #sendLeaderHints(): void {
-    const address = this.#leaderAddress();
-    for (const connection of this.#connections) connection.sendLeaderHint(address);
+    const hint = this.#leaderHint();
+    for (const connection of this.#connections) connection.sendLeaderHint(hint);
   }
 
   #sendStatusToSubscribers(): void {
@@ -124,4 +140,11 @@ class Gateway<C, R> implements ClientServer {
     const bytes = Buffer.from(JSON.stringify(this.#replica.status()));
     for (const connection of subscribers) connection.sendStatus(bytes);
   }
+}
+
+/** Completes the phrase "reached replica 1, which …" in the errors of clients. */
+function conditionOf({ leader, members, self }: ReplicaStatus): string {
+  if (members.length === 0) return 'is not bootstrapped and has not joined a group';
+  if (leader === undefined) return 'knows no leader (is a majority of the members up?)';
+  return leader === self ? 'is the leader' : `follows replica ${leader}`;
 }

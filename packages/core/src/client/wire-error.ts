@@ -1,17 +1,38 @@
-/** Converts errors to and from the form that is sent to clients. */
-import { errorCodes, RslError, type RslErrorCode } from '../errors/errors.ts';
+/** Converts errors to and from the form that is sent to clients, keeping their class and fields. */
+import * as errors from '../errors/errors.ts';
 import type { WireError } from './client-messages.ts';
 
+const { errorCodes, RslError } = errors;
+
+/** Omits `cause`, which can be any value. */
 export function toWireError(error: unknown): WireError {
-  if (error instanceof RslError) {
-    const { code, outcome, message } = error;
-    return { code, outcome, message };
+  if (!(error instanceof RslError)) {
+    return { code: 'RSL_INTERNAL', outcome: 'unknown', message: String(error) };
   }
-  return { code: 'RSL_INTERNAL', outcome: 'unknown', message: String(error) };
+  const { code, outcome, message } = error;
+  const fields = Object.entries(error).filter(isClassField);
+  if (fields.length === 0) return { code, outcome, message };
+  return { code, outcome, message, fields: Object.fromEntries(fields) };
 }
 
 /** An unknown code, such as one from a later version, becomes RSL_INTERNAL. */
-export function fromWireError({ code, outcome, message }: WireError): RslError {
-  const knownCode = code in errorCodes ? (code as RslErrorCode) : 'RSL_INTERNAL';
-  return new RslError(knownCode, outcome, message);
+export function fromWireError({ code, outcome, message, fields }: WireError): errors.RslError {
+  const knownCode = Object.hasOwn(errorCodes, code)
+    ? (code as errors.RslErrorCode)
+    : 'RSL_INTERNAL';
+  const classes: Readonly<Record<string, unknown>> = errors;
+  const className = errorCodes[knownCode].class;
+  const name = className in classes ? className : 'RslError';
+  // The constructors of the subclasses compose their messages, so only that of RslError runs.
+  const errorClass = classes[name] as typeof RslError;
+  const error = Reflect.construct(RslError, [knownCode, outcome, message], errorClass);
+  const classFields = Object.entries(fields ?? {}).filter(([key]) => !(key in error));
+  return Object.assign(error, Object.fromEntries(classFields), { name });
+}
+
+/** True for a field that a subclass adds, such as `limit`, if JSON can represent it. */
+function isClassField([key, value]: readonly [string, unknown]): boolean {
+  if (key === 'name' || key === 'code' || key === 'outcome') return false;
+  const items: readonly unknown[] = Array.isArray(value) ? value : [value];
+  return items.every((item) => typeof item === 'string' || typeof item === 'number');
 }

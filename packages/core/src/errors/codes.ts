@@ -17,6 +17,18 @@ export const errorCodes = {
     meaning: 'No leader accepted the command before the timeout.',
     action: 'Retry. If the error persists, check that a majority of members is up and connected.',
   },
+  RSL_UNREACHABLE: {
+    class: 'UnreachableError',
+    outcome: 'not-executed',
+    meaning: 'A client reached no replica of its group before the timeout.',
+    action: 'The message says what each address answered. Check the addresses and the replicas.',
+  },
+  RSL_CLIENT_REFUSED: {
+    class: 'ClientRefusedError',
+    outcome: 'not-executed',
+    meaning: "Each of a client's addresses belongs to another group or speaks another protocol.",
+    action: 'The message says what each address answered. Correct `group` or `addresses`.',
+  },
   RSL_OVERLOADED: {
     class: 'OverloadedError',
     outcome: 'not-executed',

@@ -29,6 +29,22 @@ export class NotLeaderError extends RslError {
   }
 }
 
+/** A client reached no replica of its group before the timeout. */
+export class UnreachableError extends RslError {
+  override readonly name = 'UnreachableError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_UNREACHABLE', 'not-executed', message, options);
+  }
+}
+
+/** Each of a client's addresses belongs to another group or speaks another protocol. */
+export class ClientRefusedError extends RslError {
+  override readonly name = 'ClientRefusedError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_CLIENT_REFUSED', 'not-executed', message, options);
+  }
+}
+
 /** A bounded queue is full. Retry with backoff. */
 export class OverloadedError extends RslError {
   override readonly name = 'OverloadedError';

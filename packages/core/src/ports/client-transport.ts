@@ -11,7 +11,8 @@ export interface ClientConnectionEvents {
   drain(): void;
   /**
    * The connection ended. Called at most once, and not on the side that called `close`. `error` may
-   * be of any type: `connectClient` exposes it only as the `cause` of its own errors.
+   * be of any type: `connectClient` quotes its message, and makes it the `cause` of its own errors.
+   * Use RSL_PEER_REFUSED or RSL_FRAME_INVALID if the other side speaks another protocol or version.
    */
   closed(error: Error | undefined): void;
 }

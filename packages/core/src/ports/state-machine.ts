@@ -97,7 +97,8 @@ export interface StateMachine {
   wakeAtMs?(): number | undefined;
   /**
    * Answers a client's query from the current state, without modifying the state. If this method
-   * throws, the client receives RSL_QUERY_FAILED and the replica keeps running.
+   * throws, the replica keeps running. The client receives an RslError as it is, and any other
+   * exception as RSL_QUERY_FAILED.
    */
   query?(query: Uint8Array): Uint8Array;
   /**

@@ -108,6 +108,11 @@ export class ProposalApi<C, R> {
     this.#propose(commands, listener, deadlineMs, tag);
   }
 
+  /** Wraps a caller's listener, so that its exceptions are logged instead of thrown. */
+  guard(results: ResultListener): Required<ResultListener> {
+    return new GuardedResultListener(results, undefined, this.#logger);
+  }
+
   computeDeadline(timeoutMs = defaultTimeoutMs): number {
     checkInteger('timeoutMs', timeoutMs, 1, timeoutMsMax);
     return this.#clock.nowMs() + timeoutMs;

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { ResultListener } from '../api.ts';
 import { checkSegment, iterateCommands } from '../codec/segment.ts';
-import { ResultGoneError } from '../errors/errors.ts';
+import { OverloadedError, ResultGoneError } from '../errors/errors.ts';
 import { defaultLimits } from '../limits.ts';
 import { controlMarker, type SessionRef } from './proposal-ring.ts';
 import { ProposalQueue } from './proposal-queue.ts';
@@ -157,4 +157,26 @@ test('after a snapshot install, resends session commands and fails plain ones', 
   // The copies sent in ballot 1 may be in the snapshot, so a higher ballot proves nothing.
   queue.requeueFromOlderBallots(ballot(2));
   expect(takeAll(queue, 2)).toEqual([]);
+});
+
+test('a command that a snapshot may include is never reported as not executed', () => {
+  const endings = [
+    (queue: ProposalQueue) => queue.reject(1, new OverloadedError('sessionWindowMax', 'full')),
+    (queue: ProposalQueue) => {
+      // This rules out the second copy, but not the first.
+      queue.requeueFromOlderBallots(ballot(2));
+      queue.expire(1e9);
+    },
+  ];
+  for (const end of endings) {
+    const queue = createQueue();
+    const outcomes: string[] = [];
+    const listener: ResultListener = { ...noListener, error: (_, e) => outcomes.push(e.outcome) };
+    queue.add([bytesOf('a')], listener, 1e9, sessionRef(8), 1);
+    takeAll(queue);
+    queue.onSnapshotInstalled();
+    takeAll(queue);
+    end(queue);
+    expect(outcomes).toEqual(['unknown']);
+  }
 });

@@ -75,6 +75,8 @@ export class ProposalQueue {
   #pendingBytes = 0;
   #nextDeadlineMs = Infinity;
   #sentRanges: SentRange[] = [];
+  /** The pending commands with an earlier copy that may have executed, or may still execute. */
+  readonly #uncertain = new Set<number>();
   /** The size of the largest command that every member can handle, once that is known. */
   #groupBytesMax: number | undefined;
   /** True if a command may be too large for some member. Nothing is sent until that is known. */
@@ -99,6 +101,13 @@ export class ProposalQueue {
 
   get nextSequence(): number {
     return this.#tail;
+  }
+
+  /** The sequence that `takeSegment` starts with, or `nextSequence` if no command is queued. */
+  get firstQueued(): number {
+    if (this.#queuedCount === 0) return this.#tail;
+    this.#seekQueued();
+    return this.#cursor;
   }
 
   get pendingCount(): number {
@@ -306,9 +315,18 @@ export class ProposalQueue {
     else listener?.result(callIndex, copyBytes(bytes, start, end));
   }
 
-  /** Fails a command that was decided but not executed. */
+  /** Fails a command whose latest copy was refused. That says nothing about an earlier copy. */
   reject(sequence: number, error: RslError): void {
-    if (this.isPending(sequence)) this.#fail(sequence, () => error);
+    if (!this.isPending(sequence)) return;
+    // A skipped slot uses up the command's number in its session, so no other copy can execute.
+    const isAboutOneCopy = error.outcome === 'not-executed' && error.code !== 'RSL_SLOT_SKIPPED';
+    const isUnknown = isAboutOneCopy && this.#uncertain.has(sequence);
+    this.#fail(sequence, () => (isUnknown ? earlierCopyError(error) : error));
+  }
+
+  /** Requeues one command whose latest copy did not execute and never will. */
+  requeue(sequence: number): void {
+    if (this.isPending(sequence)) this.#requeueOne(sequence, stateQueued);
   }
 
   /** Requeues commands sent in lower ballots. Call only after a batch of `ballot` has executed. */
@@ -358,13 +376,14 @@ export class ProposalQueue {
       () => state === stateQueued || this.#ring.sessions[index] !== undefined,
       'proposals-5 a command that may have executed is resent only under a session (P9)',
     );
-    this.#ring.states[index] = state;
+    if (state === stateRetry) this.#uncertain.add(sequence);
+    this.#ring.states[index] = this.#uncertain.has(sequence) ? stateRetry : stateQueued;
     this.#queuedCount += 1;
     this.#cursor = Math.min(this.#cursor, sequence);
   }
 
-  /** Fails overdue commands. `cause` is the reason that no leader was reached, if known. */
-  expire(nowMs: number, cause?: Error): void {
+  /** Fails overdue commands. `errorFor` is told whether the command may execute. */
+  expire(nowMs: number, errorFor: (mayExecute: boolean) => RslError = deadlineError): void {
     if (nowMs < this.#nextDeadlineMs) return;
     let next = Infinity;
     const expired: number[] = [];
@@ -378,7 +397,7 @@ export class ProposalQueue {
     this.#nextDeadlineMs = next;
     // A listener may synchronously cancel other commands, so check each one again.
     for (const s of expired)
-      if (this.isPending(s)) this.#fail(s, (state) => deadlineError(state !== stateQueued, cause));
+      if (this.isPending(s)) this.#fail(s, (state) => errorFor(state !== stateQueued));
   }
 
   cancel(sequence: number, reason: unknown): void {
@@ -399,21 +418,21 @@ export class ProposalQueue {
     }
   }
 
-  /** Fails every pending command because the replica or client has stopped. */
+  /** Fails every pending command because the replica has stopped. */
   failAll(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
     const options = cause === undefined ? undefined : { cause };
-    for (let s = this.#head, end = this.#tail; s < end; s += 1) {
-      if (!this.isPending(s)) continue;
-      this.#fail(s, (state) =>
-        state === stateQueued
-          ? new ClosedError(`the replica ${reason}`, options)
-          : new OutcomeUnknownError(
-              `the replica ${reason}; the command may still execute`,
-              options,
-            ),
-      );
-    }
+    this.rejectAll((mayExecute) =>
+      mayExecute
+        ? new OutcomeUnknownError(`the replica ${reason}; the command may still execute`, options)
+        : new ClosedError(`the replica ${reason}`, options),
+    );
+  }
+
+  /** Fails every pending command. `errorFor` is told whether the command may execute. */
+  rejectAll(errorFor: (mayExecute: boolean) => RslError): void {
+    for (let s = this.#head, end = this.#tail; s < end; s += 1)
+      if (this.isPending(s)) this.#fail(s, (state) => errorFor(state !== stateQueued));
   }
 
   #fail(sequence: number, error: (state: number) => RslError): void {
@@ -430,6 +449,7 @@ export class ProposalQueue {
     const index = this.#ring.indexOf(sequence);
     this.#pendingBytes -= this.#ring.byteLengthAt(index);
     this.#pendingCount -= 1;
+    if (this.#uncertain.size > 0) this.#uncertain.delete(sequence);
     this.#ring.commands[index] = undefined;
     this.#ring.listeners[index] = undefined;
     this.#ring.sessions[index] = undefined;
@@ -456,14 +476,17 @@ export class ProposalQueue {
 
 const retryAdvice = 'check whether it took effect before sending it again';
 
-function deadlineError(wasSent: boolean, cause: Error | undefined): RslError {
-  const options = cause === undefined ? undefined : { cause };
-  if (!wasSent) {
-    return new NotLeaderError('no leader accepted the command in time; try again', options);
-  }
+function deadlineError(mayExecute: boolean): RslError {
+  if (!mayExecute) return new NotLeaderError('no leader accepted the command in time; try again');
   const message = `the proposed command timed out but may still execute; ${retryAdvice}`;
-  return new OutcomeUnknownError(message, options);
+  return new OutcomeUnknownError(message);
 }
+
+const earlierCopyError = (cause: RslError): RslError =>
+  new OutcomeUnknownError(
+    `the resent command was rejected, but an earlier attempt may have executed: ${cause.message}`,
+    { cause },
+  );
 
 const snapshotInstalledError = (): RslError =>
   new OutcomeUnknownError(

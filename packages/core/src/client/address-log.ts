@@ -1,0 +1,102 @@
+/** Records what each address last answered a client, and builds the errors that report it. */
+import {
+  ClientRefusedError,
+  NotLeaderError,
+  OutcomeUnknownError,
+  type RslError,
+  UnreachableError,
+} from '../errors/errors.ts';
+
+export interface AddressAnswer {
+  /**
+   * - `replica`: a replica of the group completed the handshake.
+   * - `refusal`: something else answered, such as another group or protocol. Retrying cannot help.
+   * - `none`: there was no answer, or the connection failed.
+   */
+  readonly kind: 'replica' | 'refusal' | 'none';
+  readonly description: string;
+  readonly error?: Error | undefined;
+}
+
+/** Replicas can redirect to any number of addresses, so only the most recent ones are kept. */
+const redirectsMax = 4;
+
+export class AddressLog {
+  readonly #group: string;
+  readonly #configured = new Map<string, AddressAnswer>();
+  readonly #redirects = new Map<string, AddressAnswer>();
+
+  constructor(group: string, addresses: readonly string[]) {
+    this.#group = JSON.stringify(group);
+    for (const address of addresses) this.#configured.set(address, notTried);
+  }
+
+  /** An earlier answer says more than an attempt in progress, so it is kept. */
+  onDial(address: string): void {
+    if ((this.#answersFor(address).get(address) ?? notTried) === notTried)
+      this.record(address, { kind: 'none', description: 'no answer yet' });
+  }
+
+  record(address: string, answer: AddressAnswer): void {
+    this.#redirects.delete(address);
+    this.#answersFor(address).set(address, answer);
+    const [oldest = ''] = this.#redirects.keys();
+    if (this.#redirects.size > redirectsMax) this.#redirects.delete(oldest);
+  }
+
+  #answersFor(address: string): Map<string, AddressAnswer> {
+    return this.#configured.has(address) ? this.#configured : this.#redirects;
+  }
+
+  /** Ignores the addresses from redirects, which are not dialed again and so become outdated. */
+  get hasReachedReplica(): boolean {
+    return [...this.#configured.values()].some(({ kind }) => kind === 'replica');
+  }
+
+  get isRefusedEverywhere(): boolean {
+    return [...this.#configured.values()].every(({ kind }) => kind === 'refusal');
+  }
+
+  /** Makes `isRefusedEverywhere` false until every address has refused again. */
+  expireRefusals(): void {
+    for (const [address, answer] of this.#configured)
+      if (answer.kind === 'refusal') this.#configured.set(address, { ...answer, kind: 'none' });
+  }
+
+  /** The error for a call that timed out. `mayExecute` is true for a command that was sent. */
+  timeoutError(mayExecute: boolean, isReached: boolean): RslError {
+    if (mayExecute) return this.#outcomeUnknownError('the command timed out');
+    if (isReached) {
+      const problem = `no leader of group ${this.#group} answered before the timeout`;
+      return new NotLeaderError(...this.#report(problem, 'Try again'));
+    }
+    const problem = `no replica of group ${this.#group} was reached before the timeout`;
+    const advice = 'Check the addresses, and that the replicas are running';
+    return new UnreachableError(...this.#report(problem, advice));
+  }
+
+  /** The error for a call that fails because `isRefusedEverywhere` is true. */
+  refusalError(mayExecute: boolean): RslError {
+    const problem = `no address serves group ${this.#group}`;
+    if (mayExecute) return this.#outcomeUnknownError(problem);
+    return new ClientRefusedError(...this.#report(problem, 'Check `group` and `addresses`'));
+  }
+
+  #outcomeUnknownError(problem: string): RslError {
+    const advice = 'It was sent and may still execute; check its effect before sending it again';
+    return new OutcomeUnknownError(...this.#report(problem, advice));
+  }
+
+  /** The cause is the error of the one address that has any, or an AggregateError of several. */
+  #report(problem: string, advice: string): [message: string, options: ErrorOptions] {
+    const answers = [...this.#configured, ...this.#redirects];
+    const lines = answers.map(([address, { description }]) => `${address}: ${description}`);
+    const message = `${problem}. ${advice}. The client tried:\n  ${lines.join('\n  ')}`;
+    const errors = answers.flatMap(([, { error }]) => error ?? []);
+    if (errors.length === 0) return [message, {}];
+    const cause = errors.length === 1 ? errors[0] : new AggregateError(errors, 'errors by address');
+    return [message, { cause }];
+  }
+}
+
+const notTried: AddressAnswer = { kind: 'none', description: 'not tried yet' };

@@ -1,0 +1,269 @@
+/**
+ * Holds a client's queries until they are answered. The unsent queries of one consistency level go
+ * out as one request, for which the replica waits on one read barrier. A query never joins a request
+ * that was already sent, because that request's barrier may predate a write that the query must see.
+ */
+import { ensures } from '@rsl/contracts';
+import type { ReadLevel } from '../api.ts';
+import { AbortedError, OverloadedError, RslError } from '../errors/errors.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { ClientRequest, ClientResponse, RequestDenied } from './client-messages.ts';
+import type { ClientLimits } from './client-options.ts';
+import { isRetryableDenial, remainingMs } from './pending-requests.ts';
+import { encodeQueries, readResponse } from './query-batch.ts';
+import { fromWireError } from './wire-error.ts';
+
+/** A consistency level in a form that can be a key of a Map. A number is the slot of `atLeast`. */
+export type Consistency = Exclude<ReadLevel, object> | Slot;
+
+/** One query. Exactly one of the two methods is called, once, and must not throw. */
+export interface PendingQuery {
+  readonly bytes: Uint8Array;
+  readonly consistency: Consistency;
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  /** Where the query waits. Only PendingQueries sets this; it is undefined once the query ends. */
+  place: Set<PendingQuery> | SentBatch | undefined;
+  onResult(bytes: Uint8Array, start: number, end: number): void;
+  onError(error: RslError): void;
+}
+
+export interface SentBatch {
+  readonly number: number;
+  /** In the order of the request, including the queries that have since ended. */
+  readonly queries: readonly PendingQuery[];
+  pendingCount: number;
+}
+
+export class PendingQueries {
+  readonly #limits: ClientLimits;
+  readonly #nextNumber: () => number;
+  readonly #unsent = new Map<Consistency, Set<PendingQuery>>();
+  readonly #sent = new Map<number, SentBatch>();
+  /** Many calls often share a signal, and adding a listener takes time linear in their number. */
+  readonly #bySignal = new Map<AbortSignal, Set<PendingQuery>>();
+  #pendingBytes = 0;
+  #nextDeadlineMs = Infinity;
+  count = 0;
+  /** The highest slot that any response has reflected. */
+  seenThrough: Slot = 0;
+
+  /** `nextNumber` returns an unused request number. */
+  constructor(limits: ClientLimits, nextNumber: () => number) {
+    this.#limits = limits;
+    this.#nextNumber = nextNumber;
+  }
+
+  get hasInFlight(): boolean {
+    return this.#sent.size > 0;
+  }
+
+  /** Throws RSL_OVERLOADED unless `count` more queries with a total size of `bytes` fit. */
+  checkSpace(count: number, bytes: number): void {
+    const { pendingBytesMax, pendingQueriesMax } = this.#limits;
+    if (this.count + count > pendingQueriesMax)
+      throw overloadedError('pendingQueriesMax', pendingQueriesMax);
+    if (this.#pendingBytes + bytes > pendingBytesMax)
+      throw overloadedError('pendingBytesMax', pendingBytesMax);
+  }
+
+  /** Call `checkSpace` first. */
+  add(query: PendingQuery): void {
+    const { signal } = query;
+    if (signal !== undefined) {
+      const sharing = this.#bySignal.get(signal);
+      if (sharing === undefined) signal.addEventListener('abort', this.#onAbort);
+      this.#bySignal.set(signal, (sharing ?? new Set<PendingQuery>()).add(query));
+    }
+    this.count += 1;
+    this.#pendingBytes += query.bytes.length;
+    if (query.deadlineMs < this.#nextDeadlineMs) this.#nextDeadlineMs = query.deadlineMs;
+    this.#enqueue(query);
+  }
+
+  readonly #onAbort = ({ target }: Event): void => {
+    const signal = target as AbortSignal;
+    const error = new AbortedError(signal.reason);
+    for (const query of this.#bySignal.get(signal) ?? []) this.#fail(query, error);
+  };
+
+  /** Sends the unsent queries until `send` returns false. */
+  pump(nowMs: number, send: (request: ClientRequest) => boolean): void {
+    for (const [consistency, unsent] of this.#unsent) {
+      let countMax = this.#limits.frameCommandsMax;
+      while (unsent.size > 0) {
+        const queries = firstQueries(unsent, countMax, this.#limits.frameCommandBytesMax);
+        const request = requestFor(queries, consistency, this.#nextNumber(), nowMs);
+        try {
+          if (!send(request)) return;
+          this.#markSent(request.number, queries);
+        } catch (error) {
+          if (!(error instanceof RangeError)) throw error;
+          if (queries.length > 1) countMax = queries.length >> 1;
+          else for (const query of queries) this.#fail(query, tooLargeError(error));
+        }
+      }
+    }
+  }
+
+  /** Marks every query as unsent, so that it is resent on the new connection. */
+  requeueAll(): void {
+    for (const batch of this.#sent.values()) this.#requeue(batch, 0);
+  }
+
+  /** Ignores the response to any other request. Throws FrameError if the response is malformed. */
+  onResponse({ bytes, number, slot }: ClientResponse): void {
+    const batch = this.#sent.get(number);
+    if (batch === undefined) return;
+    const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
+    this.seenThrough = Math.max(this.seenThrough, slot);
+    this.#requeue(batch, count);
+    for (let i = 0; i < count; i += 1) {
+      const query = batch.queries[i] as PendingQuery;
+      const failure = failures.size === 0 ? undefined : failures.get(i);
+      if (failure !== undefined) this.#fail(query, failure);
+      else if (this.#end(query))
+        query.onResult(bytes, offsets[i] as number, offsets[i + 1] as number);
+    }
+  }
+
+  /** Returns true if the queries will be resent, in which case the caller should back off. */
+  onDenied({ error, number }: RequestDenied): boolean {
+    const batch = this.#sent.get(number);
+    if (batch === undefined) return false;
+    if (isRetryableDenial(error)) {
+      this.#requeue(batch, 0);
+      return true;
+    }
+    const failure = fromWireError(error);
+    for (const query of batch.queries) this.#fail(query, failure);
+    return false;
+  }
+
+  /** Fails overdue queries with the error that `errorFor` returns for their consistency level. */
+  expire(nowMs: number, errorFor: (consistency: Consistency) => RslError): void {
+    if (nowMs < this.#nextDeadlineMs) return;
+    this.#nextDeadlineMs = Infinity;
+    for (const query of this.#all()) {
+      if (query.deadlineMs <= nowMs) this.#fail(query, errorFor(query.consistency));
+      else this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, query.deadlineMs);
+    }
+  }
+
+  failAll(error: RslError): void {
+    for (const query of this.#all()) this.#fail(query, error);
+  }
+
+  /** Returns a copy, because a listener may add or abort queries during the iteration. */
+  #all(): PendingQuery[] {
+    const sent = [...this.#sent.values()].flatMap(({ queries }) => queries);
+    const unsent = [...this.#unsent.values()].flatMap((queries) => [...queries]);
+    return [...sent, ...unsent].filter(({ place }) => place !== undefined);
+  }
+
+  #enqueue(query: PendingQuery): void {
+    let unsent = this.#unsent.get(query.consistency);
+    if (unsent === undefined) {
+      unsent = new Set();
+      this.#unsent.set(query.consistency, unsent);
+    }
+    query.place = unsent.add(query);
+  }
+
+  #markSent(number: number, queries: readonly PendingQuery[]): void {
+    const batch = { number, queries, pendingCount: queries.length };
+    this.#sent.set(number, batch);
+    for (const query of queries) {
+      this.#leavePlace(query);
+      query.place = batch;
+    }
+  }
+
+  /** Marks the pending queries of `batch`, starting at index `from`, as unsent. */
+  #requeue(batch: SentBatch, from: number): void {
+    for (const query of batch.queries.slice(from)) {
+      if (query.place !== batch) continue;
+      this.#leavePlace(query);
+      this.#enqueue(query);
+    }
+  }
+
+  #leavePlace(query: PendingQuery): void {
+    const { place } = query;
+    query.place = undefined;
+    if (place instanceof Set) {
+      place.delete(query);
+      if (place.size === 0) this.#unsent.delete(query.consistency);
+    } else if (place !== undefined) {
+      place.pendingCount -= 1;
+      if (place.pendingCount === 0) this.#sent.delete(place.number);
+    }
+  }
+
+  #fail(query: PendingQuery, error: RslError): void {
+    if (this.#end(query)) query.onError(error);
+  }
+
+  /** Removes the query. Returns false if it has already ended. */
+  #end(query: PendingQuery): boolean {
+    if (query.place === undefined) return false;
+    this.#leavePlace(query);
+    this.count -= 1;
+    this.#pendingBytes -= query.bytes.length;
+    if (query.signal !== undefined) this.#forgetSignal(query, query.signal);
+    ensures(
+      () => this.#unsent.size + this.#sent.size + this.#bySignal.size === 0,
+      'queries-1 no batch or signal is retained when no query is pending',
+      () => this.count === 0,
+    );
+    return true;
+  }
+
+  #forgetSignal(query: PendingQuery, signal: AbortSignal): void {
+    const sharing = this.#bySignal.get(signal);
+    sharing?.delete(query);
+    if (sharing?.size !== 0) return;
+    this.#bySignal.delete(signal);
+    signal.removeEventListener('abort', this.#onAbort);
+  }
+}
+
+/** Returns as many queries as fit within both limits, but at least one. */
+function firstQueries(
+  unsent: ReadonlySet<PendingQuery>,
+  countMax: number,
+  bytesMax: number,
+): PendingQuery[] {
+  const queries: PendingQuery[] = [];
+  let bytes = 0;
+  for (const query of unsent) {
+    bytes += query.bytes.length;
+    if (queries.length === countMax || (queries.length > 0 && bytes > bytesMax)) break;
+    queries.push(query);
+  }
+  return queries;
+}
+
+function requestFor(
+  queries: readonly PendingQuery[],
+  level: Consistency,
+  number: number,
+  nowMs: number,
+): ClientRequest {
+  // The replica waits for the latest deadline. The client enforces the earlier ones.
+  const deadlineMs = queries.reduce((latest, query) => Math.max(latest, query.deadlineMs), 0);
+  const consistency = typeof level === 'number' ? { atLeast: level } : level;
+  const body = { what: 'queries', consistency } as const;
+  const bytes = encodeQueries(queries.map((query) => query.bytes));
+  return { kind: 'request', number, timeoutMs: remainingMs(deadlineMs, nowMs), body, bytes };
+}
+
+const overloadedError = (limit: string, max: number): RslError =>
+  new OverloadedError(limit, `too many pending queries (${limit} = ${max}); retry with backoff`);
+
+const tooLargeError = ({ message }: Error): RslError =>
+  new RslError(
+    'RSL_COMMAND_TOO_LARGE',
+    'not-executed',
+    `the query is too large for this connection: ${message}`,
+  );

@@ -1,0 +1,161 @@
+/** Turns the calls `Client.query` and `Client.queryMany` into pending queries, one object each. */
+import { isUint8Array } from 'node:util/types';
+import type { ResultListener } from '../api.ts';
+import { copyBytes } from '../codec/bytes.ts';
+import { AbortedError, InvalidOptionError, type RslError } from '../errors/errors.ts';
+import { checkInteger } from '../options.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { CommandCodec } from '../ports/state-machine.ts';
+import { GuardedResultListener } from '../proposals/guarded-results.ts';
+import { checkOptionNames, suggestName } from '../suggest.ts';
+import { type QueryOptions, queryOptionNames } from './client-options.ts';
+import type { Consistency, PendingQuery } from './pending-queries.ts';
+
+type QueryCodec = Pick<CommandCodec<unknown, unknown>, 'decodeQueryResult' | 'encodeQuery'>;
+
+export interface QueryApiOptions {
+  /** `reserveQueries` throws unless the client is open and has space for the queries. */
+  readonly target: {
+    reserveQueries(count: number, bytes: number): void;
+    addQuery(query: PendingQuery): void;
+  };
+  readonly codec: QueryCodec;
+  readonly logger: Logger;
+  readonly computeDeadline: (timeoutMs: number | undefined) => number;
+}
+
+export class QueryApi {
+  readonly #options: QueryApiOptions;
+
+  constructor(options: QueryApiOptions) {
+    this.#options = options;
+  }
+
+  query(query: unknown, options: QueryOptions | undefined): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const { codec, computeDeadline, target } = this.#options;
+      const consistency = checkQueryOptions(options);
+      const deadlineMs = computeDeadline(options?.timeoutMs);
+      const bytes = checkBytes(codec.encodeQuery === undefined ? query : codec.encodeQuery(query));
+      target.reserveQueries(1, bytes.length);
+      const signal = options?.signal;
+      target.addQuery(
+        new AwaitedQuery(bytes, consistency, deadlineMs, signal, codec, resolve, reject),
+      );
+    });
+  }
+
+  queryMany(queries: readonly Uint8Array[], results: ResultListener, options: QueryOptions): void {
+    const { computeDeadline, logger, target } = this.#options;
+    const consistency = checkQueryOptions(options);
+    const deadlineMs = computeDeadline(options.timeoutMs);
+    let bytes = 0;
+    for (const query of queries) bytes += checkBytes(query).length;
+    target.reserveQueries(queries.length, bytes);
+    const listener = new GuardedResultListener(results, undefined, logger);
+    for (let i = 0; i < queries.length; i += 1) {
+      const query = queries[i] as Uint8Array;
+      target.addQuery(new ListedQuery(query, consistency, deadlineMs, options.signal, listener, i));
+    }
+  }
+}
+
+/** A query whose caller awaits a promise. */
+class AwaitedQuery implements PendingQuery {
+  readonly bytes: Uint8Array;
+  readonly consistency: Consistency;
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  place: PendingQuery['place'] = undefined;
+  readonly #codec: QueryCodec;
+  readonly #resolve: (result: unknown) => void;
+  readonly onError: (error: unknown) => void;
+
+  constructor(
+    bytes: Uint8Array,
+    consistency: Consistency,
+    deadlineMs: number,
+    signal: AbortSignal | undefined,
+    codec: QueryCodec,
+    resolve: (result: unknown) => void,
+    reject: (error: unknown) => void,
+  ) {
+    this.bytes = bytes;
+    this.consistency = consistency;
+    this.deadlineMs = deadlineMs;
+    this.signal = signal;
+    this.#codec = codec;
+    this.#resolve = resolve;
+    this.onError = reject;
+  }
+
+  onResult(bytes: Uint8Array, start: number, end: number): void {
+    const codec = this.#codec;
+    if (codec.decodeQueryResult === undefined) return this.#resolve(copyBytes(bytes, start, end));
+    try {
+      this.#resolve(codec.decodeQueryResult(bytes.subarray(start, end)));
+    } catch (error) {
+      this.onError(error);
+    }
+  }
+}
+
+/** Query number `index` of a call to `queryMany`. */
+class ListedQuery implements PendingQuery {
+  readonly bytes: Uint8Array;
+  readonly consistency: Consistency;
+  readonly deadlineMs: number;
+  readonly signal: AbortSignal | undefined;
+  place: PendingQuery['place'] = undefined;
+  readonly #listener: GuardedResultListener;
+  readonly #index: number;
+
+  constructor(
+    bytes: Uint8Array,
+    consistency: Consistency,
+    deadlineMs: number,
+    signal: AbortSignal | undefined,
+    listener: GuardedResultListener,
+    index: number,
+  ) {
+    this.bytes = bytes;
+    this.consistency = consistency;
+    this.deadlineMs = deadlineMs;
+    this.signal = signal;
+    this.#listener = listener;
+    this.#index = index;
+  }
+
+  onResult(bytes: Uint8Array, start: number, end: number): void {
+    this.#listener.resultRange(this.#index, bytes, start, end);
+  }
+
+  onError(error: RslError): void {
+    this.#listener.error(this.#index, error);
+  }
+}
+
+/** Returns the consistency level. Throws RSL_INVALID_OPTION, or RSL_ABORTED if already aborted. */
+function checkQueryOptions(options: QueryOptions | undefined): Consistency {
+  if (options === undefined) return 'linearizable';
+  checkOptionNames(options, queryOptionNames);
+  const { consistency = 'linearizable', signal } = options;
+  if (signal?.aborted) throw new AbortedError(signal.reason);
+  if (consistency === 'linearizable' || consistency === 'local') return consistency;
+  if (typeof consistency !== 'object') {
+    const advice = suggestName(String(consistency), ['linearizable', 'local', '{ atLeast }']);
+    throw new InvalidOptionError('consistency', `got ${String(consistency)}; ${advice}`);
+  }
+  checkOptionNames(consistency, atLeastNames, 'consistency.');
+  checkInteger('consistency.atLeast', consistency.atLeast, 0, Number.MAX_SAFE_INTEGER);
+  return consistency.atLeast;
+}
+
+const atLeastNames = { atLeast: true };
+
+function checkBytes(query: unknown): Uint8Array {
+  // `instanceof` is faster, but is false for an array from another `vm` context.
+  if (query instanceof Uint8Array || isUint8Array(query)) return query;
+  const advice = 'encode it, or give the client a codec with `encodeQuery`';
+  throw new InvalidOptionError('query', `expected a Uint8Array, got ${typeof query}; ${advice}`);
+}
