@@ -1,12 +1,6 @@
 /** Runs a machine's definition as the byte-level `StateMachine` of one replica. */
 import type { Replica } from '../api.ts';
-import {
-  ApplicationError,
-  CommandExceptionError,
-  CommandUnreadableError,
-  QueryFailedError,
-  VersionNotActiveError,
-} from '../errors/errors.ts';
+import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults, SlotContext } from '../ports/state-machine.ts';
@@ -15,6 +9,7 @@ import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { saveState, StateLoader } from '../values/state-codec.ts';
 import { copyValue } from '../values/value-codec.ts';
 import { callsByName } from './calls.ts';
+import { pushApplicationError, pushException, pushUnreadable } from './command-errors.ts';
 import { ExecutionContext } from './context.ts';
 import type { MachineInstance } from './define-machine.ts';
 import type { AnyDefinition, CommandContext, QueryCallOptions } from './definition.ts';
@@ -118,9 +113,7 @@ export class RunningMachine implements MachineInstance {
       call = this.codec.decodeCall(view, batch.start(i), batch.end(i));
     } catch (exception) {
       if (exception instanceof UnknownClassError) throw otherCodeError(exception.message);
-      const error = new CommandUnreadableError(exception);
-      results.recordError(error.code, error);
-      return results.push(this.codec.encodeResult(resultKinds.unreadable, 0), error);
+      return pushUnreadable(exception, this.codec, results);
     }
     const handler = this.#commands.find(call.name);
     if (handler === undefined) throw otherCodeError(`no command is named ${call.name}`);
@@ -133,25 +126,13 @@ export class RunningMachine implements MachineInstance {
       );
       if (typeof result === 'object') rejectPromise(result, call.name);
     } catch (exception) {
-      return this.#pushError(exception, batch.slot, i, results);
+      if (pushApplicationError(exception, i, this.codec, results)) return;
+      if (this.#definition.onException === 'stop') throw exception;
+      return pushException(exception, batch.slot, this.codec, results);
     }
     // A result that cannot be encoded is not recorded as an error: other replicas may not try.
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
-  }
-
-  #pushError(exception: unknown, slot: Slot, i: number, results: BatchResults): void {
-    const fields = applicationErrorOf(exception);
-    if (fields !== undefined) {
-      results.recordError(fields.code);
-      const kind = resultKinds.applicationError;
-      return results.push(results.isWanted(i) ? this.codec.encodeResult(kind, fields) : emptyBytes);
-    }
-    if (this.#definition.onException === 'stop') throw exception;
-    const error = new CommandExceptionError(slot, exception);
-    const name = errorNameOf(exception);
-    results.recordError(name ?? error.code, name === undefined ? error : exception);
-    results.push(this.codec.encodeResult(resultKinds.exception, slot), error);
   }
 
   wakeAtMs(): number | undefined {
@@ -250,13 +231,4 @@ function rejectPromise(result: unknown, name: string): void {
   // An unhandled rejection would end the process of every replica.
   result.catch(() => {});
   throw new TypeError(`${name} returned a promise, but a handler must be synchronous`);
-}
-
-/** The name of an Error. Undefined for any other value, even one that throws if read. */
-function errorNameOf(exception: unknown): string | undefined {
-  try {
-    return exception instanceof Error ? String(exception.name) : undefined;
-  } catch {
-    return undefined;
-  }
 }
