@@ -1,27 +1,22 @@
 /** Tests a custom counter under simulated faults: no two callers may get the same total. */
 import assert from 'node:assert/strict';
-import { typed } from '@rsl/core';
+import { defineMachine } from '@rsl/core';
 import { Simulation } from '@rsl/core/simulator';
 
-const counter = () => {
-  let total = 0;
-  return typed<number, number, number>({
-    execute: (amount) => (total += amount),
-    snapshot: () => total,
-    restore: (saved) => {
-      total = saved;
-    },
-  });
-};
+const counter = defineMachine({
+  state: () => ({ total: 0 }),
+  commands: { add: (state, amount: number) => (state.total += amount) },
+});
 
 for (let seed = 1; seed <= 3; seed += 1) {
-  const totals: number[] = [];
-  const { codec } = counter();
+  const totals: unknown[] = [];
+  const { codec } = counter.create();
   const simulation = new Simulation({
     seed,
-    stateMachine: counter,
+    stateMachine: () => counter.create(),
     workload: async (turn) => {
-      totals.push(codec.decodeResult(await turn.propose(codec.encodeCommand(1))));
+      const command = codec.encodeCommand({ name: 'add', args: 1 });
+      totals.push(codec.decodeResult(await turn.propose(command)));
     },
     durationMs: 10_000,
   });

@@ -40,7 +40,7 @@ test('executes a transaction atomically and returns a reply for each command', a
     ['LPUSH', 'a', 'x'],
     ['INCR', 'b'],
   ];
-  const wrongType = { code: 'RSL_APPLICATION', applicationCode: 'WRONGTYPE' };
+  const wrongType = { name: 'ApplicationError', code: 'WRONGTYPE' };
   expect(await propose({ multi })).toMatchObject([1, wrongType, 1]);
   expect(query({ multi: [['GET', 'a'], ['GET', 'b'], ['PING']] })).toEqual(['1', '1', 'PONG']);
 });
@@ -48,7 +48,7 @@ test('executes a transaction atomically and returns a reply for each command', a
 test('turns an error reply into an application error', async () => {
   const { propose, query } = setUp();
   await propose(['SET', 'text', 'x']);
-  const notAnInteger = { code: 'RSL_APPLICATION', outcome: 'executed', applicationCode: 'ERR' };
+  const notAnInteger = { name: 'ApplicationError', code: 'ERR' };
   await expect(propose(['INCR', 'text'])).rejects.toMatchObject(notAnInteger);
   expect(() => query(['LLEN', 'text'])).toThrow('Operation against a key');
 });

@@ -21,7 +21,7 @@ export interface ReplicaOptions<C, R> {
   readonly group: string;
   /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
   readonly self: ReplicaId;
-  /** `typed({…})` or a raw `StateMachine`. Commands (C) and results (R) default to Uint8Array. */
+  /** `defineMachine({…}).create()`, or a raw `StateMachine`, for which C and R are Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
   /** Factories for the log and the transport, such as `fileLog(directory)` and `tcp(address)`. */
   readonly log: Factory<LogStore>;
@@ -379,6 +379,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    * the command is forwarded to the leader, and resent to the next leader if it is known not to
    * have executed. Rejects with an RslError whose `outcome` indicates whether the command may still
    * execute. Commands execute in the order proposed, unless the leader changes in between.
+   * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
   /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */

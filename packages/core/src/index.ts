@@ -81,9 +81,3 @@ export type {
 export type { Invocation } from './machine/machine-codec.ts';
 export type { Classes } from './values/class-table.ts';
 export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
-export {
-  msgpack,
-  type TypedStateMachine,
-  typed,
-  type ValueCodec,
-} from './typed.ts';

@@ -1,6 +1,13 @@
 /** Tests how calls on a replica fail: timeouts, aborts, limits, crashes and invalid options. */
-import { type Logger, type Replica, StorageError, startReplica, typed } from '@rsl/core';
-import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import {
+  defineMachine,
+  type Invocation,
+  type Logger,
+  type Replica,
+  StorageError,
+  startReplica,
+} from '@rsl/core';
+import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, Cluster, proposeAll, textOf, until } from './cluster.ts';
 
@@ -89,24 +96,25 @@ test.each([
       error: (_, message) => errors.push(message),
     };
     const machine = (id: number) =>
-      typed({
+      defineMachine({
         onException,
-        execute: (n: number) => {
-          if (id === 1 && n === 13) throw new Error('unlucky');
-          return n;
+        state: () => ({}),
+        commands: {
+          echo(_, n: number) {
+            if (id === 1 && n === 13) throw new Error('unlucky');
+            return n;
+          },
         },
-        snapshot: () => 0,
-        restore: () => {},
-      });
+      }).create();
     cluster = await new Cluster({ machine, logger }).bootstrap();
-    const healthy = cluster.replica(2) as unknown as Replica<number, number>;
+    const healthy = cluster.replica(2) as unknown as Replica<Invocation, number>;
     let isStopped = false;
     cluster.replica(1).on('stopped', () => void (isStopped = true));
-    expect(await healthy.propose(13)).toBe(13);
+    expect(await healthy.propose({ name: 'echo', args: 13 })).toBe(13);
     await until('replica 1 to stop', () => isStopped);
     expect(cluster.replica(1).status()).toMatchObject({ state: 'stopped', reason: { code } });
     expect(errors).toContain('replica failed');
-    expect(await healthy.propose(14)).toBe(14);
+    expect(await healthy.propose({ name: 'echo', args: 14 })).toBe(14);
   },
 );
 
@@ -135,7 +143,7 @@ test('a failed write stops the replica, and the others continue (S4)', async () 
 const validOptions = {
   group: 'options',
   self: 1,
-  stateMachine: typed({ execute: (n: number) => n, snapshot: () => 0, restore: () => {} }),
+  stateMachine: new DigestMachine(),
   log: memoryLog(),
   transport: memoryTransport(new MemoryNetwork(), 'memory:1'),
 };

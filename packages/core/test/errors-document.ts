@@ -16,6 +16,10 @@ Do not edit it.
 Every error from these packages has a \`code\`, an \`outcome\` and a descriptive message.
 Codes never change once released, so match on codes rather than on classes or messages.
 
+The one exception is \`ApplicationError\`, which a state machine throws to reject a call. The caller
+gets it with the application's own \`code\`, \`message\` and \`data\`. A command that fails with it
+has executed, and changes made before the throw are not rolled back.
+
 `;
 
 /** A tool writes the result to the file, and a test checks that the file is up to date. */

@@ -1,7 +1,13 @@
 /** End-to-end tests of `Replica.executed`. */
-import type { ExecutedSlot, Replica } from '@rsl/core';
-import { startReplica, typed } from '@rsl/core';
-import { MemoryDisk, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+import type { ExecutedSlot, Invocation, Replica } from '@rsl/core';
+import { defineMachine, startReplica } from '@rsl/core';
+import {
+  DigestMachine,
+  MemoryDisk,
+  MemoryNetwork,
+  memoryLog,
+  memoryTransport,
+} from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, clock, Cluster, proposeAll, textOf, until } from './cluster.ts';
 
@@ -195,15 +201,11 @@ test('throws synchronously for an invalid start slot', async () => {
   }
 });
 
-type Add = { readonly add: number };
-
-function createAddMachine() {
-  return typed<Add, number, number>({
-    execute: ({ add }) => add,
-    snapshot: () => 0,
-    restore: () => undefined,
-  });
-}
+const adder = defineMachine({
+  state: () => ({ total: 0 }),
+  commands: { add: (state, amount: number) => (state.total += amount) },
+});
+const add = (args: number): Invocation => ({ name: 'add', args });
 
 async function startSingleReplica<C, R>(
   disk: MemoryDisk,
@@ -216,31 +218,28 @@ async function startSingleReplica<C, R>(
   return replica;
 }
 
-test('streams decoded commands of a typed machine, including replayed ones', async () => {
+test('streams decoded commands of a defined machine, including replayed ones', async () => {
   cluster = new Cluster();
   const disk = new MemoryDisk();
-  const before = await startSingleReplica(disk, createAddMachine());
-  await before.propose({ add: 5 });
+  const before = await startSingleReplica(disk, adder.create());
+  await before.propose(add(5));
   await before.close();
-  const replica = await startSingleReplica(disk, createAddMachine());
-  await replica.propose({ add: 6 });
-  const commands: Add[] = [];
+  const replica = await startSingleReplica(disk, adder.create());
+  await replica.propose(add(6));
+  const commands: Invocation[] = [];
   for await (const slot of replica.executed({ from: 1 })) {
     commands.push(...slot.commands);
     if (commands.length === 2) break;
   }
-  expect(commands).toEqual([{ add: 5 }, { add: 6 }]);
+  expect(commands).toEqual([add(5), add(6)]);
   await replica.close();
 });
 
 test('throws if the codec has no decodeCommand', async () => {
   cluster = new Cluster();
-  const machine = createAddMachine();
-  const codec = {
-    encodeCommand: (command: Add) => machine.codec.encodeCommand(command),
-    decodeResult: (bytes: Uint8Array) => machine.codec.decodeResult(bytes),
-  };
-  const replica = await startSingleReplica(new MemoryDisk(), { ...machine, codec });
+  const codec = { encodeCommand: bytesOf, decodeResult: textOf };
+  const machine = Object.assign(new DigestMachine(), { codec });
+  const replica = await startSingleReplica(new MemoryDisk(), machine);
   expect(() => replica.executed()).toThrowError(/decodeCommand/);
   await until('a leader', () => replica.status().state === 'leader');
   await replica.close();

@@ -1,5 +1,5 @@
 /** Runs the state machine conformance suite, and checks that it detects faulty machines. */
-import { type StateMachine, typed } from '@rsl/core';
+import { defineMachine, type StateMachine } from '@rsl/core';
 import { stateMachineCases } from '@rsl/core/conformance';
 import { DigestMachine } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
@@ -14,49 +14,43 @@ describe('DigestMachine', () => {
 });
 
 /** Stores each number for one second of replicated time, and returns the numbers that it holds. */
-function createRecentNumbers(): ReturnType<typeof typed<number, number[], [number, number][]>> {
-  let numbers: [untilMs: number, n: number][] = [];
-  return typed<number, number[], [number, number][]>({
-    execute(n, { timeMs }) {
-      numbers = numbers.filter(([untilMs]) => untilMs > timeMs);
-      numbers.push([timeMs + 1_000, n]);
-      return numbers.map(([, value]) => value);
+const recentNumbers = defineMachine({
+  state: () => ({ numbers: [] as [untilMs: number, n: number][] }),
+  commands: {
+    add(state, n: number, { timeMs }) {
+      state.numbers = state.numbers.filter(([untilMs]) => untilMs > timeMs);
+      state.numbers.push([timeMs + 1_000, n]);
+      return state.numbers.map(([, value]) => value);
     },
-    snapshot: () => numbers,
-    restore: (state) => {
-      numbers = state;
-    },
-  });
-}
+  },
+});
 
-describe('a typed machine', () => {
-  const commands = Array.from({ length: 40 }, (_, i) =>
-    createRecentNumbers().codec.encodeCommand(i),
-  );
+const { codec } = recentNumbers.create();
+const additions = Array.from({ length: 40 }, (_, args) =>
+  codec.encodeCommand({ name: 'add', args }),
+);
+
+describe('a defined machine', () => {
   for (const { name, run } of stateMachineCases) {
-    test(name, () => run(() => ({ machine: createRecentNumbers(), commands })));
+    test(name, () => run(() => ({ machine: recentNumbers.create(), commands: additions })));
   }
 });
 
-const faults: Record<string, (machine: StateMachine) => StateMachine> = {
-  'a machine that uses randomness': (machine) => ({
-    ...machine,
+const faults: Record<string, Partial<StateMachine>> = {
+  'a machine that uses randomness': {
     execute: (batch, results) => {
       for (let i = 0; i < batch.count; i += 1) results.push(bytesOf(String(Math.random())));
     },
-  }),
-  'a machine that returns no results': (machine) => ({ ...machine, execute: () => {} }),
-  'a machine whose load does nothing': (machine) => ({ ...machine, load: async () => {} }),
-  'a machine whose timer stays overdue': (machine) => ({ ...machine, wakeAtMs: () => 1 }),
+  },
+  'a machine that returns no results': { execute: () => {} },
+  'a machine whose load does nothing': { load: async () => {} },
+  'a machine whose timer stays overdue': { wakeAtMs: () => 1 },
 };
 
-test.each(Object.entries(faults))('the suite rejects %s', async (_, addFault) => {
-  const commands = Array.from({ length: 40 }, (__, i) =>
-    createRecentNumbers().codec.encodeCommand(i),
-  );
+test.each(Object.entries(faults))('the suite rejects %s', async (_, fault) => {
   const outcomes = await Promise.allSettled(
     stateMachineCases.map(({ run }) =>
-      run(() => ({ machine: addFault(createRecentNumbers()), commands })),
+      run(() => ({ machine: Object.assign(recentNumbers.create(), fault), commands: additions })),
     ),
   );
   expect(outcomes.some(({ status }) => status === 'rejected')).toBe(true);

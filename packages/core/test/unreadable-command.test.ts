@@ -1,23 +1,26 @@
 /** Tests that a client cannot crash the group with a command that the codec cannot decode. */
-import { typed } from '@rsl/core';
+import { defineMachine } from '@rsl/core';
 import { expect, onTestFinished, test } from 'vitest';
 import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
 import { Cluster, until } from './cluster.ts';
 
 test('rejects only the undecodable command of a call, and no replica stops', async () => {
-  const createDoubler = () =>
-    typed({ execute: (n: number) => 2 * n, snapshot: () => 0, restore() {} });
-  const { codec } = createDoubler();
+  const doubler = defineMachine({
+    state: () => ({}),
+    commands: { double: (_, n: number) => 2 * n },
+  });
+  const { codec } = doubler.create();
+  const double = (args: number): Uint8Array => codec.encodeCommand({ name: 'double', args });
   const clientNetwork = new MemoryClientNetwork();
-  const cluster = await new Cluster({ clientNetwork, machine: createDoubler }).bootstrap();
+  const cluster = await new Cluster({ clientNetwork, machine: () => doubler.create() }).bootstrap();
   onTestFinished(() => cluster.close());
   const outcomes: unknown[] = [];
-  // A msgpack array of three elements, truncated after the first.
-  const unreadable = Uint8Array.of(0x93, 1);
+  // The name is intact, but the argument is missing.
+  const unreadable = double(1).subarray(0, -1);
   // Stay on one replica: after a reconnect, the client would report the outcome as unknown.
   const client = cluster.client({ connectTo: 'any' });
   onTestFinished(() => client.close());
-  client.proposeMany([codec.encodeCommand(1), unreadable, codec.encodeCommand(2)], {
+  client.proposeMany([double(1), unreadable, double(2)], {
     result: (i, result) => void (outcomes[i] = codec.decodeResult(result)),
     error: (i, { code, outcome }) => void (outcomes[i] = `${code} ${outcome}`),
   });
@@ -25,5 +28,5 @@ test('rejects only the undecodable command of a call, and no replica stops', asy
     [1, 2, 3].some((id) => cluster.replica(id).status().state === 'stopped');
   await until('all outcomes', () => outcomes.filter(Boolean).length === 3 || hasStopped());
   expect(outcomes).toEqual([2, 'RSL_COMMAND_UNREADABLE not-executed', 4]);
-  expect(codec.decodeResult(await client.propose(codec.encodeCommand(3)))).toBe(6);
+  expect(codec.decodeResult(await client.propose(double(3)))).toBe(6);
 });

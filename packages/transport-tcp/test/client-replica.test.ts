@@ -1,5 +1,5 @@
 /** A session client and a real replica over an unreliable TCP connection. */
-import { startReplica, typed } from '@rsl/core';
+import { defineMachine, startReplica } from '@rsl/core';
 import { connectClient, serveClients } from '@rsl/core/client';
 import { memoryLog } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
@@ -19,17 +19,17 @@ function closeAfterTest<T extends { close(): Promise<unknown> }>(resource: T): T
 }
 
 test('each command executes exactly once although the connection keeps dropping', async () => {
-  const executed: number[] = [];
   let dropConnections = (): void => {};
-  const stateMachine = typed({
-    execute: (command: number) => {
-      // Drop the connection before the result is sent, so the client cannot know the outcome.
-      if (command % 30 === 15) dropConnections();
-      return executed.push(command);
+  const stateMachine = defineMachine({
+    state: (): number[] => [],
+    commands: {
+      append(executed, n: number) {
+        // Drop the connection before the result is sent, so the client cannot know the outcome.
+        if (n % 30 === 15) dropConnections();
+        return executed.push(n);
+      },
     },
-    snapshot: () => 0,
-    restore: () => {},
-  });
+  }).create();
   const transport = tcp('127.0.0.1:0');
   const replica = closeAfterTest(
     await startReplica({ group: 'alone', self: 1, stateMachine, log: memoryLog(), transport }),
@@ -41,7 +41,7 @@ test('each command executes exactly once although the connection keeps dropping'
   const proxy = await FaultyProxy.start(server.address);
   const connector = tcpConnector();
   const client = closeAfterTest(
-    connectClient<number, number>({
+    connectClient({
       group: 'alone',
       addresses: [proxy.address],
       connector,
@@ -49,13 +49,14 @@ test('each command executes exactly once although the connection keeps dropping'
     }),
   );
   dropConnections = () => proxy.dropConnections();
+  const { append } = stateMachine.commands(client);
   const results: number[] = [];
   for (let wave = 0; wave < 300; wave += 30) {
     const commands = Array.from({ length: 30 }, (_, i) => wave + i);
-    const proposed = commands.map((command) => client.propose(command, { timeoutMs: 20_000 }));
+    const proposed = commands.map((command) => append(command, { timeoutMs: 20_000 }));
     results.push(...(await Promise.all(proposed)));
   }
-  expect(executed).toEqual([...Array.from({ length: 300 }).keys()]);
-  expect(results).toEqual(executed.map((command) => command + 1));
+  expect(stateMachine.state).toEqual([...Array.from({ length: 300 }).keys()]);
+  expect(results).toEqual(stateMachine.state.map((command) => command + 1));
   expect(connector.counters()['dials']).toBeGreaterThanOrEqual(11);
 });

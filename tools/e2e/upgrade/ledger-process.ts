@@ -3,12 +3,12 @@
  * options as JSON. It answers every message from its parent with a `LedgerReport`.
  */
 import { join } from 'node:path';
-import { type PeerAddress, type ReplicaStatus, startReplica, typed } from '@rsl/core';
+import { type PeerAddress, type ReplicaStatus, startReplica } from '@rsl/core';
 import { serveClients } from '@rsl/core/client';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
 import { tcp, tcpListener } from '@rsl/transport-tcp';
-import { createLedgerV1, createLedgerV2 } from './ledger.ts';
+import { ledgerV1, ledgerV2 } from './ledger.ts';
 
 export interface LedgerOptions {
   readonly id: number;
@@ -21,7 +21,7 @@ export interface LedgerOptions {
 
 export interface LedgerReport {
   readonly status: ReplicaStatus;
-  /** The linearizable state, in the snapshot format of the group's version. */
+  /** The linearizable state, with the balances as a list of entries. */
   readonly state: unknown;
 }
 
@@ -29,8 +29,7 @@ const { id, release, members, directory, bootstraps, ...hold } = JSON.parse(
   process.argv[2] ?? '',
 ) as LedgerOptions;
 const { client = '', tcp: listen = '' } = members[id - 1]?.addresses ?? {};
-const ledger = release === 1 ? createLedgerV1() : createLedgerV2();
-const stateMachine = typed(ledger as ReturnType<typeof createLedgerV2>);
+const stateMachine = (release === 1 ? ledgerV1 : ledgerV2).create();
 
 function exitWith(error: unknown): never {
   const { code, message } = error as { readonly code?: string; readonly message?: string };
@@ -63,8 +62,8 @@ if (bootstraps) await replica.bootstrap(members, { timeoutMs: 60_000 });
 
 async function report(): Promise<LedgerReport> {
   await replica.barrier('linearizable', { timeoutMs: 60_000 });
-  const status = replica.status();
-  return { status, state: ledger.snapshot(status.settings.applicationVersion) };
+  const { state } = stateMachine;
+  return { status: replica.status(), state: { ...state, balances: [...state.balances] } };
 }
 
 process.on('message', () => void report().then((reply) => process.send?.(reply), exitWith));

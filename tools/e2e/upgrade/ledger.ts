@@ -1,59 +1,40 @@
 /** Two releases of a small application that holds account balances, for the upgrade test. */
-import type { TypedStateMachine } from '@rsl/core';
+import { defineMachine } from '@rsl/core';
 
-interface Deposit {
-  readonly kind: 'deposit';
-  readonly account: string;
+interface Ledger {
+  readonly balances: Map<string, number>;
+  /** The number of transfers. It exists from version 2 on. */
+  transfers?: number;
 }
 
-/** Moves the whole balance of one account to another. Version 2 introduces this command. */
-interface Transfer {
-  readonly kind: 'transfer';
-  readonly from: string;
-  readonly to: string;
-}
+const state = (): Ledger => ({ balances: new Map() });
+const deposit = (ledger: Ledger, account: string): number => add(ledger, account, 1);
 
-export type LedgerCommand = Deposit | Transfer;
+export const ledgerV1 = defineMachine({ state, commands: { deposit } });
 
-type Balances = [account: string, balance: number][];
-type SnapshotV2 = { readonly balances: Balances; readonly transfers: number };
-
-export function createLedgerV1(): TypedStateMachine<Deposit, number, Balances> {
-  let balances = new Map<string, number>();
-  return {
-    commandVersion: ({ kind }) => (kind === 'deposit' ? 1 : undefined),
-    execute: ({ account }) => add(balances, account, 1),
-    snapshot: () => [...balances],
-    restore(saved) {
-      balances = new Map(saved);
+/** Adds a command, and a counter that needs a migration. */
+export const ledgerV2 = defineMachine({
+  version: 2,
+  state,
+  commands: {
+    deposit,
+    /** Moves the whole balance of one account to another. */
+    transfer(ledger, { from, to }: { from: string; to: string }) {
+      const amount = ledger.balances.get(from) ?? 0;
+      ledger.balances.delete(from);
+      ledger.transfers = (ledger.transfers as number) + 1;
+      return add(ledger, to, amount);
     },
-  };
-}
-
-/** Adds a command, and a counter that needs a new snapshot format. */
-export function createLedgerV2(): TypedStateMachine<LedgerCommand, number, Balances | SnapshotV2> {
-  let balances = new Map<string, number>();
-  let transfers = 0;
-  return {
-    version: 2,
-    commandVersion: ({ kind }) => ({ deposit: 1, transfer: 2 })[kind],
-    execute(command) {
-      if (command.kind === 'deposit') return add(balances, command.account, 1);
-      const amount = balances.get(command.from) ?? 0;
-      balances.delete(command.from);
-      transfers += 1;
-      return add(balances, command.to, amount);
+  },
+  introducedIn: { transfer: 2 },
+  migrate: {
+    2(ledger) {
+      ledger.transfers = 0;
     },
-    snapshot: (version) => (version < 2 ? [...balances] : { balances: [...balances], transfers }),
-    restore(saved, version) {
-      const state = (version < 2 ? { balances: saved, transfers: 0 } : saved) as SnapshotV2;
-      balances = new Map(state.balances);
-      transfers = state.transfers;
-    },
-  };
-}
+  },
+});
 
-function add(balances: Map<string, number>, account: string, amount: number): number {
+function add({ balances }: Ledger, account: string, amount: number): number {
   const balance = (balances.get(account) ?? 0) + amount;
   balances.set(account, balance);
   return balance;

@@ -259,67 +259,69 @@ const application = inFile(
   ],
 );
 
-const typed = inFile(
-  'packages/core/src/typed.ts',
+const machine = inFile(
+  'packages/core/src/machine/running-machine.ts',
+  ['packages/core/test/divergence/poison-commands.test.ts'],
   [
-    'packages/core/test/divergence/poison-commands.test.ts',
-    'packages/core/test/divergence/detection.test.ts',
-  ],
-  [
-    {
-      name: 'compares the bits of a NaN',
-      rule: 'P7',
-      find: 'encode: (value) => canonicalizeNaNs(',
-      replace: 'encode: (value) => [canonicalizeNaNs, (bytes: Uint8Array) => bytes][1]!(',
-    },
     {
       name: 'stops on an exception by default',
       rule: 'P7',
-      find: "machine.onException === 'stop') throw",
-      replace: "machine.onException !== 'reject') throw",
+      find: "onException === 'stop'",
+      replace: "onException !== 'reject'",
     },
     {
       name: 'ignores the option to stop on an exception',
       rule: 'P7',
-      find: "      else if (machine.onException === 'stop') throw exception;\n",
-      replace: '',
+      find: "onException === 'stop'",
+      replace: "onException === ('never' as string)",
     },
     {
       name: 'stops on a command that cannot be decoded',
       rule: 'P7',
-      find: '      results.push(Uint8Array.of(tags.unreadable), error);\n',
-      replace: '',
-    },
-    {
-      name: 'decodes a command without checking it',
-      rule: 'P7',
-      find: '    checkMsgpack(bytes, start, end);\n',
-      replace: '',
+      file: 'packages/core/src/machine/command-errors.ts',
+      find: 'results.push(codec.encodeResult(resultKinds.unreadable, 0), error);',
+      replace: 'void codec;',
     },
     {
       name: 'stops on a result that cannot be encoded',
       rule: 'P7',
-      find: 'return results.push(Uint8Array.of(tags.unencodable), unencodableError({ cause }));',
-      replace: 'throw cause;',
+      file: 'packages/core/src/machine/machine-codec.ts',
+      find: 'return this.encodeResult(resultKinds.unsupportedResult, reason);',
+      replace: 'throw new Error(reason);',
     },
   ],
 );
 
-const guard = inFile(
-  'packages/core/src/codec/msgpack-guard.ts',
-  ['packages/core/src/codec/msgpack-guard.test.ts'],
+const values = inFile(
+  'packages/core/src/values/tokens.ts',
+  ['packages/core/test/divergence/poison-commands.test.ts'],
   [
+    {
+      name: 'compares the bits of a NaN',
+      rule: 'P7',
+      file: 'packages/core/src/values/value-writer.ts',
+      killers: ['packages/core/test/divergence/detection.test.ts'],
+      find: 'tokens.push(null, tags.nan);',
+      replace: 'tokens.push(value);',
+    },
+    {
+      name: 'decodes a command without checking it',
+      rule: 'P7',
+      find: '  checkScalarArray(bytes, start, end);',
+      replace: '  void checkScalarArray;',
+    },
     {
       name: 'accepts any depth of nesting in a command',
       rule: 'P7',
-      find: 'depth === nestingDepthMax)',
-      replace: 'depth === -1)',
+      file: 'packages/core/src/values/value-reader.ts',
+      find: 'this.#stack.length >= this.#depthMax',
+      replace: 'this.#stack.length === -1',
     },
     {
       name: "accepts msgpackr's own extensions in a command",
       rule: 'P7',
-      find: 'type === undefinedExtension ||',
-      replace: 'Number(type) >= undefinedExtension ||',
+      find: 'throw new Error(`the MessagePack type 0x${type.toString(16)} is not allowed here`);',
+      replace: 'return next + 2;',
     },
   ],
 );
@@ -436,8 +438,8 @@ export const divergenceMutants: readonly Mutant[] = [
   ...engine,
   ...readGate,
   ...application,
-  ...typed,
-  ...guard,
+  ...machine,
+  ...values,
   ...commandList,
   ...stream,
 ];

@@ -1,4 +1,4 @@
-/** Mutants of leadership signals, replica events, skipped slots and typed state machines. */
+/** Mutants of leadership signals, replica events, skipped slots and defined machines. */
 import { inFile, type Mutant } from '../mutant.ts';
 
 const leadershipTests = [
@@ -9,7 +9,7 @@ const leadershipTest = 'packages/core/test/leadership.test.ts';
 const eventsTest = 'packages/core/src/events.test.ts';
 const skipRecordTest = 'packages/core/test/skipped-slot.test.ts';
 const skippedSlotsTest = 'packages/core/test/application/skipped-slots.test.ts';
-const typedTest = 'packages/core/test/typed.test.ts';
+const machineTest = 'packages/core/test/machine-execution.test.ts';
 
 const leadershipTracker = inFile(
   'packages/core/src/application/leadership-tracker.ts',
@@ -189,35 +189,36 @@ const stateMachines = [
     ],
   ),
   ...inFile(
-    'packages/core/src/typed.ts',
-    [typedTest],
+    'packages/core/src/machine/running-machine.ts',
+    [machineTest],
     [
       {
-        name: 'treats any error from a typed state machine as a result',
+        name: 'treats any error from a defined machine as a result',
         rule: 'P7',
-        find: "machine.onException === 'stop') throw",
-        replace: "!(exception instanceof Error) && machine.onException === 'stop') throw",
+        find: "onException === 'stop'",
+        replace: "onException === 'stop' && !(exception instanceof Error)",
       },
       {
         name: 'decodes an ApplicationError as a value',
         rule: 'P7',
-        find: '{ value: 0, error: 1,',
-        replace: '{ value: 0, error: 0,',
+        file: 'packages/core/src/machine/command-errors.ts',
+        find: 'const kind = resultKinds.applicationError;',
+        replace: 'const kind = resultKinds.value;',
       },
       {
-        name: 'calls endSlot after a typed state machine fails',
+        name: 'calls endSlot after a defined machine fails',
         rule: 'P7',
         find: 'throw exception;',
         replace: `{
-        machine.endSlot?.({ slot, timeMs, version, live });
+        this.#definition.endSlot?.(this.#state, this.#hookContext(batch));
         throw exception;
       }`,
       },
       {
-        name: 'ignores the open hook of a typed state machine',
+        name: 'ignores the open hook of a defined machine',
         rule: 'P7, P9',
-        find: '...(open === undefined ? {} : { open: async () => await open() }),',
-        replace: '',
+        find: 'if (definition.open !== undefined)',
+        replace: 'if (definition.open === null)',
       },
     ],
   ),

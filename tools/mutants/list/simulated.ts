@@ -24,9 +24,9 @@ export const simulatedMutants: readonly Mutant[] = inFile(
     {
       name: 'in a simulation, stops on a command that throws',
       rule: 'P7',
-      file: `${core}/typed.ts`,
-      find: "machine.onException === 'stop'",
-      replace: "machine.onException !== 'reject'",
+      file: `${core}/machine/command-errors.ts`,
+      find: 'results.push(codec.encodeResult(resultKinds.exception, slot), error);',
+      replace: 'void codec;\n  throw exception;',
     },
     {
       name: 'in a simulation, keeps an outvoted replica running',

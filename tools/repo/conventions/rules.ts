@@ -127,7 +127,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'start-replica.ts',
       'worker',
     ],
-    simulator: [...coreBase, 'client', 'start-replica.ts', 'testing', 'typed.ts'],
+    simulator: [...coreBase, 'client', 'machine', 'start-replica.ts', 'testing', 'values'],
   },
   'packages/log-file': {
     format: [],

@@ -1,5 +1,5 @@
 /** Decodes a RESP2 reply into JavaScript values. */
-import { CommandFailedError, FrameError, RslError } from '@rsl/core';
+import { ApplicationError, FrameError, RslError } from '@rsl/core';
 
 /** Whether bulk strings are decoded as UTF-8 or returned as bytes. */
 export type BulkFormat = 'text' | 'bytes';
@@ -11,7 +11,7 @@ export type Reply =
   | number
   | bigint
   | null
-  | CommandFailedError
+  | ApplicationError
   | readonly Reply[];
 
 /** Decodes a reply, and throws an error reply. An empty `result` means the reply was too large. */
@@ -23,7 +23,7 @@ export function decodeReply(result: Uint8Array, bulkFormat: BulkFormat): Reply {
   const reader = new ReplyReader(result, bulkFormat);
   const reply = reader.next();
   reader.end();
-  if (reply instanceof CommandFailedError) throw reply;
+  if (reply instanceof ApplicationError) throw reply;
   return reply;
 }
 
@@ -93,9 +93,9 @@ function parseInteger(line: string): Reply {
   return Number.isSafeInteger(Number(line)) ? Number(line) : BigInt(line);
 }
 
-function parseError(line: string): CommandFailedError {
+function parseError(line: string): ApplicationError {
   const [code = ''] = line.split(' ', 1);
-  return new CommandFailedError(code, line.slice(code.length + 1), undefined);
+  return new ApplicationError(code, line.slice(code.length + 1));
 }
 
 const malformed = (): FrameError => new FrameError('the result is not a valid RESP2 reply');

@@ -71,7 +71,7 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
    * `any` to spread queries at the read levels `local` and `atLeast` across the replicas.
    */
   readonly connectTo?: 'leader' | 'any';
-  /** The state machine's codec, such as `typed(…).codec`. Defaults to raw bytes. */
+  /** The state machine's codec, such as `machineCodec()`. Defaults to raw bytes. */
   readonly codec?: CommandCodec<C, R>;
   /** Idle timeout of the session that deduplicates commands: 1 s to 24 h. Defaults to 30 s. */
   readonly sessionTtlMs?: number;

@@ -100,10 +100,10 @@ export const errorCodes = {
     class: 'CommandExceptionError',
     outcome: 'executed',
     meaning:
-      'The `execute` function of a typed state machine threw an exception other than ' +
+      'The handler of a command threw an exception other than ' +
       'ApplicationError. Changes that it made before the exception remain, on every replica.',
     action:
-      'Check the command, and validate such commands in `execute`. A fix that changes the ' +
+      'Check the command, and validate such commands in the handler. A fix that changes the ' +
       'outcome of a command needs a new application version; see docs/guide/upgrades.md.',
   },
   RSL_ALREADY_BOOTSTRAPPED: {
@@ -279,14 +279,6 @@ export const errorCodes = {
     outcome: 'not-executed',
     meaning: 'An operator skipped the slot of the command, so no replica executes it.',
     action: 'Retry the command, unless it is the one that crashed the state machine.',
-  },
-  RSL_APPLICATION: {
-    class: 'CommandFailedError',
-    outcome: 'executed',
-    meaning:
-      'The command executed and the state machine threw an ApplicationError. Changes made ' +
-      'before the throw are not rolled back.',
-    action: 'Inspect `applicationCode` and `data`, which the application defines.',
   },
   RSL_STREAM_BEHIND: {
     class: 'StreamBehindError',

@@ -192,8 +192,8 @@ export class InvalidOptionError extends RslError {
 }
 
 /**
- * Throw this from `execute` in a typed state machine to fail a command without stopping the
- * replica. It becomes the command's result, and `propose` rejects with a CommandFailedError.
+ * Throw this from a command or query of a machine to fail the call without stopping the replica.
+ * The caller gets an ApplicationError with the same fields. It is not an RslError.
  * Changes made before the throw are not rolled back, so validate before modifying the state.
  */
 export class ApplicationError extends Error {
@@ -210,20 +210,6 @@ export class ApplicationError extends Error {
   }
 }
 
-/** The command executed, and the state machine threw an ApplicationError. */
-export class CommandFailedError extends RslError {
-  override readonly name = 'CommandFailedError';
-  /** `applicationCode` and `data` are the ApplicationError's `code` and `data`. */
-  readonly applicationCode: string;
-  readonly data: unknown;
-
-  constructor(applicationCode: string, message: string, data: unknown) {
-    super('RSL_APPLICATION', 'executed', message);
-    this.applicationCode = applicationCode;
-    this.data = data;
-  }
-}
-
 /** Uses `inspect`, because `String` throws for some values, such as `Object.create(null)`. */
 function messageOf(cause: unknown): string {
   try {
@@ -234,7 +220,7 @@ function messageOf(cause: unknown): string {
   }
 }
 
-/** A typed state machine threw an exception other than ApplicationError, and kept running. */
+/** A command's handler threw an exception other than ApplicationError. The replica continues. */
 export class CommandExceptionError extends RslError {
   override readonly name = 'CommandExceptionError';
   /** `cause` is the exception. It is undefined for a resent command, whose result was cached. */

@@ -1,13 +1,15 @@
 /**
  * The simulator's default state machine: a `DigestMachine` with an application version, whose
- * results come from the production `typed` helper. A command that starts with a marker holds an
- * *instruction*, which makes the command throw, need a version, or differ between replicas.
+ * results and errors come from the code behind `defineMachine`. A command that starts with a marker
+ * holds an *instruction*, which makes it throw, need a version, or differ between replicas.
  */
+import { pushException, pushUnreadable } from '../machine/command-errors.ts';
+import { MachineCodec, resultKinds } from '../machine/machine-codec.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults, StateMachine } from '../ports/state-machine.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
-import { type CommandContext, typed, type ValueCodec } from '../typed.ts';
+import { ClassTable } from '../values/class-table.ts';
 import { check } from './checkers/check.ts';
 
 export type Instruction =
@@ -47,14 +49,8 @@ function readInstruction(
   return JSON.parse(text) as Instruction;
 }
 
-const codec: ValueCodec = {
-  encode: (text) => Buffer.from(String(text)),
-  decode: (bytes) => {
-    const instruction = readInstruction(bytes);
-    if (instruction?.kind === 'undecodable') throw new SyntaxError('an undecodable command');
-    return instruction;
-  },
-};
+const codec = new MachineCodec(new ClassTable());
+const emptyBytes = new Uint8Array(0);
 
 const discardedResults: BatchResults = { isWanted: () => false, push() {}, recordError() {} };
 
@@ -69,16 +65,11 @@ export class SimMachine implements StateMachine {
   readonly version: number;
   readonly #options: SimMachineOptions;
   readonly #digest = new DigestMachine();
-  readonly #typed: StateMachine;
-  #results = discardedResults;
   deviation: Deviation | undefined;
 
   constructor(options: SimMachineOptions) {
     this.#options = options;
     this.version = options.version;
-    const execute = (instruction: Instruction | undefined, context: CommandContext): string =>
-      `${context.slot}.${context.offset}${instruction ? this.#follow(instruction, context) : ''}`;
-    this.#typed = typed({ execute, snapshot: () => undefined, restore: () => {} }, codec);
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -96,12 +87,26 @@ export class SimMachine implements StateMachine {
       });
     }
     this.#digest.execute(batch, discardedResults);
-    this.#results = results;
-    this.#typed.execute(batch, results);
+    for (let i = 0; i < batch.count; i += 1) this.#executeCommand(batch, i, results);
+  }
+
+  #executeCommand(batch: Batch, offset: number, results: BatchResults): void {
+    const { slot } = batch;
+    const instruction = readInstruction(batch.bytes, batch.start(offset), batch.end(offset));
+    if (instruction?.kind === 'undecodable')
+      return pushUnreadable(new SyntaxError('an undecodable command'), codec, results);
+    const isWanted = results.isWanted(offset);
+    let result = `${slot}.${offset}`;
+    try {
+      if (instruction !== undefined) result += this.#follow(instruction, slot, isWanted);
+    } catch (exception) {
+      return pushException(exception, slot, codec, results);
+    }
+    results.push(isWanted ? codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }
 
   /** Returns the text to append to the command's result. */
-  #follow(instruction: Instruction, { slot, offset }: CommandContext): string {
+  #follow(instruction: Instruction, slot: Slot, isWanted: boolean): string {
     const { id } = this.#options;
     if (instruction.kind === 'throw') throw new TypeError('a command that throws');
     if (instruction.kind === 'value' && instruction.copy !== 0)
@@ -110,7 +115,7 @@ export class SimMachine implements StateMachine {
     const { kind, origin } = instruction;
     // Results are compared only in sampled slots. Those are the slots in which the result is
     // wanted on a replica that has no caller for it.
-    if (kind === 'other-result' && (id === origin || !this.#results.isWanted(offset))) return '';
+    if (kind === 'other-result' && (id === origin || !isWanted)) return '';
     this.#deviate({ kind, slot, source: id });
     if (kind === 'other-result') return ` on ${id}`;
     throw Object.assign(new Error('a command that throws on one replica'), { name: `Error${id}` });

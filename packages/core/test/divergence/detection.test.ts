@@ -1,5 +1,6 @@
 /** Tests that running replicas find a divergence within seconds, and react as a quorum decides. */
-import { ApplicationError, type DivergedError } from '@rsl/core';
+import { ApplicationError, defineMachine, type DivergedError } from '@rsl/core';
+import { SeededRandom } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { sealValue } from '../../src/codec/checksum.ts';
 import { clock, type Cluster } from '../cluster.ts';
@@ -9,11 +10,15 @@ import {
   conditionsOf,
   counters,
   diverged,
+  fault,
+  fine,
   type GroupOptions,
   pass,
   reach,
   restart,
+  run,
   startGroup,
+  stateless,
 } from './fixture.ts';
 
 interface Load extends GroupOptions {
@@ -27,16 +32,18 @@ interface Load extends GroupOptions {
 async function runLoad(cluster: Cluster, load: Load, isDone: () => boolean): Promise<void> {
   const { burst = 1, commandBytes = 8, useSession = false } = load;
   const proposer = useSession ? await at(cluster, 1).openSession() : at(cluster, 1);
-  const command = new Uint8Array(commandBytes);
+  const command = run(new Uint8Array(commandBytes));
   const stop = clock.everyMs(10 * burst, () => {
     for (let i = 0; i < burst; i += 1) void codeOf(proposer.propose(command));
   });
   await clock.until('a verdict', isDone, 5_000).finally(stop);
 }
 
-const randomOn = (isRandom: (id: number) => boolean) => (id: number) => ({
-  execute: () => (isRandom(id) ? Math.random() : 0),
-});
+/** `Math.random` throws in a handler of the development build, so each replica has a generator. */
+const randomOn = (isRandom: (id: number) => boolean) => (id: number) => {
+  const random = new SeededRandom(id);
+  return stateless(() => (isRandom(id) ? random.nextInt(2 ** 30) : 0));
+};
 
 describe.each<[string, Load]>([
   ['default options', {}],
@@ -45,7 +52,7 @@ describe.each<[string, Load]>([
   ['a session', { useSession: true }],
   ['an engine thread', { useWorker: true }],
   ['five members', { replicas: 5 }],
-])('Math.random() in a result, with %s', (_, load) => {
+])('a random number in a result, with %s', (_, load) => {
   test('stops the one replica that has it, which names the slot', async () => {
     const cluster = await startGroup(
       randomOn((id) => id === 3),
@@ -70,7 +77,7 @@ describe.each<[string, Load]>([
     for (const id of cluster.ids) {
       const replica = at(cluster, id);
       const levels = ['local', 'linearizable', { atLeast: 1 }] as const;
-      const calls = [replica.propose(1), ...levels.map((level) => replica.barrier(level))];
+      const calls = [replica.propose(run()), ...levels.map((level) => replica.barrier(level))];
       expect(new Set(await Promise.all(calls.map(codeOf)))).toEqual(new Set(['RSL_DIVERGED']));
     }
   });
@@ -80,10 +87,10 @@ const faultyThird = counters((id) => id === 3);
 
 test('names the exact slot under light load', async () => {
   const cluster = await startGroup(faultyThird);
-  await at(cluster, 1).propose('fine');
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fine);
+  await at(cluster, 1).propose(fault);
   const slot = at(cluster, 1).executedThrough;
-  await at(cluster, 1).propose('fine');
+  await at(cluster, 1).propose(fine);
   await reach(cluster, 'serving', 'serving', diverged);
   expect(cluster.replica(3).status().reason?.message).toMatch(`before slot ${slot};`);
 });
@@ -92,7 +99,7 @@ test('compares the last slot before quiescing', async () => {
   const timings = { quiesceAfterMs: 1_000, statusIntervalMs: 60_000 };
   const cluster = await startGroup(faultyThird, { timings });
   await clock.until('quiescence', () => cluster.replica(3).status().isQuiescent);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'serving', 'serving', diverged);
 });
 
@@ -102,44 +109,50 @@ test('stays awake until it has refused reads', async () => {
     counters(() => true),
     { timings },
   );
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'refusing', 'refusing', 'refusing');
 });
 
 test('finds an error that one replica has, even in a slot that is not sampled', async () => {
-  const cluster = await startGroup((id) => ({
-    execute(command) {
-      if (command === 'fault') throw new ApplicationError(id === 3 ? 'B' : 'A', 'rejected');
-    },
-  }));
+  const cluster = await startGroup((id) =>
+    stateless((args) => {
+      if (args === 'fault') throw new ApplicationError(id === 3 ? 'B' : 'A', 'rejected');
+    }),
+  );
   const replica = at(cluster, 1);
-  await replica.propose('starts the sampling interval');
-  await Promise.all([replica.propose(new Uint8Array(70_000)), codeOf(replica.propose('fault'))]);
+  await replica.propose(run('starts the sampling interval'));
+  await Promise.all([
+    replica.propose(run(new Uint8Array(70_000))),
+    codeOf(replica.propose(run('fault'))),
+  ]);
   await reach(cluster, 'serving', 'serving', diverged);
 });
 
 test('ignores the messages of errors, which may change between versions', async () => {
-  const cluster = await startGroup((id) => ({
-    execute(command) {
-      throw command === 1 ? new TypeError(`on ${id}`) : new ApplicationError('A', `on ${id}`);
-    },
-  }));
-  for (const command of [1, 2]) await codeOf(at(cluster, 1).propose(command));
+  const cluster = await startGroup((id) =>
+    stateless((args) => {
+      throw args === 1 ? new TypeError(`on ${id}`) : new ApplicationError('A', `on ${id}`);
+    }),
+  );
+  expect(await codeOf(at(cluster, 1).propose(run(1)))).toBe('RSL_COMMAND_EXCEPTION');
+  expect(await codeOf(at(cluster, 1).propose(run(2)))).toBe('A');
   await pass(3_000);
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
 });
 
 test('stops an old member that rejects a command which upgraded members execute', async () => {
-  const cluster = await startGroup((id) => {
-    let total = 1;
-    return {
-      execute() {
-        if (id === 3) throw new ApplicationError('UNKNOWN', 'no such command');
-        return (total *= 2);
+  const cluster = await startGroup((id) =>
+    defineMachine({
+      state: () => ({ total: 1 }),
+      commands: {
+        double(state) {
+          if (id === 3) throw new ApplicationError('UNKNOWN', 'no such command');
+          return (state.total *= 2);
+        },
       },
-    };
-  });
-  expect(await codeOf(at(cluster, 3).propose('double'))).toBe('RSL_APPLICATION');
+    }),
+  );
+  expect(await codeOf(at(cluster, 3).propose({ name: 'double' }))).toBe('UNKNOWN');
   await reach(cluster, 'serving', 'serving', diverged);
   expect(await codeOf(at(cluster, 3).barrier('linearizable'))).toBe('RSL_CLOSED');
 });
@@ -149,13 +162,13 @@ test('both members of a group of two refuse reads', async () => {
     counters((id) => id === 2),
     { replicas: 2 },
   );
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'refusing', 'refusing');
 });
 
 test('stops two of five members that have the same fault', async () => {
-  const cluster = await startGroup((id) => ({ execute: () => id > 3 }), { replicas: 5 });
-  await at(cluster, 1).propose(0);
+  const cluster = await startGroup((id) => stateless(() => id > 3), { replicas: 5 });
+  await at(cluster, 1).propose(run());
   await reach(cluster, 'serving', 'serving', 'serving', diverged, diverged);
 });
 
@@ -164,32 +177,32 @@ test('stops a non-voter that differs', async () => {
   await cluster.stop(3);
   cluster.disks.delete(3);
   await cluster.start(3);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'serving', 'serving', diverged);
 });
 
 test.each([false, true])('the alarm ends when a quorum agrees (worker: %s)', async (useWorker) => {
   const cluster = await startGroup(faultyThird, { useWorker });
   await cluster.stop(2);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'refusing', 'refusing');
   await cluster.start(2);
   await reach(cluster, 'serving', 'serving', diverged);
-  expect(await at(cluster, 1).propose('fine')).toBe(2);
+  expect(await at(cluster, 1).propose(fine)).toBe(2);
   expect(cluster.replica(1).status().alarms).toMatchObject([{ kind: 'diverged', member: 3 }]);
 });
 
 test('stops a replica that skips a slot which the others execute', async () => {
   const cluster = await startGroup(counters(() => false));
-  await at(cluster, 1).propose('skipped');
+  await at(cluster, 1).propose(fine);
   cluster.skip = [at(cluster, 1).executedThrough];
   await restart(cluster, 3);
   await reach(cluster, 'serving', 'serving', diverged);
 });
 
 test('stops a replica whose log holds a different decided value', async () => {
-  const cluster = await startGroup(() => ({}));
-  await at(cluster, 1).propose('original');
+  const cluster = await startGroup(() => stateless(() => 0));
+  await at(cluster, 1).propose(run('original'));
   await at(cluster, 3).barrier('linearizable');
   await cluster.stop(3);
   const slot = at(cluster, 1).executedThrough;
@@ -217,11 +230,10 @@ test('a NaN with other bits, as another processor computes it, is no divergence'
     date: new Date(5),
     none: undefined,
   };
-  const cluster = await startGroup((id) => ({
-    execute: () => ({ ...others, mean: nanOf(id === 3 ? 0xfff8_0000 : 0x7ff8_0000) }),
-  }));
-  const result = (await at(cluster, 3).propose(0)) as typeof others;
-  expect({ ...result, bytes: Uint8Array.from(result.bytes) }).toEqual({ ...others, mean: NaN });
+  const cluster = await startGroup((id) =>
+    stateless(() => ({ ...others, mean: nanOf(id === 3 ? 0xfff8_0000 : 0x7ff8_0000) })),
+  );
+  expect(await at(cluster, 3).propose(run())).toEqual({ ...others, mean: NaN });
   await pass(2_000);
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
 });

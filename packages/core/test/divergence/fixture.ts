@@ -1,42 +1,53 @@
 /** Groups of counters with injectable faults, for the tests of divergence and bad commands. */
-import { type Replica, type RslError, typed, type TypedStateMachine } from '@rsl/core';
+import {
+  defineMachine,
+  type Invocation,
+  type Machine,
+  type Replica,
+  type RslError,
+} from '@rsl/core';
 import { onTestFinished } from 'vitest';
 import { clock, Cluster, clusterMode, type ClusterOptions } from '../cluster.ts';
-
-type Machine = Partial<TypedStateMachine<unknown, unknown, unknown>>;
 
 export interface GroupOptions extends Omit<ClusterOptions, 'machine'> {
   /** Runs each engine in an in-process worker, as `isolation: 'thread'` does in a real one. */
   readonly useWorker?: boolean;
 }
 
-/** Starts a group of typed state machines. `machineOf` is called at every start of a replica. */
+/** Starts a group. `machineOf` is called at every start of a replica. */
 export function startGroup(
   machineOf: (id: number) => Machine,
   { useWorker = false, ...options }: GroupOptions = {},
 ): Promise<Cluster> {
   clusterMode.useWorker = useWorker;
-  const defaults = { execute: () => 0, snapshot: () => 0, restore() {} };
-  const machine = (id: number) => typed({ ...defaults, ...machineOf(id) });
-  const cluster = new Cluster({ ...options, machine });
+  const cluster = new Cluster({ ...options, machine: (id) => machineOf(id).create() });
   onTestFinished(() => cluster.close());
   return cluster.bootstrap();
 }
 
-/** Counts commands. The command `fault` adds the replica's ID instead, if `isFaulty` says so. */
+export const fine: Invocation = { name: 'fine' };
+export const fault: Invocation = { name: 'fault' };
+
+/** Counts the commands `fine` and `fault`. If `isFaulty`, `fault` also adds the replica's ID. */
 export const counters =
   (isFaulty: (id: number) => boolean) =>
-  (id: number): Machine => {
-    let total = 0;
-    return {
-      execute: (command) => (total += command === 'fault' && isFaulty(id) ? 1 + id : 1),
-      snapshot: () => total,
-      restore: (saved) => void (total = saved as number),
-    };
-  };
+  (id: number): Machine =>
+    defineMachine({
+      state: () => ({ total: 0 }),
+      commands: {
+        fine: (state) => (state.total += 1),
+        fault: (state) => (state.total += isFaulty(id) ? 1 + id : 1),
+      },
+    });
 
-export const at = (cluster: Cluster, id: number): Replica<unknown, unknown> =>
-  cluster.replica(id) as Replica<unknown, unknown>;
+/** A machine without state. Its only command, `run`, calls `handler`. */
+export const stateless = (handler: (args: unknown) => unknown): Machine =>
+  defineMachine({ state: () => ({}), commands: { run: (_, args: unknown) => handler(args) } });
+
+export const run = (args?: unknown): Invocation => ({ name: 'run', args });
+
+export const at = (cluster: Cluster, id: number): Replica<Invocation, unknown> =>
+  cluster.replica(id) as unknown as Replica<Invocation, unknown>;
 
 export const pass = (ms: number): Promise<void> =>
   new Promise((resolve) => clock.schedule(ms, resolve));

@@ -1,14 +1,38 @@
-/** Tests that no single command can stop or hang a group of typed state machines. */
-import { ApplicationError, type Logger, type RslError, silentLogger, typed } from '@rsl/core';
-import { MemoryClientNetwork } from '@rsl/core/testing';
+/** Tests that no single command can stop or hang a group that runs a defined machine. */
+import {
+  ApplicationError,
+  defineMachine,
+  type Logger,
+  type RslError,
+  silentLogger,
+} from '@rsl/core';
+import { DigestMachine, MemoryClientNetwork } from '@rsl/core/testing';
+import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
-import { msgpack } from '../../src/typed.ts';
-import { Cluster } from '../cluster.ts';
+import { packTokens, tags } from '../../src/values/tokens.ts';
+import { bytesOf, Cluster, textOf } from '../cluster.ts';
+import { propertyRuns } from '../properties/runs.ts';
 import { createConnectedFixture, sendFailure } from '../request-dispatcher-fixture.ts';
-import { at, codeOf, conditionsOf, pass, reach, restart, startGroup } from './fixture.ts';
+import {
+  at,
+  codeOf,
+  conditionsOf,
+  pass,
+  reach,
+  restart,
+  run,
+  startGroup,
+  stateless,
+} from './fixture.ts';
 
-const echo = () => ({ execute: (command: unknown) => command });
-const adder = () => ({ execute: (command: unknown) => (command as { add: number }).add + 1 });
+const echo = () => stateless((args) => args);
+const adder = () => stateless((args) => (args as { add: number }).add + 1);
+const { codec } = echo().create();
+
+/** A call of `run` whose argument is raw MessagePack. Its name is readable, so it enters the log. */
+const callWithBytes = (...bytes: number[]): Uint8Array =>
+  Uint8Array.of(0x92, 0xa3, ...bytesOf('run'), ...bytes);
+const truncatedCall = callWithBytes();
 
 const failureOf = (call: Promise<unknown>): Promise<string> =>
   call.then(
@@ -28,7 +52,7 @@ const proposeBytes = (cluster: Cluster, bytes: Uint8Array): Promise<string> =>
 async function expectSurvival(cluster: Cluster): Promise<void> {
   for (const id of cluster.ids) await restart(cluster, id);
   for (const id of cluster.ids)
-    expect(await codeOf(at(cluster, id).propose({ add: 1 }))).toBe('ok');
+    expect(await codeOf(at(cluster, id).propose(run({ add: 1 })))).toBe('ok');
   await pass(1_600);
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
 }
@@ -39,42 +63,46 @@ function referenceBomb(): Uint8Array {
     const below = id === 0 ? [0] : [0xd6, 0x70, 0, 0, 0, id - 1];
     return [0xd6, 0x69, 0, 0, 0, id, 0x92, ...below, ...below];
   });
-  return Uint8Array.from([0xdc, 0, levels.length, ...levels.flat()]);
+  return callWithBytes(0xdc, 0, levels.length, ...levels.flat());
 }
 
 test('commands that cannot be decoded fail, and the group continues', async () => {
   const cluster = await startGroup(echo);
   const unreadable = 'RSL_COMMAND_UNREADABLE not-executed';
-  expect(await failureOf(at(cluster, 1).propose(new Map([[{ x: 1 }, 'point']])))).toBe(unreadable);
-  const nested = Uint8Array.from([...Array.from({ length: 1_000 }, () => 0x91), 0]);
-  const hugeArray = Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff);
-  for (const bytes of [Uint8Array.of(0x92, 1), new Uint8Array(0), hugeArray, nested])
+  const extension = callWithBytes(0xd4, 0, 0);
+  const hugeArray = callWithBytes(0xdd, 0xff, 0xff, 0xff, 0xff);
+  const nestedBytes = callWithBytes(...Array.from({ length: 1_000 }, () => 0x91), 0);
+  const levels = Array.from({ length: 1_000 }, () => [null, tags.array, 1]);
+  const nestedTokens = packTokens(['run', ...levels.flat(), 0]);
+  const named = [extension, truncatedCall, hugeArray, nestedBytes, nestedTokens, referenceBomb()];
+  for (const bytes of named) expect(await proposeBytes(cluster, bytes)).toBe(unreadable);
+  expect(at(cluster, 1).status().counters.commandExceptions).toBe(named.length);
+  for (const bytes of [Uint8Array.of(0x92, 1), new Uint8Array(0)])
     expect(await proposeBytes(cluster, bytes)).toBe(unreadable);
-  expect(await proposeBytes(cluster, referenceBomb())).toBe(unreadable);
   await expectSurvival(cluster);
 });
 
 test("a remote client's bad commands fail with the right outcome, in the same way", async () => {
   const cluster = await startGroup(adder, { clientNetwork: new MemoryClientNetwork() });
-  const { codec } = typed({ ...adder(), snapshot: () => 0, restore() {} });
   const client = cluster.client({ connectTo: 'any' });
   onTestFinished(() => client.close());
   const propose = async (bytes: Uint8Array): Promise<unknown> =>
     codec.decodeResult(await client.propose(bytes));
-  expect(await failureOf(propose(msgpack.encode(null)))).toBe('RSL_COMMAND_EXCEPTION executed');
+  expect(await failureOf(propose(codec.encodeCommand(run(null))))).toBe(
+    'RSL_COMMAND_EXCEPTION executed',
+  );
   expect(await failureOf(propose(referenceBomb()))).toBe('RSL_COMMAND_UNREADABLE not-executed');
-  expect(await propose(msgpack.encode({ add: 1 }))).toBe(2);
+  expect(await propose(codec.encodeCommand(run({ add: 1 })))).toBe(2);
   await expectSurvival(cluster);
 });
 
 test('a resent command gets the error of its first attempt', async () => {
   const cluster = await startGroup(adder);
-  const { codec } = typed({ ...adder(), snapshot: () => 0, restore() {} });
   const session = await at(cluster, 1).relay.open(30_000);
   const send = (id: number): Promise<unknown> =>
     new Promise<Uint8Array>((resolve, reject) => {
       const range = { session, firstSequence: 1, acknowledged: 0 };
-      at(cluster, id).relay.propose(range, [msgpack.encode(null)], {
+      at(cluster, id).relay.propose(range, [codec.encodeCommand(run(null))], {
         result: (_, bytes) => resolve(bytes),
         error: (_, error) => reject(error),
       });
@@ -114,12 +142,12 @@ test('any thrown value fails only its command', async () => {
   ];
   Object.assign(values.at(-1) as object, { code: { toString: 1 } });
   const logger: Logger = { ...silentLogger, warn: (fields) => void JSON.stringify(fields) };
-  const execute = (command: unknown): void => {
-    if (typeof command === 'number') throw values[command];
-  };
-  const cluster = await startGroup(() => ({ execute }), { logger });
+  const thrower = stateless((args) => {
+    if (typeof args === 'number') throw values[args];
+  });
+  const cluster = await startGroup(() => thrower, { logger });
   for (const index of values.keys())
-    expect(await codeOf(at(cluster, 1).propose(index))).toBe('RSL_COMMAND_EXCEPTION');
+    expect(await codeOf(at(cluster, 1).propose(run(index)))).toBe('RSL_COMMAND_EXCEPTION');
   await expectSurvival(cluster);
 });
 
@@ -131,55 +159,66 @@ test('an exception is logged and counted, even if the logger cannot serialize it
   };
   const cluster = await startGroup(adder, { replicas: 1, logger: { ...silentLogger, warn } });
   for (let i = 0; i < 2; i += 1)
-    expect(await codeOf(at(cluster, 1).propose(null))).toBe('RSL_COMMAND_EXCEPTION');
+    expect(await codeOf(at(cluster, 1).propose(run(null)))).toBe('RSL_COMMAND_EXCEPTION');
   expect(lines).toEqual(['a command failed with an exception']);
   expect(at(cluster, 1).status().counters.commandExceptions).toBe(2);
 });
 
 test("onException: 'stop' stops the replica, but not for an undecodable command", async () => {
-  const cluster = await startGroup(() => ({ ...adder(), onException: 'stop' }), { replicas: 1 });
-  expect(await proposeBytes(cluster, Uint8Array.of(0x92, 1))).toMatch('RSL_COMMAND_UNREADABLE');
-  await codeOf(at(cluster, 1).propose(null));
+  const machine = defineMachine({
+    state: () => ({}),
+    commands: { run: (_, { add }: { add: number }) => add + 1 },
+    onException: 'stop',
+  });
+  const cluster = await startGroup(() => machine, { replicas: 1 });
+  expect(await proposeBytes(cluster, truncatedCall)).toMatch('RSL_COMMAND_UNREADABLE');
+  await codeOf(at(cluster, 1).propose(run(null)));
   await reach(cluster, 'stopped: RSL_STATE_MACHINE_FAILED');
 });
 
 test('a result that cannot be encoded fails only its caller', async () => {
-  const cyclic: unknown[] = [];
-  cyclic.push(cyclic);
-  const results = [Symbol('result'), 1n << 70n, cyclic];
-  const cluster = await startGroup(() => ({ execute: (index) => results[index as number] }));
+  const revoked = Proxy.revocable({}, {});
+  revoked.revoke();
+  const results = [Symbol('result'), () => 0, new WeakMap(), [revoked.proxy]];
+  const cluster = await startGroup(() => stateless((index) => results[index as number]));
   for (const index of results.keys())
-    expect(await failureOf(at(cluster, 1).propose(index))).toBe('RSL_RESULT_GONE executed');
+    expect(await failureOf(at(cluster, 1).propose(run(index)))).toBe('RSL_RESULT_GONE executed');
   await expectSurvival(cluster);
 });
 
 test('a stream omits a command that cannot be decoded, and continues', async () => {
   const cluster = await startGroup(echo);
   const stream = at(cluster, 2).executed();
-  await proposeBytes(cluster, Uint8Array.of(0x92, 1));
-  await at(cluster, 1).propose('next');
+  await proposeBytes(cluster, truncatedCall);
+  await at(cluster, 1).propose(run('next'));
   for await (const { commands } of stream) {
     if (commands.length === 0) continue;
-    expect(commands).toEqual(['next']);
+    expect(commands).toEqual([run('next')]);
     break;
   }
 });
 
 test('a command whose version is NaN, infinite or a fraction is refused', async () => {
-  const commandVersion = (command: unknown) => (typeof command === 'number' ? command : 1);
-  const cluster = await startGroup(() => ({ ...echo(), commandVersion }));
+  const commandVersion = (bytes: Uint8Array, start: number, end: number): number =>
+    Number(textOf(bytes.subarray(start, end)));
+  const machine = () => Object.assign(new DigestMachine(), { commandVersion });
+  const cluster = await new Cluster({ machine }).bootstrap();
+  onTestFinished(() => cluster.close());
+  const propose = (id: number, version: number): Promise<string> =>
+    codeOf(cluster.replica(id).propose(bytesOf(String(version))));
   for (const version of [NaN, Infinity, 1.5, 2 ** 16, 2 ** 32 + 1])
-    expect(await codeOf(at(cluster, 1).propose(version))).toBe('RSL_VERSION_NOT_ACTIVE');
-  expect(await codeOf(at(cluster, 1).propose(-1))).toBe('ok');
-  await expectSurvival(cluster);
+    expect(await propose(1, version)).toBe('RSL_VERSION_NOT_ACTIVE');
+  expect(await propose(1, -1)).toBe('ok');
+  for (const id of cluster.ids) await restart(cluster, id);
+  for (const id of cluster.ids) expect(await propose(id, 1)).toBe('ok');
 });
 
 test('a command that is not a Uint8Array is refused before it is queued', async () => {
   const cluster = await new Cluster({ replicas: 1 }).bootstrap();
   onTestFinished(() => cluster.close());
   for (const command of ['text', 7, null, {}, [1], new Uint16Array(2), new ArrayBuffer(2)])
-    expect(await codeOf(at(cluster, 1).propose(command))).toBe('RSL_INVALID_OPTION');
-  expect(await codeOf(at(cluster, 1).propose(Buffer.of(1)))).toBe('ok');
+    expect(await codeOf(cluster.replica(1).propose(command as never))).toBe('RSL_INVALID_OPTION');
+  expect(await codeOf(cluster.replica(1).propose(Buffer.of(1)))).toBe('ok');
 });
 
 test('extreme session fields from a client fail only their calls', async () => {
@@ -190,7 +229,11 @@ test('extreme session fields from a client fail only their calls', async () => {
   const send = (id: string, firstSequence: number, acknowledged: number): Promise<unknown> =>
     new Promise((resolve, reject) => {
       const listener = { result: resolve, error: (_: number, error: RslError) => reject(error) };
-      relay.propose({ session: id, firstSequence, acknowledged }, [Uint8Array.of(1)], listener);
+      relay.propose(
+        { session: id, firstSequence, acknowledged },
+        [codec.encodeCommand(run())],
+        listener,
+      );
     });
   for (const id of ['0.0', `${max}.0`, `${2 ** 48}.0`, `1.${2 ** 32 - 1}`, `1.${2 ** 32}`]) {
     for (const call of [relay.keepAlive(id, max), relay.close(id), send(id, 1, 0)].map(codeOf))
@@ -204,16 +247,38 @@ test('extreme session fields from a client fail only their calls', async () => {
 });
 
 test('a binary value has the same class wherever the bytes of its command came from', () => {
-  const { codec } = typed({ ...echo(), snapshot: () => 0, restore() {} });
-  const command = Buffer.from(msgpack.encode(Uint8Array.of(1)));
-  expect(Buffer.isBuffer(codec.decodeCommand?.(command))).toBe(false);
+  const command = Buffer.from(codec.encodeCommand(run(Uint8Array.of(1))));
+  expect(Object.getPrototypeOf(codec.decodeCommand?.(command).args)).toBe(Uint8Array.prototype);
 });
 
-test('the default codec encodes an object with more than 65,535 properties', () => {
-  const state = Object.fromEntries(Array.from({ length: 65_536 }, (_, i) => [i, 0]));
-  expect(Object.keys(msgpack.decode(msgpack.encode(state)) as object)).toHaveLength(65_536);
+test('encodes an object with more than 65,535 properties', () => {
+  const args = Object.fromEntries(Array.from({ length: 65_536 }, (_, i) => [i, 0]));
+  const decoded = codec.decodeCommand?.(codec.encodeCommand(run(args)));
+  expect(Object.keys(decoded?.args as object)).toHaveLength(65_536);
 });
-test('refuses an async `execute`, whose exceptions it could not catch', () => {
-  const machine = { execute: async () => 0, snapshot: () => 0, restore() {} };
-  expect(() => typed(machine)).toThrow('must be synchronous');
+
+test('decoding a command does not depend on the commands before it', () => {
+  const decode = (bytes: Uint8Array): unknown => {
+    try {
+      return codec.decodeCommand?.(bytes);
+    } catch {
+      return 'unreadable';
+    }
+  };
+  const values = fc.anything({ withDate: true, withMap: true, withSet: true });
+  const damaged = fc.tuple(values, fc.nat(), fc.nat(255)).map(([value, position, byte]) => {
+    const bytes = Uint8Array.from(codec.encodeCommand(run(value)));
+    return bytes.with(position % bytes.length, byte);
+  });
+  const property = fc.property(damaged, damaged, (command, other) => {
+    const first = decode(command);
+    decode(other);
+    expect(decode(command)).toEqual(first);
+  });
+  fc.assert(property, propertyRuns(2, 300));
+});
+
+test('refuses an async handler, whose exceptions it could not catch', () => {
+  const commands = { run: async () => 0 } as never;
+  expect(() => defineMachine({ state: () => ({}), commands })).toThrow('must be synchronous');
 });

@@ -1,6 +1,6 @@
 /** Tests divergence across restarts, snapshots, and state machines that persist their own state. */
 import { Readable } from 'node:stream';
-import { DivergedError, type Replica } from '@rsl/core';
+import { defineMachine, DivergedError, type Invocation, type Replica } from '@rsl/core';
 import type { ApplicationLayerContext, ReplicatedState } from '@rsl/core/protocol';
 import { SeededRandom } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
@@ -12,6 +12,8 @@ import {
   conditionsOf,
   counters,
   diverged,
+  fault,
+  fine,
   type GroupOptions,
   pass,
   reach,
@@ -22,12 +24,12 @@ import {
 const refusals = Array.from({ length: 4 }, () => 'RSL_DIVERGED');
 
 /** Makes a read at each level, and proposes a command. */
-const callCodesOf = (replica: Replica<unknown, unknown>): Promise<string[]> =>
+const callCodesOf = (replica: Replica<Invocation, unknown>): Promise<string[]> =>
   Promise.all([
     codeOf(replica.barrier('local')),
     codeOf(replica.barrier({ atLeast: 1 })),
     codeOf(replica.barrier('linearizable')),
-    codeOf(replica.propose('fine')),
+    codeOf(replica.propose(fine)),
   ]);
 
 const faultyThird = counters((id) => id === 3);
@@ -36,7 +38,7 @@ test.each([false, true])(
   'a restarted replica that is still wrong serves no call (worker: %s)',
   async (useWorker) => {
     const cluster = await startGroup(faultyThird, { useWorker });
-    await at(cluster, 1).propose('fault');
+    await at(cluster, 1).propose(fault);
     await reach(cluster, 'serving', 'serving', diverged);
     await restart(cluster, 3);
     expect(await callCodesOf(at(cluster, 3))).toEqual(refusals);
@@ -49,7 +51,7 @@ test.each([false, true])(
   async (useWorker) => {
     const cluster = await startGroup(faultyThird, { useWorker });
     await cluster.stop(3);
-    await at(cluster, 1).propose('fault');
+    await at(cluster, 1).propose(fault);
     await pass(100); // The checksums reach an engine thread at the next tick.
     await cluster.stop(2);
     const replica = await cluster.start(3);
@@ -60,12 +62,12 @@ test.each([false, true])(
 test('a replica recovers by restarting once the cause is gone', async () => {
   let isFixed = false;
   const cluster = await startGroup(counters((id) => id === 3 && !isFixed));
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'serving', 'serving', diverged);
   isFixed = true;
   await restart(cluster, 3);
   await reach(cluster, 'serving', 'serving', 'serving');
-  expect(await at(cluster, 3).propose('fine')).toBe(2);
+  expect(await at(cluster, 3).propose(fine)).toBe(2);
   await pass(2_000);
   expect(cluster.ids.flatMap((id) => cluster.replica(id).status().alarms)).toEqual([]);
 });
@@ -73,7 +75,7 @@ test('a replica recovers by restarting once the cause is gone', async () => {
 test('a group without an agreeing quorum recovers by a rolling restart with a fix', async () => {
   const fixed = new Set<number>();
   const cluster = await startGroup(counters((id) => !fixed.has(id)));
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'refusing', 'refusing', 'refusing');
   for (const id of cluster.ids) {
     fixed.add(id);
@@ -81,7 +83,7 @@ test('a group without an agreeing quorum recovers by a rolling restart with a fi
     await pass(2_000);
   }
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
-  expect(await at(cluster, 1).propose('fine')).toBe(2);
+  expect(await at(cluster, 1).propose(fine)).toBe(2);
 });
 
 test('delayed, reordered and repeated frames cause no verdict across restarts', async () => {
@@ -89,7 +91,7 @@ test('delayed, reordered and repeated frames cause no verdict across restarts', 
   const random = new SeededRandom(7);
   cluster.network.deliveryDelays = () => [random.nextInt(20), random.nextInt(1_500)];
   cluster.network.schedule = (delayMs, _, run) => clock.schedule(delayMs, run);
-  const stop = clock.everyMs(100, () => void codeOf(at(cluster, 1).propose('fine')));
+  const stop = clock.everyMs(100, () => void codeOf(at(cluster, 1).propose(fine)));
   for (const id of [2, 3, 2]) {
     await pass(1_000);
     await restart(cluster, id);
@@ -126,7 +128,7 @@ async function startWithImages(isFaulty: (id: number) => boolean) {
 test("a wrong snapshot stops its replica again, and a peer's snapshot repairs it", async () => {
   const { cluster, images, save } = await startWithImages((id) => id === 3);
   await at(cluster, 3).barrier('linearizable');
-  await at(cluster, 3).propose('fault');
+  await at(cluster, 3).propose(fault);
   images.set(3, await save(3));
   await reach(cluster, 'serving', 'serving', diverged);
   await restart(cluster, 3);
@@ -134,26 +136,32 @@ test("a wrong snapshot stops its replica again, and a peer's snapshot repairs it
   images.set(3, await save(1));
   await restart(cluster, 3);
   await proposeSome(cluster);
-  expect(await at(cluster, 3).propose('fine')).toBe(5);
+  expect(await at(cluster, 3).propose(fine)).toBe(5);
 });
 
 /** Starts counters whose state survives restarts. Deleting a replica's entry resets its state. */
 async function startPersistent(isFaulty: (id: number) => boolean, options: GroupOptions = {}) {
   const states = new Map<number, { slot: number; total: number }>();
   const cluster = await startGroup((id) => {
-    const state = states.get(id) ?? { slot: 0, total: 0 };
-    states.set(id, state);
-    return {
-      open: () => state.slot,
-      execute: (command) => (state.total += command === 'fault' && isFaulty(id) ? 2 : 1),
-      endSlot: ({ slot }) => void (state.slot = slot),
-    };
+    const stored = states.get(id) ?? { slot: 0, total: 0 };
+    states.set(id, stored);
+    return defineMachine({
+      state: () => stored,
+      open: ({ slot }) => ({ slot, version: 1 }),
+      save: ({ total }) => total,
+      load: (state, total: number, { slot }) => void Object.assign(state, { slot, total }),
+      commands: {
+        fine: (state) => (state.total += 1),
+        fault: (state) => (state.total += isFaulty(id) ? 2 : 1),
+      },
+      endSlot: (state, { slot }) => void (state.slot = slot),
+    });
   }, options);
   return { cluster, states };
 }
 
 async function proposeSome(cluster: Cluster): Promise<void> {
-  for (let i = 0; i < 3; i += 1) await at(cluster, 1).propose('fine');
+  for (let i = 0; i < 3; i += 1) await at(cluster, 1).propose(fine);
   await pass(1_500);
 }
 
@@ -165,14 +173,14 @@ test('persistent machines raise no alarm across restarts, and are still compared
   }
   await proposeSome(cluster);
   expect(conditionsOf(cluster)).toEqual(['serving', 'serving', 'serving']);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'serving', 'serving', diverged);
 });
 
 test('a verdict stands when the member that confirmed it restarts', async () => {
   const { cluster } = await startPersistent((id) => id === 3);
   await cluster.stop(2);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'refusing', 'refusing');
   await cluster.start(2);
   await reach(cluster, 'serving', 'serving', diverged);
@@ -184,7 +192,7 @@ test('a verdict stands when the member that confirmed it restarts', async () => 
 test('the alarm does not end merely because the differing member restarts', async () => {
   const { cluster } = await startPersistent((id) => id === 3);
   await cluster.stop(2);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'refusing', 'refusing');
   await restart(cluster, 3);
   await pass(3_000);
@@ -194,13 +202,13 @@ test('the alarm does not end merely because the differing member restarts', asyn
 test('a persistent machine recovers by deleting its state and replaying the log', async () => {
   let isFixed = false;
   const { cluster, states } = await startPersistent((id) => id === 3 && !isFixed);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'serving', 'serving', diverged);
   isFixed = true;
   states.delete(3);
   await restart(cluster, 3);
   await proposeSome(cluster);
-  expect(await at(cluster, 3).propose('fine')).toBe(5);
+  expect(await at(cluster, 3).propose(fine)).toBe(5);
 });
 
 test.each([false, true])(
@@ -208,7 +216,7 @@ test.each([false, true])(
   async (useWorker) => {
     let isFixed = false;
     const { cluster, states } = await startPersistent((id) => id === 3 && !isFixed, { useWorker });
-    await at(cluster, 1).propose('fault');
+    await at(cluster, 1).propose(fault);
     await reach(cluster, 'serving', 'serving', diverged);
     isFixed = true;
     for (let i = 0; i < 2; i += 1) {
@@ -223,7 +231,7 @@ test.each([false, true])(
     await cluster.start(3);
     await reach(cluster, 'serving', 'serving', 'serving');
     await restart(cluster, 3);
-    expect(await at(cluster, 3).propose('fine')).toBe(2);
+    expect(await at(cluster, 3).propose(fine)).toBe(2);
   },
 );
 
@@ -232,14 +240,14 @@ test('the difference is durable when the replica reports that it has stopped', a
   const records = new Promise((resolve) => {
     at(cluster, 3).on('stopped', () => resolve(cluster.disks.get(3)?.records.map((r) => r.kind)));
   });
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   expect(await records).toContain('divergence');
 });
 
 test('an alarm survives a restart, and is forgotten once a quorum has agreed', async () => {
   const { cluster } = await startPersistent((id) => id === 3);
   await cluster.stop(2);
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'refusing', 'refusing');
   await restart(cluster, 3);
   await cluster.start(2);
@@ -251,7 +259,7 @@ test('an alarm survives a restart, and is forgotten once a quorum has agreed', a
 test('a rebuilt state is refused until a quorum has been compared with it', async () => {
   let isFixed = false;
   const cluster = await startGroup(counters((id) => id === 3 && !isFixed));
-  await at(cluster, 1).propose('fault');
+  await at(cluster, 1).propose(fault);
   await reach(cluster, 'serving', 'serving', diverged);
   isFixed = true;
   await restart(cluster, 3);

@@ -1,5 +1,6 @@
 /** Short simulations of wrong clocks, throwing commands, divergence, mixed versions and limits. */
-import { typed } from '@rsl/core';
+import { defineMachine } from '@rsl/core';
+import { machineCodec } from '@rsl/core/client';
 import {
   type FaultProfile,
   Simulation,
@@ -92,20 +93,18 @@ test('worker engines withstand the same faults', async () => {
 
 test('a custom state machine gets its version, its command versions and time resets', async () => {
   const seen = { versions: new Set<number>(), codes: new Set<unknown>(), timeResets: 0 };
-  const stateMachine = () =>
-    typed<number, number, null>({
-      version: 2,
-      commandVersion: (required) => (required <= 2 ? required : undefined),
-      execute: (required) => (seen.versions.add(required), required),
-      timeReset: () => void (seen.timeResets += 1),
-      snapshot: () => null,
-      restore: () => {},
-    });
-  const { codec } = stateMachine();
+  const machine = defineMachine({
+    version: 2,
+    state: () => ({}),
+    commands: { record: (_, __: undefined, { version }) => void seen.versions.add(version) },
+    introducedIn: { record: 2 },
+    timeReset: () => void (seen.timeResets += 1),
+  });
+  const codec = machineCodec();
   await simulateUntil({ wrongClock: 3 }, [({ timeResets }) => timeResets > 0], {
-    stateMachine,
+    stateMachine: () => machine.create(),
     workload: async (turn) => {
-      const command = codec.encodeCommand(turn.random.pick([2, 3]));
+      const command = codec.encodeCommand({ name: turn.random.pick(['record', 'unknown']) });
       await turn.propose(command).catch(({ code }: { code: unknown }) => seen.codes.add(code));
     },
   });

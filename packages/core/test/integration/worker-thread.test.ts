@@ -1,12 +1,13 @@
 /** Tests `isolation: 'thread'` with real worker threads. */
 import { Worker } from 'node:worker_threads';
 import {
+  defineMachine,
+  type Invocation,
   type Logger,
   type Replica,
   type ReplicaOptions,
   silentLogger,
   startReplica,
-  typed,
 } from '@rsl/core';
 import { memoryLog } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
@@ -18,33 +19,32 @@ import {
 } from '../worker/single-node-ports.ts';
 
 const members = [{ id: 1, addresses: { memory: 'nowhere' } }];
-const started: Replica<number, number>[] = [];
+const started: Replica<Invocation, unknown>[] = [];
 
 afterEach(async () => {
   for (const replica of started.splice(0)) await replica.close();
 });
 
-const createCounter = (onExecute: (n: number) => void = () => undefined) => {
-  let total = 0;
-  return typed({
+const createCounter = (onExecute: (n: number) => void = () => undefined) =>
+  defineMachine({
     onException: 'stop',
-    execute: (n: number) => {
-      onExecute(n);
-      total += n;
-      return total;
+    state: () => ({ total: 0 }),
+    commands: {
+      add(state, n: number) {
+        onExecute(n);
+        return (state.total += n);
+      },
+      addLength: (state, text: string) => (state.total += text.length),
     },
-    snapshot: () => total,
-    restore: (state: number) => {
-      total = state;
-    },
-  });
-};
+  }).create();
+
+const add = (args: number): Invocation => ({ name: 'add', args });
 
 async function start(
   fault: TransportFault,
-  overrides: Partial<ReplicaOptions<number, number>> = {},
-): Promise<Replica<number, number>> {
-  const replica = await startReplica<number, number>({
+  overrides: Partial<ReplicaOptions<Invocation, unknown>> = {},
+): Promise<Replica<Invocation, unknown>> {
+  const replica = await startReplica<Invocation, unknown>({
     group: 'single',
     self: 1,
     isolation: 'thread',
@@ -60,9 +60,9 @@ async function start(
 test('serves commands, reads, sessions, status and metrics', async () => {
   const replica = await start('none');
   expect(await replica.bootstrap(members)).toBe('bootstrapped');
-  expect(await replica.propose(2)).toBe(2);
+  expect(await replica.propose(add(2))).toBe(2);
   const session = await replica.openSession();
-  expect(await session.propose(3)).toBe(5);
+  expect(await session.propose(add(3))).toBe(5);
   await session.close();
   expect(await replica.barrier('linearizable')).toBe(replica.status().executedThrough);
   await until('the status shows a leader', () => replica.status().state === 'leader');
@@ -74,33 +74,22 @@ test('serves commands, reads, sessions, status and metrics', async () => {
 
 test('executes commands that are larger than the shared rings', async () => {
   const limits = { slotRingBytesMax: 65_536, stagedBytesMax: 65_536 };
-  let bytes = 0;
-  const stateMachine = typed({
-    execute: (text: string) => (bytes += text.length),
-    snapshot: () => bytes,
-    restore: (state: number) => {
-      bytes = state;
-    },
-  });
-  const replica = await start('none', { limits, stateMachine: stateMachine as never });
+  const replica = await start('none', { limits });
   await replica.bootstrap(members);
-  const large = 'x'.repeat(600_000) as never;
+  const large = { name: 'addLength', args: 'x'.repeat(600_000) };
   const results = await Promise.all([replica.propose(large), replica.propose(large)]);
   expect(results).toEqual([600_000, 1_200_000]);
 });
 
 test('a blocked state machine does not stall the engine or lose later commands', async () => {
-  const block = (ms: number): void => {
-    const untilMs = performance.now() + ms;
-    while (performance.now() < untilMs);
-  };
+  const block = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
   const stateMachine = createCounter((n) => block(n === 1 ? 1_500 : 0));
   const replica = await start('none', { stateMachine });
   await replica.bootstrap(members);
-  await replica.propose(0);
+  await replica.propose(add(0));
   const { turnDelayUs } = replica.metrics({ reset: true });
   expect(turnDelayUs.count).toBeGreaterThan(0);
-  expect(await Promise.all([replica.propose(1), replica.propose(2)])).toEqual([1, 3]);
+  expect(await Promise.all([replica.propose(add(1)), replica.propose(add(2))])).toEqual([1, 3]);
   // The engine kept ticking while the state machine was blocked.
   await until('the ticks are reported', () => replica.metrics().turnDelayUs.count > 50);
   expect(replica.status().counters.leading).toBe(1);
@@ -114,7 +103,7 @@ test.each<[TransportFault, string]>([
   const logger: Logger = { ...silentLogger, error: (fields) => void logged.push(fields) };
   const replica = await start(fault, { logger });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
-  const call = replica.propose(1);
+  const call = replica.propose(add(1));
   await expect(call).rejects.toMatchObject({
     code: expect.stringMatching(/RSL_(CLOSED|OUTCOME_UNKNOWN)/) as string,
   });
@@ -136,7 +125,7 @@ test('detects that the engine thread exited while the calling thread was blocked
     setImmediate(block);
     return 0;
   };
-  const replica = await start('exit', { stateMachine: { ...createCounter(), open } });
+  const replica = await start('exit', { stateMachine: Object.assign(createCounter(), { open }) });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
   expect(await stopped).toMatchObject({ error: { code: 'RSL_ENGINE_FAILED' } });
 });
@@ -148,7 +137,7 @@ test('a state machine failure stops the replica and its engine', async () => {
   const replica = await start('none', { stateMachine });
   const stopped = new Promise((resolve) => replica.on('stopped', resolve));
   await replica.bootstrap(members);
-  await expect(replica.propose(1)).rejects.toMatchObject({ outcome: 'unknown' });
+  await expect(replica.propose(add(1))).rejects.toMatchObject({ outcome: 'unknown' });
   expect(await stopped).toMatchObject({ error: { code: 'RSL_STATE_MACHINE_FAILED' } });
 });
 

@@ -1,27 +1,28 @@
 /** Runs real replicas on a shared log. */
-import { type Replica, startReplica, typed } from '@rsl/core';
+import { defineMachine, type Invocation, type Replica, startReplica } from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { sharedFileLog } from '../../src/index.ts';
 import { KiB, createTempDirectory } from '../fixture.ts';
 
+const summer = defineMachine({
+  state: () => ({ sum: 0 }),
+  commands: { add: (state, n: number) => (state.sum += n) },
+});
+const add = (args: number): Invocation => ({ name: 'add', args });
+
 /** Starts the only member of a group whose state is the sum of its commands. */
 async function start(
   group: string,
   log: ReturnType<ReturnType<typeof sharedFileLog>['group']>,
-): Promise<Replica<number, number>> {
-  let sum = 0;
+): Promise<Replica<Invocation, unknown>> {
   const replica = await startReplica({
     group,
     self: 1,
     log,
     transport: memoryTransport(new MemoryNetwork(), 'memory:1'),
     peers: [],
-    stateMachine: typed({
-      execute: (n: number) => (sum += n),
-      snapshot: () => sum,
-      restore: (state: number) => void (sum = state),
-    }),
+    stateMachine: summer.create(),
   });
   return replica;
 }
@@ -34,7 +35,7 @@ test("restores each group's own state after a restart", async () => {
     const replicas = await Promise.all(groups.map((group) => start(group, shared.group())));
     for (const [i, replica] of replicas.entries()) {
       if (round === 1) await replica.bootstrap([{ id: 1, addresses }]);
-      expect(await replica.propose(i + 1)).toBe(round * (i + 1));
+      expect(await replica.propose(add(i + 1))).toBe(round * (i + 1));
     }
     await Promise.all(replicas.map((replica) => replica.close()));
   }

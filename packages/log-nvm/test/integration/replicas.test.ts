@@ -1,5 +1,11 @@
 /** Runs real replicas on NVM logs. */
-import { defaultLimits, type Replica, startReplica, typed } from '@rsl/core';
+import {
+  defaultLimits,
+  defineMachine,
+  type Invocation,
+  type Replica,
+  startReplica,
+} from '@rsl/core';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { describe, expect, test } from 'vitest';
 import { nvmLog, type NvmLogOptions } from '../../src/index.ts';
@@ -14,6 +20,12 @@ import {
 
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 
+const summer = defineMachine({
+  state: () => ({ sum: 0 }),
+  commands: { add: (state, n: number) => (state.sum += n) },
+});
+const add = (args: number): Invocation => ({ name: 'add', args });
+
 /** Three replicas, each with its own log, whose state is the sum of their commands. */
 class SumCluster {
   readonly files = members.map(() => createTempFilePath());
@@ -24,28 +36,23 @@ class SumCluster {
     this.#options = options;
   }
 
-  start(): Promise<Replica<number, number>[]> {
+  start(): Promise<Replica<Invocation, unknown>[]> {
     return Promise.all(
-      members.map(({ id }, i) => {
-        let sum = 0;
-        return startReplica({
+      members.map(({ id }, i) =>
+        startReplica({
           group: 'sums',
           self: id,
           log: nvmLog(this.files[i] as string, this.#options),
           transport: memoryTransport(this.#network, `memory:${id}`),
           peers: members.filter((member) => member.id !== id),
-          stateMachine: typed({
-            execute: (n: number) => (sum += n),
-            snapshot: () => sum,
-            restore: (state: number) => void (sum = state),
-          }),
-        });
-      }),
+          stateMachine: summer.create(),
+        }),
+      ),
     );
   }
 }
 
-const stop = (replicas: readonly Replica<number, number>[]) =>
+const stop = (replicas: readonly Replica<Invocation, unknown>[]) =>
   Promise.all(replicas.map((replica) => replica.close()));
 
 // Under the default limits, a log must be at least 32 MiB: twice `logReserveBytes`.
@@ -60,11 +67,12 @@ describe.each(Object.entries(modes))('%s', (_, options) => {
     let sum = 0;
     for (const round of [1, 2, 3]) {
       const replicas = await cluster.start();
-      const [first] = replicas as [Replica<number, number>];
+      const [first] = replicas as [Replica<Invocation, unknown>];
       if (round === 1) await first.bootstrap(members);
-      for (const replica of replicas) expect(await replica.propose(round)).toBe((sum += round));
-      const proposals = Array.from({ length: 200 }, () => first.propose(1));
-      expect(Math.max(...(await Promise.all(proposals)))).toBe((sum += 200));
+      for (const replica of replicas)
+        expect(await replica.propose(add(round))).toBe((sum += round));
+      const proposals = Array.from({ length: 200 }, () => first.propose(add(1)));
+      expect(Math.max(...((await Promise.all(proposals)) as number[]))).toBe((sum += 200));
       await stop(replicas);
     }
   });
@@ -73,7 +81,7 @@ describe.each(Object.entries(modes))('%s', (_, options) => {
     const cluster = new SumCluster(options);
     const before = await cluster.start();
     await before[0]?.bootstrap(members);
-    for (let n = 1; n <= 20; n += 1) await before[n % 3]?.propose(n);
+    for (let n = 1; n <= 20; n += 1) await before[n % 3]?.propose(add(n));
     await stop(before);
 
     const [file] = cluster.files as [string];
@@ -86,7 +94,7 @@ describe.each(Object.entries(modes))('%s', (_, options) => {
 
     const after = await cluster.start();
     // The sum is correct only if the replica has executed the lost slot.
-    expect(await after[0]?.propose(0)).toBe(210);
+    expect(await after[0]?.propose(add(0))).toBe(210);
     await stop(after);
     const repaired = await openFirstLog();
     expect(repaired.info().damaged.size).toBe(0);

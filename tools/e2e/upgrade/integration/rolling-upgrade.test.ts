@@ -5,12 +5,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { type PeerAddress, typed } from '@rsl/core';
-import { type Client, connectClient } from '@rsl/core/client';
+import type { Commands, Invocation, PeerAddress } from '@rsl/core';
+import { type Client, connectClient, machineCalls, machineCodec } from '@rsl/core/client';
 import { tcpConnector } from '@rsl/transport-tcp';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { freePort } from '../../../../apps/server/test/free-port.ts';
-import { createLedgerV2, type LedgerCommand } from '../ledger.ts';
+import type { ledgerV2 } from '../ledger.ts';
 import type { LedgerOptions, LedgerReport } from '../ledger-process.ts';
 
 type Release = Pick<LedgerOptions, 'groupVersionMax' | 'release'>;
@@ -56,17 +56,19 @@ class LedgerProcess {
 /** Deposits into one account repeatedly. Each result shows that a deposit executed once. */
 class Depositor {
   readonly account: string;
-  readonly client: Client<LedgerCommand, number>;
+  readonly client: Client<Invocation, unknown>;
+  readonly commands: Commands<typeof ledgerV2>;
   readonly failures: unknown[] = [];
   balance = 0;
   #isRunning = true;
   readonly #done: Promise<unknown>;
 
   constructor(account: string, addresses: readonly string[], connectTo: 'any' | 'leader') {
-    const { codec } = typed(createLedgerV2());
+    const codec = machineCodec();
     const options = { addresses, codec, connectTo, timings: { retryMsMax: 100 } };
     this.account = account;
     this.client = connectClient({ group: 'ledger', connector: tcpConnector(), ...options });
+    this.commands = machineCalls<typeof ledgerV2>(this.client).commands;
     this.#done = this.#run().catch((error: unknown) => this.failures.push(error));
   }
 
@@ -76,9 +78,8 @@ class Depositor {
   }
 
   async #run(): Promise<void> {
-    const command = { kind: 'deposit', account: this.account } as const;
     while (this.#isRunning) {
-      const balance = await this.client.propose(command, callOptions);
+      const balance = await this.commands.deposit(this.account, callOptions);
       expect(balance).toBe(this.balance + 1);
       this.balance = balance;
       // Leaves CPU time for the process that is starting.
@@ -155,15 +156,16 @@ const groupVersions = async (): Promise<number[]> =>
 
 test('an upgrade and a rollback under load fail no command and leave equal states', async () => {
   // This client stays with its replica, so a reconnect does not obscure a command's rejection.
-  const { client } = depositors[1] as Depositor;
+  const { commands } = depositors[1] as Depositor;
   const transfer = (): Promise<number> =>
-    client.propose({ kind: 'transfer', from: 'savings', to: 'gift' }, callOptions);
+    commands.transfer({ from: 'savings', to: 'gift' }, callOptions);
   const expectVersion1 = async (): Promise<void> => {
     await expect(transfer()).rejects.toMatchObject({ code: 'RSL_VERSION_NOT_ACTIVE' });
     expect(await groupVersions()).toEqual([1, 1, 1]);
+    for (const { state } of await reports()) expect(state).not.toHaveProperty('transfers');
   };
   await expectProgress();
-  await client.propose({ kind: 'deposit', account: 'savings' }, callOptions);
+  await commands.deposit('savings', callOptions);
 
   await restart(heldRelease);
   await expectVersion1();

@@ -1,9 +1,15 @@
 /** Runs the replicas of one child process. A `block` command stalls their state machine. */
 import { join } from 'node:path';
-import { type PeerAddress, type Replica, startReplica, typed } from '@rsl/core';
+import {
+  defineMachine,
+  type Invocation,
+  type PeerAddress,
+  type Replica,
+  startReplica,
+} from '@rsl/core';
 import { fileLog } from '@rsl/log-file';
 import { tcp } from '@rsl/transport-tcp';
-import { type BlockCommand, LatencyProbe, measureThroughput, type ProbeStats } from './client.ts';
+import { LatencyProbe, measureThroughput, type ProbeStats } from './client.ts';
 
 export interface BlockingReplicasOptions {
   readonly id: number;
@@ -22,24 +28,21 @@ export interface BlockingReplicaStatus {
 
 const sleepCell = new Int32Array(new SharedArrayBuffer(4));
 
-function createCounter(id: number) {
-  let total = 0;
-  return typed({
-    execute: (command: BlockCommand) => {
-      if (command.kind === 'add') return (total += 1);
-      // Blocks like a long system call, without taking CPU time from the other processes.
-      if (command.id === id) Atomics.wait(sleepCell, 0, 0, command.ms);
-      return total;
-    },
-    snapshot: () => total,
-    restore: (state: number) => {
-      total = state;
+/** `add` increments a counter. `block` stalls the state machine of replica `id` for `ms`. */
+const defineCounter = (self: number) =>
+  defineMachine({
+    state: () => ({ total: 0 }),
+    commands: {
+      add: (state) => (state.total += 1),
+      block(_, { id, ms }: { id: number; ms: number }) {
+        // Blocks like a long system call, without taking CPU time from the other processes.
+        if (id === self) Atomics.wait(sleepCell, 0, 0, ms);
+      },
     },
   });
-}
 
 interface LocalReplica {
-  readonly replica: Replica<BlockCommand, number>;
+  readonly replica: Replica<Invocation, unknown>;
   readonly encodedAdd: Uint8Array;
   probe?: LatencyProbe;
 }
@@ -55,7 +58,7 @@ export class BlockingReplicas {
 
   async open(group: string, folder: string, members: readonly PeerAddress[]): Promise<void> {
     const { id, isolation } = this.#options;
-    const stateMachine = createCounter(id);
+    const stateMachine = defineCounter(id).create();
     const replica = await startReplica({
       group,
       self: id,
@@ -65,7 +68,7 @@ export class BlockingReplicas {
       transport: tcp(String(members.find((member) => member.id === id)?.addresses['tcp'])),
       peers: members.filter((member) => member.id !== id),
     });
-    const encodedAdd = stateMachine.codec.encodeCommand({ kind: 'add' });
+    const encodedAdd = stateMachine.codec.encodeCommand({ name: 'add' });
     this.#groups.set(group, { replica, encodedAdd });
   }
 
@@ -91,7 +94,7 @@ export class BlockingReplicas {
   }
 
   async block(group: string, ms: number): Promise<void> {
-    const command = { kind: 'block', id: this.#options.id, ms } as const;
+    const command = { name: 'block', args: { id: this.#options.id, ms } };
     await this.#getLocal(group).replica.propose(command, { timeoutMs: ms + 60_000 });
   }
 

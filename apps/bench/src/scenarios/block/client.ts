@@ -1,17 +1,12 @@
 /** Generates load for `rsl-bench block`: light load for latency, and full load for throughput. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Replica } from '@rsl/core';
+import type { Invocation, Replica } from '@rsl/core';
 import { roundTo } from '../../math.ts';
 
 const probesInFlight = 8;
 const timeoutMs = 60_000;
 const commandsPerCall = 1_000;
 const callsInFlight = 20;
-
-/** `add` increments a counter. `block` stalls the state machine of replica `id` for `ms`. */
-export type BlockCommand =
-  | { readonly kind: 'add' }
-  | { readonly kind: 'block'; readonly id: number; readonly ms: number };
 
 export interface ProbeStats {
   readonly acknowledged: number;
@@ -23,12 +18,12 @@ export interface ProbeStats {
 
 /** Keeps a few commands in flight and records their latency. */
 export class LatencyProbe {
-  readonly #replica: Replica<BlockCommand, number>;
+  readonly #replica: Replica<Invocation, unknown>;
   readonly #latenciesMs: number[] = [];
   #errors = 0;
   #isRunning = true;
 
-  constructor(replica: Replica<BlockCommand, number>) {
+  constructor(replica: Replica<Invocation, unknown>) {
     this.#replica = replica;
     for (let i = 0; i < probesInFlight; i += 1) void this.#run();
   }
@@ -45,7 +40,7 @@ export class LatencyProbe {
     while (this.#isRunning) {
       const sentAtMs = performance.now();
       try {
-        await this.#replica.propose({ kind: 'add' }, { timeoutMs });
+        await this.#replica.propose({ name: 'add' }, { timeoutMs });
         if (this.#isRunning) this.#latenciesMs.push(performance.now() - sentAtMs);
       } catch {
         this.#errors += 1;

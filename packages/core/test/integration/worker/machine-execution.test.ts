@@ -1,0 +1,5 @@
+/** Reruns ../../machine-execution.test.ts with each engine in an in-process worker. */
+import { clusterMode } from '../../cluster.ts';
+
+clusterMode.useWorker = true;
+await import('../../machine-execution.test.ts');

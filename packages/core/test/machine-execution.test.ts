@@ -1,0 +1,191 @@
+/** Tests how a defined machine executes slots: application errors, slot hooks and persistence. */
+import {
+  ApplicationError,
+  defineMachine,
+  type Invocation,
+  type MachineInstance,
+  type Replica,
+  type StateMachine,
+} from '@rsl/core';
+import { afterEach, expect, test } from 'vitest';
+import { Cluster, until } from './cluster.ts';
+
+let cluster: Cluster | undefined;
+
+afterEach(async () => {
+  await cluster?.close();
+  cluster = undefined;
+});
+
+const replicaOf = (id: number): Replica<Invocation, unknown> =>
+  cluster?.replica(id) as unknown as Replica<Invocation, unknown>;
+
+/** Handles withdrawals. `attempts` also counts the ones that fail. */
+const defineAccount = (onException: 'reject' | 'stop') =>
+  defineMachine({
+    onException,
+    state: () => ({ balance: 10, attempts: 0 }),
+    commands: {
+      withdraw(state, amount: number) {
+        state.attempts += 1;
+        if (amount > state.balance) {
+          throw new ApplicationError('insufficient-funds', `only ${state.balance} are left`, {
+            missing: amount - state.balance,
+          });
+        }
+        return (state.balance -= amount);
+      },
+      fault() {
+        throw new Error('injected bug');
+      },
+    },
+  });
+
+async function startAccountCluster(onException: 'reject' | 'stop'): Promise<Cluster> {
+  const account = defineAccount(onException);
+  cluster = await new Cluster({ machine: () => account.create() }).bootstrap();
+  return cluster;
+}
+
+test.each(['reject', 'stop'] as const)(
+  'an ApplicationError fails only its command, and the replicas continue (%s)',
+  async (onException) => {
+    const group = await startAccountCluster(onException);
+    const withdraw = (id: number, args: number) =>
+      replicaOf(id).propose({ name: 'withdraw', args });
+    expect(await withdraw(1, 4)).toBe(6);
+    const error = await withdraw(2, 9).catch((thrown: unknown) => thrown);
+    expect(error).toBeInstanceOf(ApplicationError);
+    expect(error).toMatchObject({
+      code: 'insufficient-funds',
+      message: 'only 6 are left',
+      data: { missing: 3 },
+    });
+    expect(await withdraw(3, 6)).toBe(0);
+    for (const id of group.ids) await replicaOf(id).barrier('linearizable');
+    // The increment before the throw is not rolled back on any replica.
+    const states = [...group.machines.values()].map(
+      (machine) => (machine as MachineInstance).state,
+    );
+    expect(states).toEqual([1, 2, 3].map(() => ({ balance: 0, attempts: 3 })));
+  },
+);
+
+/** Executes `commands` as one slot and returns the results. Result 1 is marked as not wanted. */
+function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Array[]): Uint8Array[] {
+  const results: Uint8Array[] = [];
+  const ends = commands.map((_, i) =>
+    commands.slice(0, i + 1).reduce((sum, { length }) => sum + length, 0),
+  );
+  machine.execute(
+    {
+      slot,
+      timeMs: 5,
+      version: 1,
+      live: true,
+      count: commands.length,
+      bytes: Buffer.concat(commands),
+      start: (i) => ends[i - 1] ?? 0,
+      end: (i) => ends[i] ?? 0,
+      session: () => undefined,
+    },
+    { isWanted: (i) => i !== 1, push: (result) => results.push(result), recordError() {} },
+  );
+  return results;
+}
+
+/** Records the calls to its hooks, and each successful command. */
+const hookRecorder = defineMachine({
+  onException: 'stop',
+  state: (): string[] => [],
+  beginSlot: (calls, { slot, timeMs, live }) => void calls.push(`begin ${slot} ${timeMs} ${live}`),
+  endSlot: (calls, { slot }) => void calls.push(`end ${slot}`),
+  commands: {
+    record: (calls, text: string, { slot, offset }) => calls.push(`${text} ${slot}.${offset}`),
+    reject() {
+      throw new ApplicationError('rejected', 'the command was rejected');
+    },
+    fault() {
+      throw new Error('a fault');
+    },
+  },
+});
+
+test('calls beginSlot and endSlot around every slot, even an empty one', () => {
+  const machine = hookRecorder.create();
+  const encode = (name: string, args?: string) => machine.codec.encodeCommand({ name, args });
+  executeSlot(machine, 3, encode('record', 'a'), encode('reject'), encode('record', 'b'));
+  executeSlot(machine, 4);
+  const expected = ['begin 3 5 true', 'a 3.0', 'b 3.2', 'end 3', 'begin 4 5 true', 'end 4'];
+  expect(machine.state).toEqual(expected);
+});
+
+test('does not call endSlot after an exception that stops the replica', () => {
+  // A machine that commits a transaction in endSlot must not commit half of a slot.
+  const machine = hookRecorder.create();
+  const fault = machine.codec.encodeCommand({ name: 'fault' });
+  expect(() => executeSlot(machine, 3, fault)).toThrow('a fault');
+  expect(machine.state).toEqual(['begin 3 5 true']);
+});
+
+test('distinguishes a result from an identical-looking error, and omits unwanted results', () => {
+  const fields = { code: 'code', message: 'message', data: undefined };
+  const machine = defineMachine({
+    state: () => ({}),
+    commands: {
+      succeed: () => fields,
+      fail() {
+        throw new ApplicationError('code', 'message');
+      },
+    },
+  }).create();
+  const { codec } = machine;
+  const succeed = codec.encodeCommand({ name: 'succeed' });
+  const fail = codec.encodeCommand({ name: 'fail' });
+  const [value, unwanted, error] = executeSlot(machine, 1, succeed, succeed, fail);
+  expect(codec.decodeResult(value as Uint8Array)).toEqual(fields);
+  expect(unwanted).toHaveLength(0);
+  expect(() => codec.decodeResult(error as Uint8Array)).toThrowError(
+    expect.objectContaining({ name: 'ApplicationError', ...fields }) as Error,
+  );
+});
+
+test('with onException stop, an exception stops every replica that executes it', async () => {
+  // The third replica may never learn the decision, because the quorum is gone.
+  const group = await startAccountCluster('stop');
+  const call = replicaOf(1).propose({ name: 'fault' });
+  const rejection = expect(call).rejects.toMatchObject({ outcome: 'unknown' });
+  const stopped = (): number[] =>
+    group.ids.filter((id) => replicaOf(id).status().state === 'stopped');
+  await until('a majority to stop', () => stopped().length >= 2);
+  for (const id of stopped()) {
+    expect(replicaOf(id).status().reason?.code).toBe('RSL_STATE_MACHINE_FAILED');
+    expect(replicaOf(id).status().reason?.message).toMatch(/slot \d+: injected bug.*skip: \[/);
+  }
+  await group.close();
+  await rejection;
+});
+
+test('a persistent machine reports its slot in open, so nothing executes twice', async () => {
+  const disk = { slot: 0, commands: [] as string[] };
+  const machine = defineMachine({
+    state: () => ({ transaction: [] as string[] }),
+    open: async () => ({ slot: disk.slot, version: 1 }),
+    save: () => disk.commands,
+    load: (_, commands: string[], { slot }) => void Object.assign(disk, { commands, slot }),
+    commands: { append: ({ transaction }, text: string) => transaction.push(text) },
+    endSlot({ transaction }, { slot }) {
+      disk.commands.push(...transaction.splice(0));
+      disk.slot = slot;
+    },
+  });
+  cluster = await new Cluster({ replicas: 1, machine: () => machine.create() }).bootstrap();
+  const append = (args: string) => replicaOf(1).propose({ name: 'append', args });
+  await append('a');
+  await append('b');
+  await cluster.stop(1);
+  await cluster.start(1);
+  await cluster.leader();
+  await append('c');
+  expect(disk.commands).toEqual(['a', 'b', 'c']);
+});
