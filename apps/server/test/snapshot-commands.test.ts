@@ -180,7 +180,9 @@ test('opens at most four snapshots, and closes a fully read one to open another'
   expect(textOf(await read(2, 800))).toHaveLength(200);
   expect(textOf(await read(5))).toHaveLength(400);
   expect([...fake.readers]).toEqual([1, 3, 4, 5]);
-  expect(textOf(await read(7))).toMatch(/^RSL_SNAPSHOT_GONE /);
+  expect(textOf(await read(7))).toMatch(
+    new RegExp(`^RSL_SNAPSHOT_GONE .*with digest ${metaOf(7).digest}`),
+  );
 });
 
 test('rejects invalid subcommands and arguments', async () => {

@@ -1,5 +1,4 @@
 /** Implements `rsl-server snapshot` by calling a running server. Results are printed as JSON. */
-import { SnapshotGoneError } from '@rsl/core';
 import type { SnapshotMeta } from '@rsl/core/protocol';
 import { copySnapshot, type SavedSnapshot } from '@rsl/snapshot';
 import { type AdminClient, withAdminClient } from '../cli-common/admin-client.ts';
@@ -67,6 +66,6 @@ function createProgressReporter(totalBytes: number): (copiedBytes: number) => vo
 
 /** An error reply carries its code at the start of the message. */
 const isSnapshotGone = (error: unknown): boolean =>
-  error instanceof Error && error.message.startsWith(new SnapshotGoneError(0).code);
+  error instanceof Error && error.message.startsWith('RSL_SNAPSHOT_GONE');
 
 const summarize = ({ slot, bytes, digest }: SnapshotMeta): object => ({ slot, bytes, digest });

@@ -91,7 +91,7 @@ export class SnapshotAdmin {
 
   #open(digest: string): OpenSnapshot {
     const meta = this.list.find((snapshot) => snapshot.digest === digest);
-    if (meta === undefined) throw new SnapshotGoneError(0);
+    if (meta === undefined) throw new SnapshotGoneError({ digest });
     if (this.#openByDigest.size >= readersMax) this.#closeOneFinishedReader();
     if (this.#openByDigest.size >= readersMax) {
       throw new OverloadedError('readersMax', `${readersMax} snapshots are already being copied`);

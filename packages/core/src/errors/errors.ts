@@ -430,8 +430,12 @@ export class SnapshotCorruptError extends RslError {
 /** The snapshot was deleted or replaced. */
 export class SnapshotGoneError extends RslError {
   override readonly name = 'SnapshotGoneError';
-  constructor(slot: number) {
-    super('RSL_SNAPSHOT_GONE', 'none', `the snapshot of slot ${slot} was deleted or replaced`);
+  constructor(snapshot: { readonly slot: number } | { readonly digest: string }) {
+    const name =
+      'slot' in snapshot
+        ? `of slot ${snapshot.slot}`
+        : `with digest ${snapshot.digest.slice(0, 64)}`;
+    super('RSL_SNAPSHOT_GONE', 'none', `the snapshot ${name} was deleted or replaced`);
   }
 }
 

@@ -75,7 +75,7 @@ class MemorySnapshotStore implements SnapshotStore {
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
     this.#assertOpen();
     const snapshot = this.#disk.snapshots.get(meta.slot);
-    if (snapshot?.meta.digest !== meta.digest) throw new SnapshotGoneError(meta.slot);
+    if (snapshot?.meta.digest !== meta.digest) throw new SnapshotGoneError(meta);
     await this.#ioDelay();
     checkReadable(this.#disk);
     return openReader(this.#disk, snapshot, this.#ioDelay);

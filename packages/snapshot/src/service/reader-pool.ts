@@ -52,7 +52,7 @@ export class ReaderPool {
 
   async #openReader(digest: string): Promise<SnapshotReader> {
     const meta = this.#catalog.findByDigest(digest);
-    if (meta === undefined) throw new SnapshotGoneError(0);
+    if (meta === undefined) throw new SnapshotGoneError({ digest });
     if (this.#readers.size >= this.#readersMax) {
       const reason = `too many open snapshots (readersMax = ${this.#readersMax}); retry later`;
       throw new OverloadedError('readersMax', reason);

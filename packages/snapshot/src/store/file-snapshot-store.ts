@@ -156,7 +156,7 @@ export class FileSnapshotStore implements SnapshotStore {
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {
     this.#assertOpen();
     const { digest, slot } = meta;
-    if (this.#committed.get(slot)?.digest !== digest) throw new SnapshotGoneError(slot);
+    if (this.#committed.get(slot)?.digest !== digest) throw new SnapshotGoneError({ slot });
     const name = committedPath(this.#directory, slot);
     this.#pendingOpens += 1;
     return withStorageErrors(name, async () => {
