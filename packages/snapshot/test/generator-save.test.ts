@@ -97,7 +97,7 @@ describe('a map that is frozen after the first chunk', () => {
       queueMicrotask(() => duringSave(source));
       return saved;
     };
-    return writeSnapshot({ directory, group: 'tested', self: 1, descriptor, image });
+    return writeSnapshot({ directory, group: 'tested', descriptor, image });
   }
 
   test('fails the save if the map has changed, and leaves no snapshot', async () => {

@@ -19,12 +19,12 @@ export const backupActions: BackupActions = {
     await snapshotActions.copySnapshot({ client, to });
   },
 
-  async restore({ backup, data, group, id: self }) {
+  async restore({ backup, data, group }) {
     if (!(await isEmptyDirectory(data))) {
       throw new InvalidOptionError('data', `${data} is not empty; restore into an empty directory`);
     }
     const to = join(data, 'snapshots');
-    const { bytes, initialState, location } = await restoreBackup({ backup, to, group, self });
+    const { bytes, initialState, location } = await restoreBackup({ backup, to, group });
     printJson({ ...initialState, bytes, location });
   },
 

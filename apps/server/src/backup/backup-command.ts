@@ -5,7 +5,6 @@ import {
   clientOption,
   collectSkipSlot,
   parseGroupName,
-  parseReplicaId,
   parseSlot,
 } from '../cli-common/option-parsers.ts';
 import { addRecoverCommand, type RecoverActions } from '../recover/recover-command.ts';
@@ -19,7 +18,6 @@ export interface BackupOptions {
 export interface RestoreOptions {
   readonly backup: string;
   readonly data: string;
-  readonly id: number;
   readonly group: string;
 }
 
@@ -52,7 +50,6 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .description('Initializes a replica of a new group from a backup.')
     .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
     .requiredOption('--data <directory>', 'new or empty data directory for the new replica')
-    .requiredOption('--id <n>', 'ID of the new replica (1 to 65535)', parseReplicaId)
     .option('--group <name>', 'name of the new group', parseGroupName, 'default')
     .action((backup: string, options: Omit<RestoreOptions, 'backup'>) =>
       actions.restore({ backup, ...options }),

@@ -57,7 +57,7 @@ async function createNewGroup(
   lockedLog: LockedLog,
   { print }: OperatorConsole,
 ): Promise<void> {
-  const target = { group: group ?? log.name, self: id ?? log.replica, to: join(to, 'snapshots') };
+  const target = { group: group ?? log.name, to: join(to, 'snapshots') };
   const { bytes, initialState, location } = await replayResult.writeInitialState(target);
   try {
     lockedLog.abandon({ slot: initialState.slot, digest: initialState.digest, where: resolve(to) });
@@ -65,7 +65,7 @@ async function createNewGroup(
     print(`${to} was written, but ${data} could not be marked as abandoned. Never run both.`);
     throw error;
   }
-  print(formatNextSteps(target.group, target.self, to));
+  print(formatNextSteps(target.group, id ?? log.replica, to));
   printJson({ ...initialState, bytes, location });
 }
 

@@ -78,13 +78,13 @@ test('a new group starts from a backup that is restored on each member', async (
   const data = (id: number): string => join(folder, 'new', `${id}`);
   const restored = [];
   for (const id of [1, 2, 3]) {
-    const replicaArgs = ['--data', data(id), '--id', `${id}`, '--group', 'new'];
+    const replicaArgs = ['--data', data(id), '--group', 'new'];
     restored.push(await runCli('restore', to, ...replicaArgs));
   }
   const [first] = restored as [Record<string, unknown>];
   expect(first).toMatchObject({ slot: (backup as Record<string, unknown>)['slot'] });
   expect(restored).toMatchObject(restored.map(() => ({ digest: first['digest'] })));
-  const nonEmptyArgs = ['--data', data(1), '--id', '1', '--group', 'new'];
+  const nonEmptyArgs = ['--data', data(1), '--group', 'new'];
   expect(await runCli('restore', to, ...nonEmptyArgs)).toBe(2);
 
   const servers = await startGroup('new', 3);
@@ -128,6 +128,6 @@ test('replays a stopped replica to a chosen slot without modifying its files', a
   expect((fullReplay as { from: number }).from).toBeGreaterThan(0);
   expect(readFiles()).toEqual(before);
   expect(await runCli('replay', '--data', data, '--through', '1000000')).toBe(2);
-  const replicaArgs = ['--data', join(folder, 'again'), '--id', '1'];
+  const replicaArgs = ['--data', join(folder, 'again')];
   expect(await runCli('restore', to, ...replicaArgs)).toMatchObject({ slot: slots[49] });
 });

@@ -27,8 +27,8 @@ export type SnapshotKey = Pick<SnapshotMeta, 'digest' | 'slot'>;
  * Stores the snapshots of one replica. All calls come from one thread. After a crash at any point,
  * the committed snapshots must be intact, and no uncommitted snapshot may be visible.
  *
- * The factory that opens the store must refuse one that belongs to another group or replica, and
- * delete the files of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
+ * The factory that opens the store must refuse one that belongs to another group, and delete the
+ * files of an interrupted `create`. `@rsl/core/conformance` tests these requirements.
  */
 export interface SnapshotStore {
   /**

@@ -165,9 +165,8 @@ async function saveState(
 ): Promise<ReplayResult['saved']> {
   const slot = state.executedThrough;
   const membership = membershipAfter(slot, baseSnapshot, log);
-  const { name: group, replica: self } = log;
   const descriptor = { slot, membership, layout: imageLayout };
-  return writeSnapshot({ directory, group, self, descriptor, image: () => state.save() });
+  return writeSnapshot({ directory, group: log.name, descriptor, image: () => state.save() });
 }
 
 /** A snapshot of `slot` stores the membership that applies to `slot + 1`. */

@@ -5,7 +5,6 @@ import {
   type GroupId,
   noGroup,
   emptyMembership,
-  type ReplicaId,
   type Slot,
 } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
@@ -17,8 +16,6 @@ export interface RestoreTarget {
   readonly to: string;
   /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;
-  /** The ID of the new replica. */
-  readonly self: ReplicaId;
 }
 
 /** The initial state that was written for a new replica. */
@@ -41,14 +38,13 @@ export interface SourceState {
 
 /** The snapshot's membership holds only the old group's ID, so that the new group can record it. */
 export async function writeInitialState(
-  { group, self, to }: RestoreTarget,
+  { group, to }: RestoreTarget,
   { from = noGroup, image, slot }: SourceState,
 ): Promise<RestoredBackup> {
   const descriptor = { slot, membership: { ...emptyMembership, group: from }, layout: imageLayout };
   const { meta, location } = await writeSnapshot({
     directory: to,
     group,
-    self,
     descriptor,
     image: () => toInitialStateImage(image()),
   });

@@ -1,6 +1,6 @@
 /** Durably writes one snapshot into an empty directory, without a running replica. */
 import { InvalidOptionError, silentLogger } from '@rsl/core';
-import type { ReplicaId, SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
+import type { SnapshotDescriptor, SnapshotMeta } from '@rsl/core/protocol';
 import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
 import { nodeFileSystem } from '../store/file-system.ts';
 import { saveImage } from '../service/save-image.ts';
@@ -11,8 +11,6 @@ export interface WriteSnapshotOptions {
   readonly directory: string;
   /** The group's name. */
   readonly group: string;
-  /** Ignored, because a snapshot file is not tied to a replica. */
-  readonly self: ReplicaId;
   readonly descriptor: SnapshotDescriptor;
   /** Returns the snapshot's content (its *image*): the serialized state, in chunks. */
   readonly image: () => AsyncIterableIterator<Uint8Array, undefined, undefined>;

@@ -59,7 +59,7 @@ async function createBackup(): Promise<string> {
 }
 
 const restore = (id: number, backup: string) =>
-  restoreBackup({ backup, to: directoryOf(id), group: 'tested', self: id });
+  restoreBackup({ backup, to: directoryOf(id), group: 'tested' });
 
 const members = () => group.ids.map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
 
@@ -151,7 +151,7 @@ test('rejects a backup for a replica whose group did not start from it', async (
   await group.stop(3);
   await expect(restore(3, backup)).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
   const elsewhere = path.join(directory, 'elsewhere');
-  await restoreBackup({ backup, to: elsewhere, group: 'tested', self: 3 });
+  await restoreBackup({ backup, to: elsewhere, group: 'tested' });
   const other = new Group({ snapshots: snapshotOptions, store: () => fileSnapshots(elsewhere) });
   other.disks.set(3, group.disks.get(3) as never);
   await expect(other.start(3)).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });

@@ -39,7 +39,6 @@ async function saveSnapshot(directory = createTempDirectory(), group = 'feedface
   const { meta, location } = await writeSnapshot({
     directory: scratch,
     group: 'tested',
-    self: 1,
     descriptor,
     image,
   });
@@ -178,7 +177,7 @@ describe('replay', () => {
   test('writes the same initial state for a new group as restoring a backup does', async () => {
     execute();
     const { directory } = await saveSnapshot();
-    const createTarget = () => ({ to: createTempDirectory(), group: 'new', self: 2 });
+    const createTarget = () => ({ to: createTempDirectory(), group: 'new' });
     const { writeInitialState } = await runReplay();
     const { initialState, location } = await writeInitialState(createTarget());
     expect(initialState).toMatchObject({ slot: 8, from: 'feedfacefeedface' });

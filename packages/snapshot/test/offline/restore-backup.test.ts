@@ -27,12 +27,12 @@ async function createBackup() {
   const slot = standalone.state.executedThrough;
   const descriptor = { slot, membership: membershipOf('feedfacefeedface'), layout: imageLayout };
   const image = () => standalone.state.save();
-  const saved = await writeSnapshot({ directory, group: 'old', self: 3, descriptor, image });
+  const saved = await writeSnapshot({ directory, group: 'old', descriptor, image });
   return { directory, file: saved.location, standalone, machine, session, slot };
 }
 
 const restore = (backup: string, to = createTempDirectory()) =>
-  restoreBackup({ backup, to, group: 'new', self: 1 });
+  restoreBackup({ backup, to, group: 'new' });
 
 test('a restored backup preserves the state, sessions and replicated time', async () => {
   const { directory, file, standalone, machine, session, slot } = await createBackup();

@@ -52,7 +52,7 @@ test('a replay and a restore keep the version, and refuse an older state machine
   const image = async function* (): AsyncGenerator<Uint8Array, undefined, undefined> {
     yield bytes;
   };
-  await writeSnapshot({ directory: snapshots, group: 'tested', self: 1, descriptor, image });
+  await writeSnapshot({ directory: snapshots, group: 'tested', descriptor, image });
   const log = toDecidedLog(new StandaloneLog());
   await expect(replay({ log, snapshots, stateMachine: new DigestMachine() })).rejects.toMatchObject(
     tooOld,
@@ -65,7 +65,6 @@ test('a replay and a restore keep the version, and refuse an older state machine
     backup: to,
     to: restoredTo,
     group: 'tested',
-    self: 1,
   });
   const newLog = { ...log, membership: { ...descriptor.membership, initialState } };
   const restored = new Version2Machine();
