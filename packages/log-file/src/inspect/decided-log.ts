@@ -15,7 +15,7 @@ import type {
 } from './report.ts';
 
 /** Limits the values that are buffered because they are stored before those of earlier slots. */
-const waitingBytesMax = 256 * 1024 * 1024;
+const reorderBytesMax = 256 * 1024 * 1024;
 
 /** Options for `openDecidedLog`. */
 export interface DecidedLogOptions {
@@ -184,9 +184,9 @@ class ReorderBuffer {
       throw new CorruptionError(file, offset, `the value of slot ${slot} fails its checksum`);
     }
     this.#bytes += value.length;
-    if (this.#bytes > waitingBytesMax) {
-      const problem = `buffered over ${waitingBytesMax} bytes before finding slot ${this.nextSlot}`;
-      throw new OverloadedError('waitingBytesMax', problem);
+    if (this.#bytes > reorderBytesMax) {
+      const problem = `buffered over ${reorderBytesMax} bytes before finding slot ${this.nextSlot}`;
+      throw new OverloadedError('reorderBytesMax', problem);
     }
     this.#buffered.set(slot, { bytes: Uint8Array.from(value), checksum });
   }
