@@ -2,7 +2,7 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
 const frozenViewsTest = 'apps/server/test/frozen-views.test.ts';
-const snapshotMapTest = 'packages/snapshot/src/snapshot-map.test.ts';
+const snapshotMapTest = 'packages/core/src/values/snapshot-map.test.ts';
 
 const keyspace = inFile(
   'apps/server/src/state/keyspace.ts',
@@ -90,7 +90,7 @@ const save = inFile(
 );
 
 const snapshotMap = inFile(
-  'packages/snapshot/src/snapshot-map.ts',
+  'packages/core/src/values/snapshot-map.ts',
   [snapshotMapTest],
   [
     {

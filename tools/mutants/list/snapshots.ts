@@ -120,7 +120,7 @@ const savedImage = inFile(
     {
       name: 'freezes a map that has changed since the save began',
       rule: 'P9',
-      file: 'packages/snapshot/src/snapshot-map.ts',
+      file: 'packages/core/src/values/snapshot-map.ts',
       killers: [generatorSaveTest],
       find: 'checkFreeze(this.#lastChangeStamp);',
       replace: '',

@@ -23,7 +23,7 @@ const commandsByName = new Map(stateCommands.map((spec) => [spec.name.toUpperCas
  *
  * Calls fail with:
  * - RSL_INVALID_OPTION for an unsupported command or a wrong number of arguments. Nothing was sent.
- * - An ApplicationError for an error reply. Its `code` is the reply's first word, such as WRONGTYPE.
+ * - An ApplicationError for an error reply. Its `code` is the first word, such as WRONGTYPE.
  * - RSL_RESULT_GONE if the command executed but its reply exceeded 64 MiB.
  */
 export const textCodec: CommandCodec<Command, Reply> = createCodec('text');

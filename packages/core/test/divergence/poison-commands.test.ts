@@ -29,7 +29,7 @@ const echo = () => stateless((args) => args);
 const adder = () => stateless((args) => (args as { add: number }).add + 1);
 const { codec } = echo().create();
 
-/** A call of `run` whose argument is raw MessagePack. Its name is readable, so it enters the log. */
+/** A call of `run` whose argument is raw MessagePack. Its name is intact, so it enters the log. */
 const callWithBytes = (...bytes: number[]): Uint8Array =>
   Uint8Array.of(0x92, 0xa3, ...bytesOf('run'), ...bytes);
 const truncatedCall = callWithBytes();
@@ -77,8 +77,9 @@ test('commands that cannot be decoded fail, and the group continues', async () =
   const named = [extension, truncatedCall, hugeArray, nestedBytes, nestedTokens, referenceBomb()];
   for (const bytes of named) expect(await proposeBytes(cluster, bytes)).toBe(unreadable);
   expect(at(cluster, 1).status().counters.commandExceptions).toBe(named.length);
+  // Without a name, a command is refused before it enters the log.
   for (const bytes of [Uint8Array.of(0x92, 1), new Uint8Array(0)])
-    expect(await proposeBytes(cluster, bytes)).toBe(unreadable);
+    expect(await failureOf(proposeBytes(cluster, bytes))).toBe(unreadable);
   await expectSurvival(cluster);
 });
 
