@@ -55,6 +55,7 @@ export type { SessionId } from './sessions/session-key.ts';
 export { startReplica } from './start-replica.ts';
 export {
   type Commands,
+  type CreateMachineOptions,
   defineMachine,
   type Machine,
   type MachineInstance,
@@ -69,6 +70,8 @@ export type {
   CommandHandlers,
   MachineContext,
   MachineDefinition,
+  MachineWarning,
+  NotPromise,
   QueryCallOptions,
   QueryCalls,
   QueryHandlers,

@@ -37,7 +37,7 @@ export interface SnapshotExecutionState {
 /** The members of a state machine that execution needs. */
 export type ExecutingMachine = Pick<
   StateMachine,
-  'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
+  'endSlot' | 'execute' | 'sessionEnded' | 'timeReset' | 'version' | 'wakeAtMs'
 >;
 
 /** The outcomes hash of a skipped slot. It differs from that of a no-op, which is 0. */
@@ -288,6 +288,7 @@ export class StateMachineRunner {
     this.commandsExecuted += plan.count;
     this.#notifySessionsEnded(plan.closedSessions);
     this.#notifySessionsEnded(this.sessions.expire());
+    this.#machine.endSlot?.(this.#context);
   }
 
   #notifySessionsEnded(sessions: readonly SessionState[]): void {

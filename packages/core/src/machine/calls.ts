@@ -1,5 +1,7 @@
 /** Presents the commands and queries of a machine as objects of functions. */
-import type { CallOptions } from '../api.ts';
+import type { CallOptions, ReadLevel } from '../api.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
+import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
 import type { QueryCallOptions } from './definition.ts';
 import type { Invocation } from './machine-codec.ts';
 
@@ -7,6 +9,28 @@ export type Invoke = (
   call: Invocation,
   options?: QueryCallOptions & CallOptions,
 ) => Promise<unknown>;
+
+const commandOptionNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
+export const queryOptionNames: OptionNames<QueryCallOptions> = {
+  ...commandOptionNames,
+  consistency: true,
+};
+
+export const checkCommandOptions = (options: CallOptions): void =>
+  checkOptionNames(options, commandOptionNames);
+
+/** Checks the options of a query, and returns its consistency. Throws RSL_INVALID_OPTION. */
+export function readLevelOf(options: QueryCallOptions): ReadLevel {
+  checkOptionNames(options, queryOptionNames);
+  const { consistency = 'linearizable' } = options;
+  if (consistency === 'linearizable' || consistency === 'local') return consistency;
+  if (typeof consistency === 'string') {
+    const advice = suggestName(consistency, ['linearizable', 'local', '{ atLeast: slot }']);
+    throw new InvalidOptionError('consistency', `unknown level ${String(consistency)}; ${advice}`);
+  }
+  checkOptionNames(consistency, { atLeast: true }, 'consistency.');
+  return consistency;
+}
 
 const functionFor =
   (name: string, invoke: Invoke) =>

@@ -1,45 +1,51 @@
-/** The context of a handler or hook. `now` and `random` cost nothing unless they are used. */
+/** Creates the context of a handler or hook. */
 import type { Slot } from '../paxos/slot.ts';
 import type { SlotContext } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
-import type { CommandContext } from './definition.ts';
+import type { CommandContext, MachineContext } from './definition.ts';
 
-export class ExecutionContext implements CommandContext {
-  readonly slot: Slot;
-  readonly timeMs: number;
-  readonly version: number;
-  readonly live: boolean;
-  readonly offset: number;
-  readonly session: SessionId | undefined;
-  #now: Date | undefined;
-  #random: (() => number) | undefined;
+/** All properties are ordinary ones, so that a handler can spread or destructure its context. */
+export function createCommandContext(
+  { live, slot, timeMs, version }: SlotContext,
+  offset: number,
+  session: SessionId | undefined,
+): CommandContext {
+  const random = lazyRandom(slot, offset, timeMs);
+  return { now: new Date(timeMs), timeMs, random, slot, version, live, offset, session };
+}
 
-  /** `offset` is negative for a hook, and differs for each call in a slot. */
-  constructor(slot: SlotContext, offset: number, session?: SessionId) {
-    this.slot = slot.slot;
-    this.timeMs = slot.timeMs;
-    this.version = slot.version;
-    this.live = slot.live;
-    this.offset = offset;
-    this.session = session;
-  }
+/**
+ * Each hook has its own random numbers. They must not depend on which other hooks are defined,
+ * because two releases of a machine execute the same slots during an upgrade.
+ */
+const hookStreams = { beginSlot: 1, endSlot: 2, timeReset: 3, sessionEnded: 4, migrate: 5 };
+const streamsPerIndex = 8;
 
-  get now(): Date {
-    return (this.#now ??= new Date(this.timeMs));
-  }
+export type HookName = keyof typeof hookStreams;
 
-  get random(): () => number {
-    return (this.#random ??= createRandom(this.slot, this.offset, this.timeMs));
-  }
+/** `index` tells apart the calls of one hook in one slot. */
+export function createHookContext(
+  { live, slot, timeMs, version }: SlotContext,
+  hook: HookName,
+  index: number,
+): MachineContext {
+  const random = lazyRandom(slot, -(hookStreams[hook] + streamsPerIndex * index), timeMs);
+  return { now: new Date(timeMs), timeMs, random, slot, version, live };
+}
+
+/** `stream` is the offset of a command, or negative for a hook. */
+function lazyRandom(slot: Slot, stream: number, timeMs: number): () => number {
+  let random: (() => number) | undefined;
+  return () => (random ??= createRandom(slot, stream, timeMs))();
 }
 
 /**
  * The generator sfc32 (C. Doty-Humphrey, PractRand). Its output becomes part of replicated states,
  * so it must never change.
  */
-function createRandom(slot: Slot, offset: number, timeMs: number): () => number {
+function createRandom(slot: Slot, stream: number, timeMs: number): () => number {
   let a = slot | 0;
-  let b = offset | 0;
+  let b = stream | 0;
   let c = timeMs | 0;
   let counter = (slot / 2 ** 32) | 0;
   const next = (): number => {

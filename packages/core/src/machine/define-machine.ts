@@ -1,5 +1,6 @@
 /** `defineMachine`: checks a definition, from which each replica creates its own state machine. */
 import { types } from 'node:util';
+import { contractsEnabled } from '@rsl/contracts';
 import type { Replica } from '../api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
@@ -7,11 +8,13 @@ import { checkInteger } from '../options.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
 import { ClassTable } from '../values/class-table.ts';
+import { MachineChecks } from './checks/machine-checks.ts';
 import type {
   AnyDefinition,
   CommandCalls,
   CommandHandlers,
   MachineDefinition,
+  MachineWarning,
   QueryCalls,
   QueryHandlers,
   Schema,
@@ -24,9 +27,21 @@ import { RunningMachine } from './running-machine.ts';
 export interface Machine<S = unknown, C = unknown, Q = unknown> {
   /**
    * Creates the state machine of one replica, for `startReplica`. `startNode` does this itself.
-   * Throws RSL_UNSUPPORTED_VALUE if the initial state could not be saved.
+   * Throws RSL_UNSUPPORTED_VALUE if the initial state could not be saved, and RSL_INVALID_OPTION if
+   * `state()` returns a shared object or varies between calls.
    */
-  create(): MachineInstance<S, C, Q>;
+  create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
+}
+
+/** Options for `Machine.create`. */
+export interface CreateMachineOptions {
+  /**
+   * Enables the development checks; see docs/guide/machines.md. They are slow. Defaults to true in
+   * the development build (`node -C development`), and to false in the production build.
+   */
+  readonly checks?: boolean;
+  /** Receives the warnings of the checks, and must not throw. Defaults to `process.emitWarning`. */
+  readonly onWarning?: (warning: MachineWarning) => void;
 }
 
 /** The state machine of one replica. */
@@ -63,8 +78,16 @@ export function defineMachine<
 export function defineMachine(definition: AnyDefinition): Machine {
   checkDefinition(definition);
   const classes = new ClassTable(definition.classes);
-  return Object.freeze({ create: () => new RunningMachine(definition, classes) });
+  const create = (options: CreateMachineOptions = {}): MachineInstance => {
+    checkOptionNames(options, createOptionNames);
+    const { checks: isChecked = contractsEnabled, onWarning } = options;
+    const checks = isChecked ? new MachineChecks(definition, classes, onWarning) : undefined;
+    return new RunningMachine(definition, classes, checks);
+  };
+  return Object.freeze({ create });
 }
+
+const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };
 
 /** True for the synchronous functions among the options. */
 const optionNames: OptionNames<AnyDefinition> = {
@@ -97,6 +120,7 @@ function checkDefinition(definition: AnyDefinition): void {
   }
   checkHandlers('commands', commands);
   checkHandlers('queries', queries);
+  checkTable('schemas', schemas, 'schema');
   for (const [name, schema] of Object.entries(schemas)) {
     checkDefined(`schemas.${name}`, name, Object.keys(commands));
     if (typeof schema?.['~standard']?.validate !== 'function')
@@ -110,13 +134,23 @@ function checkDefinition(definition: AnyDefinition): void {
   checkStorage(definition);
 }
 
+/** Refuses maps, arrays and instances of classes, whose entries would be silently ignored. */
+function checkTable(option: string, table: unknown, entry: string): asserts table is object {
+  if (typeof table === 'object' && table !== null) {
+    const prototype = Reflect.getPrototypeOf(table);
+    if (prototype === null || Reflect.getPrototypeOf(prototype) === null) return;
+  }
+  throw new InvalidOptionError(option, `expected a plain object with one ${entry} for each name`);
+}
+
 function checkHandlers(option: string, handlers: unknown): void {
-  if (typeof handlers !== 'object' || handlers === null)
-    throw new InvalidOptionError(option, 'expected an object with one function for each name');
+  checkTable(option, handlers, 'function');
   for (const [name, handler] of Object.entries(handlers)) {
     checkFunction(`${option}.${name}`, handler);
-    if (name === 'then')
-      throw new InvalidOptionError(`${option}.then`, '`await` would call it; use another name');
+    if (name === 'then' || name === 'toJSON') {
+      const caller = name === 'then' ? 'await' : 'JSON.stringify';
+      throw new InvalidOptionError(`${option}.${name}`, `${caller} would call it; rename it`);
+    }
     if (Buffer.byteLength(name) > nameBytesMax)
       throw new InvalidOptionError(`${option}.${name}`, `the name exceeds ${nameBytesMax} bytes`);
   }
@@ -145,6 +179,7 @@ function checkVersions(definition: AnyDefinition): void {
       throw new InvalidOptionError(option, `is above version ${version}; raise \`version\``);
     checkInteger(option, value, min, version);
   };
+  checkTable('introducedIn', introducedIn, 'version');
   for (const [name, introduced] of Object.entries(introducedIn)) {
     checkDefined(`introducedIn.${name}`, name, Object.keys({ ...commands, ...queries }));
     checkVersion(`introducedIn.${name}`, introduced ?? 1, 1);

@@ -71,6 +71,26 @@ export type Synchronous<H> = {
     : unknown;
 };
 
+/** The result of a hook, which is ignored. Unlike `void`, it makes an async hook a type error. */
+export type NotPromise =
+  | void
+  | null
+  | boolean
+  | number
+  | bigint
+  | string
+  | (object & { readonly then?: never });
+
+/** A mistake that the development checks report without failing a call. */
+export interface MachineWarning {
+  /**
+   * - `RSL_UNSUPPORTED_VALUE`: the state holds a value that no snapshot can save.
+   * - `RSL_PARTIAL_COMMAND`: a command changed the state and then threw.
+   */
+  readonly code: 'RSL_UNSUPPORTED_VALUE' | 'RSL_PARTIAL_COMMAND';
+  readonly message: string;
+}
+
 /** How far a state that the machine stores itself has come: slot 0 and version 1 if it is new. */
 export interface StoredPosition {
   readonly slot: Slot;
@@ -83,8 +103,8 @@ export interface StoredPosition {
  */
 export interface MachineDefinition<S, C, Q, V> {
   /**
-   * Creates the initial state, anew for each replica. It is the state at version 1, to which
-   * `migrate` is applied, so it must not change once a group has run with it.
+   * Creates the initial state, as a new object with the same data on every call. It is the state at
+   * version 1, to which `migrate` is applied, so it must not change once a group has run with it.
    */
   readonly state: () => S;
   /**
@@ -126,20 +146,20 @@ export interface MachineDefinition<S, C, Q, V> {
    * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same
    * slot on every replica, when the group moves to version n. A new group runs every migration.
    */
-  readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => void>>;
+  readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
   /** Runs before the commands of each slot, even if it has none. An exception stops the replica. */
-  readonly beginSlot?: (state: S, context: MachineContext) => void;
-  /** Runs after the commands of each slot. An exception stops the replica. */
-  readonly endSlot?: (state: S, context: MachineContext) => void;
+  readonly beginSlot?: (state: S, context: MachineContext) => NotPromise;
+  /** Runs last in each slot, after the commands and `sessionEnded`. An exception stops the replica. */
+  readonly endSlot?: (state: S, context: MachineContext) => NotPromise;
   /**
    * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
    * slot at that time, so that `beginSlot` runs even if nobody sends a command.
    */
   readonly wakeAtMs?: (state: S) => number | undefined;
   /** Runs when a session is closed or expires, so that state tied to it can be deleted. */
-  readonly sessionEnded?: (state: S, session: SessionId, context: MachineContext) => void;
+  readonly sessionEnded?: (state: S, session: SessionId, context: MachineContext) => NotPromise;
   /** Runs when an operator has moved replicated time back. Shift stored deadlines here. */
-  readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => void;
+  readonly timeReset?: (state: S, previousTimeMs: number, context: MachineContext) => NotPromise;
   /**
    * For a state that is kept on disk: opens it, and returns the last slot whose changes are all
    * durable, with that slot's `context.version`. Execution resumes after that slot. Requires `save`
@@ -149,7 +169,7 @@ export interface MachineDefinition<S, C, Q, V> {
   /** For a state that is not plain data, such as a database: returns all of it as plain data. */
   readonly save?: (state: S) => unknown;
   /** Replaces the contents of `state` with a value that `save` returned at `position`. */
-  readonly load?: (state: S, saved: never, position: StoredPosition) => void;
+  readonly load?: (state: S, saved: never, position: StoredPosition) => NotPromise;
 }
 
 /** A definition whose types have been erased, as the library uses it. */

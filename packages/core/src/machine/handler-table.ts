@@ -1,7 +1,8 @@
 /** Finds the handler of a command or query by its name, also without decoding the call. */
-import { VersionNotActiveError } from '../errors/errors.ts';
+import { InvalidOptionError, VersionNotActiveError } from '../errors/errors.ts';
 import { suggestName } from '../suggest.ts';
 import { firstTokenAt } from '../values/tokens.ts';
+import { queryOptionNames } from './calls.ts';
 import type { AnyDefinition, CommandContext, Schema } from './definition.ts';
 
 /** A name of this length still fits in a MessagePack string with a one-byte length. */
@@ -14,6 +15,24 @@ export interface Handler {
   /** The application version that introduced the handler. */
   readonly version: number;
   readonly schema: Schema | undefined;
+  /** True only if the handler certainly cannot read an argument. */
+  readonly ignoresArgument: boolean;
+}
+
+/** `length` would not do, because it leaves out rest parameters and those with defaults. */
+function hasOnlyStateParameter(run: Handler['run']): boolean {
+  const source = Function.prototype.toString.call(run);
+  const isListed = /^(?:[\w$\s]*\([\w$\s]*\)|[\w$]+\s*=>)/.test(source);
+  return isListed && !/\barguments\b|\[native code]/.test(source);
+}
+
+/** Throws RSL_INVALID_OPTION for options that were passed in place of the argument. */
+export function checkArgument({ ignoresArgument, name }: Handler, args: unknown): void {
+  if (!ignoresArgument || typeof args !== 'object' || args === null) return;
+  const option = Object.keys(queryOptionNames).find((key) => Object.hasOwn(args, key));
+  if (option === undefined) return;
+  const reason = `options come second, even without an argument: ${name}(undefined, { ${option} })`;
+  throw new InvalidOptionError(option, reason);
 }
 
 export class HandlerTable {
@@ -33,6 +52,7 @@ export class HandlerTable {
         run: run.bind(handlers), // So that one handler can call another through `this`.
         version: versions.get(name) ?? 1,
         schema: schemas.get(name),
+        ignoresArgument: !schemas.has(name) && hasOnlyStateParameter(run),
       };
       this.#byName.set(name, handler);
       this.#byLength[handler.nameBytes.length]?.push(handler);

@@ -16,7 +16,8 @@ import { ClassTable, type Classes } from '../values/class-table.ts';
 import { propertyPath } from '../values/contents.ts';
 import { packTokens, unpackTokens } from '../values/tokens.ts';
 import { readValue, writeValue } from '../values/value-codec.ts';
-import type { Handler, HandlerTable } from './handler-table.ts';
+import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
+import { discardIfPromise } from './synchronous.ts';
 
 /** A call of a command or query: its name and its argument. */
 export interface Invocation {
@@ -51,6 +52,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   encodeCommand({ name, args }: Invocation): Uint8Array {
     const handler = this.#commands?.get(name);
+    if (handler !== undefined) checkArgument(handler, args);
     return this.#encodeCall(name, handler?.schema === undefined ? args : validate(handler, args));
   }
 
@@ -157,9 +159,11 @@ function validate({ name, schema }: Handler, args: unknown): unknown {
   } catch (cause) {
     throw new InvalidArgumentError(`the schema of ${name} threw ${String(cause)}`, { cause });
   }
-  if (result instanceof Promise) {
-    result.catch(() => {});
-    const reason = 'is asynchronous, which would reorder commands; use a synchronous schema';
+  if (discardIfPromise(result)) {
+    // zod also returns a promise if a transform or a refinement throws.
+    const reason =
+      'is asynchronous, which would reorder commands, or one of its functions threw; use ' +
+      'synchronous functions that report issues';
     throw new InvalidOptionError(`schemas.${name}`, reason);
   }
   if (result.issues === undefined) return result.value;

@@ -14,11 +14,15 @@ import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { saveState, StateLoader } from '../values/state-codec.ts';
 import { copyValue } from '../values/value-codec.ts';
-import { callsByName } from './calls.ts';
-import { ExecutionContext } from './context.ts';
+import { callsByName, checkCommandOptions, readLevelOf } from './calls.ts';
+import { runDeterministically } from './checks/determinism.ts';
+import type { MachineChecks } from './checks/machine-checks.ts';
+import { saveVerified } from './checks/verified-save.ts';
+import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { MachineInstance } from './define-machine.ts';
-import type { AnyDefinition, CommandContext, QueryCallOptions } from './definition.ts';
-import { HandlerTable } from './handler-table.ts';
+import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
+import { checkArgument, HandlerTable } from './handler-table.ts';
+import { createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
   type Invocation,
@@ -26,6 +30,9 @@ import {
   resultKinds,
   viewOf,
 } from './machine-codec.ts';
+import { checkSynchronous } from './synchronous.ts';
+
+type QueryFunction = (state: unknown, args: unknown) => unknown;
 
 const emptyBytes = new Uint8Array(0);
 
@@ -38,24 +45,34 @@ export class RunningMachine implements MachineInstance {
   readonly #classes: ClassTable;
   readonly #commands: HandlerTable;
   readonly #queries: HandlerTable;
-  #state: unknown;
+  readonly #checks: MachineChecks | undefined;
+  #state: object;
   /** The application version whose migration the state has had. */
   #stateVersion = 1;
-  /** The last slot that the machine has seen, and the number of hooks that have run in it. */
+  /** The last slot that the machine has executed. */
   #slot: Slot = 0;
-  #hookCount = 0;
+  /** The numbers of commands and of ended sessions in the slot that is executing. */
+  #commandCount = 0;
+  #endedSessionCount = 0;
+  /** True during each step of a slot. It stays true if an exception stops the replica. */
+  #isChanging = false;
 
-  constructor(definition: AnyDefinition, classes: ClassTable) {
+  constructor(definition: AnyDefinition, classes: ClassTable, checks: MachineChecks | undefined) {
     this.#definition = definition;
     this.#classes = classes;
+    this.#checks = checks;
     this.version = definition.version ?? 1;
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
     this.codec = new MachineCodec(classes, this.#commands);
-    this.#state = definition.state();
+    // Opening a database may read the clock without affecting the replicated data.
+    const create =
+      checks === undefined || definition.open !== undefined
+        ? () => definition.state()
+        : () => runDeterministically('state', () => definition.state());
+    const isPlain = definition.save === undefined;
+    this.#state = isPlain ? createPlainState(create, classes) : createState(create);
     if (definition.open !== undefined) this.open = () => this.#open();
-    // An initial state that cannot be saved must fail now, not at the first snapshot.
-    if (definition.save === undefined) for (const _ of this.save());
   }
 
   get state(): unknown {
@@ -76,7 +93,14 @@ export class RunningMachine implements MachineInstance {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
-    return callsByName(this.#commands.names, (call, options) => proposer.propose(call, options));
+    return callsByName(this.#commands.names, (call, options) => {
+      try {
+        if (options !== undefined) checkCommandOptions(options);
+      } catch (error) {
+        return Promise.reject(error);
+      }
+      return proposer.propose(call, options);
+    });
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -84,32 +108,38 @@ export class RunningMachine implements MachineInstance {
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    const definition = this.#definition;
     this.#migrate(batch);
-    definition.beginSlot?.(this.#state, this.#hookContext(batch));
+    this.#runHook('beginSlot', batch, 0, this.#definition.beginSlot);
+    this.#isChanging = true;
     const view = viewOf(batch.bytes);
-    for (let i = 0, count = batch.count; i < count; i += 1)
-      this.#executeCommand(batch, view, i, results);
-    definition.endSlot?.(this.#state, this.#hookContext(batch));
+    const { count } = batch;
+    for (let i = 0; i < count; i += 1) this.#executeCommand(batch, view, i, results);
+    this.#isChanging = false;
+    this.#slot = batch.slot;
+    this.#commandCount = count;
+    this.#endedSessionCount = 0;
   }
 
   #migrate(slot: SlotContext): void {
     while (this.#stateVersion < slot.version) {
-      this.#stateVersion += 1;
-      this.#definition.migrate?.[this.#stateVersion]?.(this.#state, this.#hookContext(slot));
+      const version = this.#stateVersion + 1;
+      this.#runHook('migrate', slot, version, this.#definition.migrate?.[version]);
+      this.#stateVersion = version;
     }
-    this.#enter(slot);
   }
 
-  #enter({ slot }: SlotContext): void {
-    if (slot !== this.#slot) this.#hookCount = 0;
-    this.#slot = slot;
-  }
-
-  #hookContext(slot: SlotContext): CommandContext {
-    this.#enter(slot);
-    this.#hookCount += 1;
-    return new ExecutionContext(slot, -this.#hookCount);
+  #runHook(
+    name: HookName,
+    slot: SlotContext,
+    index: number,
+    hook: ((state: unknown, context: MachineContext) => unknown) | undefined,
+  ): void {
+    if (hook === undefined) return;
+    const context = createHookContext(slot, name, index);
+    const run = (): unknown => hook.call(this.#definition, this.#state, context);
+    this.#isChanging = true;
+    checkSynchronous(name, this.#checks === undefined ? run() : runDeterministically(name, run));
+    this.#isChanging = false;
   }
 
   #executeCommand(batch: Batch, view: Uint8Array, i: number, results: BatchResults): void {
@@ -126,12 +156,12 @@ export class RunningMachine implements MachineInstance {
     if (handler === undefined) throw otherCodeError(`no command is named ${call.name}`);
     let result: unknown;
     try {
-      result = handler.run(
-        this.#state,
-        call.args,
-        new ExecutionContext(batch, i, batch.session(i)),
-      );
-      if (typeof result === 'object') rejectPromise(result, call.name);
+      const context = createCommandContext(batch, i, batch.session(i));
+      result =
+        this.#checks === undefined
+          ? handler.run(this.#state, call.args, context)
+          : this.#checks.runCommand(handler, this.#state, call.args, context);
+      checkSynchronous(call.name, result);
     } catch (exception) {
       return this.#pushError(exception, batch.slot, i, results);
     }
@@ -155,25 +185,42 @@ export class RunningMachine implements MachineInstance {
   }
 
   wakeAtMs(): number | undefined {
-    return this.#definition.wakeAtMs?.(this.#state);
+    const definition = this.#definition;
+    if (definition.wakeAtMs === undefined) return undefined;
+    const read = (): number | undefined => definition.wakeAtMs?.(this.#state);
+    return this.#checks === undefined ? read() : this.#checks.runWakeAtMs(this.#state, read);
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
-    this.#definition.sessionEnded?.(this.#state, session, this.#hookContext(slot));
+    this.#runHook('sessionEnded', slot, this.#endedSessionCount, (state, context) =>
+      this.#definition.sessionEnded?.(state, session, context),
+    );
+    this.#endedSessionCount += 1;
+  }
+
+  endSlot(slot: SlotContext): void {
+    this.#runHook('endSlot', slot, 0, this.#definition.endSlot);
+    this.#checks?.onSlotEnded(this.#state, this.#commandCount);
   }
 
   timeReset(previousTimeMs: number, slot: SlotContext): void {
     this.#migrate(slot);
-    this.#definition.timeReset?.(this.#state, previousTimeMs, this.#hookContext(slot));
+    this.#runHook('timeReset', slot, 0, (state, context) =>
+      this.#definition.timeReset?.(state, previousTimeMs, context),
+    );
+    // A skipped slot resets the time too, but `execute` is not called for it.
+    this.#slot = slot.slot;
   }
 
   // ---- queries
 
   queries(replica: Pick<Replica, 'barrier'>): object {
     const invoke = async ({ name, args }: Invocation, options: QueryCallOptions = {}) => {
-      const { consistency = 'linearizable', ...callOptions } = options;
+      const level = readLevelOf(options);
+      const { consistency: _, ...callOptions } = options;
+      checkArgument(this.#queries.get(name), args);
       const call = { name, args: copyValue(args, 'args', this.#classes) };
-      await replica.barrier(consistency, callOptions);
+      await replica.barrier(level, callOptions);
       // The caller gets a copy, so that it can neither change the state nor see it change.
       return copyValue(this.#runQuery(call), 'result', this.#classes);
     };
@@ -182,6 +229,7 @@ export class RunningMachine implements MachineInstance {
 
   query(bytes: Uint8Array): Uint8Array {
     const call = this.codec.decodeCommand(bytes);
+    checkArgument(this.#queries.get(call.name), call.args);
     try {
       return this.codec.encodeResult(resultKinds.value, this.#runQuery(call));
     } catch (error) {
@@ -193,6 +241,9 @@ export class RunningMachine implements MachineInstance {
 
   #runQuery({ name, args }: Invocation): unknown {
     const { run, version } = this.#queries.get(name);
+    // A read can become ready just before the next slot fails halfway.
+    if (this.#isChanging)
+      throw new QueryFailedError('the replica has stopped in the middle of a slot; use another');
     if (version > this.#stateVersion) {
       throw new VersionNotActiveError(
         `the query ${name} needs application version ${version}, but the group runs version ` +
@@ -200,13 +251,16 @@ export class RunningMachine implements MachineInstance {
       );
     }
     try {
-      const result = (run as (state: unknown, args: unknown) => unknown)(this.#state, args);
-      rejectPromise(result, name);
-      return result;
+      const read = (): unknown => (run as QueryFunction)(this.#state, args);
+      const result =
+        this.#checks === undefined
+          ? read()
+          : this.#checks.runReader(`the query ${name}`, this.#state, read);
+      return checkSynchronous(name, result);
     } catch (cause) {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
-        throw new QueryFailedError(`the query ${name} threw ${String(cause)}`, { cause });
+        throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, { cause });
       const data = copyValue(fields.data, 'error.data', this.#classes);
       throw new ApplicationError(fields.code, fields.message, data);
     }
@@ -217,7 +271,8 @@ export class RunningMachine implements MachineInstance {
   save(): Iterable<Uint8Array> {
     const { save } = this.#definition;
     const state = save === undefined ? this.#state : { slot: this.#slot, saved: save(this.#state) };
-    return saveState({ state, version: this.#stateVersion }, this.#classes);
+    const encode = this.#checks === undefined ? saveState : saveVerified;
+    return encode({ state, version: this.#stateVersion }, this.#classes);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
@@ -225,13 +280,16 @@ export class RunningMachine implements MachineInstance {
     for await (const chunk of chunks) loader.add(chunk);
     const { state, version } = loader.end();
     const { load } = this.#definition;
-    if (load === undefined) this.#state = state;
+    if (load === undefined) this.#state = state as object;
     else {
       const { slot, saved } = state as { slot: Slot; saved: never };
-      load(this.#state, saved, { slot, version });
+      this.#isChanging = true;
+      checkSynchronous('load', load(this.#state, saved, { slot, version }));
+      this.#isChanging = false;
       this.#slot = slot;
     }
     this.#stateVersion = version;
+    this.#checks?.onLoaded();
   }
 }
 
@@ -245,11 +303,12 @@ const otherCodeError = (reason: string): Error =>
       'it. A new command needs `version` and `introducedIn`, and an old one must stay defined',
   );
 
-function rejectPromise(result: unknown, name: string): void {
-  if (!(result instanceof Promise)) return;
-  // An unhandled rejection would end the process of every replica.
-  result.catch(() => {});
-  throw new TypeError(`${name} returned a promise, but a handler must be synchronous`);
+function textOf(exception: unknown): string {
+  try {
+    return String(exception);
+  } catch {
+    return 'a value that cannot be printed';
+  }
 }
 
 /** The name of an Error. Undefined for any other value, even one that throws if read. */

@@ -240,4 +240,8 @@ export class InstrumentedStateMachine
   sessionEnded(session: SessionId, context: SlotContext): void {
     this.#machine.sessionEnded?.(session, context);
   }
+
+  endSlot(context: SlotContext): void {
+    this.#machine.endSlot?.(context);
+  }
 }

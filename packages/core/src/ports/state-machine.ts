@@ -105,6 +105,8 @@ export interface StateMachine {
    * the commands of the slot, in the same order on every replica.
    */
   sessionEnded?(session: SessionId, context: SlotContext): void;
+  /** Called last in each slot for which `execute` was called, after any `sessionEnded`. */
+  endSlot?(context: SlotContext): void;
   /**
    * Called when `Replica.resetTime` has moved replicated time back from `previousTimeMs` to
    * `context.timeMs`, before the commands of that slot. Shift stored deadlines here.

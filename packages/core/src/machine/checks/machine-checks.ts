@@ -1,0 +1,143 @@
+/**
+ * The development checks of one replica's machine, which docs/guide/machines.md describes. Their
+ * work is rationed by counting, not by time, so a simulation finds the same mistakes on every run.
+ */
+import { UnsupportedValueError } from '../../errors/errors.ts';
+import type { ClassTable } from '../../values/class-table.ts';
+import { saveState } from '../../values/state-codec.ts';
+import type { AnyDefinition, CommandContext, MachineWarning } from '../definition.ts';
+import type { Handler } from '../handler-table.ts';
+import { runDeterministically } from './determinism.ts';
+import { StateWatch } from './state-watch.ts';
+
+/** Each call earns the right to copy this many entries, and can always copy that many. */
+const entriesPerCall = 128;
+const entriesPerCallMax = 50_000;
+const earnedEntriesMax = 500_000;
+/** Each slot earns the right to encode this many bytes of the state, and more for each command. */
+const scanBytesPerSlot = 2_048;
+const scanBytesPerCommand = 256;
+const earnedScanBytesMax = 1024 * 1024;
+
+/** The warnings that the process has printed. The replicas of one definition print each once. */
+const printedWarnings = new WeakMap<AnyDefinition, Set<string>>();
+
+export class MachineChecks {
+  readonly #classes: ClassTable;
+  /** False if the machine saves its own state, which may then hold caches and handles. */
+  readonly #isPlain: boolean;
+  readonly #onWarning: (warning: MachineWarning) => void;
+  readonly #warned: Set<string>;
+  readonly #calledNames = new Set<string>();
+  #earnedEntries = earnedEntriesMax;
+  #earnedScanBytes = earnedScanBytesMax;
+  /** A save whose output is discarded. It advances between slots, to find unsupported values. */
+  #scan: Generator<Uint8Array, void, void> | undefined;
+  #isWakeChecked = false;
+
+  constructor(
+    definition: AnyDefinition,
+    classes: ClassTable,
+    onWarning: ((warning: MachineWarning) => void) | undefined,
+  ) {
+    this.#classes = classes;
+    this.#isPlain = definition.save === undefined;
+    this.#onWarning = onWarning ?? (({ code, message }) => process.emitWarning(message, { code }));
+    const printed = printedWarnings.get(definition) ?? new Set();
+    printedWarnings.set(definition, printed);
+    this.#warned = onWarning === undefined ? printed : new Set();
+  }
+
+  runCommand(handler: Handler, state: object, args: unknown, context: CommandContext): unknown {
+    const name = `the command ${handler.name}`;
+    const run = (): unknown => runDeterministically(name, () => handler.run(state, args, context));
+    if (!this.#isPlain || this.#warned.has(name)) return run();
+    const watch = this.#watch(name, state);
+    try {
+      return watch.run(run);
+    } catch (exception) {
+      const path = watch.findChange();
+      if (path === undefined) throw exception;
+      const message =
+        `${name} changed ${path} and then threw. The change is not rolled back; make all ` +
+        'checks before the first change';
+      this.#warn(name, { code: 'RSL_PARTIAL_COMMAND', message });
+      throw exception;
+    }
+  }
+
+  /** Throws, in place of any outcome of `read`, if `read` changes the state. */
+  runReader<T>(name: string, state: object, read: () => T): T {
+    if (!this.#isPlain) return read();
+    const watch = this.#watch(name, state);
+    let result: T;
+    try {
+      result = watch.run(read);
+    } catch (exception) {
+      throwIfChanged(name, watch);
+      throw exception;
+    }
+    throwIfChanged(name, watch);
+    return result;
+  }
+
+  /** The leader calls `wakeAtMs` on every turn of its loop, so it is checked once per slot. */
+  runWakeAtMs<T>(state: object, read: () => T): T {
+    if (this.#isWakeChecked) return read();
+    this.#isWakeChecked = true;
+    return this.runReader('wakeAtMs', state, () => runDeterministically('wakeAtMs', read));
+  }
+
+  #watch(name: string, state: object): StateWatch {
+    const isThorough = this.#earnedEntries > 0 || !this.#calledNames.has(name);
+    this.#calledNames.add(name);
+    const watch = new StateWatch(state, isThorough ? entriesPerCallMax : entriesPerCall);
+    const earned = this.#earnedEntries + entriesPerCall - (isThorough ? watch.cost : 0);
+    this.#earnedEntries = Math.min(earned, earnedEntriesMax);
+    return watch;
+  }
+
+  onSlotEnded(state: object, commandCount: number): void {
+    this.#isWakeChecked = false;
+    if (!this.#isPlain || this.#warned.has('scan')) return;
+    const earned = this.#earnedScanBytes + scanBytesPerSlot + commandCount * scanBytesPerCommand;
+    this.#earnedScanBytes = Math.min(earned, earnedScanBytesMax);
+    try {
+      while (this.#earnedScanBytes > 0) {
+        this.#scan ??= saveState({ state, version: 1 }, this.#classes);
+        const part = this.#scan.next().value;
+        if (part === undefined) return this.#endScan();
+        this.#earnedScanBytes -= part.length;
+      }
+    } catch (error) {
+      this.#endScan();
+      if (!(error instanceof UnsupportedValueError)) throw error;
+      const message = `snapshots will fail, because ${error.message}`;
+      this.#warn('scan', { code: 'RSL_UNSUPPORTED_VALUE', message });
+    }
+  }
+
+  onLoaded(): void {
+    this.#isWakeChecked = false;
+    this.#endScan();
+  }
+
+  #endScan(): void {
+    this.#scan?.return();
+    this.#scan = undefined;
+  }
+
+  #warn(key: string, warning: MachineWarning): void {
+    this.#warned.add(key);
+    this.#onWarning(warning);
+  }
+}
+
+function throwIfChanged(name: string, watch: StateWatch): void {
+  const path = watch.findChange();
+  if (path === undefined) return;
+  throw new Error(
+    `${name} changed ${path}, so this replica now differs from the others. Only commands and ` +
+      'hooks that have a context may change the state',
+  );
+}

@@ -1,0 +1,141 @@
+/**
+ * Finds out whether one call changed the state, by comparing shallow copies of its objects. The
+ * call works on the real state, so watching cannot affect it. The copies have a size limit. Of a
+ * collection beyond the limit only the size is kept and, for a map, the entries that the call uses.
+ */
+import { types } from 'node:util';
+import { SnapshotMap } from '../../values/snapshot-map.ts';
+import {
+  entriesOf,
+  entryPathOf,
+  isBinary,
+  isMap,
+  isObject,
+  pathOf,
+  type Place,
+} from '../object-contents.ts';
+import { type Patch, withPatches } from './patch.ts';
+
+interface Copy extends Place {
+  readonly size: number | undefined;
+  /** Undefined if the object was too large to copy. */
+  entries: unknown[] | undefined;
+}
+
+/** An entry of a large map, as it was before the call first used it. */
+interface UsedEntry {
+  readonly map: Copy;
+  readonly key: unknown;
+  readonly value: unknown;
+}
+
+type Method = (this: object, key: unknown, value?: unknown) => unknown;
+
+const usedEntriesMax = 64;
+const entriesPerUsedValue = 256;
+const bytesPerEntry = 64;
+
+/** The last known numbers of properties. Counting those of a huge object is too slow to repeat. */
+const propertyCounts = new WeakMap<object, number>();
+
+export class StateWatch {
+  /** The number of entries that have been copied. */
+  cost = 0;
+  readonly #copies: Copy[] = [];
+  readonly #seen = new Set<object>();
+  readonly #largeMaps = new WeakMap<object, Copy>();
+  readonly #usedEntries: UsedEntry[] = [];
+  #hasLargeMaps = false;
+  #isRecording = false;
+
+  constructor(state: object, entriesMax: number) {
+    this.#copyFrom(state, undefined, undefined, entriesMax);
+  }
+
+  /** Copies breadth first, so that a large collection does not hide the small ones beside it. */
+  #copyFrom(root: unknown, parent: Place | undefined, key: unknown, entriesMax: number): void {
+    const costMax = this.cost + entriesMax;
+    let next = this.#copies.length;
+    this.#add(root, parent, key);
+    for (; next < this.#copies.length; next += 1) {
+      const copy = this.#copies[next] as Copy;
+      const { object } = copy;
+      if (this.cost + (copy.size ?? propertyCounts.get(object) ?? 1) > costMax) {
+        if (isMap(object)) this.#largeMaps.set(object, copy);
+        this.#hasLargeMaps ||= isMap(object);
+        continue;
+      }
+      const entries = (copy.entries = entriesOf(object));
+      if (entries.length > entriesPerUsedValue) propertyCounts.set(object, entries.length / 2);
+      this.cost += copy.size ?? entries.length / 2;
+      for (let i = 0; i < entries.length; i += 1) this.#add(entries[i], copy, entries[i - (i % 2)]);
+    }
+  }
+
+  #add(object: unknown, parent: Place | undefined, key: unknown): void {
+    if (!isObject(object) || this.#seen.has(object)) return;
+    this.#seen.add(object);
+    this.#copies.push({ object, parent, key, size: sizeOf(object), entries: undefined });
+  }
+
+  run<T>(call: () => T): T {
+    if (!this.#hasLargeMaps) return call();
+    const onUse = (map: object, key: unknown): void => this.#onUse(map, key);
+    const patches = [Map.prototype, SnapshotMap.prototype].flatMap((prototype) =>
+      ['get', 'set'].map((name): Patch => {
+        const original = Reflect.get(prototype, name) as Method;
+        const observed: Method = function (key, value) {
+          onUse(this, key);
+          return original.call(this, key, value);
+        };
+        return [prototype, name, observed];
+      }),
+    );
+    return withPatches(patches, call);
+  }
+
+  #onUse(object: object, key: unknown): void {
+    const map = this.#largeMaps.get(object);
+    if (map === undefined || this.#isRecording) return;
+    if (this.#usedEntries.length >= usedEntriesMax) return;
+    this.#isRecording = true;
+    try {
+      const value = (object as Map<unknown, unknown>).get(key);
+      this.#usedEntries.push({ map, key, value });
+      this.#copyFrom(value, map, key, entriesPerUsedValue);
+    } finally {
+      this.#isRecording = false;
+    }
+  }
+
+  /** Returns the path of a value that has changed since the watch was created, if there is one. */
+  findChange(): string | undefined {
+    for (const { map, key, value } of this.#usedEntries) {
+      const current = (map.object as Map<unknown, unknown>).get(key);
+      if (!Object.is(current, value)) return entryPathOf(map, key);
+    }
+    for (const copy of this.#copies) {
+      const path = copy.entries === undefined ? undefined : changedEntryOf(copy, copy.entries);
+      if (path !== undefined) return path;
+      if (sizeOf(copy.object) !== copy.size) return pathOf(copy);
+    }
+    return undefined;
+  }
+}
+
+function changedEntryOf(place: Place, before: readonly unknown[]): string | undefined {
+  const after = entriesOf(place.object);
+  const longer = after.length > before.length ? after : before;
+  const i = longer.findIndex(
+    (_, at) => at >= before.length || at >= after.length || !Object.is(before[at], after[at]),
+  );
+  return i < 0 ? undefined : entryPathOf(place, longer[i - (i % 2)]);
+}
+
+/** The number of entries, if it is known without listing them. */
+function sizeOf(object: object): number | undefined {
+  if (Array.isArray(object)) return object.length;
+  if (Object.getPrototypeOf(object) === Object.prototype) return undefined;
+  if (isMap(object) || types.isSet(object)) return object.size;
+  return isBinary(object) ? Math.ceil(object.byteLength / bytesPerEntry) : undefined;
+}

@@ -1,0 +1,98 @@
+/** Saves a state, and checks that a replica that loads the snapshot gets the same state. */
+import { createHash } from 'node:crypto';
+import { types } from 'node:util';
+import { UnsupportedValueError } from '../../errors/errors.ts';
+import type { ClassTable } from '../../values/class-table.ts';
+import { saveState, StateLoader, type VersionedState } from '../../values/state-codec.ts';
+import {
+  compareStates,
+  entryPathOf,
+  isBinary,
+  isMap,
+  isObject,
+  type Pair,
+} from '../object-contents.ts';
+import { runDeterministically } from './determinism.ts';
+
+/**
+ * Like `saveState`. The first step saves, restores and compares the whole state, while no command
+ * can run. The gradual save that follows must then produce the same bytes.
+ */
+export function* saveVerified(
+  saved: VersionedState,
+  classes: ClassTable,
+): Generator<Uint8Array, void, void> {
+  const expected = verifyRoundTrip(saved, classes);
+  const hash = createHash('sha256');
+  for (const part of saveState(saved, classes)) {
+    hash.update(part);
+    yield part;
+  }
+  if (hash.digest('hex') === expected) return;
+  throw new UnsupportedValueError(
+    'the snapshot includes changes that were made after the save began. Do not keep references ' +
+      'to parts of the state outside the state',
+  );
+}
+
+/** Returns the digest of the saved bytes. */
+function verifyRoundTrip(saved: VersionedState, classes: ClassTable): string {
+  const hash = createHash('sha256');
+  const loader = new StateLoader(classes);
+  for (const part of saveState(saved, classes)) {
+    hash.update(part);
+    loader.add(part);
+  }
+  const [live, restored] = [saved.state as object, loader.end().state as object];
+  const { path, pairs } = compareStates(live, restored);
+  const difference = path ?? runDeterministically('a getter', () => compareGetters(pairs));
+  if (difference === undefined) return hash.digest('hex');
+  throw new UnsupportedValueError(
+    `${difference} is different after a restore from a snapshot. Keep all data in ordinary ` +
+      'fields, not in a WeakMap, a closure or a variable outside the state',
+  );
+}
+
+/** Getters reveal data that is kept outside the fields. Returns the path of one that differs. */
+function compareGetters(pairs: readonly Pair[]): string | undefined {
+  const namesByPrototype = new Map<object | null, string[]>();
+  const readings = pairs.flatMap((pair) => {
+    const prototype = Reflect.getPrototypeOf(pair.other);
+    const names = namesByPrototype.get(prototype) ?? getterNamesOf(pair.other);
+    namesByPrototype.set(prototype, names);
+    return names.map((name) => ({ pair, name, restored: read(pair.other, name) }));
+  });
+  const [root] = pairs;
+  if (root === undefined || readings.length === 0) return undefined;
+  // A getter that has changed the restored copy, as by caching, must not run on the live state.
+  if (compareStates(root.object, root.other).path !== undefined) return undefined;
+  const found = readings.find(({ pair, name, restored }) => {
+    return !Object.is(read(pair.object, name), restored);
+  });
+  return found && entryPathOf(found.pair, found.name);
+}
+
+/** Built-in getters are left out: they hide nothing, and a restore may change `byteOffset`. */
+function getterNamesOf(object: object): string[] {
+  if (isBinary(object) || isMap(object) || types.isSet(object)) return [];
+  const names: string[] = [];
+  for (let at = Reflect.getPrototypeOf(object); at !== null; at = Reflect.getPrototypeOf(at)) {
+    for (const [name, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(at)))
+      if (descriptor.get !== undefined && name !== '__proto__') names.push(name);
+  }
+  return names;
+}
+
+const threw = Symbol('threw');
+const returnedReference = Symbol('returned a reference');
+
+/** Objects, functions and symbols may be new on every call, so they are not compared. */
+function read(object: object, name: string): unknown {
+  try {
+    const value: unknown = Reflect.get(object, name);
+    const isReference = isObject(value) || typeof value === 'function' || typeof value === 'symbol';
+    return isReference ? returnedReference : value;
+  } catch {
+    return threw;
+  }
+}

@@ -1,0 +1,45 @@
+/** Creates the initial state of a replica, and refuses one that could make replicas differ. */
+import { types } from 'node:util';
+import { InvalidOptionError } from '../errors/errors.ts';
+import type { ClassTable } from '../values/class-table.ts';
+import { saveState } from '../values/state-codec.ts';
+import { compareStates, isBinary, isMap, isObject, pathOf } from './object-contents.ts';
+import { checkSynchronous } from './synchronous.ts';
+
+const createdStates = new WeakSet<object>();
+
+/** For any state. It calls `create` only once, because `create` may open a database. */
+export function createState(create: () => unknown): object {
+  const state = checkSynchronous('state', create());
+  if (!isObject(state)) {
+    const reason = `must return an object that commands can change, such as { value: ${String(state)} }`;
+    throw new InvalidOptionError('state', reason);
+  }
+  if (createdStates.has(state)) throw sharedError('state');
+  createdStates.add(state);
+  return state;
+}
+
+/** For a state that the library saves. Throws RSL_UNSUPPORTED_VALUE if it could not be saved. */
+export function createPlainState(create: () => unknown, classes: ClassTable): object {
+  const state = createState(create);
+  for (const _ of saveState({ state, version: 1 }, classes));
+  const { path, pairs } = compareStates(state, createState(create));
+  const shared = pairs.find(({ object, other }) => object === other && !isImmutable(object));
+  if (shared !== undefined) throw sharedError(pathOf(shared));
+  if (path === undefined) return state;
+  const reason = `must return the same data on every call, but ${path} varies; set it in a command`;
+  throw new InvalidOptionError('state', reason);
+}
+
+/** Freezing does not protect the contents of collections, dates and binary values. */
+const isImmutable = (object: object): boolean =>
+  !(isMap(object) || types.isSet(object) || types.isDate(object) || isBinary(object)) &&
+  Object.isFrozen(object);
+
+const sharedError = (path: string): Error =>
+  new InvalidOptionError(
+    'state',
+    `returns the same object as ${path} on every call, so replicas would share it. Create the ` +
+      'object inside the function',
+  );
