@@ -1,12 +1,6 @@
 /** Runs a machine's definition as the byte-level `StateMachine` of one replica. */
 import type { Replica } from '../api.ts';
-import {
-  ApplicationError,
-  CommandExceptionError,
-  CommandUnreadableError,
-  QueryFailedError,
-  VersionNotActiveError,
-} from '../errors/errors.ts';
+import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Batch, BatchResults, SlotContext } from '../ports/state-machine.ts';
@@ -18,6 +12,7 @@ import { callsByName, checkCommandOptions, readLevelOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
+import { pushApplicationError, pushException, pushUnreadable } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { MachineInstance } from './define-machine.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
@@ -148,9 +143,7 @@ export class RunningMachine implements MachineInstance {
       call = this.codec.decodeCall(view, batch.start(i), batch.end(i));
     } catch (exception) {
       if (exception instanceof UnknownClassError) throw otherCodeError(exception.message);
-      const error = new CommandUnreadableError(exception);
-      results.recordError(error.code, error);
-      return results.push(this.codec.encodeResult(resultKinds.unreadable, 0), error);
+      return pushUnreadable(exception, this.codec, results);
     }
     const handler = this.#commands.find(call.name);
     if (handler === undefined) throw otherCodeError(`no command is named ${call.name}`);
@@ -163,25 +156,13 @@ export class RunningMachine implements MachineInstance {
           : this.#checks.runCommand(handler, this.#state, call.args, context);
       checkSynchronous(call.name, result);
     } catch (exception) {
-      return this.#pushError(exception, batch.slot, i, results);
+      if (pushApplicationError(exception, i, this.codec, results)) return;
+      if (this.#definition.onException === 'stop') throw exception;
+      return pushException(exception, batch.slot, this.codec, results);
     }
     // A result that cannot be encoded is not recorded as an error: other replicas may not try.
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
-  }
-
-  #pushError(exception: unknown, slot: Slot, i: number, results: BatchResults): void {
-    const fields = applicationErrorOf(exception);
-    if (fields !== undefined) {
-      results.recordError(fields.code);
-      const kind = resultKinds.applicationError;
-      return results.push(results.isWanted(i) ? this.codec.encodeResult(kind, fields) : emptyBytes);
-    }
-    if (this.#definition.onException === 'stop') throw exception;
-    const error = new CommandExceptionError(slot, exception);
-    const name = errorNameOf(exception);
-    results.recordError(name ?? error.code, name === undefined ? error : exception);
-    results.push(this.codec.encodeResult(resultKinds.exception, slot), error);
   }
 
   wakeAtMs(): number | undefined {
@@ -308,14 +289,5 @@ function textOf(exception: unknown): string {
     return String(exception);
   } catch {
     return 'a value that cannot be printed';
-  }
-}
-
-/** The name of an Error. Undefined for any other value, even one that throws if read. */
-function errorNameOf(exception: unknown): string | undefined {
-  try {
-    return exception instanceof Error ? String(exception.name) : undefined;
-  } catch {
-    return undefined;
   }
 }
