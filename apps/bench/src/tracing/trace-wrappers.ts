@@ -96,6 +96,7 @@ export function traceStateMachine(
       tracer.record('executed', batch.slot);
       if (tracer.isEnabled) recordSampledCommands(batch, tracer, samplingInterval);
     },
+    endSlot: (context) => machine.endSlot?.(context),
     save: (version) => machine.save(version),
     load: (chunks, version) => machine.load(chunks, version),
   };

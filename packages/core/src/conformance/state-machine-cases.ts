@@ -64,6 +64,11 @@ function batchOf(
   };
 }
 
+function executeSlot(machine: StateMachine, batch: Batch, results: BatchResults): void {
+  machine.execute(batch, results);
+  machine.endSlot?.(batch);
+}
+
 /** Executes `batchSize` commands per slot, with timestamps 1 ms apart. Returns all results. */
 function executeAll(
   machine: StateMachine,
@@ -75,7 +80,7 @@ function executeAll(
   for (let first = 0, slot = firstSlot; first < commands.length; first += batchSize, slot += 1) {
     const collector = new ResultCollector();
     const batch = commands.slice(first, first + batchSize);
-    machine.execute(batchOf(machine, slot, startMs + slot, batch), collector);
+    executeSlot(machine, batchOf(machine, slot, startMs + slot, batch), collector);
     assert.equal(collector.results.length, batch.length, 'expected one result per command');
     results.push(...collector.results.map((bytes) => Buffer.from(bytes)));
   }
@@ -171,7 +176,7 @@ export const stateMachineCases: readonly ConformanceCase<StateMachineFactory>[] 
         const wakeAtMs = machine.wakeAtMs?.();
         if (wakeAtMs === undefined) return;
         const timeMs = Math.max(wakeAtMs, startMs + slot);
-        machine.execute(batchOf(machine, slot, timeMs, []), new ResultCollector());
+        executeSlot(machine, batchOf(machine, slot, timeMs, []), new ResultCollector());
         const next = machine.wakeAtMs?.();
         assert.ok(next === undefined || next > timeMs, `wakeAtMs is still ${next} at ${timeMs}`);
       }
