@@ -17,7 +17,14 @@ export {
   type ConnectionOwner,
   type ConnectionProtocol,
   type HelloReader,
+  lingerMs,
 } from './connection/connection.ts';
+export {
+  describeDialError,
+  describeDialTimeout,
+  type DialFailure,
+  ForeignProtocolError,
+} from './connection/dial-failure.ts';
 export {
   type ControlType,
   envelopeBytes,
@@ -30,6 +37,7 @@ export {
   decodeHandshake,
   encodeHandshake,
   type Handshake,
+  protocolVersion,
   refusalReasons,
 } from './connection/handshake.ts';
 export {

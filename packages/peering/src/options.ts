@@ -1,5 +1,6 @@
 /** Defaults and validation for the numeric options that all transports share. */
 import { InvalidOptionError } from '@rsl/core';
+import { checkOptionNames } from '@rsl/core/protocol';
 
 /** The default and range of each option. `TcpOptions` in @rsl/transport-tcp documents them. */
 export const peeringRanges = {
@@ -30,21 +31,23 @@ export function validatePeeringSettings(settings: PeeringSettings): void {
 
 /**
  * Validates the options listed in `ranges` and applies their defaults. Throws RSL_INVALID_OPTION
- * for a value out of range, or for a name that is in neither `ranges` nor `otherNames`.
+ * for a value out of range, or for a name that is in neither `ranges` nor `otherNames`. `prefix` is
+ * put before an option's name in the error, as in `clients.`.
  */
 export function parseNumericOptions<Name extends string>(
   ranges: Readonly<Record<Name, OptionRange>>,
   options: object,
   otherNames: readonly string[],
+  prefix = '',
 ): { readonly [K in Name]: number } {
-  for (const name of Object.keys(options)) {
-    if (!otherNames.includes(name) && !Object.hasOwn(ranges, name)) {
-      throw new InvalidOptionError(name, 'this transport has no option of that name');
-    }
-  }
+  const others = Object.fromEntries(otherNames.map((name) => [name, true]));
+  checkOptionNames(options, { ...others, ...ranges }, prefix);
   const values = new Map<string, unknown>(Object.entries(options));
   const names = Object.keys(ranges) as Name[];
-  const numbers = names.map((name) => [name, parseInteger(name, values.get(name), ranges[name])]);
+  const numbers = names.map((name) => [
+    name,
+    parseInteger(prefix + name, values.get(name), ranges[name]),
+  ]);
   return Object.fromEntries(numbers) as { [K in Name]: number };
 }
 

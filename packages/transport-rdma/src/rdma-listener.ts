@@ -119,6 +119,7 @@ export class RdmaListener implements PeerListener {
     const remote = network.remote(lane);
     const socket = new RdmaSocket(network, remote.slice(0, remote.lastIndexOf(':')));
     lanes.register(socket, lane);
+    this.#context.counters.increment('accepts');
     const connection = this.#handshakes.admit(socket, remote);
     if (connection === undefined) return;
     socket.reader = connection;

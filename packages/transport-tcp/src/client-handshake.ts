@@ -1,37 +1,65 @@
 /**
  * The hello message that opens a client connection. The client sends one, and the replica replies
- * with its own. A hello is 16 bytes, little-endian: 'RSLC', version u8, 3 zero bytes, frameBytesMax
- * u32, and a CRC-32 of those bytes. Length-prefixed frames follow, as they do between replicas.
+ * with its own. A hello is 16 bytes, little-endian: 'RSLC', version u8, CR LF, refusal code u8,
+ * frameBytesMax u32, and a CRC-32 of those bytes. Length-prefixed frames follow, as they do between
+ * replicas. The line break makes a text-based server, such as Redis, answer instead of waiting.
  */
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';
-import type { HelloReader } from '@rsl/peering';
+import { ForeignProtocolError, type HelloReader } from '@rsl/peering';
+import type { Refusal } from './protocol-detector.ts';
 
 export interface ClientHello {
-  /** The largest frame that the sender accepts. */
+  /** The largest frame that the sender accepts. It is 0 in a refusal. */
   readonly frameBytesMax: number;
+  /** Set in the reply of a replica that refuses the connection. */
+  readonly refusal?: ClientRefusalReason;
 }
+
+/** A refusal's code is its index in this list plus 1. */
+const refusalReasons = ['peer-port', 'not-serving', 'too-many-connections'] as const;
+export type ClientRefusalReason = (typeof refusalReasons)[number];
+
+export const refusalDescriptions: Readonly<Record<ClientRefusalReason, string>> = {
+  'peer-port': "an RSL peer-only port answered; use the replica's client address",
+  'not-serving':
+    'the replica is not serving clients; it is starting or stopping, or never called serveClients',
+  'too-many-connections': 'the replica has reached its connectionsMax for clients',
+};
 
 const magic = Buffer.from('RSLC');
 const version = 1;
+const lineBreak = 0x0a0d;
 export const clientHelloBytes = 16;
 const crcOffset = 12;
 
-export function encodeClientHello({ frameBytesMax }: ClientHello): Uint8Array {
+export function encodeClientHello({ frameBytesMax, refusal }: ClientHello): Uint8Array {
   const bytes = Buffer.alloc(clientHelloBytes);
   magic.copy(bytes);
   bytes[4] = version;
+  bytes.writeUInt16LE(lineBreak, 5);
+  bytes[7] = refusal === undefined ? 0 : refusalReasons.indexOf(refusal) + 1;
   bytes.writeUInt32LE(frameBytesMax, 8);
   bytes.writeUInt32LE(crc32(bytes.subarray(0, crcOffset)), crcOffset);
   return bytes;
+}
+
+export function refuseClient(reason: ClientRefusalReason): Refusal {
+  return { reason, reply: encodeClientHello({ frameBytesMax: 0, refusal: reason }) };
 }
 
 function decodeClientHello(bytes: Buffer): ClientHello {
   if (crc32(bytes.subarray(0, crcOffset)) !== bytes.readUInt32LE(crcOffset)) {
     throw new FrameError('handshake: invalid checksum');
   }
-  if (bytes[4] !== version || bytes.readUIntLE(5, 3) !== 0) {
+  if (bytes[4] !== version || bytes.readUInt16LE(5) !== lineBreak) {
     throw new FrameError(`handshake: unsupported version ${bytes[4]}, expected ${version}`);
+  }
+  const code = bytes.readUInt8(7);
+  if (code !== 0) {
+    const refusal = refusalReasons[code - 1];
+    if (refusal === undefined) throw new FrameError(`handshake: unknown refusal code ${code}`);
+    return { frameBytesMax: 0, refusal };
   }
   const frameBytesMax = bytes.readUInt32LE(8);
   if (frameBytesMax === 0) throw new FrameError('handshake: frameBytesMax is 0');
@@ -49,7 +77,8 @@ export class ClientHelloReader implements HelloReader<ClientHello> {
     this.#length += consumed;
     const count = Math.min(this.#length, magic.length);
     if (this.#bytes.compare(magic, 0, count, 0, count) !== 0) {
-      throw new FrameError('handshake: the peer does not speak the RSL client protocol');
+      const earlier = this.#bytes.subarray(0, this.#length - consumed);
+      throw new ForeignProtocolError(Buffer.concat([earlier, chunk]));
     }
     if (this.#length < clientHelloBytes) return undefined;
     return { handshake: decodeClientHello(this.#bytes), rest: chunk.subarray(consumed) };

@@ -6,13 +6,7 @@ import {
   InvalidOptionError,
   type Logger,
 } from '@rsl/core';
-import {
-  envelopeBytes,
-  type HostPort,
-  parseNumericOptions,
-  validateNotGreater,
-} from '@rsl/peering';
-import { parseListenAddress } from './options.ts';
+import { envelopeBytes, parseNumericOptions, validateNotGreater } from '@rsl/peering';
 
 /** Options shared by {@link tcpListener} and {@link tcpConnector}. */
 export interface TcpClientOptions {
@@ -35,7 +29,7 @@ export interface TcpClientOptions {
 export interface TcpListenerOptions extends TcpClientOptions {
   /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Maximum open connections, including those still in their handshake. Defaults to 1024. */
+  /** Maximum open connections, counted from their first bytes. Defaults to 1024. */
   readonly connectionsMax?: number;
 }
 
@@ -67,18 +61,20 @@ export type ConnectorSettings = { readonly [K in keyof typeof connectorRanges]: 
 
 /** Validated listener options. `resolve` adds the defaults that come from a replica's limits. */
 export interface ListenerSettings {
-  readonly listen: HostPort;
+  readonly connectionsMax: number;
   resolve(limits: ClientTransportLimits): ResolvedListenerSettings;
 }
 
 export type ResolvedListenerSettings = { readonly [K in keyof typeof listenerRanges]: number };
 
-/** Throws RSL_INVALID_OPTION. */
-export function parseListenerOptions(
-  address: string,
-  options: TcpListenerOptions,
-): ListenerSettings {
-  const { allowPlaintext = false } = options;
+/** Throws RSL_INVALID_OPTION. `prefix` is put before an option's name in the error. */
+export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): ListenerSettings {
+  const { connectionsMax } = parseNumericOptions(
+    listenerRanges,
+    options,
+    ['allowPlaintext'],
+    prefix,
+  );
   const resolve = (limits: ClientTransportLimits): ResolvedListenerSettings => {
     const frameBytesMax = options.frameBytesMax ?? limits.frameBytesMax;
     // The replica's queue limit may be too small for a maximum-size frame plus its header.
@@ -92,8 +88,7 @@ export function parseListenerOptions(
   };
   // Fail early on options that are invalid regardless of the replica's limits.
   resolve({ frameBytesMax: 1, sendQueueBytesMax: 1 });
-  const listen = parseListenAddress({ listen: address, allowPlaintext }, 'tcpListener');
-  return { listen, resolve };
+  return { connectionsMax, resolve };
 }
 
 /** Throws RSL_INVALID_OPTION. */

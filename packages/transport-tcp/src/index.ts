@@ -17,10 +17,17 @@ import {
   type TcpConnectorOptions,
   type TcpListenerOptions,
 } from './client-options.ts';
-import { type TcpOptions, parseTcpOptions } from './options.ts';
+import {
+  parseListenAddress,
+  parseTcpOptions,
+  type TcpEndpointOptions,
+  type TcpOptions,
+  type TcpSettings,
+} from './options.ts';
+import { SharedPort, type SharedPortData, SharedPortRoute } from './shared-port.ts';
 import * as connector from './tcp-client-connector.ts';
 import * as listener from './tcp-client-listener.ts';
-import { tcpBackend } from './tcp-backend.ts';
+import { createTcpBackend } from './tcp-backend.ts';
 
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
 export type {
@@ -28,7 +35,7 @@ export type {
   TcpConnectorOptions,
   TcpListenerOptions,
 } from './client-options.ts';
-export type { TcpOptions } from './options.ts';
+export type { TcpEndpointOptions, TcpOptions } from './options.ts';
 
 /** Provides cumulative event counters. The package README lists their names. */
 export interface CounterSource {
@@ -53,7 +60,7 @@ export interface TcpClientConnector extends ClientConnector, CounterSource {}
 export function tcp(listen: string | TcpOptions): Factory<TcpTransport, ProcessContext> {
   const settings = parseTcpOptions(listen);
   return {
-    open: (context) => PeerTransport.open({ ...settings, backend: tcpBackend }, context),
+    open: (context) => PeerTransport.open({ ...settings, backend: createTcpBackend() }, context),
     remote: { module: import.meta.url, name: 'tcp', options: settings.rawOptions },
   };
 }
@@ -66,8 +73,65 @@ export function tcpListener(
   address: string,
   options: TcpListenerOptions = {},
 ): Factory<TcpClientListener> {
-  const settings = parseListenerOptions(address, options);
-  return { open: (context) => listener.TcpClientListener.open(settings, context) };
+  const settings = parseListenerOptions(options);
+  const { allowPlaintext = false } = options;
+  const listen = parseListenAddress({ listen: address, allowPlaintext }, 'tcpListener');
+  return {
+    open: (context) =>
+      listener.TcpClientListener.open(settings, context, (clients) =>
+        listener.openClientPort(clients, listen),
+      ),
+  };
+}
+
+/** The two factories that share the port of a {@link tcpEndpoint}. */
+export interface TcpEndpoint {
+  /** Listens on the port. Pass it to `startReplica`, `openRuntime` or `lanes`. */
+  readonly transport: Factory<TcpTransport, ProcessContext>;
+  /**
+   * Pass it to `serveClients` as `listen`. Its `open` rejects with RSL_LISTEN_FAILED if `transport`
+   * is not open, or if the previous listener has not finished closing.
+   */
+  readonly clients: Factory<TcpClientListener>;
+}
+
+/**
+ * Serves peers and clients on one port, or throws RSL_INVALID_OPTION. Clients are refused while
+ * `clients` is not open, and are disconnected when `transport` closes. Both factories can be opened
+ * again after they have closed.
+ */
+export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
+  const settings = parseTcpOptions(options, 'tcpEndpoint');
+  const { clients = {}, ...peerOptions }: TcpEndpointOptions = settings.rawOptions;
+  const clientSettings = parseListenerOptions(clients, 'clients.');
+  const port = SharedPort.create(clientSettings.connectionsMax);
+  const remoteOptions = { options: peerOptions, port: port.data };
+  return {
+    transport: {
+      ...sharedTransport(settings, port),
+      remote: { module: import.meta.url, name: 'remoteTcpEndpoint', options: remoteOptions },
+    },
+    clients: {
+      open: (context) =>
+        listener.TcpClientListener.open(clientSettings, context, (opened) =>
+          port.attach(opened, peerOptions.listen),
+        ),
+    },
+  };
+}
+
+/** Recreates the transport of a {@link tcpEndpoint} on a worker thread. Only the library calls it. */
+export function remoteTcpEndpoint(data: unknown): Factory<TcpTransport, ProcessContext> {
+  const { options, port } = data as { readonly options: TcpOptions; readonly port: SharedPortData };
+  return sharedTransport(parseTcpOptions(options), new SharedPort(port));
+}
+
+function sharedTransport(
+  settings: TcpSettings,
+  port: SharedPort,
+): Factory<TcpTransport, ProcessContext> {
+  const backend = createTcpBackend((context) => new SharedPortRoute(port, context));
+  return { open: (context) => PeerTransport.open({ ...settings, backend }, context) };
 }
 
 /**

@@ -10,6 +10,7 @@ import {
   type PeeringSettings,
   peeringRanges,
 } from '@rsl/peering';
+import type { TcpListenerOptions } from './client-options.ts';
 
 /** Options for {@link tcp}. They are plain data, so they can be passed to a worker thread. */
 export interface TcpOptions {
@@ -35,6 +36,12 @@ export interface TcpOptions {
   readonly reconnectDelayMsMax?: number;
 }
 
+/** Options for {@link tcpEndpoint}. Those of {@link TcpOptions} apply to peers. */
+export interface TcpEndpointOptions extends TcpOptions {
+  /** The limits and timeouts of client connections. */
+  readonly clients?: TcpListenerOptions;
+}
+
 /** Validated options, with defaults applied. `rawOptions` recreates the transport on a worker. */
 export interface TcpSettings {
   readonly listen: HostPort;
@@ -43,13 +50,17 @@ export interface TcpSettings {
 }
 
 /** Validates the options and applies defaults. Throws RSL_INVALID_OPTION. */
-export function parseTcpOptions(input: string | TcpOptions): TcpSettings {
+export function parseTcpOptions(
+  input: string | TcpOptions,
+  factoryName: 'tcp' | 'tcpEndpoint' = 'tcp',
+): TcpSettings {
   const options: TcpOptions = typeof input === 'string' ? { listen: input } : input;
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "expected an address such as '127.0.0.1:7001'");
   }
-  const settings = parseNumericOptions(peeringRanges, options, ['listen', 'allowPlaintext']);
-  const listen = parseListenAddress(options, 'tcp');
+  const otherNames = ['listen', 'allowPlaintext', ...(factoryName === 'tcp' ? [] : ['clients'])];
+  const settings = parseNumericOptions(peeringRanges, options, otherNames);
+  const listen = parseListenAddress(options, factoryName);
   validatePeeringSettings(settings);
   return { settings, listen, rawOptions: { ...options } };
 }
@@ -79,6 +90,6 @@ export function parseListenAddress(
 }
 
 const formatPlaintextCall = (factoryName: string, address: string): string =>
-  factoryName === 'tcp'
-    ? `tcp({ listen: '${address}', allowPlaintext: true })`
-    : `${factoryName}('${address}', { allowPlaintext: true })`;
+  factoryName === 'tcpListener'
+    ? `tcpListener('${address}', { allowPlaintext: true })`
+    : `${factoryName}({ listen: '${address}', allowPlaintext: true })`;

@@ -11,19 +11,86 @@ import {
   type HostPort,
   type HandshakeContext,
   type PeerListener,
+  type Handshake,
+  type TransportContext,
   PendingHandshakes,
   type TransportBackend,
 } from '@rsl/peering';
+import { refuseClient } from './client-handshake.ts';
+import { type Inbound, ProtocolDetector, type Refusal, type Router } from './protocol-detector.ts';
 
 /** An outbound connection reuses one receive buffer, which halves the cost of a read. */
 const receiveBufferBytes = 64 * 1024;
 const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
 
-export const tcpBackend: TransportBackend = {
-  name: 'tcp',
-  createListener: (context, handler) => new SocketListener(context, handler),
-  dial,
-};
+/** Takes the clients that connect to a transport's port. */
+export interface ClientRoute {
+  /** The most clients that can be connected at once. */
+  readonly clientsMax: number;
+  onListening(address: string): void;
+  admit(inbound: Inbound): Refusal | undefined;
+  tick(): void;
+  /** `connectionsClosed` resolves once the port has no connections left. */
+  close(connectionsClosed: Promise<void>): Promise<void>;
+}
+
+/** Without `createClientRoute`, the port refuses clients. */
+export function createTcpBackend(
+  createClientRoute?: (context: HandshakeContext) => ClientRoute,
+): TransportBackend {
+  return {
+    name: 'tcp',
+    createListener: (context, handler) =>
+      createPeerListener(context, handler, createClientRoute?.(context)),
+    dial,
+  };
+}
+
+function createPeerListener(
+  context: TransportContext,
+  handler: HandshakeHandler<Handshake>,
+  clients: ClientRoute | undefined,
+): PeerListener {
+  const pending = new PendingHandshakes(context, handler);
+  // Even if all clients connect at once, `handshakesMax` places remain for peers.
+  const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
+  const listener = new SocketListener(context, unidentifiedMax, (protocol, inbound) => {
+    if (protocol === 'client') return clients ? clients.admit(inbound) : refuseClient('peer-port');
+    startHandshake(pending, inbound);
+    return undefined;
+  });
+  return {
+    async listen(address) {
+      const bound = await listener.listen(address);
+      clients?.onListening(formatAddress(bound));
+      return bound;
+    },
+    tick() {
+      listener.tick();
+      pending.tick();
+      clients?.tick();
+    },
+    close() {
+      pending.close();
+      const connectionsClosed = listener.close();
+      return clients?.close(connectionsClosed) ?? connectionsClosed;
+    },
+  };
+}
+
+/** Starts reading the handshake of an inbound connection. */
+export function startHandshake<Hello>(
+  pending: PendingHandshakes<Hello>,
+  { stream, remote, waitedMs }: Inbound,
+): void {
+  const connection = pending.admit(stream, remote, waitedMs);
+  if (connection === undefined) return;
+  // Pass a plain Uint8Array: receivers copy frames with `slice`, but `Buffer.slice` never copies.
+  stream.on('data', ({ buffer, byteOffset, length }: Buffer) =>
+    connection.receive(new Uint8Array(buffer, byteOffset, length)),
+  );
+  stream.resume();
+}
 
 /** Resolves the host name on every call, so that a replica can move to another machine. */
 export function dial<Hello>(
@@ -50,14 +117,15 @@ export function dial<Hello>(
   return connection;
 }
 
-export class SocketListener<Hello> implements PeerListener {
+/** Listens on a port, and routes each connection by its first bytes. */
+export class SocketListener {
   readonly #server: Server;
   readonly #context: HandshakeContext;
-  readonly #pending: PendingHandshakes<Hello>;
+  readonly #detector: ProtocolDetector;
 
-  constructor(context: HandshakeContext, handler: HandshakeHandler<Hello>) {
+  constructor(context: HandshakeContext, unidentifiedMax: number, route: Router) {
     this.#context = context;
-    this.#pending = new PendingHandshakes(context, handler);
+    this.#detector = new ProtocolDetector(context, unidentifiedMax, route);
     this.#server = createServer({ ...socketOptions }, (socket) => this.#onSocket(socket));
   }
 
@@ -76,11 +144,12 @@ export class SocketListener<Hello> implements PeerListener {
   }
 
   tick(): void {
-    this.#pending.tick();
+    this.#detector.tick();
   }
 
+  /** Resolves once the connections that were routed have closed too. */
   close(): Promise<void> {
-    this.#pending.close();
+    this.#detector.close();
     return new Promise((resolve) => {
       this.#server.close(() => resolve());
     });
@@ -88,12 +157,7 @@ export class SocketListener<Hello> implements PeerListener {
 
   #onSocket(socket: Socket): void {
     const { remoteAddress: host = 'unknown', remotePort: port = 0 } = socket;
-    const connection = this.#pending.admit(socket, formatAddress({ host, port }));
-    if (connection === undefined) return;
-    // Pass a plain Uint8Array: receivers copy frames with `slice`, but `Buffer.slice` never copies.
-    socket.on('data', ({ buffer, byteOffset, length }: Buffer) =>
-      connection.receive(new Uint8Array(buffer, byteOffset, length)),
-    );
+    this.#detector.add(socket, formatAddress({ host, port }));
   }
 
   #onAcceptError(error: Error): void {

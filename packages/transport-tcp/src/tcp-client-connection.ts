@@ -3,10 +3,19 @@ import {
   type ClientConnection,
   type ClientConnectionEvents,
   type ClientTransportLimits,
+  ConnectError,
   FrameError,
 } from '@rsl/core';
-import type { Connection, ConnectionOwner, ConnectionContext, SendQueue } from '@rsl/peering';
-import type { ClientHello } from './client-handshake.ts';
+import {
+  type Connection,
+  type ConnectionOwner,
+  type ConnectionContext,
+  describeDialError,
+  describeDialTimeout,
+  type DialFailure,
+  type SendQueue,
+} from '@rsl/peering';
+import { type ClientHello, refusalDescriptions } from './client-handshake.ts';
 
 /** The listener or connector that a connection belongs to. */
 export interface ClientConnectionOwner {
@@ -86,11 +95,22 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#events?.closed(error);
   }
 
+  /** Ends an attempt to connect that has lasted `timeoutMs`. */
+  timeOut(timeoutMs: number): void {
+    const phase = this.#connection?.hasSentHandshake === true ? 'connected' : 'connecting';
+    this.#failDial(describeDialTimeout(phase, timeoutMs));
+  }
+
   tick(): void {
     this.#connection?.tick();
   }
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
+    if (hello.refusal !== undefined) {
+      this.#owner.context.counters.increment(`refusedBy.${hello.refusal}`);
+      this.#failDial({ reason: hello.refusal, description: refusalDescriptions[hello.refusal] });
+      return;
+    }
     this.markOpen(connection, hello);
     this.#owner.onClientConnected(this);
   }
@@ -112,10 +132,13 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
 
   onAlive(): void {}
 
-  onClose(_: Connection<ClientHello>, reason: string, error?: Error): void {
-    const wasOpen = this.#phase === 'open';
-    if (!this.#markClosed()) return;
-    this.#events?.closed(error ?? (wasOpen ? undefined : new Error(`${this.remote}: ${reason}`)));
+  onClose(_: Connection<ClientHello>, _reason: string, error?: Error): void {
+    if (this.#phase === 'dialing') this.#failDial(describeDialError(error), error);
+    else if (this.#markClosed()) this.#events?.closed(error);
+  }
+
+  #failDial({ reason, description }: DialFailure, cause?: Error): void {
+    this.fail(new ConnectError(this.remote, reason, description, cause && { cause }));
   }
 
   /** Returns false if the connection was already closed. */

@@ -100,8 +100,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     for (const [client, { deadlineMs }] of this.#dialing) {
       if (time.nowMs < deadlineMs) continue;
       counters.increment('handshakesTimedOut');
-      const { handshakeTimeoutMs } = settings;
-      client.fail(new Error(`${client.remote}: no connection within ${handshakeTimeoutMs} ms`));
+      client.timeOut(settings.handshakeTimeoutMs);
     }
     for (const client of this.#connections) client.tick();
     sockets.tick(time.nowMs);

@@ -6,48 +6,106 @@ import type {
   ClientTransportLimits,
   OpenContext,
 } from '@rsl/core';
-import { InvalidOptionError } from '@rsl/core';
+import { FrameError, InvalidOptionError } from '@rsl/core';
 import {
   type Connection,
+  encodeHandshake,
   formatAddress,
   type HandshakeHandler,
   type HandshakeContext,
+  type HostPort,
   createClientConnectionContext,
+  PendingHandshakes,
+  protocolVersion,
+  refusalReasons,
   tickMs,
 } from '@rsl/peering';
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
-import { type ClientHello, ClientHelloReader, encodeClientHello } from './client-handshake.ts';
+import {
+  type ClientHello,
+  ClientHelloReader,
+  type ClientRefusalReason,
+  encodeClientHello,
+  refuseClient,
+} from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
-import { SocketListener } from './tcp-backend.ts';
+import type { Inbound, Refusal } from './protocol-detector.ts';
+import { SocketListener, startHandshake } from './tcp-backend.ts';
 
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
+
+/** Where a listener's connections come from: a port of its own, or the port of a transport. */
+export interface ClientSource {
+  readonly address: string;
+  onServing(): void;
+  tick(): void;
+  /** `connectionsClosed` resolves once the listener has no connections left. */
+  close(connectionsClosed: Promise<void>): Promise<void>;
+}
+
+/** Opens a port for clients only. Rejects with RSL_LISTEN_FAILED. */
+export async function openClientPort(
+  clients: TcpClientListener,
+  address: HostPort,
+): Promise<ClientSource> {
+  const port = new SocketListener(clients.context, clients.connectionsMax, (protocol, inbound) => {
+    if (protocol === 'peer') return refusePeer();
+    const reason = clients.admit(inbound);
+    return reason === undefined ? undefined : refuseClient(reason);
+  });
+  return {
+    address: formatAddress(await port.listen(address)),
+    onServing: () => {},
+    tick: () => port.tick(),
+    close: async (connectionsClosed) => void (await Promise.all([port.close(), connectionsClosed])),
+  };
+}
+
+function refusePeer(): Refusal {
+  const reply = encodeHandshake({
+    kind: 'refusal',
+    reason: refusalReasons['client-port'].code,
+    versionMin: protocolVersion,
+    versionMax: protocolVersion,
+    lane: 'votes',
+    flags: 0,
+    frameBytesMax: 0,
+    link: 0,
+    processId: '0'.repeat(16),
+  });
+  return { reason: 'client-port', reply };
+}
 
 export class TcpClientListener
   implements ClientListener, HandshakeHandler<ClientHello>, ClientConnectionOwner
 {
   readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
-  readonly #connectionsMax: number;
-  readonly #socketListener: SocketListener<ClientHello>;
+  readonly connectionsMax: number;
+  readonly #pending: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
   readonly #stopTicking: () => void;
+  #source: ClientSource | undefined;
   #accept: AcceptHandler | undefined;
-  #address = '';
   #closing: Promise<void> | undefined;
 
   private constructor(settings: ResolvedListenerSettings, { clock, logger }: OpenContext) {
     this.limits = settings;
     this.context = createClientConnectionContext(settings, clock, logger);
-    this.#connectionsMax = settings.connectionsMax;
-    this.#socketListener = new SocketListener(this.context, this);
+    this.connectionsMax = settings.connectionsMax;
+    this.#pending = new PendingHandshakes(this.context, this);
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
   /** Rejects with RSL_INVALID_OPTION or RSL_LISTEN_FAILED. */
-  static async open(settings: ListenerSettings, context: OpenContext): Promise<TcpClientListener> {
+  static async open(
+    settings: ListenerSettings,
+    context: OpenContext,
+    openSource: (listener: TcpClientListener) => ClientSource | Promise<ClientSource>,
+  ): Promise<TcpClientListener> {
     const listener = new TcpClientListener(settings.resolve(context.limits), context);
     try {
-      listener.#address = formatAddress(await listener.#socketListener.listen(settings.listen));
+      listener.#source = await openSource(listener);
       return listener;
     } catch (error) {
       listener.#stopTicking();
@@ -56,12 +114,20 @@ export class TcpClientListener
   }
 
   get address(): string {
-    return this.#address;
+    return this.#source?.address ?? '';
   }
 
   serve(accept: AcceptHandler): void {
     if (this.#accept !== undefined) throw new InvalidOptionError('accept', 'already serving');
     this.#accept = accept;
+    if (this.#closing === undefined) this.#source?.onServing();
+  }
+
+  /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
+  admit(inbound: Inbound): ClientRefusalReason | undefined {
+    const reason = this.refusalReason();
+    if (reason === undefined) startHandshake(this.#pending, inbound);
+    return reason;
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -75,7 +141,8 @@ export class TcpClientListener
 
   async #close(): Promise<void> {
     for (const client of this.#clients) client.close();
-    await Promise.all([this.#socketListener.close(), this.context.sockets.waitUntilEmpty()]);
+    this.#pending.close();
+    await this.#source?.close(this.context.sockets.waitUntilEmpty());
     this.#stopTicking();
   }
 
@@ -85,13 +152,14 @@ export class TcpClientListener
     return new ClientHelloReader();
   }
 
-  refusalReason(): string | undefined {
+  refusalReason(): ClientRefusalReason | undefined {
     if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
-    const isFull = this.context.sockets.size >= this.#connectionsMax;
+    const isFull = this.context.sockets.size >= this.connectionsMax;
     return isFull ? 'too-many-connections' : undefined;
   }
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
+    if (hello.refusal !== undefined) throw new FrameError('expected a hello, got a refusal');
     const client = new TcpClientConnection(connection.remote, this);
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));
@@ -111,7 +179,8 @@ export class TcpClientListener
   #tick(): void {
     const { time, sockets } = this.context;
     time.tick();
-    this.#socketListener.tick();
+    this.#source?.tick();
+    this.#pending.tick();
     for (const client of this.#clients) client.tick();
     sockets.tick(time.nowMs);
   }

@@ -13,7 +13,7 @@ test('rejects a hello with any byte corrupted', () => {
   }
 });
 
-test('rejects another version, nonzero padding, and a frame limit of 0', () => {
+test('rejects another version, a missing line break, and a frame limit of 0', () => {
   expect(() => new ClientHelloReader().push(helloWithVersion(2))).toThrow(
     /unsupported version 2, expected 1/,
   );
@@ -43,7 +43,7 @@ function withCrc(bytes: Buffer): Buffer {
 }
 
 test('reads a hello that is split at any point, and returns the bytes after it', () => {
-  const expected = Buffer.from('52534c43010000000000100000000000', 'hex');
+  const expected = Buffer.from('52534c43010d0a000000100000000000', 'hex');
   expect(Buffer.from(hello).toString('hex')).toBe(withCrc(expected).toString('hex'));
   const bytes = Buffer.concat([hello, Buffer.from('rest')]);
   for (let split = 1; split < bytes.length; split++) {

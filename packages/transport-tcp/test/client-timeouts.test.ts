@@ -60,7 +60,7 @@ test('fails a dial that is not answered within handshakeTimeoutMs', async () => 
     expect(client.events).toEqual([]);
     await advanceTime(clock, 75);
     expect(client.events).toEqual(['closed']);
-    expect(client.error?.message).toMatch(/no connection within 200 ms/);
+    expect(client.error?.message).toMatch(/did not answer within 200 ms/);
     expect(connector.connector.counters()['handshakesTimedOut']).toBe(1);
   } finally {
     await rawServer.close();
@@ -183,7 +183,7 @@ test('the listener and the connector validate their options immediately', () => 
       invalid('sendQueueBytesMax'),
     );
     expect(create({ frameBytesMax: 100, sendQueueBytesMax: 108 })).not.toThrow();
-    expect(create({ frameBytes: 100 })).toThrow(/no option of that name/);
+    expect(create({ frameBytes: 100 })).toThrow(/did you mean frameBytesMax\?/);
   }
   expect(listener({ connectionsMax: 0 })).toThrow(invalid('connectionsMax'));
   expect(connector({ connectionsMax: 1 })).toThrow(invalid('connectionsMax'));

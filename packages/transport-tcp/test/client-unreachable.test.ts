@@ -37,11 +37,7 @@ async function findClosedAddress(): Promise<string> {
 
 test.each([
   ['refuses the connection', findClosedAddress, /: .*ECONNREFUSED/],
-  [
-    'is silent',
-    () => startServer(() => undefined),
-    /: (no connection within 50 ms|handshake timed out)/,
-  ],
+  ['is silent', () => startServer(() => undefined), /: (timed out|handshake timed out)/],
   ['closes the connection', () => startServer((socket) => socket.end()), /./],
   ['uses another protocol', () => startServer((socket) => socket.end('HTTP/1.1 400\r\n')), /./],
   ['has an invalid address', () => Promise.resolve('nowhere'), /must be host:port/],

@@ -1,10 +1,10 @@
 /** Framing, limits and backpressure on client connections. */
 import { FrameError } from '@rsl/core';
 import { afterEach, expect, test } from 'vitest';
-import { encodeHandshake, envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
+import { envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
 import { skipUnlessAddressAvailable } from './loopback.ts';
 import { encodeClientHello } from '../src/client-handshake.ts';
-import { closeAll, rawPeerHello, RawClient, until } from './peer-helpers.ts';
+import { closeAll, RawClient, until } from './peer-helpers.ts';
 import {
   closeAllClients,
   createTestConnector,
@@ -25,7 +25,7 @@ test('closes and counts connections with an invalid hello, and logs only once', 
   const server = await openTestListener();
   const invalidHellos = [
     Buffer.from('GET / HTTP/1.1\r\n'),
-    encodeHandshake(rawPeerHello),
+    encodeClientHello({ frameBytesMax: 0, refusal: 'not-serving' }),
     encodeClientHello({ frameBytesMax: 0 }),
   ];
   for (const [i, bytes] of invalidHellos.entries()) {
@@ -104,13 +104,14 @@ test('immediately closes and counts connections above connectionsMax', async () 
   const server = await openTestListener({ connectionsMax: 2 });
   const connector = createTestConnector();
   const [first] = await connectPair(connector, server);
-  // A socket counts towards the limit even before it sends a hello.
+  // A socket counts towards the limit even before its hello is complete.
   const rawClient = new RawClient(server.address);
-  await until(() => server.counter('accepts') === 2, 'two sockets are accepted');
+  rawClient.socket.write('RSLC');
+  await until(() => server.counter('bytesIn') === 20, 'two sockets are accepted');
   const third = connector.dial(server.address);
   await until(() => third.events.length > 0, 'the third connection is closed');
   expect(third.events).toEqual(['closed']);
-  expect(third.error).toBeInstanceOf(Error);
+  expect(third.error).toMatchObject({ reason: 'too-many-connections' });
   expect(server.counter('refused.too-many-connections')).toBe(1);
   expect(first.events).toEqual(['open']);
   first.connection.close();

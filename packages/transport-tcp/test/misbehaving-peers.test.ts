@@ -61,8 +61,10 @@ test('closes a votes lane if no bulk lane follows within the handshake timeout',
 test('limits pending handshakes, and accepts new ones after one closes', async () => {
   const peer1 = await openTestPeer(1, { handshakesMax: 2 });
   const [first, second] = [new RawClient(peer1.address), new RawClient(peer1.address)];
-  await until(() => peer1.counter('accepts') === 2, 'two sockets are accepted');
+  for (const { socket } of [first, second]) socket.write('RSLT');
+  await until(() => peer1.counter('bytesIn') === 8, 'two handshakes have begun');
   const third = new RawClient(peer1.address);
+  third.socket.write('RSLT');
   await until(() => third.closed, 'the third socket is closed');
   expect(first.closed || second.closed).toBe(false);
   first.socket.destroy();

@@ -53,7 +53,7 @@ test('validates options immediately, and states the allowed range', () => {
   expect(createWith({ reconnectDelayMsMin: 100, reconnectDelayMsMax: 99 })).toThrow(
     invalid('reconnectDelayMsMin'),
   );
-  expect(createWith({ conectionsMax: 10 })).toThrow(/no option of that name/);
+  expect(createWith({ conectionsMax: 10 })).toThrow(/did you mean connectionsMax\?/);
 });
 
 test('describes itself in a form that can be cloned to another thread', async () => {

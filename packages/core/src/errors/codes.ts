@@ -306,6 +306,12 @@ export const errorCodes = {
     meaning: 'A connection was refused: wrong group or version, or a wrong or duplicate ID.',
     action: 'Compare the group names, addresses and replica IDs on both sides.',
   },
+  RSL_CONNECT_FAILED: {
+    class: 'ConnectError',
+    outcome: 'none',
+    meaning: 'A client could not connect to one address. `reason` says what answered, if anything.',
+    action: 'Check the address, and that a replica serves clients there.',
+  },
   RSL_LISTEN_FAILED: {
     class: 'ListenError',
     outcome: 'none',

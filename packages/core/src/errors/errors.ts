@@ -165,6 +165,44 @@ export class PeerRefusedError extends RslError {
   }
 }
 
+/**
+ * Why a client could not connect:
+ *
+ * - `refused`: nothing listens at the address.
+ * - `dns`: the host name could not be resolved.
+ * - `unreachable`: another network error, such as a missing route.
+ * - `timeout`: the connection or its handshake took too long.
+ * - `closed`: the other end closed the connection during the handshake.
+ * - `not-rsl`: another kind of server answered.
+ * - `incompatible`: the handshake was corrupt or has another version.
+ * - `peer-port`: the port accepts only replicas.
+ * - `not-serving`: the replica does not serve clients at the moment.
+ * - `too-many-connections`: the replica has reached its limit on client connections.
+ */
+export type ConnectFailureReason =
+  | 'refused'
+  | 'dns'
+  | 'unreachable'
+  | 'timeout'
+  | 'closed'
+  | 'not-rsl'
+  | 'incompatible'
+  | 'peer-port'
+  | 'not-serving'
+  | 'too-many-connections';
+
+/** A client's attempt to connect to one address failed. The message starts with the address. */
+export class ConnectError extends RslError {
+  override readonly name = 'ConnectError';
+  readonly address: string;
+  readonly reason: ConnectFailureReason;
+  constructor(address: string, reason: ConnectFailureReason, text: string, options?: ErrorOptions) {
+    super('RSL_CONNECT_FAILED', 'none', `${address}: ${text}`, options);
+    this.address = address;
+    this.reason = reason;
+  }
+}
+
 /** A transport cannot listen on its address. */
 export class ListenError extends RslError {
   override readonly name = 'ListenError';

@@ -20,7 +20,7 @@ import type { SocketLike } from './socket-like.ts';
 /** Once this many bytes are queued, they are written immediately instead of at the next flush. */
 const flushBytes = 64 * 1024;
 /** How long a graceful close may take to send the remaining data. */
-const lingerMs = 250;
+export const lingerMs = 250;
 
 /** Buffers incoming bytes until the peer's hello (its handshake message) is complete. */
 export interface HelloReader<Hello> {
@@ -56,6 +56,7 @@ export class Connection<Hello = Handshake> {
   readonly #helloReader: HelloReader<Hello>;
   #splitter: FrameSplitter | undefined;
   #hasHandshake = false;
+  #hasSentHandshake = false;
   #closed = false;
   #paused = false;
   /** The write in progress, which the kernel has not fully accepted yet. */
@@ -122,7 +123,13 @@ export class Connection<Hello = Handshake> {
     this.#socket.once('close', listener);
   }
 
+  /** A dialer sends its handshake once it is connected, so this also shows that it got that far. */
+  get hasSentHandshake(): boolean {
+    return this.#hasSentHandshake;
+  }
+
   sendHandshake(bytes: Uint8Array): void {
+    this.#hasSentHandshake = true;
     if (!this.#closed) this.#socket.write(bytes);
   }
 

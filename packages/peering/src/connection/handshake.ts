@@ -7,6 +7,7 @@ import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';
 import type { Lane } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
+import { ForeignProtocolError } from './dial-failure.ts';
 
 /** A decoded hello, welcome or refusal. */
 export interface Handshake {
@@ -46,6 +47,7 @@ export const refusalReasons = {
   flags: { code: 10, description: 'a required flag is not supported' },
   'own-process': { code: 11, description: 'the process dialed its own address' },
   'group-already-joined': { code: 12, description: 'another replica of the group uses this link' },
+  'client-port': { code: 13, description: 'this port accepts only clients' },
 } as const;
 
 export type RefusalReason = keyof typeof refusalReasons;
@@ -122,7 +124,9 @@ export class HandshakeReader {
     // Compare the magic as it arrives, to reject another protocol at the first byte that differs.
     const magicLength = Math.min(4, this.#bytes.length);
     const magicBytes = Buffer.from([0x52, 0x53, 0x4c, 0x54]);
-    checkField(this.#bytes.compare(magicBytes, 0, magicLength, 0, magicLength) === 0, 'magic');
+    if (this.#bytes.compare(magicBytes, 0, magicLength, 0, magicLength) !== 0) {
+      throw new ForeignProtocolError(this.#bytes);
+    }
     if (this.#bytes.length < prefixBytes) return undefined;
     const length = checkPrefix(this.#bytes);
     if (this.#bytes.length < length) return undefined;

@@ -17,10 +17,12 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
     this.#handler = handler;
   }
 
-  /** Wraps an accepted socket, or destroys it and returns undefined if the handler refuses it. */
-  admit(socket: SocketLike, remote: string): Connection<Hello> | undefined {
+  /**
+   * Wraps an accepted socket, or destroys it and returns undefined if the handler refuses it.
+   * `waitedMs` is the time since the socket was accepted.
+   */
+  admit(socket: SocketLike, remote: string, waitedMs = 0): Connection<Hello> | undefined {
     const { settings, counters, time, log } = this.#context;
-    counters.increment('accepts');
     const reason = this.#handler.refusalReason(this.#deadlines.size);
     if (reason !== undefined) {
       counters.increment(`refused.${reason}`);
@@ -30,7 +32,7 @@ export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
       return undefined;
     }
     const connection = new Connection<Hello>(socket, remote, this.#handler, this.#context, this);
-    this.#deadlines.set(connection, time.nowMs + settings.handshakeTimeoutMs);
+    this.#deadlines.set(connection, time.nowMs - waitedMs + settings.handshakeTimeoutMs);
     return connection;
   }
 

@@ -1,0 +1,127 @@
+/**
+ * Reads the first bytes of each inbound stream, which show whether a peer (another replica) or a
+ * client has connected. It works on any duplex stream, not only on a TCP socket.
+ */
+import type { Duplex } from 'node:stream';
+import type { HandshakeContext } from '@rsl/peering';
+
+/** An accepted connection whose bytes are all still unread. */
+export interface Inbound {
+  readonly stream: Duplex & { readonly remoteAddress?: string | undefined };
+  /** The other end, as `host:port`. */
+  readonly remote: string;
+  /** How much of the handshake timeout the connection has used. */
+  readonly waitedMs: number;
+}
+
+/** A reason to refuse a connection, and the reply that explains it in the sender's protocol. */
+export interface Refusal {
+  readonly reason: string;
+  readonly reply: Uint8Array;
+}
+
+export type Protocol = 'peer' | 'client' | 'unknown';
+
+/** Takes over a paused stream, or returns a refusal. */
+export type Router = (protocol: Protocol, inbound: Inbound) => Refusal | undefined;
+
+const magicBytes = 4;
+/** A refused stream is closed once it has sent this much, which is more than any handshake. */
+const discardedBytesMax = 4_096;
+
+/** Returns undefined if more bytes are needed. */
+function detectProtocol(bytes: Buffer): Protocol | undefined {
+  const magic = bytes.toString('latin1', 0, magicBytes);
+  if (magic === 'RSLT') return 'peer';
+  if (magic === 'RSLC') return 'client';
+  return 'RSL'.startsWith(magic) ? undefined : 'unknown';
+}
+
+/**
+ * Holds at most `streamsMax` streams, and three bytes of each, for at most `handshakeTimeoutMs`. At
+ * the limit it closes the oldest stream. A peer sends its first bytes at once, so connections that
+ * stay silent cannot keep it out, as they could if the newest stream were closed.
+ */
+export class ProtocolDetector {
+  readonly #context: HandshakeContext;
+  readonly #streamsMax: number;
+  readonly #route: Router;
+  /** When each stream was accepted, oldest first. A refused stream stays until it closes. */
+  readonly #acceptedAtMs = new Map<Duplex, number>();
+
+  constructor(context: HandshakeContext, streamsMax: number, route: Router) {
+    this.#context = context;
+    this.#streamsMax = streamsMax;
+    this.#route = route;
+  }
+
+  add(stream: Inbound['stream'], remote: string): void {
+    const { counters, time } = this.#context;
+    counters.increment('accepts');
+    if (this.#acceptedAtMs.size >= this.#streamsMax) this.#dropOldest();
+    const acceptedAtMs = time.nowMs;
+    this.#acceptedAtMs.set(stream, acceptedAtMs);
+    stream.on('error', () => {}); // A `close` event follows.
+    stream.once('close', () => this.#acceptedAtMs.delete(stream));
+    let bytes: Buffer = Buffer.alloc(0);
+    const onData = (chunk: Buffer): void => {
+      bytes = bytes.length === 0 ? chunk : Buffer.concat([bytes, chunk]);
+      const protocol = detectProtocol(bytes);
+      if (protocol === undefined) return;
+      stream.off('data', onData).pause().unshift(bytes);
+      bytes = Buffer.alloc(0);
+      const refusal = this.#route(protocol, {
+        stream,
+        remote,
+        waitedMs: time.nowMs - acceptedAtMs,
+      });
+      if (refusal === undefined) this.#acceptedAtMs.delete(stream);
+      else this.#refuse(stream, refusal);
+    };
+    stream.on('data', onData);
+  }
+
+  tick(): void {
+    const { counters, settings, time } = this.#context;
+    for (const [stream, acceptedAtMs] of this.#acceptedAtMs) {
+      if (time.nowMs - acceptedAtMs < settings.handshakeTimeoutMs) return;
+      counters.increment('handshakesTimedOut');
+      this.#drop(stream);
+    }
+  }
+
+  close(): void {
+    for (const stream of this.#acceptedAtMs.keys()) this.#drop(stream);
+  }
+
+  #refuse(stream: Inbound['stream'], { reason, reply }: Refusal): void {
+    this.#report(stream, reason);
+    // Closing with unread data would reset the connection and could discard the reply.
+    let discardedBytes = 0;
+    stream.on('data', ({ length }: Buffer) => {
+      discardedBytes += length;
+      if (discardedBytes > discardedBytesMax) this.#drop(stream);
+    });
+    stream.resume().end(reply);
+  }
+
+  #dropOldest(): void {
+    const [oldest] = this.#acceptedAtMs.keys();
+    if (oldest === undefined) return;
+    this.#report(oldest, 'too-many-handshakes');
+    this.#drop(oldest);
+  }
+
+  #drop(stream: Duplex): void {
+    this.#acceptedAtMs.delete(stream);
+    stream.destroy();
+  }
+
+  #report({ remoteAddress: remote = 'unknown' }: Inbound['stream'], reason: string): void {
+    const { counters, log } = this.#context;
+    counters.increment(`refused.${reason}`);
+    // Clients are refused as a matter of course while a replica starts or stops.
+    const level = reason === 'not-serving' ? 'info' : 'warn';
+    log.writeLimited(level, reason, { remote }, `refused a connection: ${reason}`);
+  }
+}

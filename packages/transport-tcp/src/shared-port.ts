@@ -1,0 +1,180 @@
+/**
+ * Lets a transport and a client listener share one port. The transport listens, and passes the
+ * connections of clients to the client listener: directly if both are on one thread, or else
+ * through a relay. The transport never waits for the client listener's thread.
+ */
+import { randomUUID } from 'node:crypto';
+import { ListenError } from '@rsl/core';
+import { type HandshakeContext, lingerMs } from '@rsl/peering';
+import { type ClientRefusalReason, refuseClient } from './client-handshake.ts';
+import type { Inbound, Refusal } from './protocol-detector.ts';
+import { StreamRelay } from './stream-relay.ts';
+import type { ClientRoute } from './tcp-backend.ts';
+import type { ClientSource, TcpClientListener } from './tcp-client-listener.ts';
+
+/** What a thread needs to find the port. It survives structured cloning. */
+export interface SharedPortData {
+  readonly name: string;
+  readonly memory: SharedArrayBuffer;
+  /** The client listener's `connectionsMax`. */
+  readonly clientsMax: number;
+}
+
+/** The index of each 32-bit word of the shared memory. The address follows these words. */
+const word = {
+  /** The number of the open client listener, or 0. Each listener has a relay of its own. */
+  listener: 0,
+  /** 1 while that listener accepts clients. */
+  isServing: 1,
+  /** The last number that was given to a listener or a stream. */
+  lastNumber: 2,
+  /** The length of the bound address, or 0 while no transport listens. */
+  addressBytes: 3,
+} as const;
+const wordsBytes = 16;
+/** Holds any host name that can be resolved, and a port. */
+const addressBytesMax = 1_024;
+
+export class SharedPort {
+  readonly data: SharedPortData;
+  /** The open client listener, if it runs on this thread. */
+  localListener: TcpClientListener | undefined;
+  readonly #words: Int32Array;
+  readonly #address: Buffer;
+
+  constructor(data: SharedPortData) {
+    this.data = data;
+    this.#words = new Int32Array(data.memory, 0, wordsBytes / 4);
+    this.#address = Buffer.from(data.memory, wordsBytes);
+  }
+
+  static create(clientsMax: number): SharedPort {
+    const memory = new SharedArrayBuffer(wordsBytes + addressBytesMax);
+    return new SharedPort({ name: `rsl-tcp-${randomUUID()}`, memory, clientsMax });
+  }
+
+  /** The address on which the transport listens, or '' if it does not. */
+  get address(): string {
+    return this.#address.toString('utf8', 0, Atomics.load(this.#words, word.addressBytes));
+  }
+
+  set address(address: string) {
+    Atomics.store(this.#words, word.addressBytes, this.#address.write(address));
+  }
+
+  get listenerNumber(): number {
+    return Atomics.load(this.#words, word.listener);
+  }
+
+  get isServing(): boolean {
+    return Atomics.load(this.#words, word.isServing) === 1;
+  }
+
+  nextNumber(): number {
+    return Atomics.add(this.#words, word.lastNumber, 1) + 1;
+  }
+
+  relayName(listenerNumber: number): string {
+    return `${this.data.name}-${listenerNumber}`;
+  }
+
+  /** Directs clients to `listener`. Throws RSL_LISTEN_FAILED. `listen` is for the error message. */
+  attach(listener: TcpClientListener, listen: string): ClientSource {
+    const { address } = this;
+    if (address === '') {
+      const problem = "the endpoint's transport is not open; start the replica before serveClients";
+      throw new ListenError(listen, new Error(problem));
+    }
+    if (this.localListener !== undefined) {
+      throw new ListenError(address, new Error('the endpoint already has an open client listener'));
+    }
+    const number = this.nextNumber();
+    const relay = new StreamRelay(this.relayName(number), (stream, remote) => {
+      // The transport checks first, so this listener refuses only if it has just begun to close.
+      if (listener.admit({ stream, remote, waitedMs: 0 }) !== undefined) stream.destroy();
+      else listener.context.counters.increment('accepts');
+    });
+    this.localListener = listener;
+    Atomics.store(this.#words, word.listener, number);
+    return {
+      address,
+      onServing: () => void Atomics.store(this.#words, word.isServing, 1),
+      tick: () => {},
+      close: async (connectionsClosed) => {
+        Atomics.store(this.#words, word.isServing, 0);
+        await connectionsClosed;
+        Atomics.store(this.#words, word.listener, 0);
+        this.localListener = undefined;
+        relay.close();
+      },
+    };
+  }
+}
+
+/** The transport's side of a shared port. */
+export class SharedPortRoute implements ClientRoute {
+  readonly #port: SharedPort;
+  readonly #context: HandshakeContext;
+  /** The connections that were passed on. They end when the transport closes. */
+  readonly #streams = new Set<Inbound['stream']>();
+  #relay: { readonly listenerNumber: number; readonly streams: StreamRelay } | undefined;
+
+  constructor(port: SharedPort, context: HandshakeContext) {
+    this.#port = port;
+    this.#context = context;
+  }
+
+  get clientsMax(): number {
+    return this.#port.data.clientsMax;
+  }
+
+  onListening(address: string): void {
+    this.#port.address = address;
+  }
+
+  admit(inbound: Inbound): Refusal | undefined {
+    const listener = this.#port.localListener;
+    listener?.context.counters.increment('accepts');
+    const reason = listener === undefined ? this.#forward(inbound) : listener.admit(inbound);
+    if (reason !== undefined) return refuseClient(reason);
+    const { stream } = inbound;
+    const { sockets } = this.#context;
+    this.#streams.add(stream);
+    sockets.add(stream);
+    stream.once('close', () => {
+      this.#streams.delete(stream);
+      sockets.delete(stream);
+    });
+    return undefined;
+  }
+
+  /** Closes the relay of a client listener that has closed. */
+  tick(): void {
+    if (this.#relay?.listenerNumber === this.#port.listenerNumber) return;
+    this.#relay?.streams.close();
+    this.#relay = undefined;
+  }
+
+  /** Gives the client listener, which closes with the replica, time to send its last replies. */
+  async close(connectionsClosed: Promise<void>): Promise<void> {
+    const { sockets, time } = this.#context;
+    this.#port.address = '';
+    for (const stream of this.#streams) sockets.destroyAt(stream, time.nowMs + lingerMs);
+    await connectionsClosed;
+    this.#relay?.streams.close();
+  }
+
+  #forward({ stream, remote }: Inbound): ClientRefusalReason | undefined {
+    const port = this.#port;
+    const { listenerNumber } = port;
+    if (listenerNumber === 0 || !port.isServing) return 'not-serving';
+    if (this.#relay?.listenerNumber !== listenerNumber) {
+      this.#relay?.streams.close();
+      this.#relay = { listenerNumber, streams: new StreamRelay(port.relayName(listenerNumber)) };
+    }
+    const { streams } = this.#relay;
+    if (streams.size >= this.clientsMax) return 'too-many-connections';
+    streams.forward(port.nextNumber(), stream, remote);
+    return undefined;
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Carries byte streams between two threads, because Node cannot move a socket to another thread.
+ * It uses a BroadcastChannel: unlike a MessagePort, its name can be part of a factory's options.
+ */
+import { Duplex } from 'node:stream';
+import { BroadcastChannel } from 'node:worker_threads';
+
+type RelayMessage = { readonly id: number } & (
+  | { readonly kind: 'open'; readonly remote: string; readonly host: string | undefined }
+  | { readonly kind: 'data'; readonly bytes: Uint8Array }
+  /** The reader has consumed this many more bytes. */
+  | { readonly kind: 'consumed'; readonly count: number }
+  | { readonly kind: 'end' }
+  /** Each side sends this once per stream. */
+  | { readonly kind: 'close'; readonly error: { message: string; code: unknown } | undefined }
+);
+
+/** A writer waits while the reader has this many bytes left to consume. */
+export const windowBytes = 256 * 1024;
+
+/** One thread's end of a relayed stream. */
+export class RelayedStream extends Duplex {
+  readonly remoteAddress: string | undefined;
+  readonly #id: number;
+  readonly #post: (message: RelayMessage) => void;
+  /** Bytes that were sent and that the other thread has not reported as consumed. */
+  #inFlightBytes = 0;
+  /** Bytes that were received and not yet reported as consumed. */
+  #unreportedBytes = 0;
+  #resumeWriting: (() => void) | undefined;
+
+  constructor(id: number, host: string | undefined, post: (message: RelayMessage) => void) {
+    super();
+    this.remoteAddress = host;
+    this.#id = id;
+    this.#post = post;
+    this.on('error', () => {}); // A `close` event follows.
+  }
+
+  receive(message: Exclude<RelayMessage, { kind: 'open' }>): void {
+    if (this.destroyed) return;
+    if (message.kind === 'data') {
+      this.#unreportedBytes += message.bytes.length;
+      if (this.push(message.bytes)) this.#reportConsumed();
+    } else if (message.kind === 'consumed') {
+      this.#inFlightBytes -= message.count;
+      this.#resumeIfBelowWindow();
+    } else if (message.kind === 'end') this.push(null);
+    else this.destroy(message.error && Object.assign(new Error(), message.error));
+  }
+
+  override _read(): void {
+    this.#reportConsumed();
+  }
+
+  /**
+   * Within the window, a write completes synchronously, as on a socket whose kernel buffer has
+   * room. A connection takes a write that completes later as proof that the other end is reading.
+   */
+  override _writev(chunks: { readonly chunk: Buffer }[], done: () => void): void {
+    // Posting a view would copy the whole buffer behind it.
+    const bytes = Buffer.allocUnsafeSlow(chunks.reduce((sum, { chunk }) => sum + chunk.length, 0));
+    let offset = 0;
+    for (const { chunk } of chunks) offset += chunk.copy(bytes, offset);
+    this.#post({ kind: 'data', id: this.#id, bytes });
+    this.#inFlightBytes += bytes.length;
+    this.#resumeWriting = done;
+    this.#resumeIfBelowWindow();
+  }
+
+  override _final(done: () => void): void {
+    this.#post({ kind: 'end', id: this.#id });
+    done();
+  }
+
+  override _destroy(
+    cause: NodeJS.ErrnoException | null,
+    done: (cause: Error | null) => void,
+  ): void {
+    const error = cause === null ? undefined : { message: cause.message, code: cause.code };
+    this.#post({ kind: 'close', id: this.#id, error });
+    done(cause);
+  }
+
+  /** Reports in large steps, so that a small request costs one message and not two. */
+  #reportConsumed(): void {
+    if (this.#unreportedBytes < windowBytes / 4) return;
+    this.#post({ kind: 'consumed', id: this.#id, count: this.#unreportedBytes });
+    this.#unreportedBytes = 0;
+  }
+
+  #resumeIfBelowWindow(): void {
+    if (this.#inFlightBytes >= windowBytes) return;
+    const resume = this.#resumeWriting;
+    this.#resumeWriting = undefined;
+    resume?.();
+  }
+}
+
+/** One thread's end of the relay. Only the end that has `onStream` accepts streams. */
+export class StreamRelay {
+  readonly #channel: BroadcastChannel;
+  readonly #streams = new Map<number, RelayedStream>();
+  #isClosed = false;
+
+  constructor(name: string, onStream?: (stream: RelayedStream, remote: string) => void) {
+    this.#channel = new BroadcastChannel(name);
+    this.#channel.onmessage = (event) => {
+      const message = (event as { readonly data: RelayMessage }).data;
+      if (this.#isClosed) return;
+      if (message.kind === 'open') {
+        onStream?.(this.#addStream(message.id, message.host), message.remote);
+        return;
+      }
+      this.#streams.get(message.id)?.receive(message);
+      if (message.kind === 'close') this.#streams.delete(message.id);
+    };
+  }
+
+  /**
+   * The number of streams that the other thread has not closed. While that thread is blocked, the
+   * number cannot fall, so a limit on it also bounds the messages that wait for that thread.
+   */
+  get size(): number {
+    return this.#streams.size;
+  }
+
+  /** Connects `socket` to a new stream on the other thread. `id` must not be in use. */
+  forward(
+    id: number,
+    socket: Duplex & Partial<Pick<RelayedStream, 'remoteAddress'>>,
+    remote: string,
+  ): void {
+    const host = socket.remoteAddress;
+    this.#post({ kind: 'open', id, remote, host });
+    const stream = this.#addStream(id, host);
+    socket.on('error', (error) => stream.destroy(error));
+    socket.once('close', () => {
+      // After a clean end, the other thread first reads the remaining bytes and then closes.
+      if (socket.readableEnded) stream.unpipe(socket).resume();
+      else stream.destroy();
+    });
+    stream.once('close', () => socket.destroy());
+    socket.pipe(stream).pipe(socket);
+  }
+
+  /** Destroys all streams. */
+  close(): void {
+    if (this.#isClosed) return;
+    for (const stream of this.#streams.values()) stream.destroy();
+    this.#isClosed = true;
+    this.#channel.close();
+  }
+
+  #addStream(id: number, host: string | undefined): RelayedStream {
+    const stream = new RelayedStream(id, host, (message) => this.#post(message));
+    this.#streams.set(id, stream);
+    return stream;
+  }
+
+  #post(message: RelayMessage): void {
+    if (!this.#isClosed) this.#channel.postMessage(message);
+  }
+}

@@ -1,0 +1,40 @@
+/** Runs the conformance suites of both transports on a port that peers and clients share. */
+import { clientTransportCases, transportCases } from '@rsl/core/conformance';
+import { afterEach, describe, test } from 'vitest';
+import { tcpConnector, tcpEndpoint } from '../src/index.ts';
+import { createPortContext } from './context.ts';
+import { closeEndpoints, modes, openTransport } from './endpoint-helpers.ts';
+
+afterEach(closeEndpoints);
+
+describe('peers', () => {
+  for (const testCase of transportCases) {
+    test(testCase.name, () =>
+      testCase.run(async (limits = {}) => {
+        const context = createPortContext({ limits });
+        const transport = await tcpEndpoint('127.0.0.1:0').transport.open(context);
+        return { transport, addresses: { tcp: transport.address } };
+      }),
+    );
+  }
+});
+
+describe.each(modes)('clients, %s', (mode) => {
+  for (const testCase of clientTransportCases) {
+    test(testCase.name, () =>
+      testCase.run((limits) => ({
+        async listen(listen = '127.0.0.1:0') {
+          const endpoint = tcpEndpoint({ listen, clients: { ...limits } });
+          const transport = await openTransport(endpoint, mode);
+          const listener = await endpoint.clients.open(createPortContext());
+          return {
+            address: listener.address,
+            serve: (accept) => listener.serve(accept),
+            close: async () => void (await Promise.all([listener.close(), transport.close()])),
+          };
+        },
+        connector: tcpConnector(limits),
+      })),
+    );
+  }
+});
