@@ -214,7 +214,7 @@ test('a query on a follower sees every write that completed before it', async ()
   const { cluster, connect } = await startBank();
   const writer = connect();
   const addresses = [`client:${(await cluster.follower()).id}`];
-  const reader = connect({}, { addresses, connectTo: 'any' });
+  const reader = connect({ Account }, { addresses, connectTo: 'any' });
   for (let i = 1; i <= 10; i += 1) {
     const earlier = reader.queries.total();
     await writer.commands.add(1);

@@ -35,15 +35,22 @@ async function findClosedAddress(): Promise<string> {
   return address;
 }
 
+const unreachable = 'RSL_UNREACHABLE';
+
 test.each([
-  ['refuses the connection', findClosedAddress, /: .*ECONNREFUSED/],
-  ['is silent', () => startServer(() => undefined), /: (timed out|handshake timed out)/],
-  ['closes the connection', () => startServer((socket) => socket.end()), /./],
-  ['uses another protocol', () => startServer((socket) => socket.end('HTTP/1.1 400\r\n')), /./],
-  ['has an invalid address', () => Promise.resolve('nowhere'), /must be host:port/],
+  ['refuses the connection', findClosedAddress, unreachable, /: .*ECONNREFUSED/],
+  ['is silent', () => startServer(() => undefined), unreachable, /timed out/],
+  ['closes the connection', () => startServer((socket) => socket.end()), unreachable, /closed/],
+  [
+    'uses another protocol',
+    () => startServer((socket) => socket.end('HTTP/1.1 400\r\n')),
+    'RSL_CLIENT_REFUSED',
+    /not an RSL server/,
+  ],
+  ['has an invalid address', () => Promise.resolve('nowhere'), unreachable, /must be host:port/],
 ])(
-  'calls fail with RSL_NOT_LEADER and a cause if the server %s',
-  async (_, getAddress, expectedCause) => {
+  'calls fail with an explanation and a cause if the server %s',
+  async (_, getAddress, code, expectedCause) => {
     const clock = new ManualClock();
     const client = connectClient({
       clock,
@@ -66,7 +73,8 @@ test.each([
     for (const error of errors) {
       expect(error).toBeInstanceOf(RslError);
       expect(error).toMatchObject({
-        code: 'RSL_NOT_LEADER',
+        code,
+        message: expect.stringMatching(expectedCause) as string,
         outcome: 'not-executed',
         cause: { message: expect.stringMatching(expectedCause) as string },
       });

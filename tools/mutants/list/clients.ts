@@ -6,6 +6,8 @@ const requestDispatcherFailoverTest =
   'packages/core/src/client/request-dispatcher-failover.test.ts';
 const gatewayConnectionTest = 'packages/core/src/client/gateway-connection.test.ts';
 const replicaConnectionTest = 'packages/core/src/client/replica-connection.test.ts';
+const pendingQueriesTest = 'packages/core/src/client/pending-queries.test.ts';
+const machineClientTest = 'packages/core/test/machine-client.test.ts';
 const resultQueueTest = 'packages/core/src/client/result-queue.test.ts';
 
 const requestDispatcher = inFile(
@@ -37,6 +39,18 @@ const requestDispatcher = inFile(
       replace: '',
     },
     {
+      name: 'does not resend queries after reconnecting',
+      rule: 'L6',
+      find: 'this.#queries.requeueAll();',
+      replace: '',
+    },
+    {
+      name: 'sends commands beyond the session window',
+      rule: 'bounds',
+      find: 'this.#sessionRef.acknowledged + sessionLimits.sessionWindowMax;',
+      replace: 'this.#sessionRef.acknowledged + 2 * sessionLimits.sessionWindowMax;',
+    },
+    {
       name: 'sends no keep-alive from an idle client',
       rule: 'P9',
       find: 'nowMs - this.#sessionUsedMs >= this.#options.ttlMs / 3) this.#keepAlive();',
@@ -51,7 +65,7 @@ const requestDispatcher = inFile(
     {
       name: 'ignores the leader hint',
       rule: 'L6',
-      find: 'return this.#connection.onLeaderHint(message.address);',
+      find: 'return this.#connection.onLeaderHint(message);',
       replace: 'return;',
     },
     {
@@ -142,15 +156,9 @@ const oversizedRequests = [
       {
         name: 'reports a rejection as not executed after an attempt with an unknown outcome',
         rule: 'P9',
-        find: 'this.#uncertainBefore = Math.max(this.#uncertainBefore, message.sequence + 1);',
-        replace: '',
+        find: 'else this.#proposals.resend(message.sequence);',
+        replace: 'else this.#proposals.requeue(message.sequence);',
         killers: ['packages/core/src/client/request-dispatcher.test.ts'],
-      },
-      {
-        name: 'reports an oversized command as not executed after reconnecting',
-        rule: 'P9',
-        find: 'if (this.#connectionCount > 1) return new OutcomeUnknownError(reason);',
-        replace: '',
       },
       {
         name: 'throws an uncaught error for a command too large for a frame',
@@ -161,11 +169,11 @@ const oversizedRequests = [
     ],
   ),
   ...inFile(
-    'packages/core/src/client/pending-requests.ts',
-    [requestDispatcherFailoverTest],
+    'packages/core/src/client/pending-queries.ts',
+    [pendingQueriesTest],
     [
       {
-        name: 'throws an uncaught error for a request too large for a frame',
+        name: 'throws an uncaught error for a query too large for a frame',
         rule: 'bounds',
         find: 'if (!(error instanceof RangeError)) throw error;',
         replace: 'throw error;',
@@ -233,7 +241,7 @@ const gatewayConnection = inFile(
     {
       name: 'runs a query without waiting for its read level',
       rule: 'Q1',
-      find: 'await replica.barrier(parseLevel(level), { ...options, signal: this.#abort.signal });',
+      find: 'await replica.barrier(consistency, { ...options, signal: this.#abort.signal });',
       replace: "await replica.barrier('local', options);",
     },
     {
@@ -312,22 +320,79 @@ const queryBatch = inFile(
   ['packages/core/src/client/query-batch.test.ts'],
   [
     {
-      name: 'drops the queries that did not fit in one response',
-      rule: 'Q1',
-      find: 'while (next < to) {',
-      replace: 'if (next < to) {',
-    },
-    {
       name: 'shifts later results after a failed query',
       rule: 'Q1',
-      find: 'results.add(emptyBytes, 0, 0);',
+      find: 'this.#results.add(emptyBytes, 0, 0);',
       replace: '',
     },
     {
       name: 'does not limit the size of a query response',
       rule: 'bounds',
-      find: 'if (results.count >= resultsMax || usedBytes >= responseBytesMax) break;',
-      replace: 'void usedBytes;',
+      find: 'i < header.count && !response.isFull;',
+      replace: 'i < header.count;',
+    },
+  ],
+);
+
+const pendingQueries = inFile(
+  'packages/core/src/client/pending-queries.ts',
+  [pendingQueriesTest],
+  [
+    {
+      name: 'drops the queries that did not fit in one response',
+      rule: 'Q1',
+      find: 'this.#requeue(batch, count);',
+      replace: '',
+    },
+    {
+      name: 'adds a query to a batch of another consistency level',
+      rule: 'Q1',
+      find: 'let unsent = this.#unsent.get(query.consistency);',
+      replace: 'let unsent = this.#unsent.values().next().value;',
+    },
+    {
+      name: 'does not limit a client’s pending queries',
+      rule: 'bounds',
+      find: 'this.count + count > pendingQueriesMax',
+      replace: 'count > pendingQueriesMax',
+    },
+  ],
+);
+
+const resentCommands = inFile(
+  'packages/core/src/proposals/proposal-queue.ts',
+  [requestDispatcherTest, 'packages/core/src/proposals/proposal-queue-sessions.test.ts'],
+  [
+    {
+      name: 'reports a resent command as not executed if its latest copy is rejected',
+      rule: 'P9',
+      find: 'isAboutOneCopy && this.#uncertain.has(sequence);',
+      replace: 'isAboutOneCopy && sequence < 0;',
+    },
+    {
+      name: 'forgets the earlier copy of a command when it requeues the latest one',
+      rule: 'P9',
+      find: 'this.#uncertain.has(sequence) ? stateRetry : stateQueued;',
+      replace: 'state;',
+    },
+  ],
+);
+
+const admission = inFile(
+  'packages/core/src/application/session-relay.ts',
+  [machineClientTest],
+  [
+    {
+      name: 'proposes a client’s argument instead of the output of its schema',
+      rule: 'P7',
+      find: 'else run.push(admitted);',
+      replace: 'else run.push(commandAt(commands, i));',
+    },
+    {
+      name: 'reuses session sequence numbers after a rejected command',
+      rule: 'P9',
+      find: 'firstSessionSequence: firstSequence + from',
+      replace: 'firstSessionSequence: firstSequence',
     },
   ],
 );
@@ -342,4 +407,7 @@ export const clientMutants: readonly Mutant[] = [
   ...oversizedResponses,
   ...resultQueue,
   ...queryBatch,
+  ...pendingQueries,
+  ...resentCommands,
+  ...admission,
 ];

@@ -206,12 +206,12 @@ export const compatibilityMutants: readonly Mutant[] = [
       replace: 'Math.max(bytesMax, this.#options.replyValueBytesMax)',
     },
   ]),
-  ...inFile('packages/core/src/client/gateway-connection.ts', limitTests, [
+  ...inFile('packages/core/src/application/session-relay.ts', limitTests, [
     {
       name: "fails a client's valid commands along with an oversized one",
       rule: 'V4',
-      find: "code === 'RSL_COMMAND_TOO_LARGE'",
-      replace: "code === 'RSL_COMMAND_UNREADABLE'.toString()",
+      find: "'RSL_COMMAND_TOO_LARGE',",
+      replace: '',
     },
   ]),
 ];

@@ -36,20 +36,14 @@ export const misconfigurationMutants: readonly Mutant[] = [
       {
         name: 'proposes a command that cannot be decoded',
         rule: 'P7',
-        find: 'checkDecodable(commands, this.#codec);',
-        replace: '',
+        find: 'else this.#proposeAdmitted(call, commands);',
+        replace: 'else this.#proposeRun(call, 0, commands);',
       },
-    ],
-  ),
-  ...inFile(
-    'packages/core/src/client/gateway-connection.ts',
-    [unreadableCommandTest],
-    [
       {
-        name: 'rejects all commands of a segment when one cannot be decoded',
+        name: 'drops the commands before one that cannot be decoded',
         rule: 'P9',
-        find: 'if (isCommandInvalid && count > 1)',
-        replace: 'if (isCommandInvalid && count < 1)',
+        find: 'this.#proposeRun(call, i - run.length, run);',
+        replace: '',
       },
     ],
   ),

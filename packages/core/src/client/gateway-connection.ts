@@ -198,6 +198,8 @@ export class GatewayConnection implements ClientConnectionEvents {
         return { slot: 0, bytes: emptyBytes };
       case 'close':
         await relay.close(body.session, options);
+        // The client disconnects on this response, so the last results must precede it.
+        this.#flush();
         return { slot: 0, bytes: emptyBytes };
       case 'queries':
         return this.#query(bytes, body.consistency, options);

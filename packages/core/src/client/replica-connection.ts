@@ -1,6 +1,6 @@
 /** Keeps a client connected to one replica at a time, preferably the leader. */
 import { readFrame } from '../codec/frame.ts';
-import { FrameError, RslError } from '../errors/errors.ts';
+import { ConnectError, FrameError, type RslError } from '../errors/errors.ts';
 import type { ClientConnection, ClientConnector } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Random } from '../ports/random.ts';
@@ -39,8 +39,11 @@ export interface ReplicaConnectionOptions {
   readonly on: ReplicaConnectionEvents;
 }
 
-/** Before the welcome, these errors mean that the other side speaks another protocol or version. */
-const refusalCodes: ReadonlySet<string> = new Set(['RSL_FRAME_INVALID', 'RSL_PEER_REFUSED']);
+/** True if the error shows that the other side does not speak this client's protocol. */
+const isOtherProtocol = (error: Error): boolean =>
+  error instanceof ConnectError
+    ? ['not-rsl', 'incompatible', 'peer-port'].includes(error.reason)
+    : error instanceof FrameError;
 
 export class ReplicaConnection {
   readonly #options: ReplicaConnectionOptions;
@@ -181,10 +184,9 @@ export class ReplicaConnection {
 
   #onClosed(error: Error | undefined): void {
     if (error === undefined) return this.disconnect('the other side closed the connection');
-    // The report names the address already. Node's AggregateError for a host has no message.
-    const reason = (error.message || String(error)).replace(`${this.#address}: `, '');
-    const isRefusal = error instanceof RslError && refusalCodes.has(error.code);
-    this.disconnect(reason, { error, isRefusal });
+    // The report names the address already.
+    const reason = error.message.replace(`${this.#address}: `, '');
+    this.disconnect(reason, { error, isRefusal: !this.#isUp && isOtherProtocol(error) });
   }
 
   #onFrame(bytes: Uint8Array): void {

@@ -12,7 +12,7 @@ export interface ClientConnectionEvents {
   /**
    * The connection ended. Called at most once, and not on the side that called `close`. `error` may
    * be of any type: `connectClient` quotes its message, and makes it the `cause` of its own errors.
-   * Use RSL_PEER_REFUSED or RSL_FRAME_INVALID if the other side speaks another protocol or version.
+   * A ConnectError lets the client tell another protocol from a failure that is worth retrying.
    */
   closed(error: Error | undefined): void;
 }
