@@ -1,4 +1,5 @@
 /** A single-member replica without a log or a network. */
+import { EventEmitter } from 'node:events';
 import {
   type Alarm,
   ClosedError,
@@ -7,6 +8,7 @@ import {
   type SessionRelay,
   type ReadLevel,
   type Replica,
+  type ReplicaEvents,
   type ReplicaMetrics,
   type ReplicaStatus,
   type RslError,
@@ -23,8 +25,9 @@ const clockMs = 1_700_000_000_000;
  * Executes proposals in order, in the next event loop turn. `pause` defers proposals and barriers
  * until `resume`, and `failNext` makes the next one fail.
  */
-export class FakeReplica implements Replica {
+export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica {
   readonly id = 1;
+  readonly ended = new AbortController().signal;
   readonly limits = defaultLimits;
   /** Replicated time, which only the test advances. */
   timeMs = clockMs;
@@ -45,6 +48,7 @@ export class FakeReplica implements Replica {
   #pending: (() => void)[] = [];
 
   constructor(machine: StateMachine) {
+    super();
     this.#machine = machine;
   }
 
@@ -186,12 +190,8 @@ export class FakeReplica implements Replica {
     };
   }
 
-  on(): this {
-    return this;
-  }
-
-  off(): this {
-    return this;
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async close(): Promise<void> {

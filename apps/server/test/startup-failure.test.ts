@@ -9,8 +9,6 @@ import { startServer } from '../src/cli/start.ts';
 import { snapshotActions } from '../src/snapshots/snapshot-actions.ts';
 import { FakeReplica } from './fake-replica.ts';
 
-type Listener = (event: { readonly error: Error }) => void;
-
 const started = vi.hoisted(() => ({ replica: undefined as object | undefined }));
 
 vi.mock('@rsl/core', async (load) => {
@@ -19,17 +17,8 @@ vi.mock('@rsl/core', async (load) => {
 
 /** Emits `stopped` once, in the turn after `fail`, to the listeners registered by then. */
 class FailingReplica extends FakeReplica {
-  override on(event?: string, listener?: Listener): this {
-    if (event === 'stopped') this.#listeners.push(listener as Listener);
-    return this;
-  }
-
-  readonly #listeners: Listener[] = [];
-
-  fail(error: Error): void {
-    setImmediate(() => {
-      for (const listener of this.#listeners.splice(0)) listener({ error });
-    });
+  fail(error: StorageError): void {
+    setImmediate(() => this.emit('stopped', { error }));
   }
 }
 

@@ -77,6 +77,7 @@ export class Group {
       layers: [layer],
       ...this.overrides.get(id),
     });
+    replica.on('error', () => {}); // Tests read the reason for a stop from the status.
     this.replicas.set(id, replica);
     return replica;
   }

@@ -1,4 +1,5 @@
 /** The public interface of a replica: its options, methods, status, metrics and events. */
+import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { RslError } from './errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from './limits.ts';
@@ -66,6 +67,7 @@ export interface ReplicaOptions<C, R> {
    * their `remote` field, which `fileLog` and `tcp` set. See docs/decisions/0018-engine-thread.md.
    */
   readonly isolation?: 'inline' | 'thread';
+  /** Defaults to `stderrLogger`, which prints warnings and errors. */
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. Not allowed with `isolation: 'thread'`. */
   readonly clock?: Clock;
@@ -252,25 +254,32 @@ export interface Leadership {
 }
 
 /**
- * Maps each event to its payload. Listeners run asynchronously, in the order of the events, and
- * their exceptions are logged and otherwise ignored. Each `leading` is followed by at most
- * one `recovered` with the same ballot and then, unless the replica stops, by `following`.
+ * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. As
+ * with any EventEmitter, an exception in a listener is an uncaught exception; the replica itself is
+ * unaffected. Each `leading` is followed by at most one `recovered` with the same ballot and then,
+ * unless the replica stops, by `following`.
  */
 export interface ReplicaEvents {
   /** This replica became leader. It may not have executed all earlier slots yet. */
-  leading: Leadership;
+  leading: [leadership: Leadership];
   /** The leader has executed every slot that earlier leaders may have decided. */
-  recovered: Leadership;
+  recovered: [leadership: Leadership];
   /** This replica is not the leader. `leader` is undefined if no leader is known. */
-  following: { readonly leader: ReplicaId | undefined };
+  following: [event: { readonly leader: ReplicaId | undefined }];
   /** The group was bootstrapped, or this replica learned of a configuration. */
-  configuration: { readonly membership: Membership };
-  peer: { readonly id: ReplicaId; readonly up: boolean };
+  configuration: [event: { readonly membership: Membership }];
+  peer: [event: { readonly id: ReplicaId; readonly up: boolean }];
+  /**
+   * The replica failed, and `stopped` follows. If neither event has a listener, the error becomes
+   * an uncaught exception once the replica has closed, which ends the process. Removal from the
+   * group (RSL_RETIRED) is not a failure: it is logged, and reported only by `stopped`.
+   */
+  error: [error: RslError];
   /**
    * The replica stopped; `error` is undefined after `close`. This is always the last event and is
    * emitted once. Listeners added afterwards receive it too.
    */
-  stopped: { readonly error: RslError | undefined };
+  stopped: [event: { readonly error: RslError | undefined }];
 }
 
 /** A client session. Each command executes at most once, however often it is resent. */
@@ -295,6 +304,8 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
   ): void;
   /** Ends the session on every replica, and resolves once it has ended on this one. Idempotent. */
   close(options?: CallOptions): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** Options for `openSession`. `timeoutMs` and `signal` apply only to opening the session. */
@@ -370,7 +381,7 @@ export interface ExecutedStreamOptions {
 }
 
 /** A running replica. Call its methods only from the thread that started it. */
-export interface Replica<C = Uint8Array, R = Uint8Array> {
+export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<ReplicaEvents> {
   readonly id: ReplicaId;
   /** The limits in effect, including defaults. */
   readonly limits: Limits;
@@ -413,10 +424,18 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
-   * Creates the group; call it once, on any one member. Waits until all `members` are up and have
-   * agreed on the configuration. Resolves with `bootstrapped` once a quorum has stored it durably,
-   * or with `already-bootstrapped` if this replica's configuration has exactly these members.
-   * Otherwise rejects with RSL_ALREADY_BOOTSTRAPPED or RSL_BOOTSTRAP_INCOMPLETE.
+   * Creates the group unless it exists. It is safe to call at every start, on any or all members.
+   * Waits until all `members` are up and have agreed on the configuration, and resolves with
+   * `bootstrapped` once a quorum has stored it durably. Resolves with `already-bootstrapped` if the
+   * group exists, and either has these members or has changed its members since it was created. A
+   * replica that is not among `members` never creates the group, but waits to learn of it.
+   *
+   * Rejects with RSL_ALREADY_BOOTSTRAPPED if `members` contradicts the group's unchanged first
+   * configuration, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
+   *
+   * A replica with an empty log knows only `members`, `peers` and whoever has connected to it. So
+   * once a group has grown, list a member that would still have its log if this replica lost its
+   * own. If every listed replica is empty and no other answers, they create a new group.
    */
   bootstrap(
     members: readonly PeerAddress[],
@@ -432,10 +451,13 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
-  /** Adds a listener. Adding the same listener again has no effect. */
-  on<E extends keyof ReplicaEvents>(event: E, listener: (event: ReplicaEvents[E]) => void): void;
-  /** Removes a listener. */
-  off<E extends keyof ReplicaEvents>(event: E, listener: (event: ReplicaEvents[E]) => void): void;
+  /**
+   * Aborts when the replica stops, with its error or RSL_CLOSED as the reason. Use it to release
+   * resources: unlike a listener for `stopped`, it does not count as handling a failure.
+   */
+  readonly ended: AbortSignal;
   /** Fails pending calls, flushes the log, and closes the log and transport. Idempotent. */
   close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }

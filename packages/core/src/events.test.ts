@@ -1,103 +1,130 @@
-/** Tests ordering, error isolation and the final `stopped` event of ReplicaEventEmitter. */
-import { expect, test } from 'vitest';
-import { ReplicaEventEmitter } from './events.ts';
-import { type Logger, silentLogger } from './ports/logger.ts';
-
-/** `history` records listener calls and logged errors, in order. */
-function createFixture() {
-  const history: string[] = [];
-  const deferred: (() => void)[] = [];
-  const logger: Logger = {
-    ...silentLogger,
-    error: (fields, message) => {
-      const { err, event } = fields as { readonly err: Error; readonly event: string };
-      history.push(`${message}: ${event}, ${err.message}`);
-    },
-  };
-  const events = new ReplicaEventEmitter(logger, (run) => deferred.push(run));
-  const flush = (): void => {
-    for (const run of deferred.splice(0)) run();
-  };
-  return { events, history, flush };
-}
+/** Tests the order of a replica's events, and what happens to failures that nobody handles. */
+import { errorMonitor, once } from 'node:events';
+import { expect, test, vi } from 'vitest';
+import { RetiredError, StorageError } from './errors/errors.ts';
+import { ReplicaEmitter, ReplicaEventQueue } from './events.ts';
+import { systemClock } from './ports/system-clock.ts';
 
 const up = { id: 2, up: true };
+const error = new StorageError('RSL_STORAGE_FAILED', 'the disk is gone');
 
-test('calls listeners in event order, after the step that emitted the events', () => {
-  const { events, history, flush } = createFixture();
-  events.on('peer', ({ id }) => history.push(`peer ${id}`));
-  events.on('following', ({ leader }) => history.push(`following ${leader}`));
-  events.emit('peer', up);
-  events.emit('following', { leader: 2 });
+/** `history` records listener calls and uncaught exceptions, in order. */
+function createFixture(beforeAttach: (queue: ReplicaEventQueue) => void = () => {}) {
+  const history: string[] = [];
+  const deferred: (() => void)[] = [];
+  const timers = new Set<() => void>();
+  const everyMs = (_: number, tick: () => void) => {
+    timers.add(tick);
+    return () => void timers.delete(tick);
+  };
+  const clock = { ...systemClock, everyMs, defer: (run: () => void) => void deferred.push(run) };
+  const queue = new ReplicaEventQueue(clock);
+  beforeAttach(queue);
+  let finishClose = (): void => {};
+  const closing = new Promise<void>((resolve) => (finishClose = resolve));
+  const replica = new (class extends ReplicaEmitter {
+    close = (): Promise<void> => closing;
+  })(queue, clock);
+  const flush = async (): Promise<void> => {
+    const nextTick = vi.spyOn(process, 'nextTick').mockImplementation((run) => {
+      try {
+        run();
+      } catch (thrown) {
+        history.push(`uncaught: ${(thrown as Error).message}`);
+      }
+    });
+    for (const run of deferred.splice(0)) run();
+    await Promise.resolve();
+    nextTick.mockRestore();
+  };
+  return { queue, replica, history, flush, finishClose, deferred, timers };
+}
+
+test('calls listeners in event order, after the step that emitted the events', async () => {
+  const { queue, replica, history, flush } = createFixture();
+  replica.once('peer', ({ id }) => history.push(`peer ${id}`));
+  replica.on('following', ({ leader }) => history.push(`following ${leader}`));
+  const peer = once(replica, 'peer');
+  queue.emit('peer', up);
+  queue.emit('following', { leader: 2 });
+  queue.emit('peer', up);
   expect(history).toEqual([]);
-  flush();
+  await flush();
   expect(history).toEqual(['peer 2', 'following 2']);
+  expect(await peer).toEqual([up]);
 });
 
-test('logs a listener that throws and still calls the next one', async () => {
-  const { events, history, flush } = createFixture();
-  events.on('peer', () => {
-    throw new Error('sync failure');
+test('a listener that throws causes an uncaught exception, and later events arrive', async () => {
+  const { queue, replica, history, flush } = createFixture();
+  replica.on('error', () => {
+    throw new Error('a bug');
   });
-  // An unhandled rejection would terminate the process.
-  const rejected = Promise.reject(new Error('async failure'));
-  events.on('peer', () => rejected as unknown as void);
-  events.on('peer', () => history.push('called'));
-  events.emit('peer', up);
-  flush();
-  await rejected.catch(() => undefined);
-  expect(history).toEqual([
-    'a listener threw: peer, sync failure',
-    'called',
-    'a listener threw: peer, async failure',
-  ]);
+  replica.on('stopped', () => history.push('stopped'));
+  queue.emit('stopped', { error });
+  await flush();
+  expect(history).toEqual(['uncaught: a bug', 'stopped']);
 });
 
-test('lets a listener add and remove listeners', () => {
-  const { events, history, flush } = createFixture();
-  const late = (): void => void history.push('late');
-  const removed = (): void => void history.push('removed');
-  events.on('peer', () => {
-    events.off('peer', removed);
-    events.on('peer', late);
-  });
-  events.on('peer', removed);
-  events.emit('peer', up);
-  flush();
-  expect(history).toEqual([]);
-  events.emit('peer', up);
-  flush();
-  expect(history).toEqual(['late']);
+test('emits stopped once, after error, and no event after it', async () => {
+  const { queue, replica, history, flush } = createFixture();
+  replica.ended.addEventListener('abort', () => history.push('ended'));
+  for (const event of ['peer', 'error', 'stopped']) replica.on(event, () => history.push(event));
+  queue.emit('peer', up);
+  queue.emit('stopped', { error });
+  queue.emit('peer', up);
+  queue.emit('stopped', { error: undefined });
+  await flush();
+  expect(history).toEqual(['peer', 'ended', 'error', 'stopped']);
+  expect(replica.ended.reason).toBe(error);
 });
 
-test('emits stopped once and no event after it', () => {
-  // A `stopped` listener may release resources that other listeners use.
-  const { events, history, flush } = createFixture();
-  events.on('peer', () => history.push('peer'));
-  events.on('stopped', () => history.push('stopped'));
-  events.emit('peer', up);
-  events.emit('stopped', { error: undefined });
-  events.emit('peer', up);
-  events.emit('stopped', { error: undefined });
-  flush();
-  expect(history).toEqual(['peer', 'stopped']);
-});
-
-test('delivers stopped once to a listener added after the replica stopped', () => {
+test('delivers stopped once to a listener added after the replica stopped', async () => {
   // A replica may stop while its owner is still setting up listeners.
-  const { events, history, flush } = createFixture();
-  const late = (): void => void history.push('late');
-  events.emit('stopped', { error: undefined });
-  events.on('stopped', () => history.push('before delivery'));
-  flush();
+  const { replica, history, flush } = createFixture((queue) =>
+    queue.emit('stopped', { error: undefined }),
+  );
+  const removed = (): void => void history.push('removed');
+  replica.on('stopped', () => history.push('before delivery'));
+  await flush();
+  for (const add of ['on', 'once', 'addListener', 'prependOnceListener'] as const)
+    replica[add]('stopped', () => history.push(add));
+  replica.on('stopped', removed).off('stopped', removed);
   expect(history).toEqual(['before delivery']);
-  events.on('stopped', late);
-  events.on('stopped', late);
-  events.on('stopped', () => history.push('later'));
-  expect(history).toHaveLength(1);
-  flush();
-  expect(history).toEqual(['before delivery', 'late', 'later']);
-  events.on('peer', () => history.push('peer'));
-  flush();
-  expect(history).toHaveLength(3);
+  await flush();
+  await flush();
+  expect(history.slice(1)).toEqual(['on', 'once', 'addListener', 'prependOnceListener']);
+});
+
+test.each(['has closed', 'takes too long to close'])(
+  'raises an unhandled failure once when the replica %s',
+  async (when) => {
+    const { queue, replica, history, flush, finishClose, deferred, timers } = createFixture();
+    replica.ended.addEventListener('abort', () => history.push('ended'));
+    queue.emit('stopped', { error });
+    await flush();
+    expect(history).toEqual(['ended']);
+    if (when !== 'has closed') deferred.push(...timers);
+    deferred.push(finishClose);
+    await flush();
+    expect(history).toEqual(['ended', 'uncaught: the disk is gone']);
+    expect(timers.size).toBe(0);
+  },
+);
+
+test('a listener for stopped handles a failure, which errorMonitor still sees', async () => {
+  const { queue, replica, history, flush, finishClose } = createFixture();
+  replica.on(errorMonitor, () => history.push('monitor'));
+  replica.on('stopped', () => history.push('stopped'));
+  queue.emit('stopped', { error });
+  finishClose();
+  await flush();
+  expect(history).toEqual(['monitor', 'stopped']);
+});
+
+test('removal from the group is not a failure', async () => {
+  const { queue, history, flush, finishClose, timers } = createFixture();
+  queue.emit('stopped', { error: new RetiredError(2, [2, 3]) });
+  finishClose();
+  await flush();
+  expect([history, timers.size]).toEqual([[], 0]);
 });

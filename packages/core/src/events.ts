@@ -1,62 +1,155 @@
-/** Delivers replica events asynchronously and in order, and logs the exceptions of listeners. */
+/** Delivers a replica's events asynchronously and in order, and makes a fatal stop noticeable. */
+import { EventEmitter, errorMonitor } from 'node:events';
 import type { ReplicaEvents } from './api.ts';
+import { ClosedError, type RslError } from './errors/errors.ts';
+import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
 
-export type EmitEvent = <E extends EventName>(event: E, payload: ReplicaEvents[E]) => void;
+/** The events that the engine and the application report. `error` is derived from `stopped`. */
+type EventName = Exclude<keyof ReplicaEvents, 'error'>;
+export type EventPayload<E extends EventName> = ReplicaEvents[E][0];
+export type EmitEvent = <E extends EventName>(event: E, payload: EventPayload<E>) => void;
 
-type EventName = keyof ReplicaEvents;
-type Listener<E extends EventName> = (event: ReplicaEvents[E]) => void;
+type Listener = Parameters<EventEmitter['on']>[1];
 
-export class ReplicaEventEmitter {
-  readonly #listeners = new Map<EventName, Set<Listener<never>>>();
-  readonly #logger: Logger;
-  readonly #defer: (run: () => void) => void;
-  #isStopped = false;
-  /** The payload of the `stopped` event once delivered. Listeners added later receive it too. */
-  #stoppedPayload: ReplicaEvents['stopped'] | undefined;
+/** How long a replica may take to close before its unhandled error ends the process anyway. */
+const closeMsMax = 5_000;
 
-  constructor(logger: Logger, defer: (run: () => void) => void) {
-    this.#logger = logger;
-    this.#defer = defer;
+/** A replica that was removed from its group stops with an error, but nothing has gone wrong. */
+const isRemoval = (error: RslError): boolean => error.code === 'RSL_RETIRED';
+
+/** Logs the error with which a replica is about to stop. */
+export function logStop(logger: Logger, error: RslError): void {
+  const fields = { code: error.code, err: error };
+  if (isRemoval(error)) logger.warn(fields, 'replica stopped because it was removed');
+  else logger.error(fields, 'replica failed');
+}
+
+/** Accepts events from the moment a replica begins to start, before the `Replica` object exists. */
+export class ReplicaEventQueue {
+  readonly #clock: Pick<Clock, 'defer'>;
+  #target: EventReceiver | undefined;
+  #stop: EventPayload<'stopped'> | undefined;
+
+  constructor(clock: Pick<Clock, 'defer'>) {
+    this.#clock = clock;
   }
 
-  on<E extends EventName>(event: E, listener: Listener<E>): void {
-    const set = this.#listeners.get(event) ?? new Set();
-    if (set.has(listener as Listener<never>)) return;
-    this.#listeners.set(event, set.add(listener as Listener<never>));
-    const payload = this.#stoppedPayload;
-    if (event !== 'stopped' || payload === undefined) return;
-    this.#defer(() => {
-      if (set.has(listener as Listener<never>)) this.#invoke(event, listener, payload as never);
+  readonly emit: EmitEvent = (event, payload) => {
+    if (this.#stop !== undefined) return;
+    if (event === 'stopped') this.#stop = payload as EventPayload<'stopped'>;
+    const target = this.#target;
+    if (target?.wants(event) === true) this.#clock.defer(() => target.deliver(event, payload));
+  };
+
+  /** Of the events before this call, only `stopped` is delivered. */
+  attach(target: EventReceiver): void {
+    this.#target = target;
+    const stop = this.#stop;
+    if (stop !== undefined) this.#clock.defer(() => target.deliver('stopped', stop));
+  }
+}
+
+interface EventReceiver {
+  wants(event: EventName): boolean;
+  readonly deliver: EmitEvent;
+}
+
+/** The part of a `Replica` that emits events, and that closes the replica once it has stopped. */
+export abstract class ReplicaEmitter extends EventEmitter {
+  declare eventNames: EventEmitter<ReplicaEvents>['eventNames'];
+  readonly #clock: Clock;
+  readonly #ended = new AbortController();
+  /** The payload of `stopped`, once delivered. Listeners added later receive it too. */
+  #stop: EventPayload<'stopped'> | undefined;
+  #isStopHandled = false;
+
+  constructor(queue: ReplicaEventQueue, clock: Clock) {
+    super();
+    this.#clock = clock;
+    queue.attach({
+      wants: (event) => event === 'stopped' || this.listenerCount(event) > 0,
+      deliver: (event, payload) => {
+        if (event === 'stopped') this.#onStopped(payload as EventPayload<'stopped'>);
+        else runListeners(() => this.emit(event, payload));
+      },
     });
   }
 
-  off<E extends EventName>(event: E, listener: Listener<E>): void {
-    this.#listeners.get(event)?.delete(listener as Listener<never>);
+  abstract close(): Promise<void>;
+
+  get ended(): AbortSignal {
+    return this.#ended.signal;
   }
 
-  emit<E extends EventName>(event: E, payload: ReplicaEvents[E]): void {
-    if (this.#isStopped) return;
-    if (event === 'stopped') this.#isStopped = true;
-    if (event !== 'stopped' && (this.#listeners.get(event)?.size ?? 0) === 0) return;
-    this.#defer(() => {
-      const listeners = this.#listeners.get(event) ?? new Set();
-      if (event === 'stopped') this.#stoppedPayload = payload as ReplicaEvents['stopped'];
-      // Iterate over a copy, so that a listener added during this loop does not get this event.
-      for (const listener of new Set(listeners)) {
-        if (listeners.has(listener)) this.#invoke(event, listener as Listener<E>, payload);
-      }
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  // `once` and `prependOnceListener` call `on` and `prependListener`.
+  override on(event: unknown, listener: Listener): this {
+    super.on(event as string, listener);
+    if (event === 'stopped') this.#repeatStop(listener);
+    return this;
+  }
+
+  override addListener(event: unknown, listener: Listener): this {
+    return this.on(event, listener);
+  }
+
+  override prependListener(event: unknown, listener: Listener): this {
+    super.prependListener(event as string, listener);
+    if (event === 'stopped') this.#repeatStop(listener);
+    return this;
+  }
+
+  #repeatStop(listener: Listener): void {
+    const stop = this.#stop;
+    if (stop === undefined) return;
+    this.#isStopHandled = true;
+    this.#clock.defer(() => {
+      if (!this.rawListeners('stopped').includes(listener)) return;
+      runListeners(() => listener.call(this, stop));
     });
   }
 
-  #invoke<E extends EventName>(event: E, listener: Listener<E>, payload: ReplicaEvents[E]): void {
-    const logError = (error: unknown): void =>
-      this.#logger.error({ err: error, event }, 'a listener threw');
-    try {
-      const returned: unknown = listener(payload);
-      if (returned instanceof Promise) returned.catch(logError);
-    } catch (error) {
-      logError(error);
+  #onStopped(stop: EventPayload<'stopped'>): void {
+    const { error } = stop;
+    // A replica that stops on an error must still release its directory lock and listening port.
+    const closing = this.close();
+    this.#ended.abort(error ?? new ClosedError('the replica was closed'));
+    if (error !== undefined && !isRemoval(error)) {
+      if (this.listenerCount('error') > 0) runListeners(() => this.emit('error', error));
+      else if (this.listenerCount('stopped') === 0) this.#raiseOnceClosed(error, closing);
+      else runListeners(() => this.emit(errorMonitor, error));
     }
+    this.#stop = stop;
+    runListeners(() => this.emit('stopped', stop));
+  }
+
+  /**
+   * Waits for the replica to close, because closing is when a diverged replica sets its snapshots
+   * aside. If the process ended first, every restart would load them and fail again.
+   */
+  #raiseOnceClosed(error: RslError, closing: Promise<void>): void {
+    const raise = (): void => {
+      stopTimer();
+      if (this.#isStopHandled) return;
+      this.#isStopHandled = true;
+      runListeners(() => this.emit('error', error));
+    };
+    const stopTimer = this.#clock.everyMs(closeMsMax, raise);
+    closing.then(raise, raise);
+  }
+}
+
+/** An exception becomes an uncaught exception, without unwinding the code that delivers events. */
+function runListeners(emit: () => unknown): void {
+  try {
+    emit();
+  } catch (error) {
+    process.nextTick(() => {
+      throw error;
+    });
   }
 }

@@ -34,6 +34,7 @@ export type {
 } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
 export { type Logger, silentLogger } from './ports/logger.ts';
+export { stderrLogger } from './ports/stderr-logger.ts';
 export type { Factory, OpenContext, ProcessContext } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
 export type {

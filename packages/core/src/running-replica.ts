@@ -14,7 +14,7 @@ import type {
   SessionOptions,
 } from './api.ts';
 import { ClosedError, InvalidOptionError } from './errors/errors.ts';
-import type { ReplicaEventEmitter } from './events.ts';
+import { ReplicaEmitter, type ReplicaEventQueue } from './events.ts';
 import { ProposalApi, type SessionTag } from './proposals/proposal-api.ts';
 import { controlMarker } from './proposals/proposal-ring.ts';
 import { encodeControl } from './sessions/control.ts';
@@ -23,13 +23,12 @@ import type { Engine } from './boundary.ts';
 import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
-import { systemClock } from './ports/system-clock.ts';
 import type { Limits } from './limits.ts';
 import { checkInteger, checkPeers } from './options.ts';
 import type { StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Clock } from './ports/clock.ts';
-import { silentLogger } from './ports/logger.ts';
+import type { Logger } from './ports/logger.ts';
 import type { CommandCodec } from './ports/state-machine.ts';
 import type { PeerAddress } from './ports/transport.ts';
 
@@ -45,12 +44,14 @@ export interface ReplicaSides {
 }
 
 export interface RunningReplicaContext<C, R> extends ReplicaSides {
-  readonly events: ReplicaEventEmitter;
+  readonly events: ReplicaEventQueue;
   readonly codec: CommandCodec<C, R>;
   readonly limits: Limits;
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 
-export class RunningReplica<C, R> implements Replica<C, R> {
+export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R> {
   readonly id: number;
   readonly limits: Limits;
   readonly #options: ReplicaOptions<C, R>;
@@ -62,22 +63,21 @@ export class RunningReplica<C, R> implements Replica<C, R> {
   #closing: Promise<void> | undefined;
 
   constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
+    super(context.events, context.clock);
     this.id = options.self;
     this.limits = context.limits;
     this.#options = options;
     this.#context = context;
     const { application, codec } = context;
-    this.#clock = options.clock ?? systemClock;
+    this.#clock = context.clock;
     this.#proposalApi = new ProposalApi({
       target: application,
       codec,
       clock: this.#clock,
-      logger: options.logger ?? silentLogger,
+      logger: context.logger,
       startSample: (count) => application.metrics.sample(count),
     });
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
-    // A replica that stops on an error must still release its directory lock and listening port.
-    context.events.on('stopped', () => void this.close());
   }
 
   propose(command: C, options: CallOptions = {}): Promise<R> {
@@ -139,9 +139,6 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     const { membersMax } = this.limits;
     checkPeers('members', members, membersMax);
     checkInteger('members.length', members.length, 1, membersMax);
-    if (!members.some(({ id }) => id === this.id)) {
-      throw new InvalidOptionError('members', `must include this replica (ID ${this.id})`);
-    }
     const { application, engine } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     application.throwIfClosed();
@@ -181,10 +178,6 @@ export class RunningReplica<C, R> implements Replica<C, R> {
     const counters = { ...engine.counters(), ...application.counters() };
     return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
   }
-
-  on: Replica<C, R>['on'] = (event, listener) => this.#context.events.on(event, listener);
-
-  off: Replica<C, R>['off'] = (event, listener) => this.#context.events.off(event, listener);
 
   close(): Promise<void> {
     this.#closing ??= this.#close();

@@ -7,7 +7,8 @@ import { defaultLimits, type Limits } from './limits.ts';
 import { mergeWithDefaults, optionValueMax } from './options.ts';
 import type { Clock } from './ports/clock.ts';
 import type { LogStore } from './ports/log-store.ts';
-import { type Logger, silentLogger } from './ports/logger.ts';
+import type { Logger } from './ports/logger.ts';
+import { stderrLogger } from './ports/stderr-logger.ts';
 import type { Factory, ProcessContext } from './ports/factory.ts';
 import type { Random } from './ports/random.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from './ports/transport.ts';
@@ -23,6 +24,7 @@ export interface RuntimeOptions<T extends Transport = Transport> {
    * transport, so a replica cannot override them.
    */
   readonly limits?: Partial<Limits>;
+  /** The logger of the transport, and the default of each replica. Defaults to `stderrLogger`. */
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. */
   readonly clock?: Clock;
@@ -72,7 +74,7 @@ export class Runtime<T extends Transport = Transport> {
       throw new InvalidOptionError('transport', 'is required');
     }
     const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
-    const logger = options.logger ?? silentLogger;
+    const logger = options.logger ?? stderrLogger;
     const context: ProcessContext = { limits, clock, random, logger };
     return new Runtime(options, context, await transport.open(context));
   }
@@ -103,7 +105,7 @@ export class Runtime<T extends Transport = Transport> {
     this.#replicas.add(starting);
     try {
       const replica = await starting;
-      replica.on('stopped', () => {
+      replica.ended.addEventListener('abort', () => {
         void replica.close().then(() => this.#replicas.delete(starting));
       });
       return replica;
@@ -118,6 +120,11 @@ export class Runtime<T extends Transport = Transport> {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #close(): Promise<void> {

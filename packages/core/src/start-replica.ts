@@ -4,7 +4,7 @@
  */
 import type { Replica, ReplicaOptions } from './api.ts';
 import { startThread } from './worker/start-thread.ts';
-import { ReplicaEventEmitter } from './events.ts';
+import { ReplicaEventQueue } from './events.ts';
 import { asRslError } from './errors/as-rsl-error.ts';
 import { ApplicationLayers } from './application/application-layers.ts';
 import { LocalApplication } from './application/local-application.ts';
@@ -14,7 +14,7 @@ import { restoreStateMachine } from './application/restore.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
 import { type ResolvedOptions, resolveOptions } from './options.ts';
-import { silentLogger } from './ports/logger.ts';
+import { resolveLogger } from './ports/stderr-logger.ts';
 import type { OpenContext } from './ports/factory.ts';
 import { rawCodec } from './raw-codec.ts';
 import { type ReplicaSides, RunningReplica } from './running-replica.ts';
@@ -41,7 +41,7 @@ type StartSides = <C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
-  events: ReplicaEventEmitter,
+  events: ReplicaEventQueue,
 ) => Promise<ReplicaSides>;
 
 export async function startReplicaWith<C, R>(
@@ -53,12 +53,12 @@ export async function startReplicaWith<C, R>(
   const { group, self, stateMachine } = options;
   const clock = options.clock ?? systemClock;
   const random = options.random ?? systemRandom;
-  const logger = options.logger ?? silentLogger;
+  const logger = resolveLogger(options.logger, group, self);
   const context: OpenContext = { group, self, limits, clock, random, logger };
-  const events = new ReplicaEventEmitter(logger, (run) => clock.defer(run));
+  const events = new ReplicaEventQueue(clock);
   const sides = await start(options, resolved, context, events);
   const codec = stateMachine.codec ?? rawCodec<C, R>();
-  return new RunningReplica(options, { ...sides, events, codec, limits });
+  return new RunningReplica(options, { ...sides, events, codec, limits, clock, logger });
 }
 
 /** Runs both sides on this thread, where they call each other directly. */
@@ -66,7 +66,7 @@ async function startInline<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
-  events: ReplicaEventEmitter,
+  events: ReplicaEventQueue,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
   const { timings, skips, support } = resolved;
@@ -91,7 +91,7 @@ async function startInline<C, R>(
       logger,
       stateMachine,
       metrics: instrumentation.metrics,
-      emit: events.emit.bind(events) as ReplicaEventEmitter['emit'],
+      emit: events.emit,
       engine: () => engine,
     });
     const deps = { ...instrumentation, application };

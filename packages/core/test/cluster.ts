@@ -99,10 +99,12 @@ export class Cluster {
       logger: this.#options.logger ?? silentLogger,
       ...(this.#options.lease === undefined ? {} : { lease: this.#options.lease }),
     });
+    replica.on('error', () => {}); // Tests read the reason for a stop from the status.
     this.replicas.set(id, replica);
     const listen = this.#options.clientNetwork?.listener(`client:${id}`);
     if (listen !== undefined) {
-      this.servers.set(id, await serveClients(replica, { listen, stateMachine, clock }));
+      const options = { listen, stateMachine, clock, logger: silentLogger };
+      this.servers.set(id, await serveClients(replica, options));
     }
     return replica;
   }
@@ -118,6 +120,7 @@ export class Cluster {
       connector: network.connector(clock),
       clock,
       random,
+      logger: silentLogger,
       ...options,
     });
   }

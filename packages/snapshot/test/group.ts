@@ -1,5 +1,11 @@
 /** Replicas with snapshots in one process, with simulated time and in-memory ports. */
-import { type Limits, type Replica, type ReplicaOptions, startReplica } from '@rsl/core';
+import {
+  type Limits,
+  type Replica,
+  type ReplicaOptions,
+  silentLogger,
+  startReplica,
+} from '@rsl/core';
 import type { Factory, SnapshotStore, StateMachine } from '@rsl/core/protocol';
 import {
   DigestMachine,
@@ -83,8 +89,10 @@ export class Group {
       peers: this.ids.filter((other) => other !== id).map(memberAt),
       limits: this.#options.limits ?? {},
       layers: [layer],
+      logger: silentLogger,
       ...this.overrides.get(id),
     });
+    replica.on('error', () => {}); // Tests read the reason for a stop from the status.
     this.replicas.set(id, replica);
     return replica;
   }

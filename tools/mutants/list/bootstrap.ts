@@ -14,6 +14,18 @@ const bootstrapper = inFile(
       replace: '',
     },
     {
+      name: 'creates a group without asking unlisted peers for theirs',
+      rule: 'S10',
+      find: 'discoveryRounds > 2',
+      replace: 'discoveryRounds > 0',
+    },
+    {
+      name: 'proposes a bootstrap membership that omits this replica',
+      rule: 'S10',
+      find: '!isListed(this.#context.self) || ',
+      replace: '',
+    },
+    {
       name: 'bootstraps with a quorum instead of all members',
       rule: 'S10',
       find: 'if (missing.length === 0) this.#enterConfiguration(membership);',

@@ -79,19 +79,22 @@ const events = inFile(
     {
       name: 'emits events after stopped',
       rule: 'L2',
-      find: "if (event === 'stopped') this.#isStopped = true;",
+      find: 'if (this.#stop !== undefined) return;',
       replace: '',
     },
     {
-      name: 'skips the remaining listeners when one throws',
+      name: 'lets the exception of a listener unwind the delivery of events',
       rule: 'L2',
-      find: `} catch (error) {
-      logError(error);
-    }`,
-      replace: `} catch (error) {
-      logError(error);
+      find: `process.nextTick(() => {
       throw error;
-    }`,
+    });`,
+      replace: 'throw error;',
+    },
+    {
+      name: 'stops silently when nobody listens for the failure',
+      rule: 'L2',
+      find: 'this.#raiseOnceClosed(error, closing);',
+      replace: 'void [this.#raiseOnceClosed, closing];',
     },
   ],
 );

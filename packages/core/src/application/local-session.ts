@@ -93,6 +93,10 @@ export class LocalSession<C, R> implements Session<C, R> {
     return this.#closing;
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
   /** Ends the session on this replica only, without proposing a command to close it. */
   end(reason: RslError): void {
     this.#stopTicks();

@@ -6,7 +6,8 @@ import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
-import { type Logger, silentLogger } from '../ports/logger.ts';
+import type { Logger } from '../ports/logger.ts';
+import { resolveLogger } from '../ports/stderr-logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { rawCodec } from '../raw-codec.ts';
 import type { SessionId } from '../sessions/session-key.ts';
@@ -59,6 +60,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   readonly session: SessionId | undefined;
   /** Closes the session if connected (waiting up to 1 s), then fails pending calls. Idempotent. */
   close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 const closeTimeoutMs = 1_000;
@@ -87,7 +90,8 @@ class RunningClient<C, R> implements Client<C, R> {
 
   constructor(options: ClientOptions<C, R>) {
     const resolved = validateClientOptions(options);
-    const { clock = systemClock, logger = silentLogger, random = systemRandom } = options;
+    const { clock = systemClock, random = systemRandom } = options;
+    const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, connector, group } = options;
     this.#codec = options.codec ?? rawCodec<C, R>();
     this.#limits = resolved.limits;
@@ -166,6 +170,10 @@ class RunningClient<C, R> implements Client<C, R> {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #close(): Promise<void> {

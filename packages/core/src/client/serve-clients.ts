@@ -5,7 +5,8 @@ import { systemRandom } from '../ports/system-random.ts';
 import { checkInteger } from '../options.ts';
 import type { ClientConnection, ClientListener } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
-import { type Logger, silentLogger } from '../ports/logger.ts';
+import type { Logger } from '../ports/logger.ts';
+import { resolveLogger } from '../ports/stderr-logger.ts';
 import type { Factory } from '../ports/factory.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import { GatewayConnection } from './gateway-connection.ts';
@@ -30,6 +31,8 @@ export interface ClientServer {
   readonly connections: number;
   /** Closes the listener and all connections; clients fail over to other replicas. Idempotent. */
   close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 const statusIntervalMs = 500; // How often clients that watch the replica's status are sent it.
@@ -43,10 +46,11 @@ export async function serveClients<C, R>(
   replica: Replica<C, R>,
   options: ServeClientsOptions,
 ): Promise<ClientServer> {
-  const { clock = systemClock, connectionCommandsMax = 16_384, logger = silentLogger } = options;
+  const { clock = systemClock, connectionCommandsMax = 16_384 } = options;
   checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
   const { group } = replica.status();
   const { id: self, limits } = replica;
+  const logger = resolveLogger(options.logger, group, self);
   const context = { group, self, limits, clock, random: systemRandom, logger };
   const listener = await options.listen.open(context);
   return new Gateway(replica, listener, { ...options, clock, connectionCommandsMax, logger });
@@ -79,14 +83,18 @@ class Gateway<C, R> implements ClientServer {
     replica.on('leading', onChange);
     replica.on('following', onChange);
     replica.on('configuration', onChange);
-    replica.on('stopped', () => void this.close());
+    // A listener for `stopped` would count as handling the replica's failure.
+    const onEnded = (): void => void this.close();
+    replica.ended.addEventListener('abort', onEnded);
     const stopTicks = clock.everyMs(statusIntervalMs, () => this.#sendStatusToSubscribers());
     this.#unsubscribe = () => {
       stopTicks();
       replica.off('leading', onChange);
       replica.off('following', onChange);
       replica.off('configuration', onChange);
+      replica.ended.removeEventListener('abort', onEnded);
     };
+    if (replica.ended.aborted) onEnded();
   }
 
   get address(): string {
@@ -100,6 +108,10 @@ class Gateway<C, R> implements ClientServer {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #close(): Promise<void> {

@@ -48,21 +48,42 @@ export type BootstrapMessage =
   | BootstrappedMessage
   | ReconfigurationCompleteMessage;
 
+type Result = 'bootstrapped' | 'already-bootstrapped';
+
 /** A pending `bootstrap` call. */
+interface Caller {
+  readonly deadlineMs: number;
+  readonly resolve: (result: Result) => void;
+  readonly reject: (error: Error) => void;
+}
+
+const callersMax = 64;
+
+/**
+ * How long discovery may go on after a conflict. A replica that has lost its log, or has missed a
+ * membership change, sees a conflict until it learns the group's current configuration.
+ */
+const conflictWaitMs = 2_000;
+
+/** The work for the pending calls, which all list the same members. */
 interface Attempt {
   readonly addresses: readonly PeerAddress[];
-  readonly deadlineMs: number;
-  readonly resolve: (result: 'bootstrapped' | 'already-bootstrapped') => void;
-  readonly reject: (error: Error) => void;
+  callers: readonly Caller[];
+  /** The number of times that `discover` was sent to the connected peers. */
+  discoveryRounds: number;
+  /** Why the attempt fails unless discovery explains it. `sinceMs` is set by the next tick. */
+  conflict: { readonly message: string; sinceMs?: number } | undefined;
+  /** The initial membership that this replica proposes. */
   membership: Membership | undefined;
   /** Members that have accepted `membership`. */
   readonly accepted: Set<number>;
-  /** Members that have durably stored `membership` as their configuration, after all accepted. */
+  /** Members that have reported the initial membership as their durable configuration. */
   readonly confirmed: Set<number>;
 }
 
 export class Bootstrapper {
   readonly #context: BootstrapperContext;
+  readonly #peers: readonly PeerAddress[];
   #membership: Membership | undefined;
   /** The initial membership that this store has accepted, even if other members have not yet. */
   #agreed: Membership | undefined;
@@ -79,16 +100,23 @@ export class Bootstrapper {
     context: BootstrapperContext,
     membership: Membership | undefined,
     agreed: Membership | undefined,
+    peers: readonly PeerAddress[] = [],
   ) {
+    this.#peers = peers;
     this.#context = context;
     this.#membership = membership;
     this.#agreed = agreed;
+  }
+
+  get isIdle(): boolean {
+    return this.#attempt === undefined;
   }
 
   /** Records a later configuration, to be returned in reply to `discover` requests. */
   onConfigured(membership: Membership): void {
     this.#membership = membership;
     this.#areAllCaughtUp = false;
+    if (membership.number > 1) this.#finish('already-bootstrapped');
   }
 
   /** Called once all members have caught up, so that none needs the previous configuration. */
@@ -116,21 +144,47 @@ export class Bootstrapper {
   }
 
   /** `deadlineMs` is on the engine's monotonic clock. */
-  bootstrap(
-    addresses: readonly PeerAddress[],
-    deadlineMs: number,
-  ): Promise<'bootstrapped' | 'already-bootstrapped'> {
-    if (this.#membership !== undefined) return this.#compareMembers(this.#membership, addresses);
-    if (this.#attempt !== undefined) {
-      const message = 'a bootstrap is already in progress on this replica; wait for it to finish';
+  bootstrap(addresses: readonly PeerAddress[], deadlineMs: number): Promise<Result> {
+    const current = this.#membership;
+    if (current !== undefined && isCompatible(current, addresses))
+      return Promise.resolve('already-bootstrapped');
+    const attempt = this.#attempt ?? this.#begin(addresses);
+    if (idsOf(attempt.addresses) !== idsOf(addresses) || attempt.callers.length >= callersMax) {
+      const problem = `a bootstrap with members ${idsOf(attempt.addresses)} is already in progress`;
+      const message = `${problem} on this replica; wait for it to finish`;
       return Promise.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message));
     }
-    this.#context.connect(addresses.filter(({ id }) => id !== this.#context.self.id));
     return new Promise((resolve, reject) => {
-      const [accepted, confirmed] = [new Set<number>(), new Set<number>()];
-      const membership = undefined;
-      this.#attempt = { addresses, deadlineMs, resolve, reject, membership, accepted, confirmed };
+      attempt.callers = [...attempt.callers, { deadlineMs, resolve, reject }];
+      if (current !== undefined && attempt.membership === undefined)
+        this.#compareMembers(attempt, current);
     });
+  }
+
+  #begin(addresses: readonly PeerAddress[]): Attempt {
+    if (this.#membership === undefined) {
+      const peers = new Map([...this.#peers, ...addresses].map((peer) => [peer.id, peer]));
+      peers.delete(this.#context.self.id);
+      this.#context.connect([...peers.values()]);
+    }
+    this.#attempt = {
+      addresses,
+      callers: [],
+      discoveryRounds: 0,
+      conflict: undefined,
+      membership: undefined,
+      accepted: new Set(),
+      confirmed: new Set(),
+    };
+    return this.#attempt;
+  }
+
+  #finish(outcome: Result | Error): void {
+    for (const { reject, resolve } of this.#attempt?.callers ?? []) {
+      if (typeof outcome === 'string') resolve(outcome);
+      else reject(outcome);
+    }
+    this.#attempt = undefined;
   }
 
   onTick(nowMs: number, intervalMs: number): void {
@@ -138,11 +192,13 @@ export class Bootstrapper {
     const attempt = this.#attempt;
     if (attempt === undefined && this.#membership !== undefined && context.hasPassedRollbackCheck())
       return;
-    if (attempt !== undefined && nowMs >= attempt.deadlineMs) this.#onTimeout(attempt);
+    if (attempt !== undefined) this.#expire(attempt, nowMs);
     if (nowMs - this.#lastDiscoverMs < intervalMs) return;
     this.#lastDiscoverMs = nowMs;
     for (const { id } of context.connectedPeers()) context.send(id, { kind: 'discover' });
-    if (this.#attempt !== undefined) this.#advance(this.#attempt);
+    if (this.#attempt === undefined) return;
+    this.#attempt.discoveryRounds += 1;
+    this.#advance(this.#attempt);
   }
 
   onMessage(from: PeerIdentity, message: BootstrapMessage): void {
@@ -157,6 +213,7 @@ export class Bootstrapper {
         return this.#onRefused(from, message);
       case 'bootstrapped':
         this.#onConfirmed(from, message.membership);
+        this.#onConflictChecked(from, message.membership);
         return this.#onPeerConfiguration(message);
       case 'reconfiguration-complete':
         return this.#skipAheadIfSafe(message.membership, 1);
@@ -166,8 +223,7 @@ export class Bootstrapper {
   }
 
   close(error: Error): void {
-    this.#attempt?.reject(error);
-    this.#attempt = undefined;
+    this.#finish(error);
   }
 
   #onDiscover(from: PeerIdentity): void {
@@ -231,8 +287,7 @@ export class Bootstrapper {
   #onRefused(from: PeerIdentity, { group, reason }: BootstrapRefused): void {
     if (this.#attempt?.membership?.group !== group) return;
     const message = `member ${from.id} refused: ${reason}; check the member list in its status`;
-    this.#attempt.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
-    this.#attempt = undefined;
+    this.#attempt.conflict ??= { message };
   }
 
   /**
@@ -245,8 +300,17 @@ export class Bootstrapper {
     const { confirmed, membership } = attempt;
     if (memberOf(membership, id, store) !== undefined) confirmed.add(id);
     if (this.#membership === undefined || !new Quorum(membership).isMetBy(confirmed)) return;
-    this.#attempt = undefined;
-    attempt.resolve('bootstrapped');
+    this.#finish('bootstrapped');
+  }
+
+  /** The caller's members contradict this replica's first configuration, which may be outdated. */
+  #onConflictChecked({ id, store }: Identity, reported: Membership): void {
+    const attempt = this.#attempt;
+    const current = this.#membership;
+    if (attempt?.conflict === undefined || reported.group !== current?.group) return;
+    if (reported.number > 1) return this.#finish('already-bootstrapped');
+    if (memberOf(current, id, store) !== undefined) attempt.confirmed.add(id);
+    if (new Quorum(current).isMetBy(attempt.confirmed)) this.#finish(this.#errorOf(attempt));
   }
 
   #onPeerConfiguration({ membership }: BootstrappedMessage): void {
@@ -285,6 +349,8 @@ export class Bootstrapper {
   }
 
   #advance(attempt: Attempt): void {
+    if (attempt.conflict !== undefined) return;
+    if (attempt.membership === undefined && !this.#mayPropose(attempt)) return;
     attempt.membership ??= this.#buildMembership(attempt.addresses);
     // If this store accepted the same members earlier, reuse that membership and its addresses.
     if (this.#agreed?.group === attempt.membership?.group) attempt.membership = this.#agreed;
@@ -292,8 +358,7 @@ export class Bootstrapper {
     if (membership === undefined || this.#membership !== undefined) return;
     if (this.#agreed !== undefined && this.#agreed.group !== membership.group) {
       const message = `this store already accepted group ${this.#agreed.group}, with other members`;
-      attempt.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
-      this.#attempt = undefined;
+      attempt.conflict ??= { message };
       return;
     }
     if (this.#agreed === undefined) {
@@ -304,6 +369,19 @@ export class Bootstrapper {
     const missing = membership.members.filter((member) => !attempt.accepted.has(member.id));
     for (const { id } of missing) this.#context.send(id, { kind: 'bootstrap-request', membership });
     if (missing.length === 0) this.#enterConfiguration(membership);
+  }
+
+  /**
+   * A listed member that belongs to a group refuses the proposal. Other replicas are not asked to
+   * accept it, so they first get two discovery intervals to report a group that already exists.
+   */
+  #mayPropose({ addresses, discoveryRounds }: Attempt): boolean {
+    const isListed = ({ id }: { readonly id: number }): boolean =>
+      addresses.some((member) => member.id === id);
+    if (!isListed(this.#context.self) || this.#membership !== undefined) return false;
+    return (
+      discoveryRounds > 2 || [...this.#peers, ...this.#context.connectedPeers()].every(isListed)
+    );
   }
 
   /** Builds the initial membership. Returns undefined until every member is connected. */
@@ -335,39 +413,58 @@ export class Bootstrapper {
       this.#context.onBootstrapped(membership);
       const attempt = this.#attempt;
       if (attempt === undefined) return;
-      const isProposed = attempt.membership?.group === membership.group;
+      const isProposed = attempt.membership?.group === membership.group && membership.number === 1;
       if (isProposed) return this.#onConfirmed(this.#context.self, membership);
-      this.#attempt = undefined;
-      this.#compareMembers(membership, attempt.addresses).then(attempt.resolve, attempt.reject);
+      attempt.membership = undefined;
+      attempt.confirmed.clear();
+      this.#compareMembers(attempt, membership);
     });
   }
 
-  #compareMembers(
-    membership: Membership,
-    addresses: readonly PeerAddress[],
-  ): Promise<'already-bootstrapped'> {
-    const ids = (list: readonly { readonly id: number }[]): string =>
-      list
-        .map(({ id }) => id)
-        .sort((a, b) => a - b)
-        .join(', ');
-    if (ids(membership.members) === ids(addresses)) return Promise.resolve('already-bootstrapped');
-    const message = `the group has members ${ids(membership.members)}, not ${ids(addresses)}`;
-    return Promise.reject(new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', message));
+  #compareMembers(attempt: Attempt, membership: Membership): void {
+    const { addresses } = attempt;
+    if (isCompatible(membership, addresses)) return this.#finish('already-bootstrapped');
+    const message = `the group has members ${idsOf(membership.members)}, not ${idsOf(addresses)}`;
+    attempt.conflict = { message };
+    this.#onConflictChecked(this.#context.self, membership);
   }
 
-  #onTimeout(attempt: Attempt): void {
-    const reached = new Set([...this.#context.connectedPeers()].map(({ id }) => id));
-    reached.add(this.#context.self.id);
-    const missing = attempt.addresses.filter(({ id }) => !reached.has(id)).map(({ id }) => id);
-    const message =
-      missing.length > 0
-        ? `members ${missing.join(', ')} are unreachable; start them, then bootstrap again`
-        : 'not every member responded in time; bootstrap again with the same members';
-    attempt.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message));
-    this.#attempt = undefined;
+  #expire(attempt: Attempt, nowMs: number): void {
+    const { callers, conflict } = attempt;
+    if (conflict !== undefined) conflict.sinceMs ??= nowMs;
+    // The membership that is being written may resolve the conflict.
+    const isFinal = !this.#isWriting && nowMs - (conflict?.sinceMs ?? nowMs) >= conflictWaitMs;
+    const expired = callers.filter(({ deadlineMs }) => isFinal || nowMs >= deadlineMs);
+    for (const { reject } of expired) reject(this.#errorOf(attempt));
+    attempt.callers = callers.filter((caller) => !expired.includes(caller));
+    if (attempt.callers.length === 0) this.#attempt = undefined;
+  }
+
+  #errorOf({ addresses, conflict }: Attempt): BootstrapError {
+    if (conflict !== undefined)
+      return new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', conflict.message);
+    const self = this.#context.self.id;
+    const reached = new Set([self, ...[...this.#context.connectedPeers()].map(({ id }) => id)]);
+    const missing = addresses.filter(({ id }) => !reached.has(id));
+    let message = 'not every member responded in time; bootstrap again with the same members';
+    if (!addresses.some(({ id }) => id === self)) {
+      const problem = `replica ${self} is not among members ${idsOf(addresses)}`;
+      message = `${problem}, and none of them reported a group; bootstrap one of them first`;
+    } else if (missing.length > 0)
+      message = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
+    return new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message);
   }
 }
+
+const idsOf = (list: readonly { readonly id: number }[]): string =>
+  list
+    .map(({ id }) => id)
+    .sort((a, b) => a - b)
+    .join(', ');
+
+/** Once the membership has changed, the list that a caller passes says nothing about the group. */
+const isCompatible = (membership: Membership, addresses: readonly PeerAddress[]): boolean =>
+  membership.number > 1 || idsOf(membership.members) === idsOf(addresses);
 
 const describeState = (initialState: InitialState | undefined): string =>
   initialState === undefined

@@ -17,6 +17,7 @@ import {
   type RslError,
   StoreRollbackError,
 } from '../errors/errors.ts';
+import { logStop } from '../events.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Support } from '../options.ts';
@@ -130,7 +131,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
     this.#rollbackDetector = new RollbackDetector(context, timings.statusIntervalMs, storeVersions);
     this.#ticker = new Ticker(context, timings.tickMs, this.#batcher);
-    this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership);
+    this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership, options.peers);
     this.#membershipTracker = new MembershipTracker(context);
     this.#quiescence = new Quiescence(context, timings);
     this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
@@ -239,6 +240,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   bootstrap(members: readonly PeerAddress[], deadlineMs: number): ReturnType<Engine['bootstrap']> {
+    this.wake();
     return this.#bootstrapper.bootstrap(members, deadlineMs);
   }
 
@@ -385,7 +387,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #isIdle(): boolean {
     if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#groupCommit.isIdle)
       return false;
-    if (!this.#memberMonitor.isIdle) return false;
+    if (!this.#memberMonitor.isIdle || !this.#bootstrapper.isIdle) return false;
     return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
@@ -602,7 +604,7 @@ export class LocalEngine implements Engine, TransportEvents {
   fail(error: RslError): void {
     if (this.#stopped) return;
     this.#failure = error;
-    this.#options.logger.error({ code: error.code, err: error }, 'replica failed');
+    logStop(this.#options.logger, error);
     this.stop();
   }
 

@@ -15,5 +15,5 @@ export interface Logger {
   error(fields: object, message: string): void;
 }
 
-/** The default logger, which discards everything. */
+/** A logger that discards everything. */
 export const silentLogger: Logger = { debug() {}, info() {}, warn() {}, error() {} };

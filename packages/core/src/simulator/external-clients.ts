@@ -10,6 +10,7 @@ import type { SimProcess } from './process.ts';
 import { ProcessClock, type SimWorld } from './world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
 import { withCommandId } from './recording-state-machine.ts';
+import { silentLogger } from '../ports/logger.ts';
 
 export interface ExternalClientsOptions {
   readonly world: SimWorld;
@@ -67,7 +68,7 @@ export class ExternalClients {
     process.exitListeners.add(onExit);
     const listen = this.#network.listener(address);
     const options = { listen, clock, ...(stateMachine === undefined ? {} : { stateMachine }) };
-    serveClients(replica, options).then(
+    serveClients(replica, { ...options, logger: silentLogger }).then(
       (server) => {
         if (process.isUp && process.startCount === startCount)
           this.#servers.set(process.id, server);
@@ -83,6 +84,7 @@ export class ExternalClients {
     const clock = new ProcessClock(world);
     const client = connectClient({
       group: 'simulated',
+      logger: silentLogger,
       addresses: allProcesses.map(({ id }) => clientAddress(id)),
       connector: this.#network.connector(clock),
       // A keep-alive is sent every TTL / 3, which must be long enough for the group to go idle.

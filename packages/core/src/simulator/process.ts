@@ -282,6 +282,8 @@ export class SimProcess {
   }
 
   #onStarted(startCount: number, replica: Replica): void {
+    // The logger reports a failure, because it runs before any further simulated event.
+    replica.on('error', () => {});
     if (this.startCount !== startCount || !this.isUp) return;
     this.replica = replica;
     this.#options.on.started?.(this);
@@ -310,20 +312,24 @@ export class SimProcess {
 
   #createLogger(startCount: number): Logger {
     const { on } = this.#options;
+    const onStopped = (error: unknown): void => {
+      on.stopped(this, error);
+      void this.close();
+    };
     return {
       ...silentLogger,
       warn: (fields, message) => {
-        const { alarm } = fields as { readonly alarm?: string };
-        if (alarm !== 'diverged' || this.startCount !== startCount || !this.isUp) return;
+        const { alarm, code, err } = fields as Readonly<Record<string, unknown>>;
+        if (this.startCount !== startCount || !this.isUp) return;
+        if (code === 'RSL_RETIRED') return onStopped(err);
+        if (alarm !== 'diverged') return;
         if (!this.expectedErrorCodes.has('RSL_DIVERGED')) on.unexpectedError(this, message);
       },
       error: (fields, message) => {
         const { err, what } = fields as { readonly err?: unknown; readonly what?: string };
         if (this.startCount !== startCount || !this.isUp) return;
-        if (message === 'replica failed') {
-          on.stopped(this, err);
-          void this.close();
-        } else if (!this.#isExpected(err ?? fields))
+        if (message === 'replica failed') onStopped(err);
+        else if (!this.#isExpected(err ?? fields))
           on.unexpectedError(this, `${message}: ${what ?? inspect(err ?? fields)}`);
       },
     };

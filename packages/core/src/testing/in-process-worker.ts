@@ -1,6 +1,6 @@
 /** Runs the worker-thread code path on the calling thread, so that tests can control its clock. */
 import type { Replica, ReplicaOptions } from '../api.ts';
-import type { ReplicaEventEmitter } from '../events.ts';
+import type { ReplicaEventQueue } from '../events.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -28,7 +28,7 @@ function startEngineAndApplication<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
-  events: ReplicaEventEmitter,
+  events: ReplicaEventQueue,
 ): Promise<ReplicaSides> {
   const { clock, random, logger } = context;
   return startWorkerEngine(options, resolved, context, events, (data) => {

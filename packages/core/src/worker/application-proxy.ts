@@ -84,7 +84,7 @@ export class ApplicationProxy implements Application {
 
   readonly emit: EmitEvent = (event, payload) => {
     if (event === 'following' || event === 'configuration' || event === 'peer') {
-      const engineEvent = { kind: event, payload: payload as ReplicaEvents[typeof event] };
+      const engineEvent = { kind: event, payload: payload as ReplicaEvents[typeof event][0] };
       this.#options.onEvent(engineEvent as EngineEvent);
     }
   };

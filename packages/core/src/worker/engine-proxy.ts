@@ -4,6 +4,7 @@ import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
+import { logStop } from '../events.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -221,7 +222,7 @@ export class EngineProxy implements Engine {
   fail(error: unknown): void {
     if (this.#stopped !== undefined) return;
     const failure = asRslError(error);
-    this.#options.logger.error({ code: failure.code, err: failure }, 'replica failed');
+    logStop(this.#options.logger, failure);
     this.end(failure);
     this.#options.onFailure(failure);
   }

@@ -63,9 +63,9 @@ export type EngineEvent =
   | { readonly kind: 'leading' | 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'leadership-ended' }
   | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
-  | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'] }
-  | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'] }
-  | { readonly kind: 'peer'; readonly payload: ReplicaEvents['peer'] }
+  | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'][0] }
+  | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'][0] }
+  | { readonly kind: 'peer'; readonly payload: ReplicaEvents['peer'][0] }
   | {
       readonly kind: 'log';
       readonly level: LogLevel;

@@ -2,7 +2,7 @@
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { ReplicaOptions } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import type { ReplicaEventEmitter } from '../events.ts';
+import type { ReplicaEventQueue } from '../events.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
@@ -22,7 +22,7 @@ export async function startThread<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
-  events: ReplicaEventEmitter,
+  events: ReplicaEventQueue,
 ): Promise<ReplicaSides> {
   const log = requireFactorySpec('log', options.log);
   const transport = requireFactorySpec('transport', options.transport);

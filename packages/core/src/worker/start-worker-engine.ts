@@ -4,7 +4,7 @@
  */
 import type { ReplicaOptions } from '../api.ts';
 import type { RslError } from '../errors/errors.ts';
-import type { ReplicaEventEmitter } from '../events.ts';
+import type { ReplicaEventQueue } from '../events.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { ApplicationLayers } from '../application/application-layers.ts';
 import { LocalApplication } from '../application/local-application.ts';
@@ -26,7 +26,7 @@ export async function startWorkerEngine<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
-  events: ReplicaEventEmitter,
+  events: ReplicaEventQueue,
   launchThread: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
@@ -51,7 +51,7 @@ export async function startWorkerEngine<C, R>(
       logger,
       stateMachine: options.stateMachine,
       metrics,
-      emit: events.emit.bind(events) as ReplicaEventEmitter['emit'],
+      emit: events.emit,
       engine: () => engine,
     });
     const onFailure = (error: RslError): void => handle.failStartup(error);

@@ -1,6 +1,7 @@
 /** Tracks the worker thread that runs the engine (protocol, log and transport) until it exits. */
 import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
+import { logStop } from '../events.ts';
 import type { Logger } from '../ports/logger.ts';
 import { deserializeError } from './serialized-error.ts';
 import type { EngineProxy } from './engine-proxy.ts';
@@ -91,8 +92,7 @@ export class WorkerHandle {
     this.#failure = new EngineFailedError(cause);
     this.#onFailed(this.#failure);
     if (this.#engine === undefined || this.#engine.hasEnded) return;
-    const { code } = this.#failure;
-    this.#logger.error({ code, err: this.#failure }, 'replica failed');
+    logStop(this.#logger, this.#failure);
     this.#engine.end(this.#failure);
   }
 

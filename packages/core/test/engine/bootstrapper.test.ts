@@ -165,7 +165,7 @@ test('rejects a bootstrap call after accepting a different membership (S10)', as
   let outcome: unknown = 'pending';
   const settle = (value: unknown): void => void (outcome = value);
   void bootstrapper.bootstrap(addresses, 10_000).then(settle, settle);
-  bootstrapper.onTick(0, 100);
+  for (const nowMs of [0, 100, 2_100]) bootstrapper.onTick(nowMs, 100);
   await new Promise((resolve) => setImmediate(resolve));
   expect(outcome).toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
 });
@@ -254,4 +254,68 @@ test('the ID of a recovered group depends on the lost group and the slot (S9)', 
     completeWrites();
     expect(recipientsOf(reply)).toEqual([2]);
   }
+});
+
+const second = { ...initial, number: 2, firstSlot: 10, members: initial.members.slice(1) };
+const stateOf = (call: Promise<unknown>) => Promise.race([call, Promise.resolve('pending')]);
+
+test('a refusal does not fail a replica that then learns of the existing group', async () => {
+  // The replica has lost its log, and the reply to `discover` arrives while it is writing.
+  const existing = { ...second, group: membershipOf(2, 3).group };
+  const { bootstrapper, receive, completeWrites, result } = startBootstrap();
+  receive(2, { kind: 'bootstrap-refused', group: initial.group, reason: 'it has a group' });
+  bootstrapper.onTick(100, 100);
+  receive(2, { kind: 'bootstrapped', membership: existing });
+  bootstrapper.onTick(5_000, 100);
+  completeWrites();
+  expect(await result).toBe('already-bootstrapped');
+});
+
+test('a replica that missed a membership change asks its peers before it rejects a list', async () => {
+  const { bootstrapper, receive } = createFixture(initial, initial);
+  const result = bootstrapper.bootstrap(addresses.slice(1), 10_000);
+  bootstrapper.onTick(0, 100);
+  expect(await stateOf(result)).toBe('pending');
+  receive(2, { kind: 'bootstrapped', membership: second });
+  expect(await result).toBe('already-bootstrapped');
+});
+
+test('rejects a contradicting list once a quorum reports the first configuration', async () => {
+  const { bootstrapper, receive } = createFixture(initial, initial);
+  const result = bootstrapper.bootstrap(addresses.slice(1), 10_000);
+  receive(2, { kind: 'bootstrapped', membership: initial });
+  await expect(stateOf(result)).rejects.toThrow('the group has members 1, 2, 3, not 2, 3');
+});
+
+test('a replica that is not listed proposes nothing, and says so on timeout (S10)', async () => {
+  const { bootstrapper, writes } = createFixture();
+  const result = bootstrapper.bootstrap(addresses.slice(1), 1_000);
+  for (let nowMs = 0; nowMs <= 1_000; nowMs += 100) bootstrapper.onTick(nowMs, 100);
+  await expect(result).rejects.toThrow('replica 1 is not among members 2, 3');
+  expect(writes).toEqual([]);
+});
+
+test('lets unlisted peers report their group before it creates one (S10)', async () => {
+  // The group began as replica 1 alone, which has now lost its log.
+  const { bootstrapper, bootstrapped, receive, completeWrites, writes } = createFixture();
+  const result = bootstrapper.bootstrap(addresses.slice(0, 1), 10_000);
+  for (const nowMs of [0, 100]) bootstrapper.onTick(nowMs, 100);
+  expect(writes).toEqual([]);
+  receive(2, { kind: 'bootstrapped', membership: second });
+  bootstrapper.onTick(200, 100);
+  completeWrites();
+  expect([await result, bootstrapped]).toEqual(['already-bootstrapped', [second]]);
+});
+
+test('concurrent calls share one attempt, and each keeps its own deadline', async () => {
+  const { bootstrapper, receive, completeWrites, result } = startBootstrap();
+  const impatient = bootstrapper.bootstrap(addresses, 50);
+  const patient = bootstrapper.bootstrap(addresses.toReversed(), 10_000);
+  await expect(bootstrapper.bootstrap(addresses.slice(1), 50)).rejects.toThrow('in progress');
+  bootstrapper.onTick(50, 100);
+  await expect(impatient).rejects.toMatchObject({ code: 'RSL_BOOTSTRAP_INCOMPLETE' });
+  for (const id of [2, 3]) receive(id, { kind: 'bootstrap-accepted', group: initial.group });
+  completeWrites();
+  receive(2, { kind: 'bootstrapped', membership: initial });
+  expect(await Promise.all([result, patient])).toEqual(['bootstrapped', 'bootstrapped']);
 });

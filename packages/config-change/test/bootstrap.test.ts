@@ -1,0 +1,47 @@
+/** Tests that every replica can call `bootstrap` with the first members at every start. */
+import { afterEach, expect, test } from 'vitest';
+import { Group, memberAt } from './group.ts';
+
+const first = [1, 2, 3];
+let group: Group;
+afterEach(() => group.close());
+
+async function startAndBootstrap(id: number, ids = first): Promise<string> {
+  return (await group.start(id, [])).bootstrap(ids.map(memberAt));
+}
+
+async function restart(id: number, disk: 'kept' | 'lost', ids = first): Promise<string> {
+  await group.replica(id).close();
+  if (disk === 'lost') group.disks.delete(id);
+  return startAndBootstrap(id, ids);
+}
+
+test('members, a newcomer and a replica without its log all end up in one group', async () => {
+  group = new Group();
+  const outcomes = await Promise.all([1, 2, 3, 4].map((id) => startAndBootstrap(id)));
+  expect(outcomes).toContain('bootstrapped');
+  expect(outcomes[3]).toBe('already-bootstrapped');
+  await group.leader(first);
+  await group.layer(1).change({ add: [{ ...memberAt(4), role: 'voter' }] });
+  for (const id of [1, 4]) expect(await restart(id, 'kept')).toBe('already-bootstrapped');
+  expect(await restart(2, 'kept', [2, 7])).toBe('already-bootstrapped');
+  expect(await restart(3, 'lost')).toBe('already-bootstrapped');
+  expect(group.replica(3).status().configuration).toBe(2);
+});
+
+test('a replica without its log joins a group whose members have not changed', async () => {
+  group = await new Group().bootstrap(first);
+  expect(await restart(3, 'lost')).toBe('already-bootstrapped');
+  const contradicting = restart(2, 'kept', [1, 2]);
+  await expect(contradicting).rejects.toMatchObject({ code: 'RSL_ALREADY_BOOTSTRAPPED' });
+});
+
+test('the only first member does not create a second group after it loses its log', async () => {
+  group = await new Group().bootstrap([1]);
+  for (const id of [2, 3]) {
+    await group.start(id, [1]);
+    await group.layer(1).change({ add: [{ ...memberAt(id), role: 'voter' }] });
+  }
+  expect(await restart(1, 'lost', [1])).toBe('already-bootstrapped');
+  expect(group.replica(1).status().members).toHaveLength(3);
+});

@@ -1,0 +1,101 @@
+/** The default `Logger`, which writes warnings and errors to stderr. */
+import { inspect } from 'node:util';
+import type { Logger } from './logger.ts';
+
+/** Each level has its own budget, so that a flood of warnings cannot hide an error. */
+const linesPerWindowMax = 50;
+const windowMs = 10_000;
+const lineLengthMax = 2_000;
+const causesMax = 4;
+
+class LevelWriter {
+  readonly #level: string;
+  #windowStartMs = -Infinity;
+  #written = 0;
+  #dropped = 0;
+
+  constructor(level: string) {
+    this.#level = level;
+  }
+
+  write(source: string, fields: object, message: string): void {
+    const nowMs = performance.now();
+    if (nowMs - this.#windowStartMs >= windowMs) {
+      this.#windowStartMs = nowMs;
+      this.#written = 0;
+    }
+    if (this.#written >= linesPerWindowMax) return void (this.#dropped += 1);
+    this.#written += 1;
+    const dropped = this.#dropped > 0 ? ` (${this.#dropped} earlier lines were dropped)` : '';
+    this.#dropped = 0;
+    const text = `rsl ${this.#level}${source}: ${message}${describeFields(fields, message)}`;
+    // Peers and clients choose some of this text, which must not forge lines or drive a terminal.
+    const line = text.slice(0, lineLengthMax).replace(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ');
+    try {
+      process.stderr.write(`${new Date().toISOString()} ${line}${dropped}\n`, onWritten);
+    } catch {
+      // There is nowhere left to report this.
+    }
+  }
+}
+
+/** A failed write, such as EPIPE, is followed by an `error` event that would end the process. */
+function onWritten(error: Error | null | undefined): void {
+  if (error && process.stderr.listenerCount('error') === 0) process.stderr.once('error', () => {});
+}
+
+function describeFields(fields: object, message: string): string {
+  try {
+    const { err, ...others } = fields as Record<string, unknown>;
+    const pairs = Object.entries(others)
+      .filter(([, value]) => value !== undefined)
+      .map(([name, value]) => `${name}=${describeValue(value)}`);
+    const texts = describeCauses(err, message).map((text) => `: ${text}`);
+    return texts.join('') + (pairs.length > 0 ? ` (${pairs.join(', ')})` : '');
+  } catch {
+    return ' (the details could not be printed)';
+  }
+}
+
+/** Returns the messages of an error and its causes, except those that repeat an earlier one. */
+function describeCauses(error: unknown, message: string): string[] {
+  const texts = [message];
+  for (let i = 0, cause = error; cause !== undefined && i <= causesMax; i += 1) {
+    const text = describeValue(cause);
+    if (!texts.some((earlier) => earlier.includes(text))) texts.push(text);
+    cause = cause instanceof Error ? cause.cause : undefined;
+  }
+  return texts.slice(1);
+}
+
+function describeValue(value: unknown): string {
+  if (value instanceof Error) return value.message || value.name;
+  return typeof value === 'string' ? value : inspect(value, { breakLength: Infinity, depth: 2 });
+}
+
+const warnings = new LevelWriter('warning');
+const errors = new LevelWriter('error');
+
+const createLogger = (source: string): Logger => ({
+  debug() {},
+  info() {},
+  warn: (fields, message) => warnings.write(source, fields, message),
+  error: (fields, message) => errors.write(source, fields, message),
+});
+
+/**
+ * The default logger. It writes each warning and error to stderr as one line, and discards the
+ * other levels. A process writes at most 50 warnings and 50 errors in 10 seconds; the next line
+ * says how many were dropped. It never throws, even if stderr is closed.
+ */
+export const stderrLogger: Logger = createLogger('');
+
+/** Applies the default to a `logger` option. Lines on stderr then name the group and `member`. */
+export function resolveLogger(
+  logger: Logger | undefined,
+  group: string,
+  member: number | 'client',
+): Logger {
+  if (logger !== undefined && logger !== stderrLogger) return logger;
+  return createLogger(` [group ${group}, ${member === 'client' ? member : `replica ${member}`}]`);
+}
