@@ -4,7 +4,8 @@ import { ProposalApi } from '../proposals/proposal-api.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
 import type { Slot } from '../paxos/slot.ts';
-import { type Logger, silentLogger } from '../ports/logger.ts';
+import type { Logger } from '../ports/logger.ts';
+import { resolveLogger } from '../ports/stderr-logger.ts';
 import { rawCodec } from '../raw-codec.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { checkOptionNames } from '../suggest.ts';
@@ -72,6 +73,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
    * that are still pending. Idempotent.
    */
   close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 const proposeManyOptionNames = { timeoutMs: true };
@@ -97,7 +100,8 @@ class RunningClient<C, R> implements Client<C, R> {
 
   constructor(options: ClientOptions<C, R>) {
     const resolved = validateClientOptions(options);
-    const { clock = systemClock, logger = silentLogger, random = systemRandom } = options;
+    const { clock = systemClock, random = systemRandom } = options;
+    const logger = resolveLogger(options.logger, options.group, 'client');
     const { addresses, connector, group } = options;
     const codec = options.codec ?? rawCodec<C, R>();
     this.#logger = logger;
@@ -168,6 +172,10 @@ class RunningClient<C, R> implements Client<C, R> {
   close(): Promise<void> {
     this.#closing ??= this.#close();
     return this.#closing;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 
   async #close(): Promise<void> {
