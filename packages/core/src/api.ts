@@ -117,14 +117,20 @@ export interface ResultListener {
  */
 export type ReadLevel = 'linearizable' | 'local' | { readonly atLeast: Slot };
 
-/** A member of the configuration, as seen by one replica. */
-export interface MemberStatus {
+/** The connection to another replica, as this replica sees it. */
+export interface PeerStatus {
   readonly id: ReplicaId;
+  readonly addresses: Readonly<Record<string, string>>;
+  /** Whether this replica is connected to it. Always true for the replica itself. */
+  readonly connected: boolean;
+  /** Why it is not connected, if that is known: `connection refused (ECONNREFUSED)`, for example. */
+  readonly lastError?: string;
+}
+
+/** A member of the configuration, as seen by one replica. */
+export interface MemberStatus extends PeerStatus {
   readonly store: StoreId; // The store ID: the random ID of the member's log.
   readonly role: 'voter' | 'observer';
-  readonly addresses: Readonly<Record<string, string>>;
-  /** Whether this replica is connected to the member. Always true for the replica itself. */
-  readonly connected: boolean;
   /** The highest application version that the member allows. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
 }
@@ -171,6 +177,8 @@ export interface ReplicaStatus {
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
+  /** The replicas that this one dials while it has no configuration, from `peers` or `bootstrap`. */
+  readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;
   /** The last slot that was decided and handed to the state machine. Execution may lag behind. */

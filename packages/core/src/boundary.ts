@@ -105,6 +105,8 @@ export interface Engine {
    */
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void;
   status(): EngineStatus;
+  /** Says which members are connected and why the others are not, for an error message. */
+  describeConnections(): string;
   counters(): Record<string, number>; // Event counts since the replica started.
   /** Returns undefined if both sides share a thread, as the application then has these metrics. */
   metrics(reset: boolean): EngineMetrics | undefined;

@@ -100,25 +100,25 @@ export class ReadBarriers {
   }
 
   /** Removes and returns the read requests with no waiters left. Then fails overdue waiters. */
-  expire(nowMs: number): readonly ReadId[] {
+  expire(nowMs: number, explain?: () => string): readonly ReadId[] {
     const abandoned: ReadId[] = [];
     for (const [read, waiters] of this.#inFlight) {
       if (!waiters.every(({ settled }) => settled)) continue;
       this.#inFlight.delete(read);
       abandoned.push(read);
     }
-    this.#expireWaiters(nowMs);
+    this.#expireWaiters(nowMs, explain);
     return abandoned;
   }
 
-  #expireWaiters(nowMs: number): void {
+  #expireWaiters(nowMs: number, explain: (() => string) | undefined): void {
     if (nowMs < this.#nextDeadlineMs) return;
     this.#nextDeadlineMs = Infinity;
     for (const waiter of this.#all()) {
       if (waiter.settled) continue;
       if (waiter.deadlineMs > nowMs) {
         this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, waiter.deadlineMs);
-      } else this.#fail(waiter, deadlineError(waiter));
+      } else this.#fail(waiter, deadlineError(waiter, explain));
     }
   }
 
@@ -186,7 +186,9 @@ export class ReadBarriers {
   }
 }
 
-function deadlineError({ atLeast }: Waiter): RslError {
+/** `explain` returns sentences to add to the message. */
+function deadlineError({ atLeast }: Waiter, explain: (() => string) | undefined): RslError {
   if (atLeast !== undefined) return new SlotNotReachedError(atLeast);
-  return new NotLeaderError('no leader with a quorum responded before the deadline; try again');
+  const message = 'no leader with a quorum responded before the deadline; try again';
+  return new NotLeaderError(explain === undefined ? message : `${message}. ${explain()}`);
 }

@@ -26,6 +26,7 @@ import { Quorum } from '../paxos/quorum.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
 import type { EngineContext } from './engine-context.ts';
+import { listConnections } from './members/connection-report.ts';
 
 type BootstrapperContext = Pick<
   EngineContext,
@@ -35,6 +36,7 @@ type BootstrapperContext = Pick<
   | 'hasPassedRollbackCheck'
   | 'onBootstrapped'
   | 'onRollbackDetected'
+  | 'peerStatus'
   | 'persist'
   | 'self'
   | 'send'
@@ -357,13 +359,13 @@ export class Bootstrapper {
   }
 
   #onTimeout(attempt: Attempt): void {
-    const reached = new Set([...this.#context.connectedPeers()].map(({ id }) => id));
-    reached.add(this.#context.self.id);
-    const missing = attempt.addresses.filter(({ id }) => !reached.has(id)).map(({ id }) => id);
-    const message =
+    const members = attempt.addresses.map((member) => this.#context.peerStatus(member));
+    const missing = members.filter(({ connected }) => !connected).map(({ id }) => id);
+    const problem =
       missing.length > 0
         ? `members ${missing.join(', ')} are unreachable; start them, then bootstrap again`
         : 'not every member responded in time; bootstrap again with the same members';
+    const message = `${problem}. The members are:${listConnections(members, this.#context.self.id)}`;
     attempt.reject(new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message));
     this.#attempt = undefined;
   }

@@ -3,6 +3,7 @@
  * A *store version* is the number of times the replica has started, plus its log's write position.
  * Peers remember it, and check at each start that the log was not rolled back to an older copy.
  */
+import type { PeerStatus } from '../api.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Input } from '../paxos/input.ts';
@@ -28,6 +29,7 @@ export interface EngineContext extends Instrumentation {
   /** Undefined until the replica has joined its group, and after a rollback is detected. */
   protocol(): Protocol | undefined;
   connectedPeers(): Iterable<PeerIdentity>;
+  peerStatus(peer: PeerAddress): PeerStatus;
   /** Replaces the set of peers that the transport stays connected to. */
   connect(peers: readonly PeerAddress[]): void;
   readonly send: (to: ReplicaId, message: EngineMessage) => void;

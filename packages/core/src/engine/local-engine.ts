@@ -6,6 +6,7 @@
  * that its log is not an older copy. A *store ID* is the random ID of one incarnation of that log.
  */
 import { requires } from '@rsl/contracts';
+import type { PeerStatus } from '../api.ts';
 import type { Application, Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
@@ -24,7 +25,7 @@ import { zeroBallot } from '../paxos/ballot.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
-import type { Membership, ReplicaId } from '../paxos/membership.ts';
+import type { Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
 import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -41,6 +42,7 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { foreignConfigurationOf, routeFrame } from './inbound.ts';
+import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
@@ -93,6 +95,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #suspendDetector: SuspendDetector | undefined;
   readonly #connected = new Map<ReplicaId, PeerIdentity>();
   #endpoint: Endpoint | undefined;
+  #dialedPeers: readonly PeerAddress[] = [];
   #protocol: Protocol | undefined;
   #inputs: Input[] = [];
   /** Layer responses that arrived before the protocol was created. */
@@ -153,7 +156,8 @@ export class LocalEngine implements Engine, TransportEvents {
       currentVersion: () => ({ store, count, nonce: runId, position: log.info().position }),
       protocol: () => this.#protocol,
       connectedPeers: () => this.#connected.values(),
-      connect: (peers) => this.#endpoint?.setPeers(peers),
+      peerStatus: (peer) => this.#peerStatus(peer),
+      connect: (peers) => this.#connect(peers),
       send: (to, message) => this.#outbound.sendEngineMessage(to, message),
       deliver: (to, message) => this.#deliverPaxosMessage(to, message),
       persist: (record, then) => this.#persistRecord(record, then),
@@ -198,7 +202,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const { peers, self } = this.#options;
     this.#restored = restored;
     this.#endpoint = open(this);
-    this.#endpoint.setPeers(peers.filter(({ id }) => id !== self));
+    this.#connect(peers.filter(({ id }) => id !== self));
     this.#bootstrapper.start();
     this.#ticker.start();
   }
@@ -636,18 +640,40 @@ export class LocalEngine implements Engine, TransportEvents {
       leader: view?.leader?.id,
       ballot: view?.promised ?? zeroBallot,
       configuration: membership.number,
-      members: membership.members.map(({ addresses, id, role, store }) => {
-        const connected = id === this.#options.self || this.#connected.get(id)?.store === store;
+      members: membership.members.map((member) => {
+        const { id, role, store } = member;
         const applicationVersion =
           this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-        return { id, store, addresses, role, connected, applicationVersion };
+        return { ...this.#peerStatus(member, store), store, role, applicationVersion };
       }),
+      peers: (membership.members.length > 0 ? [] : this.#dialedPeers).map((peer) =>
+        this.#peerStatus(peer),
+      ),
       firstSlot: view?.firstSlot ?? firstSlot,
       dispatchedThrough: view?.dispatchedThrough ?? this.executedThrough,
       skippedSlots: this.#options.recovered.skippedSlots,
       log: { mode, bytesUsed, bytesFree },
       counters: this.counters(),
     };
+  }
+
+  describeConnections(): string {
+    return describeConnections(this.status(), this.#options.self);
+  }
+
+  #connect(peers: readonly PeerAddress[]): void {
+    this.#dialedPeers = peers;
+    this.#endpoint?.setPeers(peers);
+  }
+
+  #peerStatus({ id, addresses }: PeerAddress, store?: StoreId): PeerStatus {
+    const peer = this.#connected.get(id);
+    const isExpected = peer !== undefined && peer.store === (store ?? peer.store);
+    if (id === this.#options.self || isExpected) return { id, addresses, connected: true };
+    const lastError = peer
+      ? `answered with another log (store ${peer.store}, not ${store}), so it cannot vote`
+      : this.#endpoint?.lastError?.(id);
+    return { id, addresses, connected: false, ...(lastError !== undefined && { lastError }) };
   }
 
   /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */

@@ -71,6 +71,15 @@ export class LanesEndpoint implements Endpoint {
     return this.#endpoints.votes.queuedBytes(to) + this.#endpoints.bulk.queuedBytes(to);
   }
 
+  lastError(peer: ReplicaId): string | undefined {
+    if (this.#routes.get(peer)?.activePeer !== undefined) return undefined;
+    const errors = (['votes', 'bulk'] as const).flatMap((lane) => {
+      const error = this.#endpoints[lane].lastError?.(peer);
+      return error === undefined ? [] : `${lane} lane: ${error}`;
+    });
+    return errors.length === 0 ? undefined : errors.join('; ');
+  }
+
   close(): void {
     this.detach();
     this.#endpoints.votes.close();

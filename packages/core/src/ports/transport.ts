@@ -73,6 +73,12 @@ export interface Endpoint {
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */
   queuedBytes(to: ReplicaId): number;
+  /**
+   * Says why a peer is down, in a lower-case phrase such as `connection refused`, for error
+   * messages and the replica's status. Returns undefined if the peer is up or no attempt to connect
+   * has failed. A transport that cannot tell may omit this method.
+   */
+  lastError?(peer: ReplicaId): string | undefined;
   /** Closes this endpoint. No event follows. The transport keeps serving its other groups. */
   close(): void;
 }

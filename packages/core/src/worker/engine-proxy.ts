@@ -4,6 +4,7 @@ import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
+import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -118,6 +119,10 @@ export class EngineProxy implements Engine {
     const reason = failure && { code: failure.code, message: failure.message };
     const members = status.members.map((m) => ({ ...m, connected: m.id === this.#options.self }));
     return { ...status, state: 'stopped', reason, members };
+  }
+
+  describeConnections(): string {
+    return describeConnections(this.#readStatus().status, this.#options.self);
   }
 
   counters(): Record<string, number> {

@@ -31,13 +31,15 @@ export type ControlType = 'join' | 'joined' | 'refused' | 'opened' | 'leave';
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
 export const joinIdentityBytes = 20;
+/** The size of a `refused` up to the group name that it may end with. */
+export const refusedFixedBytes = 6;
 /** The longest group name, in UTF-8 bytes. */
 export const groupBytesMax = 128;
 /** The name and the minimum and maximum body length of each control message. */
 const controlFormats = new Map<number, readonly [ControlType, number, number]>([
   [envelopeTypes.join, ['join', joinIdentityBytes + 1, joinIdentityBytes + groupBytesMax]],
   [envelopeTypes.joined, ['joined', joinIdentityBytes, joinIdentityBytes]],
-  [envelopeTypes.refused, ['refused', 2, 2]],
+  [envelopeTypes.refused, ['refused', 2, refusedFixedBytes + groupBytesMax]],
   [envelopeTypes.opened, ['opened', 0, 0]],
   [envelopeTypes.leave, ['leave', 0, 0]],
 ]);

@@ -6,6 +6,7 @@ import { type Limits, PeerRefusedError } from '@rsl/core';
 import type { Lane, LocalIdentity } from '@rsl/core/protocol';
 import type { TransportBackend } from '../connection/transport-backend.ts';
 import type { Connection } from '../connection/connection.ts';
+import { escapeText } from '../connection/dial-failure.ts';
 import {
   encodeHandshake,
   flagsMustUnderstand,
@@ -14,7 +15,7 @@ import {
   refusalReasons,
   protocolVersion,
 } from '../connection/handshake.ts';
-import type { JoinIdentity, JoinRequest } from './join-codec.ts';
+import type { JoinIdentity, JoinRequest, Responder } from './join-codec.ts';
 import type { TransportContext } from '../connection/context.ts';
 
 export interface LinkDeps {
@@ -87,23 +88,47 @@ export function refuseConnection(
   connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
 
-/** Counts and logs a join that we refused. */
+/** Says what answered, given its reason for a refusal. The reason may be unknown to this version. */
+export function describeRefusal(reason: string, responder?: Responder): string {
+  if (reason === 'client-port')
+    return "an RSL client-only port answered; use the replica's peer address";
+  if (reason === 'own-process') return 'this process answered; the address is its own';
+  if (reason === 'wrong-id' && responder) return `answered as replica ${responder.id}`;
+  if (reason === 'no-such-group') {
+    if (responder === undefined) return 'answered, but its replica is starting or stopping';
+    const { group, groupCount, id } = responder;
+    const others = groupCount > 1 ? `, one of ${groupCount} groups in that process` : '';
+    return `answered as group '${escapeText(group)}' (replica ${id})${others}`;
+  }
+  const known = Object.entries(refusalReasons).find(([name]) => name === reason);
+  return `refused this replica: ${known?.[1].description ?? reason}`;
+}
+
+/** A process without any group is starting or stopping, which is no cause for a warning. */
+const levelOf = (reason: string, responder: Responder | undefined): 'info' | 'warn' =>
+  reason === 'no-such-group' && responder === undefined ? 'info' : 'warn';
+
+/** Counts and logs a join that we refused. `responder` is what we sent with the refusal. */
 export function reportJoinRefused(
-  { group, id, store }: JoinRequest,
+  { group, id, store, targetId }: JoinRequest,
   remote: string,
   reason: RefusalReason,
   context: TransportContext,
+  responder?: Responder,
 ): void {
   context.counters.increment(`refused.${reason}`);
-  const key = `${group} ${id} ${reason}`;
+  const level = levelOf(reason, responder);
+  const key = `${group} ${id} ${reason} ${level}`;
   // Return early so that a flood of bad joins does not build an error for each.
   if (context.log.shouldSuppress(key)) return;
   const { description } = refusalReasons[reason];
-  const peer = `replica ${id} of group '${group}' at ${remote}`;
-  const error = new PeerRefusedError(`refused ${peer}: ${reason} (${description})`);
+  const peer = `replica ${id} of group '${escapeText(group)}' at ${remote}`;
+  const reached = responder && `replica ${responder.id} of group '${responder.group}'`;
+  const detail = reached ? `; it expected replica ${targetId} and reached ${reached}` : '';
+  const error = new PeerRefusedError(`refused ${peer}: ${reason} (${description})${detail}`);
   const fields = { code: error.code, group, peer: id, store, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.writeLimited('warn', key, fields, error.message);
+  else context.log.writeLimited(level, key, fields, error.message);
 }
 
 /** Counts and logs a peer's refusal of, or invalid reply to, our hello or (if given) `join`. */
@@ -112,13 +137,16 @@ export function reportRefusedByPeer(
   reason: string,
   context: TransportContext,
   join?: { readonly group: string; readonly peer: number },
+  responder?: Responder,
 ): void {
   context.counters.increment(`refusedBy.${reason}`);
   const source = join ? `replica ${join.peer} of group '${join.group}' at ${remote}` : remote;
-  const error = new PeerRefusedError(`refused by ${source}: ${reason}`);
+  const description = describeRefusal(reason, responder);
+  const error = new PeerRefusedError(`refused by ${source}: ${reason} (${description})`);
   const fields = { code: error.code, ...join, remote, reason };
+  const level = levelOf(reason, responder);
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.writeLimited('warn', `${source} ${reason}`, fields, error.message);
+  else context.log.writeLimited(level, `${source} ${reason} ${level}`, fields, error.message);
 }
 
 /** Strips the port, which differs for every inbound connection. */

@@ -6,7 +6,7 @@ import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
 import type { Connection } from '../connection/connection.ts';
 import type { RefusalReason } from '../connection/handshake.ts';
-import type { JoinIdentity } from './join-codec.ts';
+import type { JoinIdentity, Responder } from './join-codec.ts';
 import type { SendQueue } from '../connection/write-scheduler.ts';
 
 /** The part of a link that channels and their owners use. */
@@ -20,7 +20,7 @@ export interface ChannelLink {
   join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined;
   /** Accepts a join. The channel comes up when the peer confirms it. */
   accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel;
-  refuse(join: IncomingJoin, reason: RefusalReason): void;
+  refuse(join: IncomingJoin, reason: RefusalReason, responder?: Responder): void;
   /** Postpones the answer to a join. `owner` is notified if the peer cancels it meanwhile. */
   defer(join: IncomingJoin, owner: ChannelOwner): void;
   removeChannel(channel: Channel): void;
@@ -130,7 +130,7 @@ export class Channel {
 export interface ChannelOwner extends ProbeOwner {
   onJoinAccepted(channel: Channel, peer: JoinIdentity): void;
   /** The peer refused our join. The channel is already closed. */
-  onJoinRefused(channel: Channel, code: number): void;
+  onJoinRefused(channel: Channel, code: number, responder: Responder | undefined): void;
   /** The peer confirmed a join that we accepted. */
   onChannelOpened(channel: Channel): void;
   onFrame(channel: Channel, frame: Uint8Array): void;

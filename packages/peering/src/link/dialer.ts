@@ -3,13 +3,20 @@ import { invariant } from '@rsl/contracts';
 import type { HostPort } from '../address.ts';
 import { Backoff } from '../backoff.ts';
 import type { Connection, ConnectionOwner } from '../connection/connection.ts';
+import { describeDialError, describeDialTimeout } from '../connection/dial-failure.ts';
 import {
   encodeHandshake,
   type Handshake,
   HandshakeReader,
   refusalReasonOf,
 } from '../connection/handshake.ts';
-import { createHandshake, type LinkDeps, reportRefusedByPeer, checkWelcome } from './admission.ts';
+import {
+  createHandshake,
+  describeRefusal,
+  type LinkDeps,
+  reportRefusedByPeer,
+  checkWelcome,
+} from './admission.ts';
 import type { Link } from './link.ts';
 
 /** An attempt to open a link. It ends when the peer answers our first handshake message (hello). */
@@ -42,6 +49,7 @@ export class Dialer implements ConnectionOwner {
   #attempt: Attempt | undefined;
   #link: Link | undefined;
   #nextDialMs: number;
+  #lastError: string | undefined;
 
   constructor(address: HostPort, owner: DialerOwner) {
     this.address = address;
@@ -66,6 +74,11 @@ export class Dialer implements ConnectionOwner {
     return this.#subscribers.size > 0;
   }
 
+  /** Why the last attempt failed. Undefined once an attempt has succeeded. */
+  get lastError(): string | undefined {
+    return this.#link?.isUp === true ? undefined : this.#lastError;
+  }
+
   /** Calls `onLinkReady` as soon as a link is up, possibly synchronously. */
   requestLink(subscriber: DialerSubscriber): void {
     this.#waiters.add(subscriber);
@@ -74,8 +87,12 @@ export class Dialer implements ConnectionOwner {
   }
 
   tick(): void {
-    if (this.#nowMs >= (this.#attempt?.deadlineMs ?? Infinity))
-      this.#failAttempt('handshake timed out');
+    const attempt = this.#attempt;
+    if (attempt !== undefined && this.#nowMs >= attempt.deadlineMs) {
+      const { handshakeTimeoutMs } = this.#owner.linkDeps.context.settings;
+      const phase = attempt.connection.hasSentHandshake ? 'connected' : 'connecting';
+      this.#failAttempt(describeDialTimeout(phase, handshakeTimeoutMs).description);
+    }
     this.#dialIfDue();
   }
 
@@ -84,8 +101,9 @@ export class Dialer implements ConnectionOwner {
   }
 
   /** The outcome is 'stable' if the link stayed up long enough for the backoff to be reset. */
-  onLinkClosed(link: Link, outcome: 'stable' | 'failed'): void {
+  onLinkClosed(link: Link, outcome: 'stable' | 'failed', reason: string): void {
     if (link !== this.#link) return;
+    this.#lastError = link.wasUp ? undefined : `the handshake failed (${reason})`;
     this.#link = undefined;
     if (outcome === 'stable') this.#backoff.reset();
     this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
@@ -120,8 +138,9 @@ export class Dialer implements ConnectionOwner {
 
   onAlive(): void {}
 
-  onClose(connection: Connection, reason: string): void {
-    if (this.#attempt?.connection === connection) this.#failAttempt(reason);
+  onClose(connection: Connection, _reason: string, error?: Error): void {
+    if (this.#attempt?.connection !== connection) return;
+    this.#failAttempt(describeDialError(error).description);
   }
 
   #dialIfDue(): void {
@@ -142,7 +161,7 @@ export class Dialer implements ConnectionOwner {
     reportRefusedByPeer(connection.remote, reasonName, context);
     const link = reasonName === 'connected' ? this.#owner.linkTo(processId) : undefined;
     if (link === undefined) {
-      this.#failAttempt(`refused: ${reasonName}`);
+      this.#failAttempt(describeRefusal(reasonName));
       return;
     }
     // We already have a link to that process, which dialed us or has a second address. Reuse it.
@@ -167,6 +186,7 @@ export class Dialer implements ConnectionOwner {
     const attempt = this.#attempt;
     if (attempt === undefined) return;
     this.close();
+    this.#lastError = reason;
     this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
     const { log } = this.#owner.linkDeps.context;
     const { remote } = attempt.connection;

@@ -1,7 +1,12 @@
 /** Encodes `join` (a request to use a connection for a group) and its two possible replies. */
 import type { LocalIdentity, PeerIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
-import { groupBytesMax, joinIdentityBytes, WireViolation } from '../connection/framing.ts';
+import {
+  groupBytesMax,
+  joinIdentityBytes,
+  refusedFixedBytes,
+  WireViolation,
+} from '../connection/framing.ts';
 
 /** The sender's identity in a `join` or `joined`. */
 export interface JoinIdentity extends PeerIdentity {
@@ -64,9 +69,32 @@ export function decodeJoined(body: Uint8Array): JoinIdentity {
   };
 }
 
-/** The `refused` reply consists of the reason code, as a little-endian u16. */
-export function encodeRefused(code: number): Uint8Array {
-  return Uint8Array.of(code, code >>> 8);
+/** What a process that refuses a join does serve. */
+export interface Responder {
+  /** The number of its groups, up to 65,535. */
+  readonly groupCount: number;
+  /** The requested group if the process serves it, or else another of its groups. */
+  readonly group: string;
+  /** The process's replica ID in `group`. */
+  readonly id: ReplicaId;
+}
+
+/** The `refused` reply is the reason code (u16), optionally followed by a `Responder`. */
+export function encodeRefused(code: number, responder?: Responder): Uint8Array {
+  const reason = Uint8Array.of(code, code >>> 8);
+  if (responder === undefined) return reason;
+  const numbers = Buffer.alloc(4);
+  numbers.writeUInt16LE(Math.min(responder.groupCount, 0xffff), 0);
+  numbers.writeUInt16LE(responder.id, 2);
+  return Buffer.concat([reason, numbers, Buffer.from(responder.group)]);
+}
+
+/** The result is used only in messages, so a malformed one is ignored. */
+export function decodeResponder(body: Uint8Array): Responder | undefined {
+  if (body.length <= refusedFixedBytes) return undefined;
+  const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
+  const group = bytes.toString('utf8', refusedFixedBytes);
+  return { groupCount: bytes.readUInt16LE(2), id: bytes.readUInt16LE(4), group };
 }
 
 export function decodeRefused(body: Uint8Array): number {

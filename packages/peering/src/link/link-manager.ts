@@ -84,10 +84,10 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     for (const dialer of this.#dialers.values()) dialer.onLinkUp(link);
   }
 
-  onLinkClosed(link: Link): void {
+  onLinkClosed(link: Link, reason: string): void {
     const uptimeMs = link.uptimeMs(this.linkDeps.context.time.nowMs);
     const outcome = uptimeMs >= stableAfterMs ? 'stable' : 'failed';
-    for (const dialer of this.#dialers.values()) dialer.onLinkClosed(link, outcome);
+    for (const dialer of this.#dialers.values()) dialer.onLinkClosed(link, outcome, reason);
   }
 
   #getOrAddProcess(processId: string): RemoteProcess {

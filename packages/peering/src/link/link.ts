@@ -23,9 +23,11 @@ import {
   decodeJoin,
   decodeJoined,
   decodeRefused,
+  decodeResponder,
   encodeJoin,
   encodeJoined,
   encodeRefused,
+  type Responder,
 } from './join-codec.ts';
 import type { TransportContext } from '../connection/context.ts';
 
@@ -99,6 +101,10 @@ export class Link implements ConnectionOwner, ChannelLink {
     return this.#upSinceMs !== undefined && !this.#closed;
   }
 
+  get wasUp(): boolean {
+    return this.#upSinceMs !== undefined;
+  }
+
   get isAwaitingBulk(): boolean {
     return this.#bulk === undefined;
   }
@@ -141,9 +147,13 @@ export class Link implements ConnectionOwner, ChannelLink {
     return channel;
   }
 
-  refuse(join: IncomingJoin, reason: RefusalReason): void {
+  refuse(join: IncomingJoin, reason: RefusalReason, responder?: Responder): void {
     this.#removeJoin(join);
-    this.votes.sendControl('refused', join.number, encodeRefused(refusalReasons[reason].code));
+    this.votes.sendControl(
+      'refused',
+      join.number,
+      encodeRefused(refusalReasons[reason].code, responder),
+    );
   }
 
   defer(join: IncomingJoin, owner: ChannelOwner): void {
@@ -280,7 +290,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     if (type === 'joined') channel.owner.onJoinAccepted(channel, decodeJoined(body));
     else if (type === 'refused') {
       channel.markClosed();
-      channel.owner.onJoinRefused(channel, decodeRefused(body));
+      channel.owner.onJoinRefused(channel, decodeRefused(body), decodeResponder(body));
     } else if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
   }
 

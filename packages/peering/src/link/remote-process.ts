@@ -19,7 +19,7 @@ interface HeldHello {
 export interface RemoteProcessOwner {
   readonly linkDeps: LinkDeps;
   onLinkUp(link: Link): void;
-  onLinkClosed(link: Link): void;
+  onLinkClosed(link: Link, reason: string): void;
   onIncomingJoin(join: IncomingJoin): void;
 }
 
@@ -135,7 +135,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     if (link !== this.#link) return;
     this.#link = undefined;
     this.context.log.debug({ remote: link.votes.remote, reason }, 'link closed');
-    this.#owner.onLinkClosed(link);
+    this.#owner.onLinkClosed(link, reason);
     const held = this.#heldHello;
     if (held === undefined) return;
     this.#heldHello = undefined;

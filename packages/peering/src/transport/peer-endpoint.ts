@@ -27,6 +27,8 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   /** Peers for which `send` returned false. `drain` fires when one connects or has queue space. */
   readonly #peersAwaitingDrain = new Set<ReplicaId>();
   readonly #tickingPeers = new Set<Peer>();
+  /** Why each peer without a usable address cannot be dialed. */
+  readonly #addressErrors = new Map<ReplicaId, string>();
   #closed = false;
 
   constructor(
@@ -49,6 +51,7 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     const { name } = this.linkManager.linkDeps.backend;
     const ids = new Set(peers.map(({ id }) => id));
     for (const peer of this.#peers.values()) if (!ids.has(peer.id)) peer.clearAddress();
+    this.#addressErrors.clear();
     for (const { id, addresses } of peers) {
       if (id === this.local.id) continue;
       const addressText = addresses[name];
@@ -59,6 +62,8 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
       }
       // Do not throw: the address comes from the membership, and the peer can still dial us.
       this.#peers.get(id)?.clearAddress();
+      const problem = addressText === undefined ? 'is missing' : 'is not a valid host:port';
+      this.#addressErrors.set(id, `its ${name} address ${problem}`);
       this.context.log.writeLimited(
         'warn',
         `${this.local.group} ${id} address`,
@@ -76,6 +81,11 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
 
   queuedBytes(to: ReplicaId): number {
     return this.#peers.get(to)?.queuedBytes ?? 0;
+  }
+
+  lastError(id: ReplicaId): string | undefined {
+    const peer = this.#peers.get(id);
+    return peer?.isUp === true ? undefined : (this.#addressErrors.get(id) ?? peer?.lastError);
   }
 
   close(): void {

@@ -117,8 +117,14 @@ export class PeerTransport implements Transport {
       return;
     }
     const reason = refusal ?? 'no-such-group';
-    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context);
-    link.refuse(join, reason);
+    const local = (endpoint ?? this.#endpoints.values().next().value)?.local;
+    const responder = local && {
+      groupCount: this.#endpoints.size,
+      group: local.group,
+      id: local.id,
+    };
+    reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context, responder);
+    link.refuse(join, reason, responder);
   }
 
   #tick(): void {

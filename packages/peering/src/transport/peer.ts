@@ -12,8 +12,8 @@ import type { HostPort } from '../address.ts';
 import { Backoff } from '../backoff.ts';
 import type { Channel, ChannelLink, ChannelOwner, IncomingJoin } from '../link/channel.ts';
 import { type RefusalReason, refusalReasonOf } from '../connection/handshake.ts';
-import { reportRefusedByPeer, reportJoinRefused } from '../link/admission.ts';
-import type { JoinIdentity } from '../link/join-codec.ts';
+import { describeRefusal, reportRefusedByPeer, reportJoinRefused } from '../link/admission.ts';
+import type { JoinIdentity, Responder } from '../link/join-codec.ts';
 import { stableAfterMs, type LinkManager } from '../link/link-manager.ts';
 import type { TransportContext } from '../connection/context.ts';
 import type { Dialer, DialerSubscriber } from '../link/dialer.ts';
@@ -63,6 +63,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   /** An incoming join that we have neither accepted nor refused yet. */
   #heldJoin: { readonly join: IncomingJoin; readonly deadlineMs: number } | undefined;
   #nextJoinMs = 0;
+  /** Why the last join failed or the last channel closed. */
+  #lastError: string | undefined;
   #closed = false;
 
   constructor(id: ReplicaId, owner: PeerOwner) {
@@ -80,6 +82,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const dialer = this.#owner.linkManager.acquireDialer(address, this);
     if (dialer === previous) return;
     this.#dialer = dialer;
+    this.#lastError = undefined;
     previous?.unsubscribe(this);
     this.#withdrawJoin();
     this.#awaitingLink = false;
@@ -101,6 +104,15 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   get isUnused(): boolean {
     return (this.#dialer ?? this.#outboundJoin ?? this.#channel ?? this.#heldJoin) === undefined;
+  }
+
+  get isUp(): boolean {
+    return this.#identity !== undefined;
+  }
+
+  /** Why the peer is down. A dialer's error is more recent, because a join needs a link. */
+  get lastError(): string | undefined {
+    return this.#dialer?.lastError ?? this.#lastError;
   }
 
   get needsTick(): boolean {
@@ -144,7 +156,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const outboundJoin = this.#outboundJoin;
     if (outboundJoin !== undefined && nowMs >= outboundJoin.deadlineMs) {
       this.#withdrawJoin();
-      this.#scheduleRetry('join timed out');
+      this.#scheduleRetry('timed out: connected, but the request to join was not answered');
     }
     const channel = this.#channel;
     if (channel !== undefined) {
@@ -200,17 +212,17 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#outboundJoin = undefined;
     if (peer.id !== this.id || peer.targetId !== this.#owner.local.id) {
       channel.leave();
-      this.#onRefusal(channel, 'wrong-id');
+      this.#onRefusal(channel, 'wrong-id', { groupCount: 1, group: channel.group, id: peer.id });
       return;
     }
     this.#channel = channel;
     this.#markUp(channel, peer);
   }
 
-  onJoinRefused(channel: Channel, code: number): void {
+  onJoinRefused(channel: Channel, code: number, responder: Responder | undefined): void {
     if (channel !== this.#outboundJoin) return;
     this.#outboundJoin = undefined;
-    this.#onRefusal(channel, refusalReasonOf(code) ?? `reason ${code}`);
+    this.#onRefusal(channel, refusalReasonOf(code) ?? `reason ${code}`, responder);
   }
 
   onChannelOpened(channel: Channel): void {
@@ -267,14 +279,16 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#outboundJoin = undefined;
   }
 
-  #onRefusal({ link }: Channel, reason: string): void {
+  #onRefusal({ link }: Channel, reason: string, responder: Responder | undefined): void {
     const { context, local } = this.#owner;
-    reportRefusedByPeer(link.votes.remote, reason, context, { group: local.group, peer: this.id });
-    this.#scheduleRetry(reason);
+    const join = { group: local.group, peer: this.id };
+    reportRefusedByPeer(link.votes.remote, reason, context, join, responder);
+    this.#scheduleRetry(describeRefusal(reason, responder));
   }
 
   #scheduleRetry(reason: string): void {
     const { context, local } = this.#owner;
+    this.#lastError = reason;
     this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
     context.log.debug(
       { group: local.group, peer: this.id, reason },
@@ -357,6 +371,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #onChannelClosed(channel: Channel, reason: string, mode?: 'keep-held-join'): void {
     const identity = this.#identity;
     this.#identity = undefined;
+    this.#lastError = `the connection was lost (${reason})`;
     if (channel.wasUp && identity !== undefined) {
       const { context, local } = this.#owner;
       context.log.info({ group: local.group, peer: this.id, reason }, 'peer is down');

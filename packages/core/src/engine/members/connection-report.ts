@@ -1,0 +1,26 @@
+/** Describes this replica's connections, for the errors of calls that have timed out. */
+import type { PeerStatus } from '../../api.ts';
+import type { EngineStatus } from '../../boundary.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+
+/** Returns one indented line for each replica. Every line starts with a line break. */
+export function listConnections(peers: readonly PeerStatus[], self: ReplicaId): string {
+  const lines = peers.map(({ id, addresses, connected, lastError }) => {
+    // Replicas do not connect to each other's client addresses.
+    const dialed = Object.entries(addresses).filter(([name]) => name !== 'client');
+    const texts = dialed.map(([name, text]) => (dialed.length === 1 ? text : `${name} ${text}`));
+    const where = texts.length === 0 ? '' : ` at ${texts.join(', ')}`;
+    const outcome = connected ? 'connected' : (lastError ?? 'not connected');
+    return `\n  replica ${id}${where}: ${id === self ? 'this replica' : outcome}`;
+  });
+  return lines.join('');
+}
+
+/** Returns sentences that say whether the group exists and which replicas are connected. */
+export function describeConnections({ members, peers }: EngineStatus, self: ReplicaId): string {
+  if (members.length > 0) return `The members are:${listConnections(members, self)}`;
+  const problem = 'The group has not been bootstrapped';
+  if (peers.length === 0) return `${problem}; call bootstrap with its members first`;
+  const alternative = 'or this replica has not joined it yet. A bootstrap needs every member';
+  return `${problem}, ${alternative}. This replica has tried:${listConnections(peers, self)}`;
+}
