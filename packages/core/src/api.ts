@@ -21,7 +21,7 @@ export interface ReplicaOptions<C, R> {
   readonly group: string;
   /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
   readonly self: ReplicaId;
-  /** `typed({…})` or a raw `StateMachine`. Commands (C) and results (R) default to Uint8Array. */
+  /** `defineMachine({…}).create()`, or a raw `StateMachine`, for which C and R are Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
   /** Factories for the log and the transport, such as `fileLog(directory)` and `tcp(address)`. */
   readonly log: Factory<LogStore>;
@@ -341,8 +341,10 @@ export interface SessionRelay {
   /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
   open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
   /**
-   * Like `Replica.proposeMany`, but takes ownership of the bytes. If the codec's `decodeCommand`
-   * throws for any command, this method throws RSL_COMMAND_UNREADABLE and proposes none of them.
+   * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
+   * the codec's `admitCommand` or `decodeCommand`. Throws only for an invalid range or timeout.
+   * `results` receives all other errors, possibly before this method returns, and a rejected command
+   * does not affect the others. The outcome `not-executed` applies only to this copy of a command.
    */
   propose(
     range: SessionCommandRange,
@@ -387,6 +389,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    * the command is forwarded to the leader, and resent to the next leader if it is known not to
    * have executed. Rejects with an RslError whose `outcome` indicates whether the command may still
    * execute. Commands execute in the order proposed, unless the leader changes in between.
+   * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
   /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */

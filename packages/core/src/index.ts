@@ -55,6 +55,7 @@ export type { SessionId } from './sessions/session-key.ts';
 export { startReplica } from './start-replica.ts';
 export {
   type Commands,
+  type CreateMachineOptions,
   defineMachine,
   type Machine,
   type MachineInstance,
@@ -69,6 +70,8 @@ export type {
   CommandHandlers,
   MachineContext,
   MachineDefinition,
+  MachineWarning,
+  NotPromise,
   QueryCallOptions,
   QueryCalls,
   QueryHandlers,
@@ -81,9 +84,3 @@ export type {
 export type { Invocation } from './machine/machine-codec.ts';
 export type { Classes } from './values/class-table.ts';
 export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
-export {
-  msgpack,
-  type TypedStateMachine,
-  typed,
-  type ValueCodec,
-} from './typed.ts';
