@@ -11,6 +11,7 @@ const clientConformanceTest = 'packages/transport-tcp/test/client-conformance.te
 const clientHandshakeTest = 'packages/transport-tcp/test/client-handshake.test.ts';
 const clientsTest = 'packages/transport-tcp/test/clients.test.ts';
 const clientTimeoutsTest = 'packages/transport-tcp/test/client-timeouts.test.ts';
+const endpointTest = 'packages/transport-tcp/test/endpoint.test.ts';
 const clientNetworkTest = 'packages/core/test/client-network.test.ts';
 const lanesTest = 'packages/core/src/lanes/lanes.test.ts';
 const livenessTest = 'packages/peering/test/liveness.test.ts';
@@ -263,7 +264,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'does not limit the number of client connections',
         rule: 'bounds',
-        find: 'this.context.sockets.size >= this.#connectionsMax',
+        find: 'this.context.sockets.size >= this.connectionsMax',
         replace: 'this.context.sockets.size < 0',
       },
       {
@@ -290,6 +291,48 @@ export const transportMutants: readonly Mutant[] = [
         rule: 'bounds',
         find: 'if (sockets.size > 0) return;',
         replace: 'if (sockets.size >= 0) return;',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/transport-tcp/src/protocol-detector.ts',
+    [endpointTest],
+    [
+      {
+        name: 'does not limit the connections that have not identified themselves',
+        rule: 'bounds',
+        find: 'this.#acceptedAtMs.size >= this.#streamsMax',
+        replace: 'this.#acceptedAtMs.size >= this.#streamsMax + 100',
+      },
+      {
+        name: 'never times out a connection that has not identified itself',
+        rule: 'bounds',
+        find: 'time.nowMs - acceptedAtMs < settings.handshakeTimeoutMs',
+        replace: 'acceptedAtMs - time.nowMs < settings.handshakeTimeoutMs',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/transport-tcp/src/shared-port.ts',
+    [endpointTest],
+    [
+      {
+        name: 'relays clients beyond connectionsMax to the application thread',
+        rule: 'bounds',
+        find: 'streams.size >= this.clientsMax',
+        replace: 'streams.size < 0',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/transport-tcp/src/stream-relay.ts',
+    ['packages/transport-tcp/test/stream-relay.test.ts'],
+    [
+      {
+        name: 'relays bytes without waiting for the reader',
+        rule: 'bounds',
+        find: 'this.#inFlightBytes >= windowBytes',
+        replace: 'this.#inFlightBytes < 0',
       },
     ],
   ),

@@ -28,7 +28,11 @@ import type { Application, Engine } from '../boundary.ts';
 import { LeadershipTracker } from './leadership-tracker.ts';
 import { InstrumentedStateMachine, type Metrics } from '../metrics/metrics.ts';
 import { controlMarker, type SessionRef } from '../proposals/proposal-ring.ts';
-import { ProposalQueue, type ProposalQueueOptions } from '../proposals/proposal-queue.ts';
+import {
+  deadlineError,
+  ProposalQueue,
+  type ProposalQueueOptions,
+} from '../proposals/proposal-queue.ts';
 import { LocalReplicatedState } from './replicated-state.ts';
 
 export interface LocalApplicationOptions {
@@ -45,7 +49,9 @@ export interface LocalApplicationOptions {
   readonly stateMachine: StateMachine;
   readonly metrics: Metrics;
   readonly emit: EmitEvent;
-  readonly engine: () => Pick<Engine, 'onLayerDivergence' | 'refusesCommands' | 'wake'> | undefined;
+  readonly engine: () =>
+    | Pick<Engine, 'describeConnections' | 'onLayerDivergence' | 'refusesCommands' | 'wake'>
+    | undefined;
 }
 
 /** The minimum interval between log lines about exceptions, since any client can cause them. */
@@ -273,8 +279,12 @@ export class LocalApplication implements Application, ProposalSink {
   }
 
   expire(nowMs: number): readonly ReadId[] {
-    this.#proposals.expire(nowMs);
-    return this.#barriers.expire(nowMs);
+    // Thousands of calls may expire together, so they share one description.
+    let connections: string | undefined;
+    const explain = (): string | undefined =>
+      (connections ??= this.#engine()?.describeConnections());
+    this.#proposals.expire(nowMs, (mayExecute) => deadlineError(mayExecute, explain()));
+    return this.#barriers.expire(nowMs, explain);
   }
 
   /** Does nothing, because there are no buffered events to flush when both sides share a thread. */

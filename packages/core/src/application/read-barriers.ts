@@ -24,6 +24,9 @@ interface Waiter {
   cleanUp: () => void; // Removes the abort listener.
 }
 
+/** Returns sentences that say why no leader may have answered. */
+type Explain = () => string | undefined;
+
 export class ReadBarriers {
   readonly #limits: Limits;
   #queued: Waiter[] = [];
@@ -100,7 +103,7 @@ export class ReadBarriers {
   }
 
   /** Removes and returns the read requests with no waiters left. Then fails overdue waiters. */
-  expire(nowMs: number, explain?: () => string): readonly ReadId[] {
+  expire(nowMs: number, explain: Explain = () => undefined): readonly ReadId[] {
     const abandoned: ReadId[] = [];
     for (const [read, waiters] of this.#inFlight) {
       if (!waiters.every(({ settled }) => settled)) continue;
@@ -111,7 +114,7 @@ export class ReadBarriers {
     return abandoned;
   }
 
-  #expireWaiters(nowMs: number, explain: (() => string) | undefined): void {
+  #expireWaiters(nowMs: number, explain: Explain): void {
     if (nowMs < this.#nextDeadlineMs) return;
     this.#nextDeadlineMs = Infinity;
     for (const waiter of this.#all()) {
@@ -186,9 +189,9 @@ export class ReadBarriers {
   }
 }
 
-/** `explain` returns sentences to add to the message. */
-function deadlineError({ atLeast }: Waiter, explain: (() => string) | undefined): RslError {
+function deadlineError({ atLeast }: Waiter, explain: Explain): RslError {
   if (atLeast !== undefined) return new SlotNotReachedError(atLeast);
   const message = 'no leader with a quorum responded before the deadline; try again';
-  return new NotLeaderError(explain === undefined ? message : `${message}. ${explain()}`);
+  const explanation = explain();
+  return new NotLeaderError(explanation === undefined ? message : `${message}. ${explanation}`);
 }

@@ -476,10 +476,13 @@ export class ProposalQueue {
 
 const retryAdvice = 'check whether it took effect before sending it again';
 
-function deadlineError(mayExecute: boolean): RslError {
-  if (!mayExecute) return new NotLeaderError('no leader accepted the command in time; try again');
+/** The error for an overdue command. `explanation` holds sentences to add to the message. */
+export function deadlineError(mayExecute: boolean, explanation?: string): RslError {
+  const suffix = explanation === undefined ? '' : `. ${explanation}`;
+  if (!mayExecute)
+    return new NotLeaderError(`no leader accepted the command in time; try again${suffix}`);
   const message = `the proposed command timed out but may still execute; ${retryAdvice}`;
-  return new OutcomeUnknownError(message);
+  return new OutcomeUnknownError(message + suffix);
 }
 
 const earlierCopyError = (cause: RslError): RslError =>
