@@ -1,13 +1,7 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
-import type {
-  ApplicationLayer,
-  EngineLayer,
-  Layer,
-  Factory,
-  OpenContext,
-} from '@rsl/core/protocol';
-import type { ChangeCallOptions, ChangeResult, GroupStatus, MembersEdit } from './api.ts';
+import { checkOptionNames, type OptionNames, type ApplicationLayer, type EngineLayer, type Layer, type Factory, type OpenContext } from '@rsl/core/protocol';
+import type { ChangeCallOptions, ChangeResult, GroupStatus, MembersEdit, NewMember } from './api.ts';
 import { ChangeService, type RetireOptions } from './change-service.ts';
 import { changeChannel, changeLayerName } from './messages.ts';
 import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/engine-layer.ts';
@@ -43,16 +37,24 @@ export interface ConfigChange extends Layer {
 
 const defaultLingerMs = 5_000;
 
+const optionNames: OptionNames<ConfigChangeOptions> = { lingerMs: true, onRetired: true, renewsLostStores: true };
+
+const callOptionNames: OptionNames<ChangeCallOptions> = { force: true, timeoutMs: true, onProgress: true };
+
+const editNames: OptionNames<MembersEdit> = { remove: true, add: true, promote: true, demote: true, move: true, renew: true, cookie: true };
+
+const newMemberNames: OptionNames<NewMember> = { id: true, addresses: true, role: true };
+
+const movedMemberNames: OptionNames<Omit<NewMember, 'role'>> = { id: true, addresses: true };
+
 /**
  * Enables membership changes: `startReplica({ layers: [configChange()] })`. This layer must be last
  * in `layers`, so list it after `snapshots()`. Every member needs the layer. An instance serves one
  * replica at a time, and can be reused after that replica is closed.
  */
-export function configChange({
-  lingerMs = defaultLingerMs,
-  onRetired = () => {},
-  renewsLostStores = false,
-}: ConfigChangeOptions = {}): ConfigChange {
+export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
+  checkOptionNames(options, optionNames);
+  const { lingerMs = defaultLingerMs, onRetired = () => {}, renewsLostStores = false } = options;
   if (!Number.isSafeInteger(lingerMs) || lingerMs < 0 || lingerMs > 3_600_000) {
     const reason = `expected an integer from 0 to 3,600,000, got ${lingerMs}`;
     throw new InvalidOptionError('lingerMs', reason);
@@ -90,6 +92,10 @@ class ConfigChangeLayer implements ConfigChange {
   }
 
   async change(edit: MembersEdit, options: ChangeCallOptions = {}): Promise<ChangeResult> {
+    checkOptionNames(edit, editNames, 'edit.');
+    for (const member of edit.add ?? []) checkOptionNames(member, newMemberNames, 'edit.add.');
+    for (const member of edit.move ?? []) checkOptionNames(member, movedMemberNames, 'edit.move.');
+    checkOptionNames(options, callOptionNames);
     if (this.#service === undefined) throw ChangeService.notRunningError();
     return this.#service.change(edit, options);
   }

@@ -1,14 +1,27 @@
 /** Delivers a replica's events asynchronously and in order, and makes a fatal stop noticeable. */
 import { EventEmitter, errorMonitor } from 'node:events';
-import type { ReplicaEvents } from './api.ts';
+import type { Alarm, ReplicaEvents } from './api.ts';
 import { ClosedError, type RslError } from './errors/errors.ts';
 import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
 
 /** The events that the engine and the application report. `error` is derived from `stopped`. */
-type EventName = Exclude<keyof ReplicaEvents, 'error'>;
-export type EventPayload<E extends EventName> = ReplicaEvents[E][0];
+export interface ReportedEvents extends Omit<ReplicaEvents, 'error'> {
+  /** All active alarms of one side. Only a diagnostics channel receives these. */
+  alarms: [event: { readonly side: 'application' | 'engine'; readonly alarms: readonly Alarm[] }];
+}
+
+type EventName = keyof ReportedEvents;
+export type EventPayload<E extends EventName> = ReportedEvents[E][0];
 export type EmitEvent = <E extends EventName>(event: E, payload: EventPayload<E>) => void;
+
+/** An event with its payload, as a discriminated union. */
+export type ReportedEvent = { [E in EventName]: { kind: E; payload: EventPayload<E> } }[EventName];
+
+/** Returns a function to call after the current step, if the event is of interest. */
+export interface EventObserver {
+  prepare(event: ReportedEvent): (() => void) | undefined;
+}
 
 type Listener = Parameters<EventEmitter['on']>[1];
 
@@ -28,16 +41,20 @@ export function logStop(logger: Logger, error: RslError): void {
 /** Accepts events from the moment a replica begins to start, before the `Replica` object exists. */
 export class ReplicaEventQueue {
   readonly #clock: Pick<Clock, 'defer'>;
+  readonly #observer: EventObserver | undefined;
   #target: EventReceiver | undefined;
   #stop: EventPayload<'stopped'> | undefined;
 
-  constructor(clock: Pick<Clock, 'defer'>) {
+  constructor(clock: Pick<Clock, 'defer'>, observer?: EventObserver) {
+    this.#observer = observer;
     this.#clock = clock;
   }
 
   readonly emit: EmitEvent = (event, payload) => {
     if (this.#stop !== undefined) return;
     if (event === 'stopped') this.#stop = payload as EventPayload<'stopped'>;
+    const publish = this.#observer?.prepare({ kind: event, payload } as ReportedEvent);
+    if (publish !== undefined) this.#clock.defer(publish);
     const target = this.#target;
     if (target?.wants(event) === true) this.#clock.defer(() => target.deliver(event, payload));
   };

@@ -5,6 +5,16 @@
  */
 export * from './api.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
+export type {
+  AlarmMessage,
+  CommandMessage,
+  DiagnosticSource,
+  LeadershipMessage,
+  MembershipMessage,
+  ReadMessage,
+  SlotMessage,
+  StopMessage,
+} from './diagnostics.ts';
 export * from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {

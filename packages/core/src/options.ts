@@ -1,6 +1,6 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { applicationVersionMax } from './codec/group-settings.ts';
-import type { LeaseOptions, ReplicaOptions } from './api.ts';
+import type { CallOptions, LeaseOptions, ReadLevel, ReplicaOptions } from './api.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
   defaultLimits,
@@ -16,6 +16,7 @@ import { leaseMsMax, leaseMsMin } from './paxos/reads/lease.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Layer } from './ports/layer.ts';
 import type { PeerAddress } from './ports/transport.ts';
+import { checkOptionNames, type OptionNames, suggestName } from './suggest.ts';
 
 export const optionValueMax = 2 ** 31;
 const driftMin = 0.00001;
@@ -34,6 +35,8 @@ export interface Support {
   /** The highest application version that this replica lets the group move to. */
   readonly groupVersionMax: number;
   readonly layers: readonly string[];
+  /** Whether a layer truncates the log. This one is not reported. */
+  readonly truncatesLog?: boolean;
 }
 
 export interface ResolvedOptions {
@@ -42,6 +45,29 @@ export interface ResolvedOptions {
   readonly slow: SlowThresholds;
   readonly skips: SkipOptions;
   readonly support: Support;
+}
+
+export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> = { group: true, self: true, stateMachine: true, log: true, transport: true, runtime: true, peers: true, limits: true, timings: true, slow: true, skip: true, unskip: true, layers: true, groupVersionMax: true, lease: true, isolation: true, logger: true, clock: true, random: true };
+
+const leaseOptionNames: OptionNames<LeaseOptions> = { durationMs: true, drift: true };
+export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
+export const proposeManyOptionNames = { timeoutMs: true };
+
+/** The default of per-call options. It needs neither an allocation nor a check. */
+export const noOptions = Object.freeze({});
+
+export function checkCallOptions(options: unknown, known: object = callOptionNames): void {
+  if (options !== noOptions) checkOptionNames(options, known);
+}
+
+export function checkReadLevel(level: ReadLevel): void {
+  if (level === 'linearizable' || level === 'local') return;
+  if (typeof level !== 'object' || level === null) {
+    const advice = suggestName(String(level), ['linearizable', 'local', '{ atLeast: slot }']);
+    throw new InvalidOptionError('level', `unknown level ${String(level)}; ${advice}`);
+  }
+  checkOptionNames(level, { atLeast: true }, 'level.');
+  checkInteger('atLeast', level.atLeast, 0, Number.MAX_SAFE_INTEGER);
 }
 
 export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOptions {
@@ -74,7 +100,9 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   const { groupVersionMax = applicationVersion, layers = [] } = options;
   checkInteger('stateMachine.version', applicationVersion, 1, applicationVersionMax);
   checkInteger('groupVersionMax', groupVersionMax, 1, applicationVersion);
-  return { applicationVersion, groupVersionMax, layers: layers.map(({ name }) => name) };
+  const truncatesLog = layers.some((layer) => layer.truncatesLog === true);
+  const names = layers.map(({ name }) => name);
+  return { applicationVersion, groupVersionMax, layers: names, truncatesLog };
 }
 
 export function checkGroup(group: unknown): void {
@@ -126,6 +154,8 @@ function resolveSkips(skip: readonly Slot[], unskip: readonly Slot[]): SkipOptio
 }
 
 export function checkPeers(option: string, peers: readonly PeerAddress[], max: number): void {
+  if (!Array.isArray(peers as unknown))
+    throw new InvalidOptionError(option, 'expected an array of { id, addresses }');
   if (peers.length > max) {
     throw new InvalidOptionError(option, `expected at most ${max} members, got ${peers.length}`);
   }
@@ -134,7 +164,7 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
     checkInteger(`${option}.id`, id, 1, 65_535);
     if (seen.has(id)) throw new InvalidOptionError(option, `ID ${id} is listed twice`);
     seen.add(id);
-    if (typeof addresses !== 'object' || Object.keys(addresses).length === 0) {
+    if (typeof addresses !== 'object' || addresses === null || Object.keys(addresses).length === 0) {
       throw new InvalidOptionError(option, `ID ${id} has no address`);
     }
   }
@@ -152,10 +182,10 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   overrides: Partial<T> | undefined,
   max: number,
 ): { readonly [K in keyof T]: number } {
+  checkOptionNames(overrides ?? {}, defaults, `${prefix}.`);
   const merged: Record<string, number> = { ...defaults };
   for (const [name, value] of Object.entries(overrides ?? {})) {
     if (value === undefined) continue;
-    if (!(name in defaults)) throw new InvalidOptionError(`${prefix}.${name}`, 'unknown option');
     // An option may be 0, which means "off", only if its default is 0.
     checkInteger(`${prefix}.${name}`, value, Math.min(1, defaults[name] ?? 1), max);
     merged[name] = value;
@@ -205,7 +235,9 @@ function checkConsistency(limits: Limits, timings: Timings): void {
  * A lease must expire before any follower campaigns, or the lease would block the next election.
  * A lease must also last until the next heartbeat renews it, or it would keep lapsing.
  */
-function checkLease({ durationMs, drift }: LeaseOptions, timings: Timings): void {
+function checkLease(lease: LeaseOptions, timings: Timings): void {
+  checkOptionNames(lease, leaseOptionNames, 'lease.');
+  const { durationMs, drift } = lease;
   if (!(drift >= driftMin && drift <= driftMax)) {
     const reason = `expected a fraction from ${driftMin} to ${driftMax}, got ${String(drift)}`;
     throw new InvalidOptionError('lease.drift', reason);

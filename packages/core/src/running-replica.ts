@@ -13,7 +13,8 @@ import type {
   Session,
   SessionOptions,
 } from './api.ts';
-import { ClosedError, InvalidOptionError } from './errors/errors.ts';
+import { type DiagnosticSource, readChannel, trace } from './diagnostics.ts';
+import { AbortedError, ClosedError, InvalidOptionError, OutcomeUnknownError } from './errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from './events.ts';
 import { ProposalApi, type SessionTag } from './proposals/proposal-api.ts';
 import { controlMarker } from './proposals/proposal-ring.ts';
@@ -24,15 +25,19 @@ import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
 import type { Limits } from './limits.ts';
-import { checkInteger, checkPeers } from './options.ts';
+import { callOptionNames, checkCallOptions, checkInteger, checkPeers, checkReadLevel, noOptions } from './options.ts';
 import type { StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
 import type { CommandCodec } from './ports/state-machine.ts';
 import type { PeerAddress } from './ports/transport.ts';
+import { checkOptionNames, type OptionNames } from './suggest.ts';
 
 const defaultTtlMs = 30_000;
+
+const sessionOptionNames: OptionNames<SessionOptions> = { ...callOptionNames, ttlMs: true };
+const streamOptionNames: OptionNames<ExecutedStreamOptions> = { from: true, signal: true };
 
 /** A replica's two halves: `application` runs the state machine, and `engine` runs the protocol. */
 export interface ReplicaSides {
@@ -49,6 +54,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
   readonly limits: Limits;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly source: DiagnosticSource;
 }
 
 export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R> {
@@ -75,24 +81,26 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       codec,
       clock: this.#clock,
       logger: context.logger,
+      source: context.source,
       startSample: (count) => application.metrics.sample(count),
     });
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
   }
 
-  propose(command: C, options: CallOptions = {}): Promise<R> {
+  propose(command: C, options: CallOptions = noOptions): Promise<R> {
     return this.#proposalApi.propose(command, options);
   }
 
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
-    options: { readonly timeoutMs?: number } = {},
+    options: { readonly timeoutMs?: number } = noOptions,
   ): void {
     this.#proposalApi.proposeMany(commands, results, options);
   }
 
   async openSession(sessionOptions: SessionOptions = {}): Promise<Session<C, R>> {
+    checkOptionNames(sessionOptions, sessionOptionNames);
     const { ttlMs = defaultTtlMs, ...options } = sessionOptions;
     const id = await this.relay.open(ttlMs, options);
     const session = new LocalSession(id, ttlMs, this.#proposalApi, this.relay, this.#clock);
@@ -102,7 +110,15 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return session;
   }
 
-  async barrier(level: ReadLevel, options: CallOptions = {}): Promise<Slot> {
+  barrier(level: ReadLevel, options: CallOptions = noOptions): Promise<Slot> {
+    if (!readChannel.hasSubscribers) return this.#barrier(level, options);
+    const message = { ...this.#context.source, name: undefined, level };
+    return trace(readChannel, message, () => this.#barrier(level, options));
+  }
+
+  async #barrier(level: ReadLevel, options: CallOptions): Promise<Slot> {
+    checkReadLevel(level);
+    checkCallOptions(options);
     const { application } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     // Even a local read must fail on a replica that has stopped, because it may have diverged.
@@ -111,7 +127,6 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     if (level === 'local' && !application.isLoading) return application.progress.executedThrough;
     if (level === 'local') return application.barrierAtLeast(0, deadlineMs, options);
     if (level === 'linearizable') return application.barrier(deadlineMs, options);
-    checkInteger('atLeast', level.atLeast, 0, Number.MAX_SAFE_INTEGER);
     return application.barrierAtLeast(level.atLeast, deadlineMs, options);
   }
 
@@ -119,7 +134,9 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return this.#context.application.progress.executedThrough;
   }
 
-  executed({ from, signal }: ExecutedStreamOptions = {}): AsyncIterable<ExecutedSlot<C>> {
+  executed(streamOptions: ExecutedStreamOptions = {}): AsyncIterable<ExecutedSlot<C>> {
+    checkOptionNames(streamOptions, streamOptionNames);
+    const { from, signal } = streamOptions;
     const { application, codec } = this.#context;
     const first = from ?? this.executedThrough + 1;
     checkInteger('from', first, 1, Number.MAX_SAFE_INTEGER);
@@ -136,13 +153,24 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     members: readonly PeerAddress[],
     options: CallOptions = {},
   ): Promise<'bootstrapped' | 'already-bootstrapped'> {
+    checkCallOptions(options);
     const { membersMax } = this.limits;
     checkPeers('members', members, membersMax);
     checkInteger('members.length', members.length, 1, membersMax);
     const { application, engine } = this.#context;
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     application.throwIfClosed();
-    return engine.bootstrap(members, deadlineMs);
+    const { signal } = options;
+    if (signal?.aborted) throw new AbortedError(signal.reason);
+    const outcome = engine.bootstrap(members, deadlineMs);
+    if (signal === undefined) return outcome;
+    return new Promise((resolve, reject) => {
+      // The members may already have accepted the group, so the attempt runs until its deadline.
+      const message = 'bootstrap was aborted, but may still create the group';
+      const onAbort = (): void => reject(new OutcomeUnknownError(message, { cause: signal.reason }));
+      signal.addEventListener('abort', onAbort, { once: true });
+      void outcome.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
+    });
   }
 
   async resetTime(options: CallOptions = {}): Promise<void> {
@@ -173,7 +201,9 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     };
   }
 
-  metrics({ reset = false }: { readonly reset?: boolean } = {}): ReplicaMetrics {
+  metrics(options: { readonly reset?: boolean } = {}): ReplicaMetrics {
+    checkOptionNames(options, { reset: true });
+    const { reset = false } = options;
     const { application, engine } = this.#context;
     const counters = { ...engine.counters(), ...application.counters() };
     return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
@@ -185,9 +215,10 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   }
 
   async #close(): Promise<void> {
-    const { close, engine } = this.#context;
+    const { application, close, engine } = this.#context;
     engine.stop();
-    const error = new ClosedError('the replica that opened this session has stopped');
+    const reason = 'the replica that opened this session has stopped';
+    const error = new ClosedError(reason, { cause: application.failure });
     for (const session of this.#sessions) session.end(error);
     await close();
   }

@@ -12,6 +12,7 @@ import { stderrLogger } from './ports/stderr-logger.ts';
 import type { Factory, ProcessContext } from './ports/factory.ts';
 import type { Random } from './ports/random.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from './ports/transport.ts';
+import { checkOptionNames, type OptionNames } from './suggest.ts';
 
 /** Options for `openRuntime`. Only `transport` is required. */
 export interface RuntimeOptions<T extends Transport = Transport> {
@@ -30,6 +31,8 @@ export interface RuntimeOptions<T extends Transport = Transport> {
   readonly clock?: Clock;
   readonly random?: Random;
 }
+
+const optionNames: OptionNames<RuntimeOptions> = { transport: true, log: true, limits: true, logger: true, clock: true, random: true };
 
 /** Options and limits that a replica on a runtime cannot override. */
 const sharedOptions = ['transport', 'clock', 'random'] as const;
@@ -69,6 +72,7 @@ export class Runtime<T extends Transport = Transport> {
   }
 
   static async open<T extends Transport>(options: RuntimeOptions<T>): Promise<Runtime<T>> {
+    checkOptionNames(options, optionNames);
     const { transport, clock = systemClock, random = systemRandom } = options;
     if (typeof transport !== 'object' || transport === null) {
       throw new InvalidOptionError('transport', 'is required');

@@ -13,12 +13,14 @@ import { createEngine, openEngineResources, startEngine } from './engine/open-en
 import { restoreStateMachine } from './application/restore.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
-import { type ResolvedOptions, resolveOptions } from './options.ts';
+import { replicaOptionNames, type ResolvedOptions, resolveOptions } from './options.ts';
 import { resolveLogger } from './ports/stderr-logger.ts';
 import type { OpenContext } from './ports/factory.ts';
 import { rawCodec } from './raw-codec.ts';
 import { type ReplicaSides, RunningReplica } from './running-replica.ts';
 import type { RuntimeReplicaOptions } from './runtime.ts';
+import { ReplicaDiagnostics } from './diagnostics.ts';
+import { checkOptionNames } from './suggest.ts';
 
 /**
  * Starts a replica: opens its log and transport, replays the decided slots in the log, and rejoins
@@ -29,6 +31,7 @@ import type { RuntimeReplicaOptions } from './runtime.ts';
 export async function startReplica<C = Uint8Array, R = Uint8Array>(
   options: ReplicaOptions<C, R> | RuntimeReplicaOptions<C, R>,
 ): Promise<Replica<C, R>> {
+  checkOptionNames(options, replicaOptionNames);
   if (options.runtime !== undefined) return options.runtime.addReplica(options, startWithIsolation);
   return startWithIsolation(options);
 }
@@ -55,10 +58,11 @@ export async function startReplicaWith<C, R>(
   const random = options.random ?? systemRandom;
   const logger = resolveLogger(options.logger, group, self);
   const context: OpenContext = { group, self, limits, clock, random, logger };
-  const events = new ReplicaEventQueue(clock);
+  const source = { group, replica: self };
+  const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
   const sides = await start(options, resolved, context, events);
   const codec = stateMachine.codec ?? rawCodec<C, R>();
-  return new RunningReplica(options, { ...sides, events, codec, limits, clock, logger });
+  return new RunningReplica(options, { ...sides, events, codec, limits, clock, logger, source });
 }
 
 /** Runs both sides on this thread, where they call each other directly. */
@@ -82,6 +86,7 @@ async function startInline<C, R>(
     const runId = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
+      group: context.group,
       self,
       runId,
       limits,

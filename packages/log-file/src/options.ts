@@ -1,5 +1,6 @@
 /** The options of a file log, with their defaults and validation. */
 import { InvalidOptionError, type Limits } from '@rsl/core';
+import { checkOptionNames } from '@rsl/core/protocol';
 import { blockBytes } from './format/record.ts';
 
 const KiB = 1024;
@@ -88,11 +89,7 @@ export function resolveOptions(directory: string, overrides: FileLogOptions): Re
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
     throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
   }
-  for (const name of Object.keys(overrides)) {
-    if (Object.hasOwn(defaultOptions, name)) continue;
-    const known = Object.keys(defaultOptions).join(', ');
-    throw new InvalidOptionError(name, `unknown option; valid options are ${known}`);
-  }
+  checkOptionNames(overrides, defaultOptions);
   const options = { ...defaultOptions, ...omitUndefined(overrides) };
   checkNonNumericOptions(options);
   for (const [name, [min, max, step]] of Object.entries(ranges)) {

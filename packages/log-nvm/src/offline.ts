@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError } from '@rsl/core';
-import type { Ballot, LogRecord, Slot } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, type Ballot, type LogRecord, type Slot } from '@rsl/core/protocol';
 import { byteViewOf, compareFileIds, type ByteView } from '@rsl/storage';
 import { initializeLog } from './create.ts';
 import { fileIdOfPath, createViaTempFile } from './temp-file.ts';
@@ -32,6 +32,8 @@ export interface VerifyNvmLogOptions {
   readonly visit?: (record: LogRecord) => void;
 }
 
+const optionNames: OptionNames<VerifyNvmLogOptions> = { visit: true };
+
 /**
  * Reads the whole log and reports any damage. No records are changed. However, the file has two
  * copies of each control structure, and opening the file repairs a copy that is out of date.
@@ -39,7 +41,9 @@ export interface VerifyNvmLogOptions {
  * @throws RSL_STORAGE_LOCKED if a replica has the log open; RSL_LOG_CORRUPT if the superblocks,
  * headers or metadata area are corrupt.
  */
-export function verifyNvmLog(path: string, { visit }: VerifyNvmLogOptions = {}): NvmLogDamage {
+export function verifyNvmLog(path: string, options: VerifyNvmLogOptions = {}): NvmLogDamage {
+  checkOptionNames(options, optionNames);
+  const { visit } = options;
   return withLog(path, (log, state, { identity }) => {
     const values: { slot: Slot; ballot: Ballot | undefined }[] = [];
     let bytes = 0;

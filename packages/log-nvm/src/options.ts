@@ -1,5 +1,6 @@
 /** The options of a log on persistent memory (NVM), with their defaults and validation. */
 import { InvalidOptionError } from '@rsl/core';
+import { checkOptionNames } from '@rsl/core/protocol';
 
 const MiB = 1024 * 1024;
 
@@ -44,11 +45,7 @@ export function resolveOptions(path: string, overrides: NvmLogOptions): Resolved
   if (typeof path !== 'string' || path === '' || path.includes('\0')) {
     throw new InvalidOptionError('path', `expected a path, got ${JSON.stringify(path)}`);
   }
-  for (const name of Object.keys(overrides)) {
-    if (Object.hasOwn(defaultOptions, name)) continue;
-    const known = Object.keys(defaultOptions).join(', ');
-    throw new InvalidOptionError(name, `unknown option; valid options are ${known}`);
-  }
+  checkOptionNames(overrides, defaultOptions);
   const defined = Object.entries(overrides).filter(([, value]) => value !== undefined);
   const options = { ...defaultOptions, ...Object.fromEntries(defined) };
   for (const name of ['requirePmem', 'assumePmem', 'moved'] as const) {

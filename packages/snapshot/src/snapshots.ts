@@ -1,15 +1,6 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
-import type {
-  ApplicationLayer,
-  EngineLayer,
-  Layer,
-  Factory,
-  OpenContext,
-  SnapshotMeta,
-  SnapshotReader,
-  SnapshotStore,
-} from '@rsl/core/protocol';
+import { checkOptionNames, type ApplicationLayer, type EngineLayer, type Layer, type Factory, type OpenContext, type SnapshotMeta, type SnapshotReader, type SnapshotStore } from '@rsl/core/protocol';
 import { SnapshotService } from './service/snapshot-service.ts';
 import {
   resolveSaveOptions,
@@ -62,7 +53,9 @@ export interface Snapshots extends Layer {
  *
  * Throws RSL_INVALID_OPTION for an invalid option.
  */
-export function snapshots({ store, ...options }: SnapshotsOptions): Snapshots {
+export function snapshots(allOptions: SnapshotsOptions): Snapshots {
+  checkOptionNames(allOptions, { store: true, ...resolveSaveOptions(), ...defaultProtocolOptions });
+  const { store, ...options } = allOptions;
   if (typeof store !== 'object' || store === null) throw new InvalidOptionError('store', 'missing');
   const { save, protocol } = splitOptions(options);
   const saveOptions = resolveSaveOptions(save);
@@ -88,6 +81,7 @@ export const snapshotsWorkerEntry = (options: SnapshotProtocolOptions): Factory<
 class SnapshotsImpl implements Snapshots {
   readonly name = 'snapshots';
   readonly channel = snapshotChannel;
+  readonly truncatesLog = true;
   readonly engine: Factory<EngineLayer>;
   readonly application: Factory<ApplicationLayer>;
   readonly #store: Factory<SnapshotStore>;
@@ -150,13 +144,11 @@ function splitOptions(options: Omit<SnapshotsOptions, 'store'>): {
   save: Partial<SaveOptions>;
   protocol: Partial<SnapshotProtocolOptions>;
 } {
-  const saveDefaults = resolveSaveOptions();
   const save: Record<string, unknown> = {};
   const protocol: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(options)) {
     if (Object.hasOwn(defaultProtocolOptions, name)) protocol[name] = value;
-    else if (Object.hasOwn(saveDefaults, name)) save[name] = value;
-    else throw new InvalidOptionError(name, 'unknown option');
+    else save[name] = value;
   }
   return { save, protocol };
 }

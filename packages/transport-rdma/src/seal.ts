@@ -50,8 +50,9 @@ export class Unsealer {
     try {
       const plain = Buffer.concat([decipher.update(sealed.subarray(0, end)), decipher.final()]);
       return new Uint8Array(plain.buffer, plain.byteOffset, plain.length);
-    } catch {
-      throw new FrameError('sealed message failed authentication: modified, replayed or reordered');
+    } catch (cause) {
+      const reason = 'sealed message failed authentication: modified, replayed or reordered';
+      throw new FrameError(reason, { cause });
     }
   }
 }

@@ -6,7 +6,7 @@ import {
   type ClientTransportLimits,
   type Clock,
   InvalidOptionError,
-  silentLogger,
+  stderrLogger,
 } from '@rsl/core';
 import {
   type HostPort,
@@ -47,7 +47,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     const settings = parseConnectorOptions(options);
     this.limits = settings;
     this.#clock = options.clock ?? systemClock;
-    const { logger = silentLogger } = options;
+    const { logger = stderrLogger } = options;
     this.context = createClientConnectionContext(settings, this.#clock, logger);
   }
 

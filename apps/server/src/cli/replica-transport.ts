@@ -30,6 +30,6 @@ function readKey(file: string | undefined): string {
   try {
     return readFileSync(file, 'utf8').trim();
   } catch (error) {
-    throw new InvalidOptionError('--shared-key-file', String(error));
+    throw new InvalidOptionError('--shared-key-file', String(error), { cause: error });
   }
 }

@@ -62,7 +62,8 @@ export const membersActions: MembersActions = {
 /** The outcome is unknown: the server may have forwarded the change before the connection broke. */
 function toUnfinishedError(error: unknown): ChangeUnfinishedError {
   const reason = error instanceof Error ? error.message : String(error);
-  return new ChangeUnfinishedError(`the change may still apply; check \`members list\`: ${reason}`);
+  const message = `the change may still apply; check \`members list\`: ${reason}`;
+  return new ChangeUnfinishedError(message, { cause: error });
 }
 
 /** Polls on a second connection, because the change request occupies the first. Ignores errors. */

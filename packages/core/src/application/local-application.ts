@@ -2,6 +2,7 @@
 import { requires } from '@rsl/contracts';
 import type { Alarm, CallOptions, CommandList, ResultListener } from '../api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
+import { slotChannel, type SlotMessage } from '../diagnostics.ts';
 import {
   ClosedError,
   CommandUnreadableError,
@@ -36,6 +37,7 @@ import {
 import { LocalReplicatedState } from './replicated-state.ts';
 
 export interface LocalApplicationOptions {
+  readonly group: string;
   readonly self: ReplicaId;
   /** A random number that identifies this run of the replica. It changes with every restart. */
   readonly runId: number;
@@ -117,6 +119,11 @@ export class LocalApplication implements Application, ProposalSink {
     return this.state.isLoading;
   }
 
+  /** The error that stopped the replica, if any. */
+  get failure(): RslError | undefined {
+    return this.#closed?.failure;
+  }
+
   get isIdle(): boolean {
     return this.#proposals.pendingCount === 0 && this.#barriers.waiterCount === 0;
   }
@@ -178,15 +185,20 @@ export class LocalApplication implements Application, ProposalSink {
   setDivergence(error: RslError | undefined, channel = 0): void {
     const { logger, self: member } = this.#options;
     if (error === undefined) {
-      if (this.#divergences.delete(channel))
-        logger.info({ alarm: 'diverged', member }, 'alarm ended');
-      return;
+      if (!this.#divergences.delete(channel)) return;
+      logger.info({ alarm: 'diverged', member }, 'alarm ended');
+      return this.#reportAlarms();
     }
     if (this.#divergences.has(channel)) return;
     this.#divergences.set(channel, error);
     this.#counts.divergences += 1;
     logger.error({ alarm: 'diverged', member, code: error.code, err: error }, error.message);
     this.#barriers.rejectAll(error);
+    this.#reportAlarms();
+  }
+
+  #reportAlarms(): void {
+    this.emit('alarms', { side: 'application', alarms: this.alarms });
   }
 
   #setLayerDivergence(error: DivergedError | undefined, channel: number): void {
@@ -224,6 +236,7 @@ export class LocalApplication implements Application, ProposalSink {
       setDivergedPeers: (error, channel) => {
         if (error === undefined) this.#divergedPeers.delete(channel);
         else this.#divergedPeers.set(channel, error);
+        this.#reportAlarms();
       },
     };
   }
@@ -245,9 +258,20 @@ export class LocalApplication implements Application, ProposalSink {
 
   /** `live` is false while the log is replayed at startup. */
   execute(slot: Slot, value: Value, live = true): void {
-    this.#runner.execute(slot, value, live);
+    if (live && slotChannel.hasSubscribers) this.#executeAndPublish(slot, value);
+    else this.#runner.execute(slot, value, live);
     this.#barriers.onExecuted(slot);
     this.#layers?.onExecuted(slot, value);
+  }
+
+  #executeAndPublish(slot: Slot, value: Value): void {
+    const { clock, group, self: replica } = this.#options;
+    const startMs = clock.nowMs();
+    const { commandsExecuted } = this.#runner;
+    this.#runner.execute(slot, value, true);
+    const commands = this.#runner.commandsExecuted - commandsExecuted;
+    const durationMs = clock.nowMs() - startMs;
+    slotChannel.publish({ group, replica, slot, commands, durationMs } satisfies SlotMessage);
   }
 
   /** The layers are notified of every slot executed after this call. */

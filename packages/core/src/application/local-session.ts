@@ -7,6 +7,7 @@ import { sessionLimits } from '../sessions/session-limits.ts';
 import { type SessionId, type SessionKey, parseSessionId } from '../sessions/session-key.ts';
 import type { ProposalApi, SessionTag } from '../proposals/proposal-api.ts';
 import type { SessionRef } from '../proposals/proposal-ring.ts';
+import { noOptions } from '../options.ts';
 
 const { sessionWindowMax } = sessionLimits;
 
@@ -46,7 +47,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     return this.#controller.signal;
   }
 
-  async propose(command: C, options: CallOptions = {}): Promise<R> {
+  async propose(command: C, options: CallOptions = noOptions): Promise<R> {
     let sequence = 0;
     const reserve = (): SessionTag => {
       sequence = this.#reserve(1);
@@ -65,7 +66,7 @@ export class LocalSession<C, R> implements Session<C, R> {
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
-    options: { readonly timeoutMs?: number } = {},
+    options: { readonly timeoutMs?: number } = noOptions,
   ): void {
     const firstSessionSequence = this.#reserve(commands.length);
     const listener: ResultListener = {
@@ -119,7 +120,10 @@ export class LocalSession<C, R> implements Session<C, R> {
 
   /** Reserves `count` sequence numbers and returns the first. A number is never reused. */
   #reserve(count: number): number {
-    if (this.ended.aborted) throw new SessionExpiredError('the session has ended; open a new one');
+    if (this.ended.aborted) {
+      const cause: unknown = this.ended.reason;
+      throw new SessionExpiredError('the session has ended; open a new one', { cause });
+    }
     const first = this.#nextSequence;
     if (first + count - 1 - this.#session.acknowledged > sessionWindowMax) {
       const reason = `too many pending session commands (sessionWindowMax = ${sessionWindowMax})`;

@@ -1,7 +1,7 @@
 /** The options of a client, with their defaults and validation. */
 import type { CallOptions, ReadLevel } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import { checkGroup, checkInteger, mergeWithDefaults, optionValueMax } from '../options.ts';
+import { callOptionNames, checkGroup, checkInteger, mergeWithDefaults, optionValueMax } from '../options.ts';
 import type { ClientConnector } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -98,7 +98,6 @@ export interface QueryOptions extends CallOptions {
   readonly consistency?: ReadLevel;
 }
 
-export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
 export const queryOptionNames: OptionNames<QueryOptions> = {
   ...callOptionNames,
   consistency: true,
@@ -128,8 +127,6 @@ export interface ResolvedClientOptions {
 /** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
 export function validateClientOptions<C, R>(options: ClientOptions<C, R>): ResolvedClientOptions {
   checkOptionNames(options, clientOptionNames);
-  checkOptionNames(options.limits ?? {}, defaultClientLimits, 'limits.');
-  checkOptionNames(options.timings ?? {}, defaultClientTimings, 'timings.');
   const { addresses, connectTo = 'leader', group, sessionTtlMs: ttlMs = 30_000 } = options;
   checkGroup(group);
   if (!Array.isArray(addresses) || addresses.length < 1 || addresses.length > 64) {

@@ -8,15 +8,15 @@ import type { Logger } from '../ports/logger.ts';
 import { resolveLogger } from '../ports/stderr-logger.ts';
 import { rawCodec } from '../raw-codec.ts';
 import type { SessionId } from '../sessions/session-key.ts';
-import { checkOptionNames } from '../suggest.ts';
 import {
   validateClientOptions,
-  callOptionNames,
   type ClientOptions,
   type QueryOptions,
 } from './client-options.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { QueryApi } from './query-api.ts';
+import { type DiagnosticSource, nameOf, readChannel, trace } from '../diagnostics.ts';
+import { checkCallOptions, noOptions } from '../options.ts';
 
 /**
  * A connection to a group. Call its methods only from the thread that created it. Like a socket, a
@@ -77,8 +77,6 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-const proposeManyOptionNames = { timeoutMs: true };
-
 /**
  * Creates a client. It connects in the background and keeps reconnecting until it is closed. Throws
  * RSL_INVALID_OPTION for invalid options.
@@ -94,6 +92,7 @@ class RunningClient<C, R> implements Client<C, R> {
   readonly #queryApi: QueryApi;
   readonly #dispatcher: RequestDispatcher;
   readonly #logger: Logger;
+  readonly #source: DiagnosticSource;
   readonly #stopTicks: () => void;
   readonly #watchers = new Set<(status: ReplicaStatus) => void>();
   #closing: Promise<void> | undefined;
@@ -109,7 +108,9 @@ class RunningClient<C, R> implements Client<C, R> {
     const context = { addresses, connector, group, clock, logger, random, onStatus };
     this.#dispatcher = new RequestDispatcher({ ...resolved, ...context });
     const target = this.#dispatcher;
-    this.#proposalApi = new ProposalApi({ target, codec, clock, logger });
+    const source = { group, replica: undefined };
+    this.#source = source;
+    this.#proposalApi = new ProposalApi({ target, codec, clock, logger, source });
     const computeDeadline = (timeoutMs?: number) => this.#proposalApi.computeDeadline(timeoutMs);
     this.#queryApi = new QueryApi({ target, codec, logger, computeDeadline });
     this.#stopTicks = clock.everyMs(resolved.timings.tickMs, () => this.#dispatcher.onTick());
@@ -127,26 +128,23 @@ class RunningClient<C, R> implements Client<C, R> {
     return this.#dispatcher.seenThrough;
   }
 
-  propose(command: C, options: CallOptions = {}): Promise<R> {
-    try {
-      checkOptionNames(options, callOptionNames);
-    } catch (error) {
-      return Promise.reject(error as Error);
-    }
+  propose(command: C, options: CallOptions = noOptions): Promise<R> {
     return this.#proposalApi.propose(command, options);
   }
 
   proposeMany(
     commands: readonly Uint8Array[],
     results: ResultListener,
-    options: { readonly timeoutMs?: number } = {},
+    options: { readonly timeoutMs?: number } = noOptions,
   ): void {
-    checkOptionNames(options, proposeManyOptionNames);
     this.#proposalApi.proposeMany(commands, results, options);
   }
 
   query<Q, A>(query: Q, options?: QueryOptions): Promise<A> {
-    return this.#queryApi.query(query, options) as Promise<A>;
+    if (!readChannel.hasSubscribers) return this.#queryApi.query(query, options) as Promise<A>;
+    const level = options?.consistency ?? 'linearizable';
+    const message = { ...this.#source, name: nameOf(query), level };
+    return trace(readChannel, message, () => this.#queryApi.query(query, options) as Promise<A>);
   }
 
   queryMany(queries: readonly Uint8Array[], results: ResultListener, options: QueryOptions = {}) {
@@ -154,7 +152,7 @@ class RunningClient<C, R> implements Client<C, R> {
   }
 
   async status(options: CallOptions = {}): Promise<ReplicaStatus> {
-    checkOptionNames(options, callOptionNames);
+    checkCallOptions(options);
     const deadlineMs = this.#proposalApi.computeDeadline(options.timeoutMs);
     const response = await this.#dispatcher.request({ what: 'status' }, deadlineMs, options.signal);
     return parseStatus(response.bytes);

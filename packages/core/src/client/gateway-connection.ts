@@ -251,7 +251,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       return connection.send(encodeClientMessage(message));
     } catch (error) {
       if (!(error instanceof RangeError) || message.kind !== 'response') throw error;
-      const tooLarge = new QueryFailedError(`the response is too large: ${error.message}`);
+      const reason = `the response is too large: ${error.message}`;
+      const tooLarge = new QueryFailedError(reason, { cause: error });
       const bytes = message.isQueryBatch ? shortenResponse(message.bytes, tooLarge) : undefined;
       if (bytes !== undefined) return this.#send({ ...message, bytes });
       return this.#send({ kind: 'denied', number: message.number, error: toWireError(tooLarge) });

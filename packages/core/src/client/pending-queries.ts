@@ -261,9 +261,10 @@ function requestFor(
 const overloadedError = (limit: string, max: number): RslError =>
   new OverloadedError(limit, `too many pending queries (${limit} = ${max}); retry with backoff`);
 
-const tooLargeError = ({ message }: Error): RslError =>
+const tooLargeError = (cause: Error): RslError =>
   new RslError(
     'RSL_COMMAND_TOO_LARGE',
     'not-executed',
-    `the query is too large for this connection: ${message}`,
+    `the query is too large for this connection: ${cause.message}`,
+    { cause },
   );

@@ -456,9 +456,10 @@ const closedError: ErrorFactory = (mayExecute) =>
     ? new OutcomeUnknownError('the client was closed; the command may still execute')
     : new ClosedError('the client was closed');
 
-const tooLargeError = ({ message }: Error): RslError =>
+const tooLargeError = (cause: Error): RslError =>
   new RslError(
     'RSL_COMMAND_TOO_LARGE',
     'not-executed',
-    `the command is too large for this connection: ${message}`,
+    `the command is too large for this connection: ${cause.message}`,
+    { cause },
   );

@@ -105,7 +105,7 @@ function unpack(bytes: Uint8Array): unknown {
   try {
     return unpackr.unpack(bytes);
   } catch (error) {
-    throw new FrameError(`malformed membership: ${String(error)}`);
+    throw new FrameError(`malformed membership: ${String(error)}`, { cause: error });
   }
 }
 

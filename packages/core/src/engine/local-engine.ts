@@ -623,7 +623,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#connected.clear();
     this.#application.leadership.end();
     this.#application.close(this.#failure);
-    this.#bootstrapper.close(new ClosedError('the replica stopped before bootstrap completed'));
+    this.#bootstrapper.close(new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }));
     this.#application.emit('stopped', { error: this.#failure });
   }
 

@@ -168,8 +168,8 @@ export class StoreRollbackError extends RslError {
 /** Bytes received from a peer are malformed. */
 export class FrameError extends RslError {
   override readonly name = 'FrameError';
-  constructor(message: string) {
-    super('RSL_FRAME_INVALID', 'none', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_FRAME_INVALID', 'none', message, options);
   }
 }
 
@@ -239,8 +239,8 @@ export class DeviceUnavailableError extends RslError {
 export class InvalidOptionError extends RslError {
   override readonly name = 'InvalidOptionError';
   readonly option: string;
-  constructor(option: string, message: string) {
-    super('RSL_INVALID_OPTION', 'not-executed', `${option}: ${message}`);
+  constructor(option: string, message: string, options?: ErrorOptions) {
+    super('RSL_INVALID_OPTION', 'not-executed', `${option}: ${message}`, options);
     this.option = option;
   }
 }
@@ -431,8 +431,8 @@ export class UnsupportedValueError extends RslError {
 /** The client's session has ended. The command may have executed on an earlier attempt. */
 export class SessionExpiredError extends RslError {
   override readonly name = 'SessionExpiredError';
-  constructor(message: string) {
-    super('RSL_SESSION_EXPIRED', 'unknown', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_SESSION_EXPIRED', 'unknown', message, options);
   }
 }
 
@@ -474,8 +474,8 @@ export class SnapshotCorruptError extends RslError {
   readonly file: string;
   /** Byte offset in `file`. */
   readonly offset: number;
-  constructor(file: string, offset: number, problem: string) {
-    super('RSL_SNAPSHOT_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}`);
+  constructor(file: string, offset: number, problem: string, options?: ErrorOptions) {
+    super('RSL_SNAPSHOT_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}`, options);
     this.file = file;
     this.offset = offset;
   }
@@ -507,8 +507,8 @@ export class IllegalChangeError extends RslError {
 /** A membership change timed out, and may still take effect. */
 export class ChangeUnfinishedError extends RslError {
   override readonly name = 'ChangeUnfinishedError';
-  constructor(message: string) {
-    super('RSL_CHANGE_UNFINISHED', 'unknown', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_CHANGE_UNFINISHED', 'unknown', message, options);
   }
 }
 

@@ -1,8 +1,10 @@
 /** Combines two transports into one, so that votes never queue behind bulk data. */
+import { InvalidOptionError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
 import type { Endpoint, LocalIdentity, Transport, TransportEvents } from '../ports/transport.ts';
 import { LanesEndpoint } from './lanes-endpoint.ts';
+import { checkOptionNames } from '../suggest.ts';
 
 /** The transport for each lane (class of traffic). The two must be independent of each other. */
 export interface LanesOptions<Votes extends Transport, Bulk extends Transport> {
@@ -38,10 +40,11 @@ const workerModuleUrl = new URL(
  * frames. If a transport in use fails, the peer is reported down, and then up again by the same
  * rules. If either transport fails to open, neither is left open.
  */
-export function lanes<Votes extends Transport, Bulk extends Transport>({
-  votes,
-  bulk,
-}: LanesOptions<Votes, Bulk>): Factory<LanesTransport<Votes, Bulk>, ProcessContext> {
+export function lanes<Votes extends Transport, Bulk extends Transport>(lanesOptions: LanesOptions<Votes, Bulk>): Factory<LanesTransport<Votes, Bulk>, ProcessContext> {
+  checkOptionNames(lanesOptions, { votes: true, bulk: true });
+  const { votes, bulk } = lanesOptions;
+  for (const [name, transport] of Object.entries({ votes, bulk }))
+    if (typeof transport?.open !== 'function') throw new InvalidOptionError(name, 'is required');
   const factory: Factory<LanesTransport<Votes, Bulk>, ProcessContext> = {
     open: async (context) => {
       const votesTransport = await votes.open(context);

@@ -142,7 +142,7 @@ export class RunningMachine implements MachineInstance {
     try {
       call = this.codec.decodeCall(view, batch.start(i), batch.end(i));
     } catch (exception) {
-      if (exception instanceof UnknownClassError) throw otherCodeError(exception.message);
+      if (exception instanceof UnknownClassError) throw otherCodeError(exception.message, { cause: exception });
       return pushUnreadable(exception, this.codec, results);
     }
     const handler = this.#commands.find(call.name);
@@ -278,10 +278,11 @@ export class RunningMachine implements MachineInstance {
  * The replica that proposed the command knew it, so this replica runs different code. Failing the
  * command here would silently drop a write that may have been acknowledged.
  */
-const otherCodeError = (reason: string): Error =>
+const otherCodeError = (reason: string, options?: ErrorOptions): Error =>
   new Error(
     `the log holds a command that this code cannot execute (${reason}). Run the code that defines ` +
       'it. A new command needs `version` and `introducedIn`, and an old one must stay defined',
+    options,
   );
 
 function textOf(exception: unknown): string {

@@ -24,6 +24,8 @@ export interface Layer {
   readonly channel: number;
   /** If true, the layer must be last in `layers`, so it also sees inputs from the other layers. */
   readonly isLast?: boolean;
+  /** True if the layer removes old slots from the log. Otherwise a large log causes a warning. */
+  readonly truncatesLog?: boolean;
   /** Opens the engine side, which runs on the protocol's thread. */
   readonly engine: Factory<EngineLayer>;
   /** Opens the application side, which runs on the state machine's thread. */

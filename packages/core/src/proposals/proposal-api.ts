@@ -1,7 +1,8 @@
 /** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
 import type { CallOptions, CommandList, ResultListener } from '../api.ts';
+import { commandChannel, type DiagnosticSource, nameOf, trace } from '../diagnostics.ts';
 import { AbortedError } from '../errors/errors.ts';
-import { checkInteger } from '../options.ts';
+import { checkCallOptions, checkInteger, proposeManyOptionNames } from '../options.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
@@ -36,6 +37,7 @@ export interface ProposalApiOptions<C, R> {
   readonly codec: CommandCodec<C, R>;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly source: DiagnosticSource;
   /** Starts a latency measurement for `count` commands. Returns undefined to take none. */
   readonly startSample?: (count: number) => LatencySampler | undefined;
 }
@@ -45,17 +47,31 @@ export class ProposalApi<C, R> {
   readonly #codec: CommandCodec<C, R>;
   readonly #clock: Clock;
   readonly #logger: Logger;
+  readonly #source: DiagnosticSource;
   readonly #startSample: (count: number) => LatencySampler | undefined;
 
-  constructor({ target, codec, clock, logger, startSample }: ProposalApiOptions<C, R>) {
+  constructor({ target, codec, clock, logger, source, startSample }: ProposalApiOptions<C, R>) {
     this.#target = target;
     this.#codec = codec;
     this.#clock = clock;
     this.#logger = logger;
+    this.#source = source;
     this.#startSample = startSample ?? (() => undefined);
   }
 
   propose(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
+    return commandChannel.hasSubscribers
+      ? this.#proposeTraced(command, options, tag)
+      : this.#proposeCommand(command, options, tag);
+  }
+
+  /** A separate method, because its closure would make every call of `propose` allocate. */
+  #proposeTraced(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
+    const message = { ...this.#source, name: nameOf(command), command };
+    return trace(commandChannel, message, () => this.#proposeCommand(command, options, tag));
+  }
+
+  #proposeCommand(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
     const encode = (): Uint8Array => this.#codec.encodeCommand(command);
     return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, tag);
   }
@@ -64,10 +80,12 @@ export class ProposalApi<C, R> {
   proposeEncoded<T>(
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,
-    { signal, timeoutMs }: CallOptions,
+    options: CallOptions,
     tag?: () => SessionTag,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
+      checkCallOptions(options);
+      const { signal, timeoutMs } = options;
       if (signal?.aborted) throw new AbortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);
       const bytes = encode();
@@ -96,10 +114,11 @@ export class ProposalApi<C, R> {
   proposeMany(
     commands: CommandList,
     results: ResultListener,
-    { timeoutMs }: { readonly timeoutMs?: number },
+    options: { readonly timeoutMs?: number },
     tag?: SessionTag,
   ): void {
-    const deadlineMs = this.computeDeadline(timeoutMs);
+    checkCallOptions(options, proposeManyOptionNames);
+    const deadlineMs = this.computeDeadline(options.timeoutMs);
     const listener = new GuardedResultListener(
       results,
       this.#startSample(commandCountOf(commands)),

@@ -199,7 +199,7 @@ export class EngineProxy implements Engine {
     const { application } = this.#options;
     application.leadership.end();
     application.close(failure);
-    const error = new ClosedError('the replica stopped before bootstrap completed');
+    const error = new ClosedError('the replica stopped before bootstrap completed', { cause: failure });
     for (const { reject } of this.#bootstraps.values()) reject(error);
     this.#bootstraps.clear();
     this.#options.send({ kind: 'close' });

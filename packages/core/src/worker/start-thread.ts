@@ -84,6 +84,6 @@ function createWorker(workerData: EngineThreadData): Worker {
   } catch (error) {
     if (!(error instanceof DOMException) || error.name !== 'DataCloneError') throw error;
     const reason = `the options cannot be cloned for the engine thread: ${error.message}`;
-    throw new InvalidOptionError('isolation', reason);
+    throw new InvalidOptionError('isolation', reason, { cause: error });
   }
 }

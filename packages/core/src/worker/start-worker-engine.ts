@@ -42,6 +42,7 @@ export async function startWorkerEngine<C, R>(
     const { difference, initialState, group, store, skips, ...logBounds } = await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
+      group: context.group,
       self,
       runId: data.runId,
       limits,

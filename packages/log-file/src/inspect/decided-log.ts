@@ -3,7 +3,7 @@
  * values and a second scan streams them, so that only their locations have to stay in memory.
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
-import type { DecidedLog, Slot, Value } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, type DecidedLog, type Slot, type Value } from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import { inspectLog } from './inspect-log.ts';
 import type {
@@ -25,6 +25,8 @@ export interface DecidedLogOptions {
 
 type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
 
+const optionNames: OptionNames<DecidedLogOptions> = { group: true };
+
 /**
  * Opens the decided prefix of the log in `directory`, for `replay` in `@rsl/snapshot/offline`.
  * Rejects with the errors of `inspectLog`. Also rejects with `RSL_LOG_CORRUPT` if there is any
@@ -32,8 +34,10 @@ type ValueConsumer = (slot: Slot, value: Value) => void | Promise<void>;
  */
 export async function openDecidedLog(
   directory: string,
-  { group }: DecidedLogOptions = {},
+  options: DecidedLogOptions = {},
 ): Promise<DecidedLog> {
+  checkOptionNames(options, optionNames);
+  const { group } = options;
   const { knownThrough, locations, store } = await scanValues(directory, group);
   return new FileDecidedLog(directory, store, locations, knownThrough);
 }

@@ -4,6 +4,7 @@
  */
 import fs from 'node:fs';
 import { InvalidOptionError, StorageError } from '@rsl/core';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { isEmptySegment } from '../write/create-store.ts';
 import {
   type DirectoryListing,
@@ -27,6 +28,8 @@ import { recordReadError } from './walk-segment.ts';
 /** A listing can miss a segment file that is being renamed, so a listing with a gap is retried. */
 const listAttemptsMax = 5;
 
+const optionNames: OptionNames<InspectLogOptions> = { visit: true };
+
 /**
  * Reports which replica and group a log belongs to, its segment files, each replica's stored state,
  * and any damage. The scan holds only one append and a list of the corrupt slots in memory.
@@ -36,8 +39,10 @@ const listAttemptsMax = 5;
  */
 export async function inspectLog(
   directory: string,
-  { visit }: InspectLogOptions = {},
+  options: InspectLogOptions = {},
 ): Promise<LogReport> {
+  checkOptionNames(options, optionNames);
+  const { visit } = options;
   const damage = new DamageList();
   return translateErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);

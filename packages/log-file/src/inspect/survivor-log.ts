@@ -1,5 +1,5 @@
 /** Reads a surviving member's log for disaster recovery, treating its last votes as decided. */
-import type { DecidedLog, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, type DecidedLog, type Slot, type SnapshotMeta } from '@rsl/core/protocol';
 import { abandonedStoreError } from '../format/successor.ts';
 import { type DecidedLogOptions, FileDecidedLog, scanValues } from './decided-log.ts';
 import { TailVotes } from './tail-votes.ts';
@@ -21,6 +21,8 @@ export interface SurvivorLogOptions extends DecidedLogOptions {
   readonly snapshot?: Pick<SnapshotMeta, 'membership' | 'slot'> | undefined;
 }
 
+const optionNames: OptionNames<SurvivorLogOptions> = { group: true, snapshot: true };
+
 /**
  * Like `openDecidedLog`, but treats the last votes in the log as decided. This is safe only if
  * the group will never have a majority again. Any decision that is missing from this log is lost.
@@ -28,8 +30,10 @@ export interface SurvivorLogOptions extends DecidedLogOptions {
  */
 export async function openSurvivorLog(
   directory: string,
-  { group, snapshot }: SurvivorLogOptions = {},
+  options: SurvivorLogOptions = {},
 ): Promise<SurvivorLog> {
+  checkOptionNames(options, optionNames);
+  const { group, snapshot } = options;
   const votes = new TailVotes();
   const scan = await scanValues(directory, group, (record) => votes.apply(record));
   const { identity, knownThrough: logKnownThrough, locations, store } = scan;

@@ -263,7 +263,7 @@ export class Connection<Hello = Handshake> {
       return;
     }
     // This is a local bug, but we must close: the splitter has lost its position in the stream.
-    this.#abort(`frame handler threw ${String(error)}`, new Error(String(error)));
+    this.#abort(`frame handler threw ${String(error)}`, new Error(String(error), { cause: error }));
     throw error;
   }
 

@@ -1,6 +1,7 @@
 /** Inspects a snapshot directory without modifying it, even while a replica is using it. */
 import path from 'node:path';
 import { InvalidOptionError, StorageError } from '@rsl/core';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { DamageList } from '@rsl/storage';
 import { findLockHolder } from '@rsl/storage/directory-lock';
 import { type OpenFile, nodeFileSystem } from '../store/file-system.ts';
@@ -22,6 +23,8 @@ import type {
 } from './report.ts';
 import { countValidBytes, verifyContent } from './verify.ts';
 
+const optionNames: OptionNames<InspectSnapshotsOptions> = { verify: true };
+
 /**
  * Lists a directory's snapshots, partial downloads from peers (`copies`) and unfinished saves
  * (`drafts`), and reports any corruption. Holds only one chunk of a file in memory at a time. If a
@@ -32,8 +35,10 @@ import { countValidBytes, verifyContent } from './verify.ts';
  */
 export async function inspectSnapshots(
   directory: string,
-  { verify = false }: InspectSnapshotsOptions = {},
+  options: InspectSnapshotsOptions = {},
 ): Promise<SnapshotsReport> {
+  checkOptionNames(options, optionNames);
+  const { verify = false } = options;
   return withDirectoryErrors(directory, async () => {
     const usedBy = await findLockHolder(directory);
     const names = [...(await nodeFileSystem.list(directory))].sort();

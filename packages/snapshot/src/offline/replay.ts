@@ -1,16 +1,6 @@
 /** Rebuilds the state at a given slot from a stopped replica's snapshots and log. */
 import { InvalidOptionError, LogTruncatedError, StorageError } from '@rsl/core';
-import {
-  type DecidedLog,
-  type Logger,
-  type Membership,
-  emptyMembership,
-  OfflineState,
-  sameInitialState,
-  type Slot,
-  type SnapshotMeta,
-  type StateMachine,
-} from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, type DecidedLog, type Logger, type Membership, emptyMembership, OfflineState, sameInitialState, type Slot, type SnapshotMeta, type StateMachine } from '@rsl/core/protocol';
 import { toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
@@ -58,6 +48,8 @@ export interface ReplayResult {
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
 
+const optionNames: OptionNames<ReplayOptions> = { stateMachine: true, log: true, snapshots: true, through: true, skip: true, to: true, logger: true };
+
 /**
  * Loads the newest valid snapshot at or before slot `through`, then executes the log up to that
  * slot. Does not contact other replicas, and modifies neither the log nor the snapshots.
@@ -68,6 +60,7 @@ export interface ReplayResult {
  * Errors from the log, the snapshots and the state machine are passed on.
  */
 export async function replay(options: ReplayOptions): Promise<ReplayResult> {
+  checkOptionNames(options, optionNames);
   const { log, skip = [], stateMachine, to } = options;
   const files = await listSnapshots(options);
   const through = options.through ?? Math.max(log.decidedThrough, files[0]?.meta.slot ?? 0);

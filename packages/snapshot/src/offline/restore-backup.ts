@@ -1,7 +1,7 @@
 /** Restores a backup as the state from which a new group starts. */
 import { stat } from 'node:fs/promises';
 import { InvalidOptionError } from '@rsl/core';
-import type { SnapshotReader } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, type SnapshotReader } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { streamContent } from '../stream-content.ts';
@@ -18,6 +18,8 @@ export interface RestoreBackupOptions extends RestoreTarget {
   readonly backup: string;
 }
 
+const optionNames: OptionNames<RestoreBackupOptions> = { backup: true, to: true, group: true };
+
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
  * Replicas restored from the same backup can then bootstrap a group, which starts at the next slot.
@@ -28,6 +30,7 @@ export interface RestoreBackupOptions extends RestoreTarget {
  * missing or the directory `to` is not empty (RSL_INVALID_OPTION). Also rejects on disk errors.
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
+  checkOptionNames(options, optionNames);
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
     await verifyBackup(reader);
@@ -40,8 +43,10 @@ export async function restoreBackup(options: RestoreBackupOptions): Promise<Rest
 }
 
 async function findBackupFile(backup: string): Promise<string> {
-  const stats = await stat(backup).catch(() => undefined);
-  if (stats === undefined) throw new InvalidOptionError('backup', `${backup} does not exist`);
+  const stats = await stat(backup).catch((cause: NodeJS.ErrnoException) => {
+    const problem = cause.code === 'ENOENT' ? 'does not exist' : `is unreadable: ${cause.message}`;
+    throw new InvalidOptionError('backup', `${backup} ${problem}`, { cause });
+  });
   if (stats.isFile()) return backup;
   const { snapshots } = await inspectSnapshots(backup);
   const newest = snapshots.find(({ meta }) => meta !== undefined);

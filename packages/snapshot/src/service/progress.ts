@@ -1,5 +1,7 @@
 /** Progress events for saving, copying and loading snapshots. */
-import type { Logger, ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import { channel } from 'node:diagnostics_channel';
+import type { DiagnosticSource } from '@rsl/core';
+import type { Logger, OpenContext, ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 
 /** An event passed to `onProgress`. Events with `bytes` are emitted about every 16 MiB. */
 export type SnapshotProgress =
@@ -42,24 +44,32 @@ export type SnapshotProgress =
   /** No peer has served a snapshot covering `neededSlot` within `giveUpMs`. Fetching continues. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot };
 
+/** A message on the diagnostics channel `rsl:snapshot`. */
+export type SnapshotMessage = DiagnosticSource & SnapshotProgress;
+
+const diagnostics = channel('rsl:snapshot');
+
 const reportIntervalBytes = 16 * 1024 * 1024;
 
 /** Throttles the events that have a byte count, and catches exceptions thrown by the listener. */
 export class ProgressReporter {
   readonly #listener: ((progress: SnapshotProgress) => void) | undefined;
   readonly #logger: Logger;
+  readonly #source: DiagnosticSource;
   #lastBytes = 0;
 
-  constructor(listener: ((progress: SnapshotProgress) => void) | undefined, logger: Logger) {
+  constructor(listener: ((progress: SnapshotProgress) => void) | undefined, { group, logger, self }: OpenContext) {
+    this.#source = { group, replica: self };
     this.#listener = listener;
     this.#logger = logger;
   }
 
   report(progress: SnapshotProgress): void {
-    if (this.#listener === undefined) return;
+    if (this.#listener === undefined && !diagnostics.hasSubscribers) return;
     if ('bytes' in progress && !this.#shouldReport(progress.bytes)) return;
+    diagnostics.publish({ ...this.#source, ...progress } satisfies SnapshotMessage);
     try {
-      this.#listener(progress);
+      this.#listener?.(progress);
     } catch (err) {
       this.#logger.error({ err }, 'snapshot progress listener threw');
     }

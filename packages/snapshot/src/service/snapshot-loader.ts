@@ -140,5 +140,5 @@ function stateLostError(firstSlot: Slot, newestSlot: Slot, cause: Error | undefi
   }
   const { file = 'the snapshots', offset = 0 } = cause as Partial<SnapshotCorruptError>;
   const problem = `there is no valid snapshot, and the log starts at slot ${firstSlot}`;
-  return new SnapshotCorruptError(file, offset, `${problem}: ${cause.message}`);
+  return new SnapshotCorruptError(file, offset, `${problem}: ${cause.message}`, { cause });
 }

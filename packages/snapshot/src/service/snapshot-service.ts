@@ -181,7 +181,7 @@ export class SnapshotService implements ApplicationLayer {
     const { clock, logger } = this.#context;
     const { keep, onProgress, readersMax, saveRetryMs, saveBytesPerSecondMax } = this.#options;
     const { state } = replica;
-    const reporter = new ProgressReporter(onProgress, logger);
+    const reporter = new ProgressReporter(onProgress, this.#context);
     const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
       // Report nothing during startup. The snapshots are not yet verified, and the engine would
       // rely on them to truncate the log.

@@ -1,6 +1,6 @@
 /** Copies a snapshot into a backup directory. */
 import { FrameError, silentLogger, StorageError } from '@rsl/core';
-import { emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
+import { checkOptionNames, type OptionNames, emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
 import { FileSnapshotStore } from './file-snapshot-store.ts';
 import { nodeFileSystem } from './file-system.ts';
 import { resolveStoreOptions } from './store-options.ts';
@@ -19,6 +19,8 @@ export interface CopySnapshotOptions {
   readonly onBytes?: (bytes: number) => void;
 }
 
+const optionNames: OptionNames<CopySnapshotOptions> = { directory: true, group: true, meta: true, read: true, onBytes: true };
+
 /**
  * Copies a snapshot, one `read` at a time, and resolves with the new file's path once the file is
  * durable and matches `meta.digest`. If an earlier copy was interrupted, this call resumes it.
@@ -28,6 +30,7 @@ export interface CopySnapshotOptions {
  * and RSL_STORAGE_FULL or RSL_STORAGE_FAILED on disk errors.
  */
 export async function copySnapshot(options: CopySnapshotOptions): Promise<string> {
+  checkOptionNames(options, optionNames);
   const { directory, group, meta } = options;
   const storeOptions = resolveStoreOptions(directory, {});
   const context = { group, logger: silentLogger };

@@ -1,5 +1,6 @@
 /** Options for the file snapshot store. */
 import { InvalidOptionError } from '@rsl/core';
+import { checkOptionNames } from '@rsl/core/protocol';
 import { checkInteger } from '../integer-options.ts';
 import { chunkBytesMax, chunkBytesMin, type Compression } from './file-format.ts';
 
@@ -45,12 +46,7 @@ export function resolveStoreOptions(
   if (typeof directory !== 'string' || directory === '' || directory.includes('\0')) {
     throw new InvalidOptionError('directory', `expected a path, got ${JSON.stringify(directory)}`);
   }
-  for (const name of Object.keys(options)) {
-    if (!Object.hasOwn(defaultStoreOptions, name)) {
-      const known = Object.keys(defaultStoreOptions).join(', ');
-      throw new InvalidOptionError(name, `unknown option; expected one of ${known}`);
-    }
-  }
+  checkOptionNames(options, defaultStoreOptions);
   const readInteger = (name: 'chunkBytes' | 'deleteBytesPerSecondMax', min: number, max: number) =>
     checkInteger(name, options[name] ?? defaultStoreOptions[name], [min, max]);
   const chunkBytes = readInteger('chunkBytes', chunkBytesMin, chunkBytesMax);

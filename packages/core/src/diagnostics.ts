@@ -1,0 +1,141 @@
+/** The `node:diagnostics_channel` channels; see docs/reference/diagnostics.md. */
+import { type Channel, channel, type TracingChannel, tracingChannel } from 'node:diagnostics_channel';
+import type { Alarm, ReadLevel } from './api.ts';
+import type { RslError } from './errors/errors.ts';
+import type { EventObserver, EventPayload, ReportedEvent } from './events.ts';
+import type { Ballot } from './paxos/ballot.ts';
+import type { Membership, ReplicaId } from './paxos/membership.ts';
+import type { Slot } from './paxos/slot.ts';
+
+/** The fields that every message on a diagnostics channel has. */
+export interface DiagnosticSource {
+  readonly group: string;
+  /** The replica that published the message, or undefined if a client did. */
+  readonly replica: ReplicaId | undefined;
+}
+
+/** The context of the tracing channel `rsl:command`, which surrounds each `propose`. */
+export interface CommandMessage extends DiagnosticSource {
+  /** The name of a defined machine's command. Undefined for a command that has none. */
+  readonly name: string | undefined;
+  /** The argument of `propose`. Do not modify it. */
+  readonly command: unknown;
+  /** One of these is set once the call has settled. */
+  readonly result?: unknown;
+  readonly error?: unknown;
+}
+
+/** The context of the tracing channel `rsl:read`: a replica's `barrier` or a client's `query`. */
+export interface ReadMessage extends DiagnosticSource {
+  /** The name of a client's query to a defined machine, and otherwise undefined. */
+  readonly name: string | undefined;
+  readonly level: ReadLevel;
+  /** One of these is set once the call has settled. */
+  readonly result?: unknown;
+  readonly error?: unknown;
+}
+
+/** A message on `rsl:slot`: the replica has executed a slot, other than by replay at startup. */
+export interface SlotMessage extends DiagnosticSource {
+  readonly slot: Slot;
+  /** The number of commands that were executed. */
+  readonly commands: number;
+  readonly durationMs: number;
+}
+
+/** A message on `rsl:leadership`. `state` is the name of the replica's corresponding event. */
+export interface LeadershipMessage extends DiagnosticSource {
+  readonly state: 'leading' | 'recovered' | 'following';
+  /** Undefined if no leader is known. */
+  readonly leader: ReplicaId | undefined;
+  /** Undefined while following. */
+  readonly ballot: Ballot | undefined;
+}
+
+/** A message on `rsl:membership`: the replica started in a configuration, or entered a new one. */
+export interface MembershipMessage extends DiagnosticSource {
+  readonly membership: Membership;
+}
+
+/** A message on `rsl:alarm`: an alarm of the replica's status began or ended. */
+export interface AlarmMessage extends DiagnosticSource {
+  readonly alarm: Alarm;
+  readonly isActive: boolean;
+}
+
+/** A message on `rsl:stop`. `error` is undefined after `close`. */
+export interface StopMessage extends DiagnosticSource {
+  readonly error: RslError | undefined;
+}
+
+export const commandChannel = tracingChannel<unknown, CommandMessage>('rsl:command');
+export const readChannel = tracingChannel<unknown, ReadMessage>('rsl:read');
+export const slotChannel = channel('rsl:slot');
+const leadershipChannel = channel('rsl:leadership');
+const membershipChannel = channel('rsl:membership');
+const alarmChannel = channel('rsl:alarm');
+const stopChannel = channel('rsl:stop');
+
+export const trace = <M extends object, T>(
+  tracing: TracingChannel<unknown, M>,
+  message: M,
+  run: () => Promise<T>,
+): Promise<T> => tracing.tracePromise(run, message);
+
+export function nameOf(call: unknown): string | undefined {
+  const name = (call as { readonly name?: unknown } | null | undefined)?.name;
+  return typeof name === 'string' ? name : undefined;
+}
+
+export const isSameAlarm = (a: Alarm, b: Alarm): boolean =>
+  a.kind === b.kind && a.member === b.member;
+
+const without = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
+  alarms.filter((alarm) => !others.some((other) => isSameAlarm(alarm, other)));
+
+/** Publishes a replica's events. Subscribers run after the protocol step that caused the event. */
+export class ReplicaDiagnostics implements EventObserver {
+  readonly #source: DiagnosticSource;
+  readonly #alarms = { application: [] as readonly Alarm[], engine: [] as readonly Alarm[] };
+
+  constructor(source: DiagnosticSource) {
+    this.#source = source;
+  }
+
+  prepare({ kind, payload }: ReportedEvent): (() => void) | undefined {
+    const leader = this.#source.replica;
+    switch (kind) {
+      case 'leading':
+      case 'recovered':
+        return this.#prepare(leadershipChannel, [{ state: kind, leader, ballot: payload.ballot }]);
+      case 'following':
+        return this.#prepare(leadershipChannel, [{ state: kind, ...payload, ballot: undefined }]);
+      case 'configuration':
+        return this.#prepare(membershipChannel, [payload]);
+      case 'alarms':
+        return this.#prepare(alarmChannel, this.#updateAlarms(payload));
+      case 'stopped':
+        return this.#prepare(stopChannel, [payload]);
+      default:
+        return undefined;
+    }
+  }
+
+  #prepare(target: Channel, messages: readonly object[]): (() => void) | undefined {
+    if (!target.hasSubscribers || messages.length === 0) return undefined;
+    return () => {
+      for (const message of messages) target.publish({ ...this.#source, ...message });
+    };
+  }
+
+  /** Returns the alarms that began or ended. Both sides may raise the same alarm. */
+  #updateAlarms({ alarms, side }: EventPayload<'alarms'>): readonly object[] {
+    const previous = this.#alarms[side];
+    const others = this.#alarms[side === 'engine' ? 'application' : 'engine'];
+    this.#alarms[side] = alarms;
+    return [
+      ...without(alarms, [...previous, ...others]).map((alarm) => ({ alarm, isActive: true })),
+      ...without(previous, [...alarms, ...others]).map((alarm) => ({ alarm, isActive: false })),
+    ];
+  }
+}
