@@ -1,4 +1,5 @@
 /** The public interface of a replica: its options, methods, status, metrics and events. */
+import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { RslError } from './errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from './limits.ts';
@@ -21,7 +22,7 @@ export interface ReplicaOptions<C, R> {
   readonly group: string;
   /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
   readonly self: ReplicaId;
-  /** `typed({…})` or a raw `StateMachine`. Commands (C) and results (R) default to Uint8Array. */
+  /** `defineMachine({…}).create()`, or a raw `StateMachine`, for which C and R are Uint8Array. */
   readonly stateMachine: StateMachine & { readonly codec?: CommandCodec<C, R> };
   /** Factories for the log and the transport, such as `fileLog(directory)` and `tcp(address)`. */
   readonly log: Factory<LogStore>;
@@ -66,6 +67,7 @@ export interface ReplicaOptions<C, R> {
    * their `remote` field, which `fileLog` and `tcp` set. See docs/decisions/0018-engine-thread.md.
    */
   readonly isolation?: 'inline' | 'thread';
+  /** Defaults to `stderrLogger`, which prints warnings and errors. */
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. Not allowed with `isolation: 'thread'`. */
   readonly clock?: Clock;
@@ -117,14 +119,20 @@ export interface ResultListener {
  */
 export type ReadLevel = 'linearizable' | 'local' | { readonly atLeast: Slot };
 
-/** A member of the configuration, as seen by one replica. */
-export interface MemberStatus {
+/** The connection to another replica, as this replica sees it. */
+export interface PeerStatus {
   readonly id: ReplicaId;
+  readonly addresses: Readonly<Record<string, string>>;
+  /** Whether this replica is connected to it. Always true for the replica itself. */
+  readonly connected: boolean;
+  /** Why it is not connected, if that is known: `connection refused (ECONNREFUSED)`, for example. */
+  readonly lastError?: string;
+}
+
+/** A member of the configuration, as seen by one replica. */
+export interface MemberStatus extends PeerStatus {
   readonly store: StoreId; // The store ID: the random ID of the member's log.
   readonly role: 'voter' | 'observer';
-  readonly addresses: Readonly<Record<string, string>>;
-  /** Whether this replica is connected to the member. Always true for the replica itself. */
-  readonly connected: boolean;
   /** The highest application version that the member allows. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
 }
@@ -171,6 +179,8 @@ export interface ReplicaStatus {
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
+  /** The replicas that this one dials while it has no configuration, from `peers` or `bootstrap`. */
+  readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;
   /** The last slot that was decided and handed to the state machine. Execution may lag behind. */
@@ -252,25 +262,32 @@ export interface Leadership {
 }
 
 /**
- * Maps each event to its payload. Listeners run asynchronously, in the order of the events, and
- * their exceptions are logged and otherwise ignored. Each `leading` is followed by at most
- * one `recovered` with the same ballot and then, unless the replica stops, by `following`.
+ * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. As
+ * with any EventEmitter, an exception in a listener is an uncaught exception; the replica itself is
+ * unaffected. Each `leading` is followed by at most one `recovered` with the same ballot and then,
+ * unless the replica stops, by `following`.
  */
 export interface ReplicaEvents {
   /** This replica became leader. It may not have executed all earlier slots yet. */
-  leading: Leadership;
+  leading: [leadership: Leadership];
   /** The leader has executed every slot that earlier leaders may have decided. */
-  recovered: Leadership;
+  recovered: [leadership: Leadership];
   /** This replica is not the leader. `leader` is undefined if no leader is known. */
-  following: { readonly leader: ReplicaId | undefined };
+  following: [event: { readonly leader: ReplicaId | undefined }];
   /** The group was bootstrapped, or this replica learned of a configuration. */
-  configuration: { readonly membership: Membership };
-  peer: { readonly id: ReplicaId; readonly up: boolean };
+  configuration: [event: { readonly membership: Membership }];
+  peer: [event: { readonly id: ReplicaId; readonly up: boolean }];
+  /**
+   * The replica failed, and `stopped` follows. If neither event has a listener, the error becomes
+   * an uncaught exception once the replica has closed, which ends the process. Removal from the
+   * group (RSL_RETIRED) is not a failure: it is logged, and reported only by `stopped`.
+   */
+  error: [error: RslError];
   /**
    * The replica stopped; `error` is undefined after `close`. This is always the last event and is
    * emitted once. Listeners added afterwards receive it too.
    */
-  stopped: { readonly error: RslError | undefined };
+  stopped: [event: { readonly error: RslError | undefined }];
 }
 
 /** A client session. Each command executes at most once, however often it is resent. */
@@ -295,6 +312,8 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
   ): void;
   /** Ends the session on every replica, and resolves once it has ended on this one. Idempotent. */
   close(options?: CallOptions): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** Options for `openSession`. `timeoutMs` and `signal` apply only to opening the session. */
@@ -333,8 +352,10 @@ export interface SessionRelay {
   /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
   open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
   /**
-   * Like `Replica.proposeMany`, but takes ownership of the bytes. If the codec's `decodeCommand`
-   * throws for any command, this method throws RSL_COMMAND_UNREADABLE and proposes none of them.
+   * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
+   * the codec's `admitCommand` or `decodeCommand`. Throws only for an invalid range or timeout.
+   * `results` receives all other errors, possibly before this method returns, and a rejected command
+   * does not affect the others. The outcome `not-executed` applies only to this copy of a command.
    */
   propose(
     range: SessionCommandRange,
@@ -370,7 +391,7 @@ export interface ExecutedStreamOptions {
 }
 
 /** A running replica. Call its methods only from the thread that started it. */
-export interface Replica<C = Uint8Array, R = Uint8Array> {
+export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<ReplicaEvents> {
   readonly id: ReplicaId;
   /** The limits in effect, including defaults. */
   readonly limits: Limits;
@@ -379,6 +400,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    * the command is forwarded to the leader, and resent to the next leader if it is known not to
    * have executed. Rejects with an RslError whose `outcome` indicates whether the command may still
    * execute. Commands execute in the order proposed, unless the leader changes in between.
+   * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
   propose(command: C, options?: CallOptions): Promise<R>;
   /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */
@@ -413,10 +435,18 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
    */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<C>>;
   /**
-   * Creates the group; call it once, on any one member. Waits until all `members` are up and have
-   * agreed on the configuration. Resolves with `bootstrapped` once a quorum has stored it durably,
-   * or with `already-bootstrapped` if this replica's configuration has exactly these members.
-   * Otherwise rejects with RSL_ALREADY_BOOTSTRAPPED or RSL_BOOTSTRAP_INCOMPLETE.
+   * Creates the group unless it exists. It is safe to call at every start, on any or all members.
+   * Waits until all `members` are up and have agreed on the configuration, and resolves with
+   * `bootstrapped` once a quorum has stored it durably. Resolves with `already-bootstrapped` if the
+   * group exists, and either has these members or has changed its members since it was created. A
+   * replica that is not among `members` never creates the group, but waits to learn of it.
+   *
+   * Rejects with RSL_ALREADY_BOOTSTRAPPED if `members` contradicts the group's unchanged first
+   * configuration, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
+   *
+   * A replica with an empty log knows only `members`, `peers` and whoever has connected to it. So
+   * once a group has grown, list a member that would still have its log if this replica lost its
+   * own. If every listed replica is empty and no other answers, they create a new group.
    */
   bootstrap(
     members: readonly PeerAddress[],
@@ -432,10 +462,13 @@ export interface Replica<C = Uint8Array, R = Uint8Array> {
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
-  /** Adds a listener. Adding the same listener again has no effect. */
-  on<E extends keyof ReplicaEvents>(event: E, listener: (event: ReplicaEvents[E]) => void): void;
-  /** Removes a listener. */
-  off<E extends keyof ReplicaEvents>(event: E, listener: (event: ReplicaEvents[E]) => void): void;
+  /**
+   * Aborts when the replica stops, with its error or RSL_CLOSED as the reason. Use it to release
+   * resources: unlike a listener for `stopped`, it does not count as handling a failure.
+   */
+  readonly ended: AbortSignal;
   /** Fails pending calls, flushes the log, and closes the log and transport. Idempotent. */
   close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }

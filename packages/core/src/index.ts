@@ -5,6 +5,16 @@
  */
 export * from './api.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
+export type {
+  AlarmMessage,
+  CommandMessage,
+  DiagnosticSource,
+  LeadershipMessage,
+  MembershipMessage,
+  ReadMessage,
+  SlotMessage,
+  StopMessage,
+} from './diagnostics.ts';
 export * from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {
@@ -34,6 +44,7 @@ export type {
 } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
 export { type Logger, silentLogger } from './ports/logger.ts';
+export { stderrLogger } from './ports/stderr-logger.ts';
 export type { Factory, OpenContext, ProcessContext } from './ports/factory.ts';
 export type { Random } from './ports/random.ts';
 export type {
@@ -55,6 +66,7 @@ export type { SessionId } from './sessions/session-key.ts';
 export { startReplica } from './start-replica.ts';
 export {
   type Commands,
+  type CreateMachineOptions,
   defineMachine,
   type Machine,
   type MachineInstance,
@@ -69,6 +81,8 @@ export type {
   CommandHandlers,
   MachineContext,
   MachineDefinition,
+  MachineWarning,
+  NotPromise,
   QueryCallOptions,
   QueryCalls,
   QueryHandlers,
@@ -81,9 +95,3 @@ export type {
 export type { Invocation } from './machine/machine-codec.ts';
 export type { Classes } from './values/class-table.ts';
 export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
-export {
-  msgpack,
-  type TypedStateMachine,
-  typed,
-  type ValueCodec,
-} from './typed.ts';

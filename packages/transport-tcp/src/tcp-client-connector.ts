@@ -6,7 +6,7 @@ import {
   type ClientTransportLimits,
   type Clock,
   InvalidOptionError,
-  silentLogger,
+  stderrLogger,
 } from '@rsl/core';
 import {
   type HostPort,
@@ -47,7 +47,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     const settings = parseConnectorOptions(options);
     this.limits = settings;
     this.#clock = options.clock ?? systemClock;
-    const { logger = silentLogger } = options;
+    const { logger = stderrLogger } = options;
     this.context = createClientConnectionContext(settings, this.#clock, logger);
   }
 
@@ -100,8 +100,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     for (const [client, { deadlineMs }] of this.#dialing) {
       if (time.nowMs < deadlineMs) continue;
       counters.increment('handshakesTimedOut');
-      const { handshakeTimeoutMs } = settings;
-      client.fail(new Error(`${client.remote}: no connection within ${handshakeTimeoutMs} ms`));
+      client.timeOut(settings.handshakeTimeoutMs);
     }
     for (const client of this.#connections) client.tick();
     sockets.tick(time.nowMs);

@@ -17,6 +17,18 @@ export const errorCodes = {
     meaning: 'No leader accepted the command before the timeout.',
     action: 'Retry. If the error persists, check that a majority of members is up and connected.',
   },
+  RSL_UNREACHABLE: {
+    class: 'UnreachableError',
+    outcome: 'not-executed',
+    meaning: 'A client reached no replica of its group before the timeout.',
+    action: 'The message says what each address answered. Check the addresses and the replicas.',
+  },
+  RSL_CLIENT_REFUSED: {
+    class: 'ClientRefusedError',
+    outcome: 'not-executed',
+    meaning: "Each of a client's addresses belongs to another group or speaks another protocol.",
+    action: 'The message says what each address answered. Correct `group` or `addresses`.',
+  },
   RSL_OVERLOADED: {
     class: 'OverloadedError',
     outcome: 'not-executed',
@@ -100,10 +112,10 @@ export const errorCodes = {
     class: 'CommandExceptionError',
     outcome: 'executed',
     meaning:
-      'The `execute` function of a typed state machine threw an exception other than ' +
+      'The handler of a command threw an exception other than ' +
       'ApplicationError. Changes that it made before the exception remain, on every replica.',
     action:
-      'Check the command, and validate such commands in `execute`. A fix that changes the ' +
+      'Check the command, and validate such commands in the handler. A fix that changes the ' +
       'outcome of a command needs a new application version; see docs/guide/upgrades.md.',
   },
   RSL_ALREADY_BOOTSTRAPPED: {
@@ -280,14 +292,6 @@ export const errorCodes = {
     meaning: 'An operator skipped the slot of the command, so no replica executes it.',
     action: 'Retry the command, unless it is the one that crashed the state machine.',
   },
-  RSL_APPLICATION: {
-    class: 'CommandFailedError',
-    outcome: 'executed',
-    meaning:
-      'The command executed and the state machine threw an ApplicationError. Changes made ' +
-      'before the throw are not rolled back.',
-    action: 'Inspect `applicationCode` and `data`, which the application defines.',
-  },
   RSL_STREAM_BEHIND: {
     class: 'StreamBehindError',
     outcome: 'none',
@@ -305,6 +309,12 @@ export const errorCodes = {
     outcome: 'none',
     meaning: 'A connection was refused: wrong group or version, or a wrong or duplicate ID.',
     action: 'Compare the group names, addresses and replica IDs on both sides.',
+  },
+  RSL_CONNECT_FAILED: {
+    class: 'ConnectError',
+    outcome: 'none',
+    meaning: 'A client could not connect to one address. `reason` says what answered, if anything.',
+    action: 'Check the address, and that a replica serves clients there.',
   },
   RSL_LISTEN_FAILED: {
     class: 'ListenError',

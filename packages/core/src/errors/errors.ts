@@ -29,6 +29,22 @@ export class NotLeaderError extends RslError {
   }
 }
 
+/** A client reached no replica of its group before the timeout. */
+export class UnreachableError extends RslError {
+  override readonly name = 'UnreachableError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_UNREACHABLE', 'not-executed', message, options);
+  }
+}
+
+/** Each of a client's addresses belongs to another group or speaks another protocol. */
+export class ClientRefusedError extends RslError {
+  override readonly name = 'ClientRefusedError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_CLIENT_REFUSED', 'not-executed', message, options);
+  }
+}
+
 /** A bounded queue is full. Retry with backoff. */
 export class OverloadedError extends RslError {
   override readonly name = 'OverloadedError';
@@ -152,8 +168,8 @@ export class StoreRollbackError extends RslError {
 /** Bytes received from a peer are malformed. */
 export class FrameError extends RslError {
   override readonly name = 'FrameError';
-  constructor(message: string) {
-    super('RSL_FRAME_INVALID', 'none', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_FRAME_INVALID', 'none', message, options);
   }
 }
 
@@ -162,6 +178,44 @@ export class PeerRefusedError extends RslError {
   override readonly name = 'PeerRefusedError';
   constructor(message: string) {
     super('RSL_PEER_REFUSED', 'none', message);
+  }
+}
+
+/**
+ * Why a client could not connect:
+ *
+ * - `refused`: nothing listens at the address.
+ * - `dns`: the host name could not be resolved.
+ * - `unreachable`: another network error, such as a missing route.
+ * - `timeout`: the connection or its handshake took too long.
+ * - `closed`: the other end closed the connection during the handshake.
+ * - `not-rsl`: another kind of server answered.
+ * - `incompatible`: the handshake was corrupt or has another version.
+ * - `peer-port`: the port accepts only replicas.
+ * - `not-serving`: the replica does not serve clients at the moment.
+ * - `too-many-connections`: the replica has reached its limit on client connections.
+ */
+export type ConnectFailureReason =
+  | 'refused'
+  | 'dns'
+  | 'unreachable'
+  | 'timeout'
+  | 'closed'
+  | 'not-rsl'
+  | 'incompatible'
+  | 'peer-port'
+  | 'not-serving'
+  | 'too-many-connections';
+
+/** A client's attempt to connect to one address failed. The message starts with the address. */
+export class ConnectError extends RslError {
+  override readonly name = 'ConnectError';
+  readonly address: string;
+  readonly reason: ConnectFailureReason;
+  constructor(address: string, reason: ConnectFailureReason, text: string, options?: ErrorOptions) {
+    super('RSL_CONNECT_FAILED', 'none', `${address}: ${text}`, options);
+    this.address = address;
+    this.reason = reason;
   }
 }
 
@@ -185,15 +239,15 @@ export class DeviceUnavailableError extends RslError {
 export class InvalidOptionError extends RslError {
   override readonly name = 'InvalidOptionError';
   readonly option: string;
-  constructor(option: string, message: string) {
-    super('RSL_INVALID_OPTION', 'not-executed', `${option}: ${message}`);
+  constructor(option: string, message: string, options?: ErrorOptions) {
+    super('RSL_INVALID_OPTION', 'not-executed', `${option}: ${message}`, options);
     this.option = option;
   }
 }
 
 /**
- * Throw this from `execute` in a typed state machine to fail a command without stopping the
- * replica. It becomes the command's result, and `propose` rejects with a CommandFailedError.
+ * Throw this from a command or query of a machine to fail the call without stopping the replica.
+ * The caller gets an ApplicationError with the same fields. It is not an RslError.
  * Changes made before the throw are not rolled back, so validate before modifying the state.
  */
 export class ApplicationError extends Error {
@@ -210,20 +264,6 @@ export class ApplicationError extends Error {
   }
 }
 
-/** The command executed, and the state machine threw an ApplicationError. */
-export class CommandFailedError extends RslError {
-  override readonly name = 'CommandFailedError';
-  /** `applicationCode` and `data` are the ApplicationError's `code` and `data`. */
-  readonly applicationCode: string;
-  readonly data: unknown;
-
-  constructor(applicationCode: string, message: string, data: unknown) {
-    super('RSL_APPLICATION', 'executed', message);
-    this.applicationCode = applicationCode;
-    this.data = data;
-  }
-}
-
 /** Uses `inspect`, because `String` throws for some values, such as `Object.create(null)`. */
 function messageOf(cause: unknown): string {
   try {
@@ -234,7 +274,7 @@ function messageOf(cause: unknown): string {
   }
 }
 
-/** A typed state machine threw an exception other than ApplicationError, and kept running. */
+/** A command's handler threw an exception other than ApplicationError. The replica continues. */
 export class CommandExceptionError extends RslError {
   override readonly name = 'CommandExceptionError';
   /** `cause` is the exception. It is undefined for a resent command, whose result was cached. */
@@ -391,8 +431,8 @@ export class UnsupportedValueError extends RslError {
 /** The client's session has ended. The command may have executed on an earlier attempt. */
 export class SessionExpiredError extends RslError {
   override readonly name = 'SessionExpiredError';
-  constructor(message: string) {
-    super('RSL_SESSION_EXPIRED', 'unknown', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_SESSION_EXPIRED', 'unknown', message, options);
   }
 }
 
@@ -434,8 +474,8 @@ export class SnapshotCorruptError extends RslError {
   readonly file: string;
   /** Byte offset in `file`. */
   readonly offset: number;
-  constructor(file: string, offset: number, problem: string) {
-    super('RSL_SNAPSHOT_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}`);
+  constructor(file: string, offset: number, problem: string, options?: ErrorOptions) {
+    super('RSL_SNAPSHOT_CORRUPT', 'none', `${file}, byte ${offset}: ${problem}`, options);
     this.file = file;
     this.offset = offset;
   }
@@ -444,8 +484,12 @@ export class SnapshotCorruptError extends RslError {
 /** The snapshot was deleted or replaced. */
 export class SnapshotGoneError extends RslError {
   override readonly name = 'SnapshotGoneError';
-  constructor(slot: number) {
-    super('RSL_SNAPSHOT_GONE', 'none', `the snapshot of slot ${slot} was deleted or replaced`);
+  constructor(snapshot: { readonly slot: number } | { readonly digest: string }) {
+    const name =
+      'slot' in snapshot
+        ? `of slot ${snapshot.slot}`
+        : `with digest ${snapshot.digest.slice(0, 64)}`;
+    super('RSL_SNAPSHOT_GONE', 'none', `the snapshot ${name} was deleted or replaced`);
   }
 }
 
@@ -463,8 +507,8 @@ export class IllegalChangeError extends RslError {
 /** A membership change timed out, and may still take effect. */
 export class ChangeUnfinishedError extends RslError {
   override readonly name = 'ChangeUnfinishedError';
-  constructor(message: string) {
-    super('RSL_CHANGE_UNFINISHED', 'unknown', message);
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_CHANGE_UNFINISHED', 'unknown', message, options);
   }
 }
 

@@ -11,7 +11,8 @@ export interface ClientConnectionEvents {
   drain(): void;
   /**
    * The connection ended. Called at most once, and not on the side that called `close`. `error` may
-   * be of any type: `connectClient` exposes it only as the `cause` of its own errors.
+   * be of any type: `connectClient` quotes its message, and makes it the `cause` of its own errors.
+   * A ConnectError lets the client tell another protocol from a failure that is worth retrying.
    */
   closed(error: Error | undefined): void;
 }

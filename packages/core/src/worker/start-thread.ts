@@ -2,7 +2,7 @@
 import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads';
 import type { ReplicaOptions } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import type { ReplicaEventEmitter } from '../events.ts';
+import type { ReplicaEventQueue } from '../events.ts';
 import type { ResolvedOptions } from '../options.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
@@ -22,7 +22,7 @@ export async function startThread<C, R>(
   options: ReplicaOptions<C, R>,
   resolved: ResolvedOptions,
   context: OpenContext,
-  events: ReplicaEventEmitter,
+  events: ReplicaEventQueue,
 ): Promise<ReplicaSides> {
   const log = requireFactorySpec('log', options.log);
   const transport = requireFactorySpec('transport', options.transport);
@@ -84,6 +84,6 @@ function createWorker(workerData: EngineThreadData): Worker {
   } catch (error) {
     if (!(error instanceof DOMException) || error.name !== 'DataCloneError') throw error;
     const reason = `the options cannot be cloned for the engine thread: ${error.message}`;
-    throw new InvalidOptionError('isolation', reason);
+    throw new InvalidOptionError('isolation', reason, { cause: error });
   }
 }
