@@ -18,6 +18,7 @@ import {
   type RslError,
   StoreRollbackError,
 } from '../errors/errors.ts';
+import { logStop } from '../events.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Support } from '../options.ts';
@@ -25,7 +26,7 @@ import { zeroBallot } from '../paxos/ballot.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
-import type { Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { Member, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
 import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -42,7 +43,7 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { foreignConfigurationOf, routeFrame } from './inbound.ts';
-import { describeConnections } from './members/connection-report.ts';
+import { describeConnections, peerStatusOf } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
@@ -133,7 +134,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
     this.#rollbackDetector = new RollbackDetector(context, timings.statusIntervalMs, storeVersions);
     this.#ticker = new Ticker(context, timings.tickMs, this.#batcher);
-    this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership);
+    this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership, options.peers);
     this.#membershipTracker = new MembershipTracker(context);
     this.#quiescence = new Quiescence(context, timings);
     this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
@@ -243,6 +244,7 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   bootstrap(members: readonly PeerAddress[], deadlineMs: number): ReturnType<Engine['bootstrap']> {
+    this.wake();
     return this.#bootstrapper.bootstrap(members, deadlineMs);
   }
 
@@ -389,7 +391,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #isIdle(): boolean {
     if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#groupCommit.isIdle)
       return false;
-    if (!this.#memberMonitor.isIdle) return false;
+    if (!this.#memberMonitor.isIdle || !this.#bootstrapper.isIdle) return false;
     return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
@@ -606,7 +608,7 @@ export class LocalEngine implements Engine, TransportEvents {
   fail(error: RslError): void {
     if (this.#stopped) return;
     this.#failure = error;
-    this.#options.logger.error({ code: error.code, err: error }, 'replica failed');
+    logStop(this.#options.logger, error);
     this.stop();
   }
 
@@ -644,7 +646,7 @@ export class LocalEngine implements Engine, TransportEvents {
         const { id, role, store } = member;
         const applicationVersion =
           this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-        return { ...this.#peerStatus(member, store), store, role, applicationVersion };
+        return { ...this.#peerStatus(member), store, role, applicationVersion };
       }),
       peers: (membership.members.length > 0 ? [] : this.#dialedPeers).map((peer) =>
         this.#peerStatus(peer),
@@ -662,18 +664,12 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #connect(peers: readonly PeerAddress[]): void {
-    this.#dialedPeers = peers;
+    this.#dialedPeers = peers.slice(0, this.#options.limits.membersMax); // Bounds the status.
     this.#endpoint?.setPeers(peers);
   }
 
-  #peerStatus({ id, addresses }: PeerAddress, store?: StoreId): PeerStatus {
-    const peer = this.#connected.get(id);
-    const isExpected = peer !== undefined && peer.store === (store ?? peer.store);
-    if (id === this.#options.self || isExpected) return { id, addresses, connected: true };
-    const lastError = peer
-      ? `answered with another log (store ${peer.store}, not ${store}), so it cannot vote`
-      : this.#endpoint?.lastError?.(id);
-    return { id, addresses, connected: false, ...(lastError !== undefined && { lastError }) };
+  #peerStatus(peer: PeerAddress | Member): PeerStatus {
+    return peerStatusOf(peer, this.#options.self, this.#connected, this.#endpoint);
   }
 
   /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */
