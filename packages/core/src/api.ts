@@ -125,7 +125,7 @@ export interface PeerStatus {
   readonly addresses: Readonly<Record<string, string>>;
   /** Whether this replica is connected to it. Always true for the replica itself. */
   readonly connected: boolean;
-  /** Why it is not connected, if that is known: `connection refused (ECONNREFUSED)`, for example. */
+  /** Why it is not connected, if known, such as `connection refused (ECONNREFUSED)`. */
   readonly lastError?: string;
 }
 
@@ -179,7 +179,7 @@ export interface ReplicaStatus {
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
   readonly members: readonly MemberStatus[];
-  /** The replicas that this one dials while it has no configuration, from `peers` or `bootstrap`. */
+  /** The replicas from `peers` or `bootstrap` that this one dials until it has a configuration. */
   readonly peers: readonly PeerStatus[];
   /** The oldest slot that is still in the log. */
   readonly firstSlot: Slot;

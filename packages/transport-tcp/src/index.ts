@@ -120,7 +120,7 @@ export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
   };
 }
 
-/** Recreates the transport of a {@link tcpEndpoint} on a worker thread. Only the library calls it. */
+/** Recreates the transport of a {@link tcpEndpoint} on a worker; see `Factory.remote`. */
 export function remoteTcpEndpoint(data: unknown): Factory<TcpTransport, ProcessContext> {
   const { options, port } = data as { readonly options: TcpOptions; readonly port: SharedPortData };
   return sharedTransport(parseTcpOptions(options), new SharedPort(port));

@@ -227,8 +227,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'accepts a client handshake of another version',
         rule: 'S8',
-        find: 'if (bytes[4] !== version || bytes.readUIntLE(5, 3) !== 0) {',
-        replace: 'if (bytes.readUIntLE(5, 3) !== 0) {',
+        find: 'if (bytes[4] !== version || bytes.readUInt16LE(5) !== lineBreak) {',
+        replace: 'if (bytes.readUInt16LE(5) !== lineBreak) {',
       },
     ],
   ),

@@ -16,7 +16,8 @@ export class ForeignProtocolError extends FrameError {
 
   constructor(bytes: Uint8Array) {
     const start = Buffer.from(bytes.subarray(0, shownBytesMax)).toString('latin1');
-    const firstBytes = `"${escapeText(start, /[^ -~]/g)}"${bytes.length > shownBytesMax ? '...' : ''}`;
+    const ellipsis = bytes.length > shownBytesMax ? '...' : '';
+    const firstBytes = `"${escapeText(start, /[^ -~]/g)}"${ellipsis}`;
     super(`handshake: invalid magic in ${firstBytes}`);
     this.firstBytes = firstBytes;
   }

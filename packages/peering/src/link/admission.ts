@@ -88,7 +88,7 @@ export function refuseConnection(
   connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
 
-/** Says what answered, given its reason for a refusal. The reason may be unknown to this version. */
+/** Says what answered, given its reason for a refusal. This version may not know the reason. */
 export function describeRefusal(reason: string, responder?: Responder): string {
   if (reason === 'client-port')
     return "an RSL client-only port answered; use the replica's peer address";
