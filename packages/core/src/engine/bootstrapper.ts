@@ -448,13 +448,13 @@ export class Bootstrapper {
     const self = this.#context.self.id;
     const members = addresses.map((member) => this.#context.peerStatus(member));
     const missing = members.filter(({ connected }) => !connected);
-    let message = 'not every member responded in time; bootstrap again with the same members';
+    let problem = 'not every member responded in time; bootstrap again with the same members';
     if (!addresses.some(({ id }) => id === self)) {
-      const problem = `replica ${self} is not among members ${idsOf(addresses)}`;
-      message = `${problem}, and none of them reported a group; bootstrap one of them first`;
+      const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
+      problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
     } else if (missing.length > 0)
-      message = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
-    message += `. The members are:${listConnections(members, self)}`;
+      problem = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
+    const message = `${problem}. The members are:${listConnections(members, self)}`;
     return new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message);
   }
 }

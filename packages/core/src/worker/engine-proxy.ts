@@ -4,8 +4,8 @@ import type { Counters } from '../metrics/counters.ts';
 import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
-import { describeConnections } from '../engine/members/connection-report.ts';
 import { logStop } from '../events.ts';
+import { describeConnections } from '../engine/members/connection-report.ts';
 import type { Limits, Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -199,7 +199,7 @@ export class EngineProxy implements Engine {
     const { application } = this.#options;
     application.leadership.end();
     application.close(failure);
-    const error = new ClosedError('the replica stopped before bootstrap completed');
+    const error = new ClosedError('the replica stopped before bootstrap completed', { cause: failure });
     for (const { reject } of this.#bootstraps.values()) reject(error);
     this.#bootstraps.clear();
     this.#options.send({ kind: 'close' });
