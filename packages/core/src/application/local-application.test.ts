@@ -26,6 +26,7 @@ function setUp(machine = new FailingMachine()) {
   const engine = {
     wakes: 0,
     refusesCommands: false,
+    describeConnections: () => 'No member is connected',
     onLayerDivergence: () => {},
     wake: () => void (engine.wakes += 1),
   };

@@ -34,6 +34,7 @@ function createFixture(membership?: Membership, agreed?: Membership, initialStat
     {
       groupName,
       self: { id: 1, store: storeOf(1) },
+      peerStatus: (peer) => ({ ...peer, connected: true }),
       connectedPeers: () => [2, 3].map((id) => ({ id, store: storeOf(id) })),
       send: (to, message) => sent.push({ to, message }),
       persist: (record, then) => writes.push({ record, then }),

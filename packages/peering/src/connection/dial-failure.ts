@@ -16,15 +16,16 @@ export class ForeignProtocolError extends FrameError {
 
   constructor(bytes: Uint8Array) {
     const start = Buffer.from(bytes.subarray(0, shownBytesMax)).toString('latin1');
-    const firstBytes = `"${escapeText(start)}"${bytes.length > shownBytesMax ? '...' : ''}`;
+    const ellipsis = bytes.length > shownBytesMax ? '...' : '';
+    const firstBytes = `"${escapeText(start, /[^ -~]/g)}"${ellipsis}`;
     super(`handshake: invalid magic in ${firstBytes}`);
     this.firstBytes = firstBytes;
   }
 }
 
-/** Escapes all but printable ASCII, so that another program's bytes are safe to show. */
-export function escapeText(text: string): string {
-  return text.replaceAll(/[^ -~]/g, (character) => {
+/** Makes another program's text safe to show. By default, it escapes control characters. */
+export function escapeText(text: string, unsafe = /\p{C}/gu): string {
+  return text.replaceAll(unsafe, (character) => {
     if (character === '\r') return String.raw`\r`;
     if (character === '\n') return String.raw`\n`;
     const code = character.charCodeAt(0);

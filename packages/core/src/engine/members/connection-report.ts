@@ -1,7 +1,28 @@
-/** Describes this replica's connections, for the errors of calls that have timed out. */
+/** Describes this replica's connections, for its status and for calls that have timed out. */
 import type { PeerStatus } from '../../api.ts';
 import type { EngineStatus } from '../../boundary.ts';
-import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Member, ReplicaId } from '../../paxos/membership.ts';
+import type { Endpoint, PeerAddress, PeerIdentity } from '../../ports/transport.ts';
+
+/** A member counts as connected only if it has the log (store) that the configuration lists. */
+export function peerStatusOf(
+  peer: PeerAddress | Member,
+  self: ReplicaId,
+  connectedPeers: ReadonlyMap<ReplicaId, PeerIdentity>,
+  endpoint: Endpoint | undefined,
+): PeerStatus {
+  const { id, addresses } = peer;
+  const store = connectedPeers.get(id)?.store;
+  const expected = 'store' in peer ? peer.store : store;
+  if (id === self || (store !== undefined && store === expected)) {
+    return { id, addresses, connected: true };
+  }
+  const lastError =
+    store === undefined
+      ? endpoint?.lastError?.(id)
+      : `answered with another log (store ${store}, not ${expected}), so it cannot vote`;
+  return { id, addresses, connected: false, ...(lastError !== undefined && { lastError }) };
+}
 
 /** Returns one indented line for each replica. Every line starts with a line break. */
 export function listConnections(peers: readonly PeerStatus[], self: ReplicaId): string {
