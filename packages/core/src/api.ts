@@ -346,8 +346,8 @@ export interface SessionRelay {
   /**
    * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
    * the codec's `admitCommand` or `decodeCommand`. Throws only for an invalid range or timeout.
-   * `results` receives all other errors, possibly before this method returns, and a rejected command
-   * does not affect the others. The outcome `not-executed` applies only to this copy of a command.
+   * `results` receives all other errors, possibly before this method returns, and a rejected
+   * command does not affect the others. `not-executed` applies only to this copy of a command.
    */
   propose(
     range: SessionCommandRange,

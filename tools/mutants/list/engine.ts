@@ -145,8 +145,8 @@ const proposalQueue = inFile(
     {
       name: 'reports a sent command as not executed when it times out',
       rule: 'P9',
-      find: 'deadlineError(state !== stateQueued, cause)',
-      replace: 'deadlineError(false, cause)',
+      find: 'this.#fail(s, (state) => errorFor(state !== stateQueued));\n  }\n\n  cancel',
+      replace: 'this.#fail(s, () => errorFor(false));\n  }\n\n  cancel',
     },
     {
       name: 'reports a sent command as not executed when it is aborted',

@@ -69,8 +69,8 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
   /** The session's ID. The first command opens a session, and an expired session is replaced. */
   readonly session: SessionId | undefined;
   /**
-   * Rejects new calls, closes the session if connected (waiting up to 1 s), and then fails the calls
-   * that are still pending. Idempotent.
+   * Rejects new calls, closes the session if connected (waiting up to 1 s), and then fails the
+   * calls that are still pending. Idempotent.
    */
   close(): Promise<void>;
   /** Calls `close`, for `await using`. */

@@ -1,7 +1,7 @@
 /**
  * Holds a client's queries until they are answered. The unsent queries of one consistency level go
- * out as one request, for which the replica waits on one read barrier. A query never joins a request
- * that was already sent, because that request's barrier may predate a write that the query must see.
+ * out as one request, for which the replica waits on one read barrier. A query never joins a
+ * request that was already sent, whose barrier may predate a write that the query must see.
  */
 import { ensures } from '@rsl/contracts';
 import type { ReadLevel } from '../api.ts';

@@ -280,7 +280,7 @@ export class RequestDispatcher implements ProposalSink {
     if (session === undefined) throw new FrameError('received results without a session');
     // Ignore late results for an expired session: its commands have already been rejected.
     if (!this.#isCurrentSession(session)) return;
-    // Sending a command does not renew the session, because the replica may reject it before the log.
+    // Only a result shows that the session was renewed: a rejected command never enters the log.
     this.#sessionUsedMs = this.#options.clock.nowMs();
     this.#backoffMs = backoffMsMin;
     this.#responseTimeout.onResponse();
