@@ -213,6 +213,9 @@ importers:
       '@rsl/log-nvm':
         specifier: workspace:^
         version: link:../../packages/log-nvm
+      '@rsl/node':
+        specifier: workspace:^
+        version: link:../../packages/node
       '@rsl/snapshot':
         specifier: workspace:^
         version: link:../../packages/snapshot
@@ -319,6 +322,28 @@ importers:
       '@rsl/storage':
         specifier: workspace:*
         version: link:../storage
+
+  packages/node:
+    dependencies:
+      '@rsl/config-change':
+        specifier: workspace:^
+        version: link:../config-change
+      '@rsl/core':
+        specifier: workspace:^
+        version: link:../core
+      '@rsl/log-file':
+        specifier: workspace:^
+        version: link:../log-file
+      '@rsl/snapshot':
+        specifier: workspace:^
+        version: link:../snapshot
+      '@rsl/transport-tcp':
+        specifier: workspace:^
+        version: link:../transport-tcp
+    devDependencies:
+      get-port:
+        specifier: 'catalog:'
+        version: 7.2.0
 
   packages/peering:
     dependencies:

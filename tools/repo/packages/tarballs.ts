@@ -11,6 +11,7 @@ export const packages = [
   'core',
   'log-file',
   'log-nvm',
+  'node',
   'snapshot',
   'transport-rdma',
   'transport-tcp',

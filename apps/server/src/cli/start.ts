@@ -1,9 +1,6 @@
-/** `rsl-server start`: starts the replica and its listeners, and handles shutdown. */
-import { join } from 'node:path';
-import { type Logger, type Replica, type RslError, startReplica } from '@rsl/core';
-import { type ClientServer, serveClients } from '@rsl/core/client';
-import type { Layer } from '@rsl/core/protocol';
-import { fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
+/** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
+import type { ClientListener, Factory, Logger, Replica, RslError } from '@rsl/core';
+import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
 import { formatAddress, tcpListener } from '@rsl/transport-tcp';
 import { formatFailure } from '../cli-common/failure.ts';
 import { defaultClientLimits } from '../client-limits.ts';
@@ -11,9 +8,8 @@ import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
-import { bootstrapGroup } from './bootstrap-group.ts';
-import { logReplicaEvents } from './event-logging.ts';
-import { computeSnapshotLimits, createLogFactory } from './log-store.ts';
+import { logNodeEvents } from './event-logging.ts';
+import { selectLog } from './log-store.ts';
 import { createLogger } from './logger.ts';
 import { createTransportFactory } from './replica-transport.ts';
 import type { StartSettings } from './start-settings.ts';
@@ -34,23 +30,27 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const logger = createLogger({ id, level, format });
   const machine = new KeyValueMachine(settings.maxOutputBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
-  const members = new MembersAdmin(logger, { renewsLostStores: settings.renewLostStores });
-  // Layers are plugins that extend the replica, here with snapshots and membership changes.
-  const layers = [openSnapshots(settings, snapshotAdmin), members.layer];
-  const replica = await openReplica(settings, machine, layers, logger);
-  // Subscribe before the next await, because `stopped` fires only once and may fire during startup.
+  const node = await openNode(settings, machine, snapshotAdmin, logger);
+  const { replica, clients: sessionServer } = node;
+  // The shutdown code reports a fatal error, which `stopped` also carries.
+  node.on('error', () => {});
   const stopped = new Promise<RslError | undefined>((resolve) => {
-    replica.on('stopped', ({ error }) => resolve(error));
+    node.once('stopped', ({ error }) => resolve(error));
   });
-  logReplicaEvents(replica, logger);
+  snapshotAdmin.attach(node.snapshots);
+  logNodeEvents(node, logger);
+  const members = new MembersAdmin(node.members.layer, logger);
   const context = { settings, replica, machine, snapshots: snapshotAdmin, members, logger };
-  const { server, sessionServer } = await serve(context);
-  const stop = installShutdown(context, server, stopped);
-  void members.retired.then(() => {
+  const server = await serveRedis(context).catch(async (error: unknown) => {
+    await node.close();
+    throw error;
+  });
+  const stop = installShutdown(node, server, stopped, logger);
+  node.once('retired', () => {
     server.drain(drainMs);
     setTimeout(() => void stop('added back to the group', 1), retireTimeoutMs).unref();
     // Clients of @rsl/core/client need no draining, because they retry on another replica.
-    return sessionServer?.close();
+    void sessionServer?.close();
   });
   const endpoints = {
     clients: server.address,
@@ -59,24 +59,27 @@ export async function startServer(settings: StartSettings): Promise<void> {
     data: settings.data,
   };
   logger.info({ event: 'ready', group: settings.group, ...endpoints }, 'ready');
-  if (settings.bootstrap) await bootstrapGroup(replica, settings.members, logger);
 }
 
-function openReplica(
+function openNode(
   settings: StartSettings,
   machine: KeyValueMachine,
-  layers: readonly Layer[],
+  snapshotAdmin: SnapshotAdmin,
   logger: Logger,
-): Promise<Replica> {
-  const { id, group, groupVersionMax, lease, members } = settings;
-  return startReplica({
+): Promise<RslNode<KeyValueMachine>> {
+  const { bootstrap, id, group, groupVersionMax, lease, members } = settings;
+  return startNode({
+    machine,
+    id,
     group,
-    self: id,
-    stateMachine: machine,
-    layers,
-    log: createLogFactory(settings),
+    members: Object.fromEntries(members.map((member) => [member.id, member.addresses])),
+    dataDir: settings.data,
+    bootstrap,
+    renewsLostStores: settings.renewLostStores,
+    log: selectLog(settings),
     transport: createTransportFactory(settings),
-    peers: members.filter((member) => member.id !== id),
+    clients: createSessionListener(settings),
+    snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshotAdmin.onProgress },
     skip: settings.skipSlots,
     unskip: settings.unskipSlots,
     limits: {
@@ -93,18 +96,23 @@ function openReplica(
   });
 }
 
-function openSnapshots(settings: StartSettings, admin: SnapshotAdmin): Snapshots {
-  const layer = snapshots({
-    store: fileSnapshots(join(settings.data, 'snapshots'), { direct: settings.direct }),
-    ...computeSnapshotLimits(settings),
-    everyMs: settings.snapshotEveryMs,
-    keep: settings.snapshotKeep,
-    followersOnly: settings.snapshotFollowersOnly,
-    bytesPerSecondMax: settings.snapshotBytesPerSecond,
-    onProgress: admin.onProgress,
-  });
-  admin.attach(layer);
-  return layer;
+const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
+  store: { direct: settings.direct },
+  everyBytes: settings.snapshotEveryBytes,
+  everySlots: settings.snapshotEverySlots,
+  everyMs: settings.snapshotEveryMs,
+  retainBytes: settings.retainBytes,
+  retainSlots: settings.retainSlots,
+  keep: settings.snapshotKeep,
+  followersOnly: settings.snapshotFollowersOnly,
+  bytesPerSecondMax: settings.snapshotBytesPerSecond,
+});
+
+/** Serves *session clients*, those that use @rsl/core/client, if `--session-listen` is set. */
+function createSessionListener(settings: StartSettings): Factory<ClientListener> | false {
+  const { sessionListen, allowPlaintext, maxConnections: connectionsMax } = settings;
+  if (sessionListen === undefined) return false;
+  return tcpListener(formatAddress(sessionListen), { allowPlaintext, connectionsMax });
 }
 
 interface StartContext {
@@ -114,22 +122,6 @@ interface StartContext {
   readonly snapshots: SnapshotAdmin;
   readonly members: MembersAdmin;
   readonly logger: Logger;
-}
-
-interface Servers {
-  readonly server: RespServer;
-  readonly sessionServer: ClientServer | undefined;
-}
-
-async function serve(context: StartContext): Promise<Servers> {
-  try {
-    const sessionServer = await serveSessions(context);
-    return { sessionServer, server: await serveRedis(context) };
-  } catch (error) {
-    // Closing the replica also closes the session server, if that has already started.
-    await context.replica.close();
-    throw error;
-  }
 }
 
 function serveRedis({ settings, ...rest }: StartContext): Promise<RespServer> {
@@ -145,22 +137,14 @@ function serveRedis({ settings, ...rest }: StartContext): Promise<RespServer> {
   return RespServer.listen({ listen, allowPlaintext, limits, ...rest });
 }
 
-/** Serves *session clients*, those that use @rsl/core/client, if `--session-listen` is set. */
-async function serveSessions(context: StartContext): Promise<ClientServer | undefined> {
-  const { settings, replica, machine, logger } = context;
-  const { sessionListen, allowPlaintext, maxConnections: connectionsMax } = settings;
-  if (sessionListen === undefined) return undefined;
-  const listen = tcpListener(formatAddress(sessionListen), { allowPlaintext, connectionsMax });
-  return serveClients(replica, { listen, stateMachine: machine, logger });
-}
-
 type Stop = (reason: string, exitCode: number) => Promise<void>;
 
 /** Shuts down on a signal or a fatal replica error. A second signal exits immediately. */
 function installShutdown(
-  { replica, logger }: StartContext,
+  node: Pick<RslNode, 'close'>,
   server: RespServer,
   stopped: Promise<RslError | undefined>,
+  logger: Logger,
 ): Stop {
   let isStopping = false;
   const stop: Stop = async (reason, exitCode) => {
@@ -172,7 +156,7 @@ function installShutdown(
       process.exit(1);
     }, shutdownTimeoutMs).unref();
     await server.close(clientCloseTimeoutMs);
-    await replica.close();
+    await node.close();
     logger.info({ event: 'stopped', exitCode }, 'stopped');
     process.exit(exitCode);
   };

@@ -1,13 +1,12 @@
 /** The server side of membership administration, used by RSL.MEMBERS and INFO. */
-import {
-  type LaggingMember,
-  type ChangeCallOptions,
-  type ChangeResult,
-  type ConfigChange,
-  configChange,
-  type GroupMember,
-  type GroupStatus,
-  type MembersEdit,
+import type {
+  LaggingMember,
+  ChangeCallOptions,
+  ChangeResult,
+  ConfigChange,
+  GroupMember,
+  GroupStatus,
+  MembersEdit,
 } from '@rsl/config-change';
 import type { Logger, ReplicaStatus } from '@rsl/core';
 
@@ -27,26 +26,19 @@ export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms
 }
 
 export class MembersAdmin {
-  /** The plugin that implements membership changes. Pass it to `startReplica` in `layers`. */
-  readonly layer: ConfigChange;
-  /** Resolves once this replica has been removed from the group and its data is not needed. */
-  readonly retired: Promise<void>;
+  readonly #layer: ConfigChange;
   readonly #logger: Logger;
   #lagging: readonly LaggingMember[] = [];
 
-  /** With `renewsLostStores`, a member that lost its disk regains its vote automatically. */
-  constructor(logger: Logger, options: { readonly renewsLostStores: boolean }) {
+  /** `layer` is the plugin that implements membership changes. */
+  constructor(layer: ConfigChange, logger: Logger) {
+    this.#layer = layer;
     this.#logger = logger;
-    let onRetired = (): void => undefined;
-    this.retired = new Promise((resolve) => {
-      onRetired = resolve;
-    });
-    this.layer = configChange({ ...options, onRetired });
   }
 
   /** Undefined until this replica is in a group. */
   get state(): MembersState | undefined {
-    const { group } = this.layer;
+    const { group } = this.#layer;
     if (group === undefined) return undefined;
     const highestSlot = Math.max(0, ...group.members.map(({ through }) => through));
     const members = group.members.map((member) => {
@@ -62,7 +54,7 @@ export class MembersAdmin {
       this.#lagging = lagging;
     };
     try {
-      return await this.layer.change(edit, { ...options, onProgress });
+      return await this.#layer.change(edit, { ...options, onProgress });
     } finally {
       this.#lagging = [];
     }

@@ -6,7 +6,7 @@ import { InvalidOptionError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
-import { ClassTable } from '../values/class-table.ts';
+import { type Classes, ClassTable } from '../values/class-table.ts';
 import type {
   AnyDefinition,
   CommandCalls,
@@ -27,6 +27,8 @@ export interface Machine<S = unknown, C = unknown, Q = unknown> {
    * Throws RSL_UNSUPPORTED_VALUE if the initial state could not be saved.
    */
   create(): MachineInstance<S, C, Q>;
+  /** The definition's `classes`, which a client needs to send and receive their instances. */
+  readonly classes: Classes;
 }
 
 /** The state machine of one replica. */
@@ -63,7 +65,10 @@ export function defineMachine<
 export function defineMachine(definition: AnyDefinition): Machine {
   checkDefinition(definition);
   const classes = new ClassTable(definition.classes);
-  return Object.freeze({ create: () => new RunningMachine(definition, classes) });
+  return Object.freeze({
+    create: () => new RunningMachine(definition, classes),
+    classes: definition.classes ?? {},
+  });
 }
 
 /** True for the synchronous functions among the options. */

@@ -5,6 +5,21 @@ import type { StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Value } from '../paxos/value.ts';
+import type { Factory } from './factory.ts';
+
+/** A factory for a log. */
+export interface LogFactory extends Factory<LogStore> {
+  /** Returns the size of a log that cannot grow, so that snapshots can be saved before it fills. */
+  size?(): LogSize | undefined;
+}
+
+/** The size of a log that cannot grow. */
+export interface LogSize {
+  /** The space for slots, including their overhead. */
+  readonly capacityBytes: number;
+  /** The most space that a slot takes in addition to its value. */
+  readonly slotOverheadBytes: number;
+}
 
 /** An upper bound on a set of votes: none is in a later slot, and none has a higher ballot. */
 export interface VoteBounds {

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import type { ReplicaStatus } from '@rsl/core';
 import { expect, onTestFinished, test } from 'vitest';
-import { hasLog, computeSnapshotLimits } from '../../../src/cli/log-store.ts';
+import { hasLog } from '../../../src/cli/log-store.ts';
 import { withAdminClient } from '../../../src/cli-common/admin-client.ts';
 import { freePort } from '../../free-port.ts';
 import { ServerProcess } from '../../server-process.ts';
@@ -49,23 +49,4 @@ test('a server with a persistent-memory log retains its data after SIGKILL', asy
   const second = start();
   expect((await second.waitForEvent('open'))['log']).toMatch(/^nvm, /);
   expect(await request(second, 'GET', 'key')).toBe('kept');
-});
-
-test('snapshot limits are capped so that a fixed-size log does not fill up', () => {
-  const settings = {
-    data: 'data',
-    logBytes: 64 * MiB,
-    snapshotEveryBytes: 512 * MiB,
-    snapshotEverySlots: 0,
-    retainBytes: 64 * MiB,
-    retainSlots: 10_000,
-  };
-  expect(computeSnapshotLimits(settings)).toMatchObject({ everyBytes: 512 * MiB, everySlots: 0 });
-  expect(computeSnapshotLimits({ ...settings, log: 'none/yet' })).toEqual({
-    everyBytes: 8 * MiB,
-    everySlots: 32_768,
-    retainBytes: 8 * MiB,
-    retainSlots: 10_000,
-    retainBytesMax: 24 * MiB,
-  });
 });

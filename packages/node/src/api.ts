@@ -1,0 +1,157 @@
+/** The public interface of a node: its options, methods and events. */
+import type { EventEmitter } from 'node:events';
+import type {
+  ClientListener,
+  CommandCodec,
+  Commands,
+  ExecutedSlot,
+  ExecutedStreamOptions,
+  Factory,
+  Invocation,
+  Machine,
+  Queries,
+  Replica,
+  ReplicaEvents,
+  ReplicaId,
+  ReplicaMetrics,
+  ReplicaOptions,
+  ReplicaStatus,
+  Session,
+  SessionOptions,
+  StateMachine,
+} from '@rsl/core';
+import type { ClientServer } from '@rsl/core/client';
+import type { LogFactory, SnapshotStore, Transport } from '@rsl/core/protocol';
+import type { FileLogOptions } from '@rsl/log-file';
+import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';
+import type { TcpListenerOptions, TcpOptions } from '@rsl/transport-tcp';
+import type { MemberAddresses } from './addresses.ts';
+import type { Members } from './members.ts';
+
+/** What a node runs: the result of `defineMachine`, or a byte-level state machine. */
+export type NodeMachine = Machine | StateMachine;
+
+/** The type of the commands that the replica of machine `M` takes. */
+export type CommandOf<M> = M extends Machine
+  ? Invocation
+  : M extends { readonly codec: CommandCodec<infer C, unknown> }
+    ? C
+    : Uint8Array;
+
+/** The type of the results that the replica of machine `M` returns. */
+export type CommandResultOf<M> = M extends Machine
+  ? unknown
+  : M extends { readonly codec: CommandCodec<never, infer R> }
+    ? R
+    : Uint8Array;
+
+/** The options that `startNode` passes to `startReplica` as they are. */
+export type SharedReplicaOptions = Omit<
+  ReplicaOptions<unknown, unknown>,
+  'group' | 'layers' | 'log' | 'peers' | 'runtime' | 'self' | 'stateMachine' | 'transport'
+>;
+
+/** Options for `snapshots()` from @rsl/snapshot, in which the store is optional. */
+export interface NodeSnapshotOptions extends Omit<SnapshotsOptions, 'store'> {
+  /** Options for the files in `dataDir/snapshots`, or another store. */
+  readonly store?: FileSnapshotsOptions | Factory<SnapshotStore>;
+}
+
+/** Options for `startNode`. Most programs need only the first four. */
+export interface NodeOptions<M extends NodeMachine = NodeMachine> extends SharedReplicaOptions {
+  /** The result of `defineMachine`, or a byte-level `StateMachine` that no other replica uses. */
+  readonly machine: M;
+  /** The ID of this node, 1 to 65,535. Must be unique within the group. */
+  readonly id: ReplicaId;
+  /**
+   * The members by ID, as in `{ 1: 'db1:7001', 2: 'db2:7001', 3: 'db3:7001' }`. Pass the same list
+   * to every node at every start. The first start creates a group of these members, once all are
+   * up. After that, the list only tells a node where to listen and where to find the group.
+   */
+  readonly members: MemberAddresses;
+  /**
+   * The directory of this node's log and snapshots, created if it is missing. May be omitted only
+   * if both the log and the snapshot store are replaced.
+   */
+  readonly dataDir?: string;
+  /** The name of the group, 1 to 128 bytes, the same on all nodes and clients. Default: `default`. */
+  readonly group?: string;
+  /** The address to bind, such as `0.0.0.0:7001`. Defaults to this node's entry in `members`. */
+  readonly listen?: string;
+  /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
+  readonly allowPlaintext?: boolean;
+  /**
+   * Whether this node creates the group if none exists. By default, only the node with the lowest
+   * ID in `members` does, after it has given an existing group a second to contact it. With `true`,
+   * this node does so without that delay. With `false`, it never does.
+   */
+  readonly bootstrap?: boolean;
+  /**
+   * Whether this node, while it leads, restores the vote of a member that has lost its data, once
+   * that member has caught up. Defaults to true. Otherwise call `members.renew`.
+   */
+  readonly renewsLostStores?: boolean;
+  /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */
+  readonly log?: FileLogOptions | LogFactory;
+  /** Options for TCP between the nodes, or another transport, such as `rdma(options)`. */
+  readonly transport?: Omit<TcpOptions, 'allowPlaintext' | 'listen'> | Factory<Transport>;
+  /** Options for the connections of `connect`, another listener, or `false` to serve no clients. */
+  readonly clients?: Omit<TcpListenerOptions, 'allowPlaintext'> | Factory<ClientListener> | false;
+  /**
+   * Options for snapshots, or the result of `snapshots()`. If the log has a fixed size, the options
+   * are reduced so that it does not fill up. The result of `snapshots()` is used as it is.
+   */
+  readonly snapshots?: NodeSnapshotOptions | Snapshots;
+}
+
+/**
+ * Maps each event of a node to its arguments. A listener for `leading`, `recovered`, `retired` or
+ * `stopped` that is added while that condition holds is still called, once and asynchronously.
+ */
+export interface NodeEvents extends Pick<ReplicaEvents, keyof ReplicaEvents> {
+  /** This node was removed from the group, and no member needs it. It stops 5 s later. */
+  retired: [];
+}
+
+/** A session with the commands of machine `M`. */
+export interface NodeSession<M> extends Session<CommandOf<M>, CommandResultOf<M>> {
+  /** Like `RslNode.commands`, but the handlers also receive this session's ID. */
+  readonly commands: CommandsOf<M>;
+}
+
+/** The command functions of `M`. A byte-level state machine has none. */
+export type CommandsOf<M> = M extends Machine ? Commands<M> : Record<never, never>;
+/** The query functions of `M`. A byte-level state machine has none. */
+export type QueriesOf<M> = M extends Machine ? Queries<M> : Record<never, never>;
+
+/** A running member of a group, as in `RslNode<typeof bank>`. */
+export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitter<NodeEvents> {
+  readonly id: ReplicaId;
+  /**
+   * One function for each command of the machine. A call works on any node, and waits for a leader
+   * for up to `timeoutMs`. It rejects with the handler's ApplicationError, or with an RslError.
+   */
+  readonly commands: CommandsOf<M>;
+  /** One function for each query. It runs on this node, and is linearizable by default. */
+  readonly queries: QueriesOf<M>;
+  /** Lists and changes the members of the group. */
+  readonly members: Members;
+  /** Saves, lists and reads the snapshots of this node. */
+  readonly snapshots: Snapshots;
+  /** The listener for remote clients. Undefined if this node serves none. */
+  readonly clients: ClientServer | undefined;
+  /** The underlying replica, for everything else, such as `proposeMany` and `barrier`. */
+  readonly replica: Replica<CommandOf<M>, CommandResultOf<M>>;
+  /** Opens a session, which lasts until it is closed or this node stops. */
+  openSession(options?: SessionOptions): Promise<NodeSession<M>>;
+  /** Streams the executed commands in order; see `Replica.executed`. */
+  executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<CommandOf<M>>>;
+  /** Returns the current status. Also works after the node has stopped. */
+  status(): ReplicaStatus;
+  /** Returns the measurements since the start, or since the last call with `reset`. */
+  metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
+  /** Fails pending calls, flushes the log, and releases the port and `dataDir`. Idempotent. */
+  close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}

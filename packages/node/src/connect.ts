@@ -1,0 +1,100 @@
+/** `connect`: calls the commands and queries of a group from a process that is not a member. */
+import {
+  type CallOptions,
+  type Classes,
+  type ClientConnector,
+  type Commands,
+  InvalidOptionError,
+  type Invocation,
+  type Machine,
+  type Queries,
+  type ReplicaStatus,
+} from '@rsl/core';
+import {
+  type Client,
+  type ClientOptions,
+  connectClient,
+  machineCalls,
+  machineCodec,
+} from '@rsl/core/client';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { type TcpClientOptions, tcpConnector } from '@rsl/transport-tcp';
+import { parseHostPort } from './addresses.ts';
+import { defaultGroup, hasMethod, withOptionPrefix } from './options.ts';
+
+/** Options for `connect`. Only `addresses` is required. */
+export interface ConnectOptions<M extends Machine = Machine>
+  extends Omit<ClientOptions, 'codec' | 'connector' | 'group'> {
+  /** The name of the group. Defaults to `default`, as in `startNode`. */
+  readonly group?: string;
+  /** The classes whose instances appear in arguments or results, as in the machine's definition. */
+  readonly classes?: Classes;
+  /** Supplies both the type and the classes. The client never creates the machine's state. */
+  readonly machine?: M;
+  /** Options for the TCP connection, or another connector. */
+  readonly transport?: TcpClientOptions | ClientConnector;
+}
+
+/** A connection to a group, as in `RslClient<typeof bank>`. */
+export interface RslClient<M extends Machine = Machine> {
+  /**
+   * One function for each command of the machine. The client resends a command across leader
+   * changes and reconnects for up to `timeoutMs`, and the command executes at most once.
+   */
+  readonly commands: Commands<M>;
+  /** One function for each query. It runs on the connected node, and is linearizable by default. */
+  readonly queries: Queries<M>;
+  /** The underlying client, for everything else, such as `watch` and `seenThrough`. */
+  readonly client: Client<Invocation, unknown>;
+  /** Fetches the status of the connected node. */
+  status(options?: CallOptions): Promise<ReplicaStatus>;
+  /** Closes the session and the connection, and fails pending calls. Idempotent. */
+  close(): Promise<void>;
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
+}
+
+const optionNames: OptionNames<ConnectOptions> = {
+  addresses: true,
+  group: true,
+  classes: true,
+  machine: true,
+  transport: true,
+  connectTo: true,
+  sessionTtlMs: true,
+  limits: true,
+  timings: true,
+  logger: true,
+  clock: true,
+  random: true,
+};
+
+/**
+ * Creates a client for the group at `addresses`, as in `connect<typeof bank>({ addresses })`. It
+ * connects in the background and reconnects until it is closed, and calls wait for the connection.
+ * Throws RSL_INVALID_OPTION.
+ */
+export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
+  checkOptionNames(options, optionNames);
+  const { classes, group = defaultGroup, machine, transport: _, ...rest } = options;
+  if (machine !== undefined && !hasMethod(machine, 'create'))
+    throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
+  if (machine !== undefined && classes !== undefined)
+    throw new InvalidOptionError('classes', 'cannot be combined with `machine`, which lists them');
+  const codec = machineCodec(classes ?? machine?.classes);
+  const client = connectClient({ ...rest, group, codec, connector: resolveConnector(options) });
+  return {
+    ...machineCalls<M>(client),
+    client,
+    status: (callOptions) => client.status(callOptions),
+    close: () => client.close(),
+    [Symbol.asyncDispose]: () => client.close(),
+  };
+}
+
+function resolveConnector({ addresses, logger, transport = {} }: ConnectOptions): ClientConnector {
+  if (hasMethod(transport, 'connect')) return transport as ClientConnector;
+  if (Array.isArray(addresses)) for (const text of addresses) parseHostPort('addresses', text);
+  const options = { ...(transport as TcpClientOptions), ...(logger && { logger }) };
+  return withOptionPrefix('transport', () => tcpConnector(options));
+}

@@ -1,0 +1,125 @@
+/**
+ * Gets a node into its group in the background: creates the group at the first start, and logs what
+ * the node is waiting for. A node that has no group asks every connected peer for it by itself.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Logger, type PeerAddress, type Replica, type ReplicaId, RslError } from '@rsl/core';
+import { peerAddressOf } from './addresses.ts';
+
+/** The longest delay between two attempts to connect to a member, with the default transport. */
+export const reconnectDelayMsMax = 500;
+/** How long a node without data waits for the members of an existing group to connect to it. */
+const contactWaitMs = 2 * reconnectDelayMsMax;
+/** How much longer it waits if a node that `members` does not list has connected. */
+const discoveryWaitMs = 1_500;
+const attemptTimeoutMs = 5_000;
+const retryDelayMs = 200;
+/** The delay between reports doubles from the minimum to the maximum. */
+const reportDelayMsMin = 3_000;
+const reportDelayMsMax = 60_000;
+
+export interface GroupFinderOptions {
+  readonly members: readonly PeerAddress[];
+  /** See `NodeOptions.bootstrap`. */
+  readonly bootstrap: boolean | undefined;
+  readonly logger: Logger;
+}
+
+type FinderReplica = Pick<Replica, 'bootstrap' | 'id' | 'on' | 'status'>;
+
+export class GroupFinder {
+  readonly #replica: FinderReplica;
+  readonly #options: GroupFinderOptions;
+  readonly #connected = new Set<ReplicaId>();
+  readonly #stopped = new AbortController();
+  /** Why the last attempt to create the group failed, unless it only timed out. */
+  #refusal: RslError | undefined;
+
+  constructor(replica: FinderReplica, options: GroupFinderOptions) {
+    this.#replica = replica;
+    this.#options = options;
+    replica.on('peer', ({ id, up }) => (up ? this.#connected.add(id) : this.#connected.delete(id)));
+    replica.on('stopped', () => this.#stopped.abort());
+  }
+
+  start(): void {
+    const { bootstrap, members } = this.#options;
+    // Only one node proposes the group. A node accepts one proposal in its lifetime, so proposals
+    // from nodes with different lists, such as a fourth node that starts early, could block it.
+    if (bootstrap ?? members[0]?.id === this.#replica.id) this.#run(this.#createGroup());
+    this.#run(this.#reportWhileWaiting());
+  }
+
+  #run(task: Promise<void>): void {
+    task.catch((err: unknown) => {
+      if (this.#stopped.signal.aborted) return;
+      this.#options.logger.error({ event: 'bootstrap', err }, 'failed to create the group');
+    });
+  }
+
+  /** Rejects if the replica stops. */
+  #sleep(ms: number): Promise<void> {
+    return sleep(ms, undefined, { signal: this.#stopped.signal });
+  }
+
+  get #needsGroup(): boolean {
+    const { configuration, state } = this.#replica.status();
+    return configuration === 0 && state !== 'stopped';
+  }
+
+  async #createGroup(): Promise<void> {
+    const { bootstrap, logger, members } = this.#options;
+    if (bootstrap === undefined && this.#needsGroup) await this.#waitForExistingGroup();
+    while (this.#needsGroup) {
+      try {
+        const outcome = await this.#replica.bootstrap(members, { timeoutMs: attemptTimeoutMs });
+        if (outcome === 'bootstrapped')
+          logger.info({ event: 'bootstrap', outcome }, 'group bootstrapped');
+        return;
+      } catch (error) {
+        if (!(error instanceof RslError)) throw error;
+        // A refusal is normal if the group exists. This node then learns of it within a second.
+        this.#refusal = error.code === 'RSL_BOOTSTRAP_INCOMPLETE' ? undefined : error;
+      }
+      await this.#sleep(retryDelayMs);
+    }
+  }
+
+  /**
+   * If the group has grown and all of the listed members have lost their data, only the unlisted
+   * members know that it exists. They keep dialing this node, so give them time to get through.
+   */
+  async #waitForExistingGroup(): Promise<void> {
+    await this.#sleep(contactWaitMs);
+    const isUnlisted = (id: ReplicaId): boolean => !this.#options.members.some((m) => m.id === id);
+    if (this.#needsGroup && [...this.#connected].some(isUnlisted))
+      await this.#sleep(discoveryWaitMs);
+  }
+
+  async #reportWhileWaiting(): Promise<void> {
+    for (let delayMs = reportDelayMsMin; ; delayMs = Math.min(2 * delayMs, reportDelayMsMax)) {
+      await this.#sleep(delayMs);
+      const { configuration, members, state } = this.#replica.status();
+      if (state !== 'waiting') return;
+      const expected = configuration === 0 ? this.#options.members : members;
+      const missing = expected.filter(
+        ({ id }) => id !== this.#replica.id && !this.#connected.has(id),
+      );
+      const names = missing.map(({ addresses, id }) => `${id} (${peerAddressOf(addresses)})`);
+      const unreachable = missing.length === 0 ? '' : `; cannot reach ${names.join(', ')}`;
+      const fields = { event: 'waiting', unreachable: missing.map(({ id }) => id) };
+      this.#options.logger.warn(fields, `${this.#describeWait(configuration)}${unreachable}`);
+    }
+  }
+
+  #describeWait(configuration: number): string {
+    if (configuration > 0) return 'waiting for a majority of the members';
+    if (this.#refusal !== undefined) {
+      return (
+        `cannot create the group: ${this.#refusal.message}. If the group has never run, delete ` +
+        'the data of all members, and start them with the same list of members'
+      );
+    }
+    return 'waiting for the group, which is created once all of its first members are up';
+  }
+}

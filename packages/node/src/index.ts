@@ -1,0 +1,18 @@
+/**
+ * Runs a replicated state machine with `startNode`, and calls it from another process with
+ * `connect`.
+ *
+ * @module @rsl/node
+ */
+export type { MemberAddress, MemberAddresses } from './addresses.ts';
+export type * from './api.ts';
+export { type ConnectOptions, connect, type RslClient } from './connect.ts';
+export type {
+  AddOptions,
+  Members,
+  MembersChange,
+  MembersChangeResult,
+  NodeMember,
+} from './members.ts';
+export { defaultGroup } from './options.ts';
+export { startNode } from './start-node.ts';

@@ -1,0 +1,190 @@
+/** `node.members`: lists and changes the members of the group, through @rsl/config-change. */
+import type { ChangeCallOptions, ConfigChange, MembersEdit } from '@rsl/config-change';
+import {
+  IllegalChangeError,
+  InvalidOptionError,
+  type MemberStatus,
+  type Replica,
+  type ReplicaId,
+} from '@rsl/core';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import {
+  checkId,
+  describe,
+  haveSameAddresses,
+  type MemberAddresses,
+  parseMembers,
+  peerAddressOf,
+} from './addresses.ts';
+
+/** A member of the group, as this node sees it. */
+export interface NodeMember extends MemberStatus {
+  /** The address at which the other members reach it. */
+  readonly address: string;
+}
+
+/** Options for a change that adds members. */
+export interface AddOptions extends ChangeCallOptions {
+  /** The role of the added members. Defaults to `voter`. An `observer` replicates without voting. */
+  readonly role?: MemberStatus['role'];
+}
+
+/** Changes that take effect together. They are applied in the order of the fields. */
+export interface MembersChange {
+  readonly remove?: ReplicaId | readonly ReplicaId[];
+  readonly add?: MemberAddresses;
+  readonly promote?: ReplicaId | readonly ReplicaId[];
+  readonly demote?: ReplicaId | readonly ReplicaId[];
+  readonly move?: MemberAddresses;
+  readonly renew?: ReplicaId | readonly ReplicaId[];
+}
+
+/** The result of a change that took effect. */
+export interface MembersChangeResult {
+  /** The number of the configuration (the set of members) that the group has now. */
+  readonly configuration: number;
+  /**
+   * Members that had not caught up by the timeout; usually none. Until they have, keep the removed
+   * members running.
+   */
+  readonly waitingFor: readonly ReplicaId[];
+}
+
+/**
+ * The members of the group. A change can be made on any node, and needs a majority of the voters.
+ * It takes up to `timeoutMs`, 60,000 by default. It rejects with RSL_INVALID_OPTION, with
+ * RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if nothing changed, or with RSL_CHANGE_UNFINISHED if the
+ * change has not taken effect but still may.
+ */
+export interface Members {
+  /** The members as this node knows them, in order of ID. Empty until it has found its group. */
+  list(): readonly NodeMember[];
+  /**
+   * Adds members, once they are running and have caught up. They may be started before or during
+   * the call. Skips those that are already members with the same address and role.
+   */
+  add(members: MemberAddresses, options?: AddOptions): Promise<MembersChangeResult>;
+  /** Removes members. A removed node that is running emits `retired`, and then stops. */
+  remove(
+    ids: ReplicaId | readonly ReplicaId[],
+    options?: ChangeCallOptions,
+  ): Promise<MembersChangeResult>;
+  /** Turns observers into voters. */
+  promote(
+    ids: ReplicaId | readonly ReplicaId[],
+    options?: ChangeCallOptions,
+  ): Promise<MembersChangeResult>;
+  /** Turns voters into observers. */
+  demote(
+    ids: ReplicaId | readonly ReplicaId[],
+    options?: ChangeCallOptions,
+  ): Promise<MembersChangeResult>;
+  /** Changes the addresses of members. */
+  move(members: MemberAddresses, options?: ChangeCallOptions): Promise<MembersChangeResult>;
+  /** Restores the votes of members whose data was lost, copied or rolled back. */
+  renew(
+    ids: ReplicaId | readonly ReplicaId[],
+    options?: ChangeCallOptions,
+  ): Promise<MembersChangeResult>;
+  /** Makes several changes at once, as in `{ remove: 3, add: { 4: 'db4:7001' } }`. */
+  change(change: MembersChange, options?: AddOptions): Promise<MembersChangeResult>;
+  /** The underlying layer. Its `group` has each member's progress and any change in progress. */
+  readonly layer: ConfigChange;
+}
+
+const defaultTimeoutMs = 60_000;
+
+const changeNames: OptionNames<MembersChange> = {
+  remove: true,
+  add: true,
+  promote: true,
+  demote: true,
+  move: true,
+  renew: true,
+};
+const optionNames: OptionNames<AddOptions> = {
+  role: true,
+  force: true,
+  timeoutMs: true,
+  onProgress: true,
+};
+
+type MembersReplica = Pick<Replica, 'barrier' | 'status'>;
+
+export function createMembers(replica: MembersReplica, layer: ConfigChange): Members {
+  const change: Members['change'] = async (changes, options = {}) => {
+    const edit = parseChange(changes, options);
+    const { role: _, timeoutMs = defaultTimeoutMs, ...rest } = options;
+    const startMs = performance.now();
+    // The barrier waits for the group to exist, and for this node to learn of all earlier changes.
+    await replica.barrier('linearizable', { timeoutMs });
+    const remainingMs = Math.max(1, Math.round(timeoutMs - (performance.now() - startMs)));
+    return applyEdit(replica, layer, edit, { ...rest, timeoutMs: remainingMs });
+  };
+  return {
+    list: () =>
+      replica.status().members.map((member) => ({
+        ...member,
+        address: peerAddressOf(member.addresses),
+      })),
+    add: (add, options) => change({ add }, options),
+    remove: (remove, options) => change({ remove }, options),
+    promote: (promote, options) => change({ promote }, options),
+    demote: (demote, options) => change({ demote }, options),
+    move: (move, options) => change({ move }, options),
+    renew: (renew, options) => change({ renew }, options),
+    change,
+    layer,
+  };
+}
+
+function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
+  checkOptionNames(change, changeNames);
+  checkOptionNames(options, optionNames);
+  const { role = 'voter' } = options;
+  if (role !== 'voter' && role !== 'observer')
+    throw new InvalidOptionError('role', `expected voter or observer, got ${describe(role)}`);
+  const parseIds = (name: 'demote' | 'promote' | 'remove' | 'renew'): readonly ReplicaId[] => {
+    const ids = [change[name] ?? []].flat();
+    for (const id of ids) checkId(name, id);
+    return ids;
+  };
+  return {
+    remove: parseIds('remove'),
+    add: parseMembers('add', change.add ?? {}).map((member) => ({ ...member, role })),
+    promote: parseIds('promote'),
+    demote: parseIds('demote'),
+    move: parseMembers('move', change.move ?? {}),
+    renew: parseIds('renew'),
+  };
+}
+
+/** Skips the additions that are already done, because every node may run the same program. */
+async function applyEdit(
+  replica: MembersReplica,
+  layer: ConfigChange,
+  edit: MembersEdit,
+  options: ChangeCallOptions,
+): Promise<MembersChangeResult> {
+  const { add: requested = [], ...others } = edit;
+  const isOnlyAdding = requested.length > 0 && Object.values(others).flat().length === 0;
+  const findMissing = (): typeof requested => {
+    const kept = replica.status().members.filter(({ id }) => !edit.remove?.includes(id));
+    return requested.filter(({ addresses, id, role }) => {
+      const member = kept.find((other) => other.id === id);
+      return !member || member.role !== role || !haveSameAddresses(member.addresses, addresses);
+    });
+  };
+  const isDone = (): boolean => isOnlyAdding && findMissing().length === 0;
+  try {
+    if (!isDone()) {
+      const result = await layer.change({ ...edit, add: findMissing() }, options);
+      return { configuration: result.membership.number, waitingFor: result.waitingFor };
+    }
+  } catch (error) {
+    // Another node may have made the same change just before this call reached the leader.
+    if (!(error instanceof IllegalChangeError) || !isDone()) throw error;
+  }
+  const { configuration } = replica.status();
+  return { configuration, waitingFor: layer.group?.waitingFor ?? [] };
+}

@@ -1,0 +1,43 @@
+/** Logs what an operator must do if the group's configuration does not match this node. */
+import type { Logger, PeerAddress, Replica } from '@rsl/core';
+import { peerAddressOf } from './addresses.ts';
+
+/** `listed` is this node's entry in the `members` option, if it has one. */
+export function logMembershipProblems(
+  replica: Pick<Replica, 'on' | 'status'>,
+  listed: PeerAddress | undefined,
+  logger: Logger,
+): void {
+  let checkedConfiguration = 0;
+  let wasMember = false;
+  const check = (): void => {
+    const { configuration, members, self, store } = replica.status();
+    if (configuration === checkedConfiguration) return;
+    checkedConfiguration = configuration;
+    const member = members.find(({ id }) => id === self);
+    if (member === undefined) {
+      if (wasMember) return; // The node was removed, and will stop.
+      // A user who has only extended the list may believe that this node now votes.
+      const message = `this node is not a member, so it does not vote; ${advise('add', self)}`;
+      return logger[listed === undefined ? 'info' : 'warn']({ event: 'non-voter', store }, message);
+    }
+    wasMember = true;
+    // A member can vote only with the store (the log on its disk) that the configuration lists.
+    if (member.store !== store) {
+      logger.warn(
+        { event: 'non-voter', store, memberStore: member.store },
+        'the data of this member was lost or copied, so it does not vote until it is renewed; if ' +
+          `the leader does not do that, ${advise('renew', self)}`,
+      );
+    }
+    const [given, stored] = [listed ?? member, member].map((m) => peerAddressOf(m.addresses));
+    if (given === stored) return;
+    const problem = `the group knows this node as ${stored}, but its own list has ${given}`;
+    logger.warn({ event: 'address', given, stored }, `${problem}; ${advise('move', self)}`);
+  };
+  replica.on('configuration', check);
+  check();
+}
+
+const advise = (action: string, id: number): string =>
+  `${action} member ${id} with node.members.${action}() or \`rsl-server members ${action}\``;

@@ -1,0 +1,113 @@
+/** Checks the options of `startNode` that no other package checks. Touches neither disk nor network. */
+import {
+  defaultLimits,
+  InvalidOptionError,
+  type Machine,
+  type MachineInstance,
+  type PeerAddress,
+  type StateMachine,
+} from '@rsl/core';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import { checkId, describe, isRecord, parseHostPort, parseMembers } from './addresses.ts';
+import type { NodeOptions, SharedReplicaOptions } from './api.ts';
+
+/** The name of the group, unless `startNode` or `connect` is given another. */
+export const defaultGroup = 'default';
+
+const sharedOptionNames: OptionNames<SharedReplicaOptions> = {
+  limits: true,
+  timings: true,
+  slow: true,
+  skip: true,
+  unskip: true,
+  groupVersionMax: true,
+  lease: true,
+  isolation: true,
+  logger: true,
+  clock: true,
+  random: true,
+};
+
+const optionNames: OptionNames<NodeOptions> = {
+  machine: true,
+  id: true,
+  members: true,
+  dataDir: true,
+  group: true,
+  listen: true,
+  allowPlaintext: true,
+  bootstrap: true,
+  renewsLostStores: true,
+  log: true,
+  transport: true,
+  clients: true,
+  snapshots: true,
+  ...sharedOptionNames,
+};
+
+/** Returns the parsed `members`. Throws RSL_INVALID_OPTION. */
+export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
+  checkOptionNames(options, optionNames);
+  const { bootstrap, dataDir, id, limits, listen } = options;
+  checkId('id', id);
+  for (const name of ['allowPlaintext', 'bootstrap', 'renewsLostStores'] as const) {
+    if (options[name] === undefined || typeof options[name] === 'boolean') continue;
+    throw new InvalidOptionError(name, `expected true or false, got ${describe(options[name])}`);
+  }
+  for (const name of ['log', 'transport', 'clients', 'snapshots'] as const) {
+    const value = options[name];
+    if (value === undefined || isRecord(value) || (name === 'clients' && value === false)) continue;
+    throw new InvalidOptionError(name, `expected an object, got ${describe(value)}`);
+  }
+  if (dataDir !== undefined && (typeof dataDir !== 'string' || !/^[^\0]+$/.test(dataDir)))
+    throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
+  if (listen !== undefined) parseHostPort('listen', listen);
+  const members = parseMembers('members', options.members);
+  const membersMax = limits?.membersMax ?? defaultLimits.membersMax;
+  if (members.length > membersMax) {
+    const reason = `expected at most ${membersMax} (limits.membersMax), got ${members.length}`;
+    throw new InvalidOptionError('members', reason);
+  }
+  if (bootstrap === true && !members.some((member) => member.id === id))
+    throw new InvalidOptionError('bootstrap', `requires \`members\` to list this node (ID ${id})`);
+  return members;
+}
+
+export const sharedOptionsOf = (options: NodeOptions): SharedReplicaOptions =>
+  Object.fromEntries(
+    Object.entries(options).filter(
+      ([name, value]) => Object.hasOwn(sharedOptionNames, name) && value !== undefined,
+    ),
+  );
+
+export const hasMethod = (value: unknown, name: string): boolean =>
+  isRecord(value) && typeof value[name] === 'function';
+
+export interface ResolvedMachine {
+  readonly stateMachine: StateMachine;
+  /** The same object, if it was created from a definition. */
+  readonly instance: MachineInstance | undefined;
+}
+
+export function resolveMachine(machine: unknown): ResolvedMachine {
+  // A state machine may well be iterable, so `isRecord` does not apply.
+  if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
+    return { stateMachine: machine as StateMachine, instance: undefined };
+  if (!hasMethod(machine, 'create')) {
+    const reason = 'expected the result of defineMachine({ … }), or a byte-level StateMachine';
+    throw new InvalidOptionError('machine', reason);
+  }
+  const instance = (machine as Machine).create();
+  return { stateMachine: instance, instance };
+}
+
+/** Runs `create`. If it rejects one of its own options, the error names it as part of `option`. */
+export function withOptionPrefix<T>(option: string, create: () => T): T {
+  try {
+    return create();
+  } catch (error) {
+    if (!(error instanceof InvalidOptionError)) throw error;
+    const reason = error.message.slice(`${error.option}: `.length);
+    throw new InvalidOptionError(`${option}.${error.option}`, reason);
+  }
+}

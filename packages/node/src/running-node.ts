@@ -1,0 +1,85 @@
+/** Implements the public `RslNode` interface on top of a replica and its layers. */
+import type { ConfigChange } from '@rsl/config-change';
+import type {
+  ExecutedSlot,
+  ExecutedStreamOptions,
+  Invocation,
+  MachineInstance,
+  Replica,
+  ReplicaId,
+  ReplicaMetrics,
+  ReplicaStatus,
+  Session,
+  SessionOptions,
+} from '@rsl/core';
+import type { ClientServer } from '@rsl/core/client';
+import type { Snapshots } from '@rsl/snapshot';
+import { createMembers, type Members } from './members.ts';
+import { NodeEventEmitter } from './node-events.ts';
+
+/** The commands of a byte-level state machine have other types, but the node only passes them on. */
+export type NodeReplica = Replica<Invocation, unknown>;
+
+export interface NodeParts {
+  readonly replica: NodeReplica;
+  /** Undefined for a byte-level state machine. */
+  readonly instance: MachineInstance | undefined;
+  readonly snapshots: Snapshots;
+  readonly configChange: ConfigChange;
+}
+
+const noCalls = Object.freeze({});
+
+export class RunningNode extends NodeEventEmitter {
+  readonly id: ReplicaId;
+  readonly commands: unknown;
+  readonly queries: unknown;
+  readonly members: Members;
+  readonly snapshots: Snapshots;
+  readonly replica: NodeReplica;
+  /** Set by `startNode`, before it resolves. */
+  clients: ClientServer | undefined;
+  readonly #instance: MachineInstance | undefined;
+
+  constructor({ configChange, instance, replica, snapshots }: NodeParts) {
+    super();
+    this.id = replica.id;
+    this.commands = instance?.commands(replica) ?? noCalls;
+    this.queries = instance?.queries(replica) ?? noCalls;
+    this.members = createMembers(replica, configChange);
+    this.snapshots = snapshots;
+    this.replica = replica;
+    this.#instance = instance;
+    this.forwardEventsOf(replica);
+  }
+
+  onRetired(): void {
+    this.begin('retired', []);
+  }
+
+  async openSession(options?: SessionOptions): Promise<Session<Invocation, unknown>> {
+    const session = await this.replica.openSession(options);
+    return Object.assign(session, { commands: this.#instance?.commands(session) ?? noCalls });
+  }
+
+  executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<Invocation>> {
+    return this.replica.executed(options);
+  }
+
+  status(): ReplicaStatus {
+    return this.replica.status();
+  }
+
+  metrics(options?: { readonly reset?: boolean }): ReplicaMetrics {
+    return this.replica.metrics(options);
+  }
+
+  async close(): Promise<void> {
+    // Disconnect the clients first, so that they resend their commands to another node.
+    await Promise.all([this.clients?.close(), this.replica.close()]);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

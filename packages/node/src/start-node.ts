@@ -1,0 +1,99 @@
+/** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
+import { configChange } from '@rsl/config-change';
+import {
+  type Invocation,
+  type Logger,
+  RslError,
+  type StateMachine,
+  startReplica,
+  stderrLogger,
+} from '@rsl/core';
+import { type ClientServer, serveClients } from '@rsl/core/client';
+import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
+import { GroupFinder } from './group-finder.ts';
+import { logMembershipProblems } from './membership-warnings.ts';
+import { type Network, resolveNetwork } from './network.ts';
+import { checkNodeOptions, defaultGroup, resolveMachine, sharedOptionsOf } from './options.ts';
+import { type NodeReplica, RunningNode } from './running-node.ts';
+import { resolveStorage } from './storage.ts';
+
+/**
+ * Starts one member of a group: restores its state from `dataDir`, and listens for peers and
+ * clients. It does not wait for the other members. The node creates or rejoins the group in the
+ * background, and commands and queries wait for that for up to their timeout.
+ *
+ * Rejects with RSL_INVALID_OPTION before anything is created, with RSL_WRONG_STORE if `dataDir`
+ * belongs to another ID or group, with RSL_STORAGE_LOCKED if it is in use, or with
+ * RSL_LISTEN_FAILED. A failed start leaves nothing open.
+ */
+export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
+export async function startNode(options: NodeOptions): Promise<unknown> {
+  const members = checkNodeOptions(options);
+  const { bootstrap, group = defaultGroup, id, logger = stderrLogger } = options;
+  const own = members.find((member) => member.id === id);
+  const { log, snapshots } = resolveStorage(options);
+  const network = resolveNetwork(options, own);
+  const { instance, stateMachine } = resolveMachine(options.machine);
+  let onRetired = (): void => {};
+  const retired = new Promise<void>((resolve) => {
+    onRetired = resolve;
+  });
+  const changes = configChange({ renewsLostStores: options.renewsLostStores ?? true, onRetired });
+  const replica = await startReplica<Invocation, unknown>({
+    ...sharedOptionsOf(options),
+    group,
+    self: id,
+    stateMachine,
+    log,
+    transport: network.transport,
+    layers: [snapshots, changes],
+    peers: members.filter((member) => member !== own),
+  });
+  // Subscribe before the next await, so that no event of the replica is missed.
+  const node = new RunningNode({ replica, instance, snapshots, configChange: changes });
+  const finder = new GroupFinder(replica, { members, bootstrap, logger });
+  logMembershipProblems(replica, own, logger);
+  void retired.then(() => node.onRetired());
+  await finishStart(node, async () => {
+    node.clients = await serve(replica, network, stateMachine, logger);
+  });
+  finder.start();
+  return node;
+}
+
+/** The caller cannot listen for `error` yet, so a fatal error during `finish` fails the start. */
+async function finishStart(node: RunningNode, finish: () => Promise<void>): Promise<void> {
+  let failure: RslError | undefined;
+  const onError = (error: RslError): void => {
+    failure = error;
+  };
+  node.on('error', onError);
+  try {
+    await finish();
+    if (failure !== undefined) throw failure;
+  } catch (error) {
+    await node.close();
+    throw failure ?? error;
+  }
+  node.off('error', onError);
+}
+
+async function serve(
+  replica: NodeReplica,
+  { clients: listen, mayConflict = false }: Network,
+  stateMachine: StateMachine,
+  logger: Logger,
+): Promise<ClientServer | undefined> {
+  if (listen === undefined) return undefined;
+  try {
+    return await serveClients(replica, { listen, stateMachine, logger });
+  } catch (err) {
+    if (!mayConflict || !(err instanceof RslError) || err.code !== 'RSL_LISTEN_FAILED') throw err;
+    logger.warn(
+      { event: 'no-clients', error: err.message },
+      'serving no clients, because their address is in use, probably by the replaced transport; ' +
+        'list each member as { tcp, client } with two ports, or pass clients: false',
+    );
+    return undefined;
+  }
+}

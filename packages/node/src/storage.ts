@@ -1,0 +1,59 @@
+/** Selects a node's log and snapshot store: by default, files under `dataDir`. */
+import { join, resolve } from 'node:path';
+import { defaultLimits, type Factory, InvalidOptionError } from '@rsl/core';
+import type { LogFactory, SnapshotStore } from '@rsl/core/protocol';
+import { type FileLogOptions, fileLog } from '@rsl/log-file';
+import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
+import { describe, isRecord } from './addresses.ts';
+import type { NodeOptions, NodeSnapshotOptions } from './api.ts';
+import { hasMethod, withOptionPrefix } from './options.ts';
+import { fitSnapshotsToLog } from './snapshot-limits.ts';
+
+export interface Storage {
+  readonly log: LogFactory;
+  readonly snapshots: Snapshots;
+}
+
+/** Opens nothing. Throws RSL_INVALID_OPTION. */
+export function resolveStorage(options: NodeOptions): Storage {
+  const log = resolveLog(options);
+  return { log, snapshots: resolveSnapshots(options, log) };
+}
+
+function directoryOf({ dataDir }: NodeOptions, name: string): string {
+  // An absolute path stays valid if the process changes its working directory.
+  if (dataDir !== undefined) return resolve(join(dataDir, name));
+  const reason = `is required, because this node stores its ${name} there; give each node its own`;
+  throw new InvalidOptionError('dataDir', reason);
+}
+
+function resolveLog(options: NodeOptions): LogFactory {
+  const { log = {} } = options;
+  if (hasMethod(log, 'open')) return log as LogFactory;
+  const directory = directoryOf(options, 'log');
+  return withOptionPrefix('log', () => fileLog(directory, log as FileLogOptions));
+}
+
+function resolveSnapshots(options: NodeOptions, log: LogFactory): Snapshots {
+  if (hasMethod(options.snapshots, 'saveNow')) return options.snapshots as Snapshots;
+  if (hasMethod(options.snapshots, 'open'))
+    throw new InvalidOptionError('snapshots', 'this is a store; pass it as snapshots: { store }');
+  const { store: storeOption = {}, ...given } = (options.snapshots ?? {}) as NodeSnapshotOptions;
+  const store = resolveStore(options, storeOption);
+  // This call also checks the given values, before they are compared with the size of the log.
+  const layer = withOptionPrefix('snapshots', () => snapshots({ ...given, store }));
+  const size = log.size?.();
+  if (size === undefined) return layer;
+  const reserveBytes = options.limits?.logReserveBytes ?? defaultLimits.logReserveBytes;
+  return snapshots({ ...given, ...fitSnapshotsToLog(given, size, reserveBytes), store });
+}
+
+function resolveStore(options: NodeOptions, store: unknown): Factory<SnapshotStore> {
+  if (hasMethod(store, 'open')) return store as Factory<SnapshotStore>;
+  if (!isRecord(store))
+    throw new InvalidOptionError('snapshots.store', `expected an object, got ${describe(store)}`);
+  const directory = directoryOf(options, 'snapshots');
+  return withOptionPrefix('snapshots.store', () =>
+    fileSnapshots(directory, store as FileSnapshotsOptions),
+  );
+}

@@ -1,0 +1,36 @@
+/** The machine that the tests run. */
+import { ApplicationError, defineMachine } from '@rsl/core';
+
+export class Account {
+  balance = 0n;
+  tags = new Set<string>();
+  readonly openedAt: Date;
+
+  constructor(openedAt: Date) {
+    this.openedAt = openedAt;
+  }
+}
+
+export const bank = defineMachine({
+  state: () => ({ accounts: new Map<string, Account>() }),
+  classes: { Account },
+  commands: {
+    open(state, id: string, { now }) {
+      state.accounts.set(id, new Account(now));
+    },
+    deposit(state, { id, amount }: { id: string; amount: bigint }) {
+      const account = state.accounts.get(id);
+      if (!account) throw new ApplicationError('no-such-account', `no account ${id}`);
+      account.balance += amount;
+      return account.balance;
+    },
+    tag(state, { id, tag }: { id: string; tag: string }) {
+      state.accounts.get(id)?.tags.add(tag);
+    },
+    session: (_state, _args: undefined, { session }) => session,
+  },
+  queries: {
+    balance: (state, id: string) => state.accounts.get(id)?.balance,
+    account: (state, id: string) => state.accounts.get(id),
+  },
+});

@@ -1,0 +1,185 @@
+/** Creating, rejoining and changing a group with the `members` option and `node.members`. */
+import { once } from 'node:events';
+import { expect, test } from 'vitest';
+import { connect } from '../../src/index.ts';
+import type { bank } from '../bank.ts';
+import { idsOf, patiently, TestGroup } from '../test-group.ts';
+
+const three = [1, 2, 3];
+const four = [1, 2, 3, 4];
+
+const isVoting = (group: TestGroup, id: number) => (): boolean =>
+  ['follower', 'leader'].includes(group.node(id).status().state);
+
+test('the group is created once its last member is up, and the others say what they wait for', async () => {
+  const group = await TestGroup.create();
+  const opened = (await group.start(3, three)).commands.open('alice', patiently);
+  await group.start(1, three);
+  const ofNode = (id: number) => () =>
+    group.warnings.find((line) => line.startsWith(`${id}: wait`));
+  for (const id of [1, 3]) await expect.poll(ofNode(id)).toContain(`reach 2 (${group.address(2)})`);
+  expect(idsOf(group.node(1))).toEqual([]);
+  await group.start(2, three);
+  await opened;
+  for (const id of three) expect(await group.balanceOn(id)).toBe(0n);
+});
+
+test('a majority restarts alone', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  for (const id of three) await group.balanceOn(id);
+  await group.stop(1, 2, 3);
+  await group.start(3, three);
+  await group.start(2, three);
+  expect(await group.node(2).commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(6n);
+});
+
+test('nodes rejoin with a stale or an updated list after the members have changed', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  await group.start(4, four);
+  const retired = once(group.node(3), 'retired');
+  await group.node(2).members.change({ remove: 3, add: group.members(4) });
+  await retired;
+  await group.stop(1, 2, 3, 4);
+  await group.start(1, three);
+  await group.start(2, [2]);
+  await group.start(4, [1, 2, 4]);
+  for (const id of [1, 2, 4]) {
+    expect(await group.balanceOn(id)).toBe(5n);
+    expect(idsOf(group.node(id))).toEqual([1, 2, 4]);
+  }
+});
+
+test.each([
+  ['all four', 'before', four],
+  ['all four', 'after', four],
+  ['the old three', 'before', three],
+  ['the old three', 'after', three],
+])('a node that lists %s joins if it starts %s the call to add', async (_, when, ids) => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  const start = () => group.start(4, ids, { listen: group.address(4) });
+  if (when === 'before') await start();
+  let onProgress = (): void => {};
+  const isWaiting = new Promise<void>((resolve) => {
+    onProgress = resolve;
+  });
+  const added = group.node(3).members.add(group.members(4), { onProgress });
+  if (when === 'after') await isWaiting.then(start);
+  expect(await added).toEqual({ configuration: 2, waitingFor: [] });
+  expect(await group.balanceOn(4)).toBe(5n);
+  await expect.poll(isVoting(group, 4)).toBe(true);
+});
+
+test('a new node that starts before the group exists does not take part in creating it', async () => {
+  const group = await TestGroup.create();
+  // Node 4 has all of its members as soon as node 1 starts, and has already waited for a group.
+  for (const id of [4, 2, 3]) await group.start(id, id === 4 ? four : three);
+  await expect.poll(() => group.warnings.join()).toContain('4: waiting for the group');
+  await (await group.start(1, three)).commands.open('alice', patiently);
+  expect(idsOf(group.node(1))).toEqual(three);
+  await expect.poll(() => group.warnings.join()).toContain('4: this node is not a member');
+});
+
+test('a new node with the lowest ID joins, and creates no second group', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount([2, 3]);
+  const node = await group.start(1, three, { bootstrap: true });
+  await node.members.add(group.members(1));
+  expect(await group.balanceOn(1)).toBe(5n);
+  expect(idsOf(node)).toEqual(three);
+});
+
+test('every node may add the same member, also right after its start', async () => {
+  const group = await TestGroup.create();
+  const adds: Promise<unknown>[] = [];
+  for (const id of three) adds.push((await group.start(id, three)).members.add(group.members(4)));
+  await group.start(4, four);
+  for (const result of await Promise.all(adds)) expect(result).toMatchObject({ configuration: 2 });
+  const { members } = group.node(4);
+  expect(await members.add(group.members(4))).toMatchObject({ configuration: 2 });
+  await expect(members.add({ 4: group.address(5) })).rejects.toMatchObject({ rule: 'new-id' });
+  await expect(members.remove(5)).rejects.toMatchObject({ rule: 'known-member' });
+  await expect(members.remove([0])).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
+});
+
+test('an observer is promoted, demoted, moved and removed, and then stops without an error', async () => {
+  const group = await TestGroup.create();
+  const { members } = await group.startWithAccount([1]);
+  await group.start(2, [1, 2]);
+  await members.add(group.members(2), { role: 'observer' });
+  expect(members.list()[1]).toMatchObject({ id: 2, role: 'observer', address: group.address(2) });
+  await members.promote(2);
+  expect(members.list()[1]?.role).toBe('voter');
+  await group.node(2).members.demote([2]);
+  await group.stop(2);
+  const moved = await group.start(2, [], { members: { 1: group.address(1), 2: group.address(5) } });
+  expect(group.warnings.join()).toMatch(/2: the group knows this node as .*members\.move/);
+  await members.move({ 2: group.address(5) });
+  expect(members.list()[1]).toMatchObject({ role: 'observer', address: group.address(5) });
+  const stopped = once(moved, 'stopped'); // This rejects if `error` is emitted first.
+  await members.remove(2);
+  expect(await stopped).toMatchObject([{ error: { code: 'RSL_RETIRED' } }]);
+});
+
+test.each([1, 3])('node %i gets its state and its vote back after it was wiped', async (id) => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  await group.wipe(id);
+  await group.start(id, three);
+  await expect.poll(isVoting(group, id)).toBe(true);
+  await group.stop(2);
+  expect(await group.node(id).commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(6n);
+});
+
+test('without automatic renewal, a wiped node says what to do, and can do it itself', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three, { renewsLostStores: false });
+  await group.wipe(3);
+  const node = await group.start(3, three, { renewsLostStores: false });
+  await expect.poll(() => group.warnings.join()).toMatch(/3: the data .* node\.members\.renew/);
+  expect(await group.balanceOn(3)).toBe(5n);
+  expect(node.status().state).toBe('non-voter');
+  await node.members.renew(3);
+  await expect.poll(isVoting(group, 3)).toBe(true);
+});
+
+test('a wiped majority creates no second group', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  await group.balanceOn(3);
+  const stores = () =>
+    group
+      .node(1)
+      .members.list()
+      .map(({ store }) => store);
+  const original = stores();
+  await Promise.all([group.wipe(1), group.wipe(2)]);
+  for (const id of [1, 2]) await group.start(id, three, { bootstrap: true });
+  await expect.poll(stores).toEqual(original);
+  const write = group.node(1).commands.open('bob', { timeoutMs: 200 });
+  await expect(write).rejects.toMatchObject({ outcome: 'not-executed' });
+});
+
+test('a wiped node that lists only itself rejoins the group that has grown from it', async () => {
+  const group = await TestGroup.create();
+  const first = await group.startWithAccount([1]);
+  for (const id of [2, 3]) await group.start(id, three);
+  await first.members.add(group.members(2, 3));
+  await group.wipe(1);
+  await group.start(1, [1]);
+  expect(await group.balanceOn(1)).toBe(5n);
+  expect(idsOf(group.node(1))).toEqual(three);
+});
+
+test('a client that knows one follower finds a leader that was added later', async () => {
+  const group = await TestGroup.create();
+  const first = await group.startWithAccount([1]);
+  await group.start(2, [1, 2]);
+  await first.members.change({ add: group.members(2), demote: 1 });
+  const client = connect<typeof bank>({ addresses: [group.address(1)] });
+  expect(await client.queries.balance('alice', patiently)).toBe(5n);
+  await expect.poll(() => client.client.connectedTo).toBe(group.address(2));
+  await client.close();
+});

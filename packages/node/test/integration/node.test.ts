@@ -1,0 +1,127 @@
+/** The methods, events and replaceable parts of a node, and `connect`. */
+import { once } from 'node:events';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { ApplicationError, type Leadership, type StateMachine } from '@rsl/core';
+import { memoryLog, memorySnapshots } from '@rsl/core/testing';
+import { fileSnapshots, snapshots } from '@rsl/snapshot';
+import { tcp } from '@rsl/transport-tcp';
+import { expect, onTestFinished, test } from 'vitest';
+import { type ConnectOptions, connect, startNode } from '../../src/index.ts';
+import { Account, bank } from '../bank.ts';
+import { patiently, TestGroup } from '../test-group.ts';
+
+const alone = { bootstrap: true };
+
+function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>> = {}) {
+  const client = connect<typeof bank>({ addresses: [address], ...options });
+  onTestFinished(() => client[Symbol.asyncDispose]());
+  return client;
+}
+
+test('a node runs commands, queries, sessions and streams, and is closed by disposal', async () => {
+  const group = await TestGroup.create();
+  const node = await group.startWithAccount([1], alone);
+  expect(readdirSync(group.dataDir(1))).toEqual(['log', 'snapshots']);
+  expect(await node.queries.balance('alice', { consistency: 'local' })).toBe(5n);
+  await expect(node.commands.deposit({ id: 'bob', amount: 1n })).rejects.toThrow(ApplicationError);
+  const session = await node.openSession();
+  expect(await session.commands.session()).toBe(session.id);
+  for await (const { commands } of node.executed({ from: 1 })) {
+    if (commands.length === 0) continue;
+    expect(commands).toEqual([{ name: 'open', args: 'alice' }]);
+    break;
+  }
+  expect(node.status()).toMatchObject({ group: 'default', self: 1, state: 'leader' });
+  expect(node.metrics().batchCommands.count).toBeGreaterThan(0);
+
+  const leadership = await new Promise<Leadership>((resolve) => node.once('leading', resolve));
+  expect(leadership.signal.aborted).toBe(false);
+  await node[Symbol.asyncDispose]();
+  expect(leadership.signal.aborted).toBe(true);
+  expect(await once(node, 'stopped')).toEqual([{ error: undefined }]);
+  await expect(node.commands.open('bob')).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+  await expect(node.members.remove(1)).rejects.toMatchObject({ code: 'RSL_CLOSED' });
+});
+
+test.each(['inline', 'thread'] as const)(
+  'with isolation %s, a client uses the address of the peers',
+  async (isolation) => {
+    const group = await TestGroup.create();
+    await group.startWithAccount([1, 2], { isolation, group: 'bank' });
+    const client = connectTo(group.address(2), { group: 'bank' });
+    expect(await client.commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(6n);
+    expect((await client.status()).group).toBe('bank');
+    for (const options of [{ classes: { Account } }, { machine: bank }]) {
+      const { queries } = connectTo(group.address(1), { group: 'bank', ...options });
+      expect(await queries.account('alice', patiently)).toBeInstanceOf(Account);
+    }
+  },
+);
+
+test('a node binds `listen`, and the group records the address in `members`', async () => {
+  const group = await TestGroup.create();
+  const listen = group.address(1).replace('127.0.0.1', '0.0.0.0');
+  const node = await group.startWithAccount([1], { ...alone, listen, allowPlaintext: true });
+  expect(node.clients?.address).toBe(listen);
+  expect(node.members.list()[0]?.addresses).toEqual({
+    tcp: group.address(1),
+    client: group.address(1),
+  });
+  expect(await connectTo(group.address(1)).queries.balance('alice', patiently)).toBe(5n);
+});
+
+test('the log, the snapshot store and the transport can be replaced', async () => {
+  const group = await TestGroup.create();
+  const node = await group.startWithAccount([1], {
+    ...alone,
+    members: { 1: { tcp: group.address(1), client: group.address(2) } },
+    log: memoryLog(),
+    snapshots: { store: memorySnapshots() },
+    transport: tcp(group.address(1)),
+  });
+  await node.snapshots.saveNow();
+  expect(existsSync(group.dataDir(1))).toBe(false);
+  expect(await connectTo(group.address(2)).queries.balance('alice', patiently)).toBe(5n);
+});
+
+test('a replaced transport that takes the only port leaves a warning about clients', async () => {
+  const group = await TestGroup.create();
+  const layer = snapshots({ store: fileSnapshots(join(group.folder, 'elsewhere')) });
+  const node = await group.start(1, [1], { transport: tcp(group.address(1)), snapshots: layer });
+  expect(node.snapshots).toBe(layer);
+  expect(node.clients).toBeUndefined();
+  expect(group.warnings.join()).toContain('serving no clients');
+});
+
+test('a log of fixed size takes many times its size in commands', async () => {
+  const group = await TestGroup.create();
+  const node = await group.startWithAccount([1], {
+    ...alone,
+    log: { segmentBytes: 2 ** 18, storeBytesMax: 2 ** 22 },
+    limits: { logReserveBytes: 2 ** 18 },
+  });
+  const id = 'x'.repeat(20_000);
+  for (let i = 0; i < 600; i++) await node.commands.tag({ id, tag: 'unused' }, patiently);
+  expect(node.status().firstSlot).toBeGreaterThan(400);
+});
+
+test('a byte-level state machine runs too, and its failure is an `error` event', async () => {
+  const group = await TestGroup.create();
+  const machine: StateMachine = {
+    execute(batch, results) {
+      for (let i = 0; i < batch.count; i++) {
+        if (batch.end(i) - batch.start(i) > 1) throw new Error('too long');
+        results.push(batch.bytes.slice(batch.start(i), batch.end(i)));
+      }
+    },
+    save: () => [],
+    load: async () => {},
+  };
+  const node = await startNode({ ...group.options(1, [1]), ...alone, machine });
+  onTestFinished(() => node.close());
+  expect([...(await node.replica.propose(Uint8Array.of(7), patiently))]).toEqual([7]);
+  const failed = once(node, 'error');
+  await expect(node.replica.propose(Uint8Array.of(1, 2))).rejects.toThrow();
+  expect(await failed).toMatchObject([{ code: 'RSL_STATE_MACHINE_FAILED' }]);
+});
