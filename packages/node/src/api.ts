@@ -108,7 +108,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
  * Maps each event of a node to its arguments. A listener for `leading`, `recovered`, `retired` or
  * `stopped` that is added while that condition holds is still called, once and asynchronously.
  */
-export interface NodeEvents extends Pick<ReplicaEvents, keyof ReplicaEvents> {
+export interface NodeEvents extends ReplicaEvents {
   /** This node was removed from the group, and no member needs it. It stops 5 s later. */
   retired: [];
 }

@@ -2,8 +2,16 @@
  * Gets a node into its group in the background: creates the group at the first start, and logs what
  * the node is waiting for. A node that has no group asks every connected peer for it by itself.
  */
+import type { EventEmitter } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Logger, type PeerAddress, type Replica, type ReplicaId, RslError } from '@rsl/core';
+import {
+  type Logger,
+  type PeerAddress,
+  type Replica,
+  type ReplicaEvents,
+  type ReplicaId,
+  RslError,
+} from '@rsl/core';
 import { peerAddressOf } from './addresses.ts';
 
 /** The longest delay between two attempts to connect to a member, with the default transport. */
@@ -25,13 +33,13 @@ export interface GroupFinderOptions {
   readonly logger: Logger;
 }
 
-type FinderReplica = Pick<Replica, 'bootstrap' | 'id' | 'on' | 'status'>;
+type FinderReplica = Pick<Replica, 'bootstrap' | 'ended' | 'id' | 'status'> &
+  EventEmitter<ReplicaEvents>;
 
 export class GroupFinder {
   readonly #replica: FinderReplica;
   readonly #options: GroupFinderOptions;
   readonly #connected = new Set<ReplicaId>();
-  readonly #stopped = new AbortController();
   /** Why the last attempt to create the group failed, unless it only timed out. */
   #refusal: RslError | undefined;
 
@@ -39,7 +47,6 @@ export class GroupFinder {
     this.#replica = replica;
     this.#options = options;
     replica.on('peer', ({ id, up }) => (up ? this.#connected.add(id) : this.#connected.delete(id)));
-    replica.on('stopped', () => this.#stopped.abort());
   }
 
   start(): void {
@@ -52,14 +59,14 @@ export class GroupFinder {
 
   #run(task: Promise<void>): void {
     task.catch((err: unknown) => {
-      if (this.#stopped.signal.aborted) return;
+      if (this.#replica.ended.aborted) return;
       this.#options.logger.error({ event: 'bootstrap', err }, 'failed to create the group');
     });
   }
 
   /** Rejects if the replica stops. */
   #sleep(ms: number): Promise<void> {
-    return sleep(ms, undefined, { signal: this.#stopped.signal });
+    return sleep(ms, undefined, { signal: this.#replica.ended });
   }
 
   get #needsGroup(): boolean {

@@ -1,10 +1,11 @@
 /** Logs what an operator must do if the group's configuration does not match this node. */
-import type { Logger, PeerAddress, Replica } from '@rsl/core';
+import type { EventEmitter } from 'node:events';
+import type { Logger, PeerAddress, Replica, ReplicaEvents } from '@rsl/core';
 import { peerAddressOf } from './addresses.ts';
 
 /** `listed` is this node's entry in the `members` option, if it has one. */
 export function logMembershipProblems(
-  replica: Pick<Replica, 'on' | 'status'>,
+  replica: Pick<Replica, 'status'> & EventEmitter<ReplicaEvents>,
   listed: PeerAddress | undefined,
   logger: Logger,
 ): void {

@@ -1,16 +1,16 @@
 /** Listeners that are added while a node already leads. */
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Replica } from '@rsl/core';
+import type { ReplicaEvents } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
 import { NodeEventEmitter } from './node-events.ts';
 
 class TestNode extends NodeEventEmitter {
-  readonly replica = new EventEmitter();
+  readonly replica: EventEmitter;
 
-  constructor() {
-    super();
-    this.forwardEventsOf(this.replica as unknown as Replica);
+  constructor(replica = new EventEmitter()) {
+    super(replica as EventEmitter<ReplicaEvents>);
+    this.replica = replica;
   }
 
   /** Returns a function that ends the leadership. */
@@ -89,3 +89,21 @@ test('a late listener receives its event before any later event', () => {
   node.replica.emit('recovered', { signal: new AbortController().signal });
   expect(events).toEqual(['leading', 'recovered']);
 });
+
+test.each(['error', 'stopped'] as const)(
+  'the replica has a listener for %s only while the node has one',
+  (event) => {
+    const node = new TestNode();
+    const listener = vi.fn();
+    const count = (): number => node.replica.listenerCount(event);
+    expect(count()).toBe(0);
+    node.on(event, listener).on(event, listener).off(event, listener);
+    expect(count()).toBe(1);
+    node.removeAllListeners();
+    expect(count()).toBe(0);
+    node.once(event, listener);
+    node.replica.emit(event, 'payload');
+    expect(listener.mock.calls).toEqual([['payload']]);
+    expect(count()).toBe(0);
+  },
+);

@@ -3,7 +3,7 @@
  * later `await`, so events that report a lasting condition also reach listeners that come late.
  */
 import { EventEmitter } from 'node:events';
-import type { Leadership, Replica } from '@rsl/core';
+import type { Leadership, ReplicaEvents } from '@rsl/core';
 import type { NodeEvents } from './api.ts';
 
 type EventName = keyof NodeEvents;
@@ -24,16 +24,37 @@ interface Condition {
 
 export class NodeEventEmitter extends EventEmitter<NodeEvents> {
   readonly #conditions = new Map<EventName, Condition>();
+  readonly #replica: EventEmitter;
+  readonly #stopForwarders = {
+    error: (error: unknown) => this.#emitInOrder('error', [error]),
+    stopped: (stopped: unknown) => {
+      if (!this.#conditions.has('stopped')) this.begin('stopped', [stopped]);
+    },
+  };
 
-  /** Passes on the events of `replica`. Call it before the replica can emit any. */
-  protected forwardEventsOf(replica: Pick<Replica, 'on'>): void {
+  /** Passes on the events of `replica`, which must not have emitted any yet. */
+  constructor(replica: EventEmitter<ReplicaEvents>) {
+    super();
+    this.#replica = replica as EventEmitter;
     const whileLeading = (event: 'leading' | 'recovered') => (leadership: Leadership) =>
       this.begin(event, [leadership], leadership.signal);
     replica.on('leading', whileLeading('leading'));
     replica.on('recovered', whileLeading('recovered'));
-    replica.on('stopped', (stopped) => this.begin('stopped', [stopped]));
-    for (const event of ['following', 'configuration', 'peer', 'error'] as const)
-      replica.on(event, (payload: unknown) => this.#emitInOrder(event, [payload]));
+    for (const event of ['following', 'configuration', 'peer'] as const)
+      this.#replica.on(event, (payload: unknown) => this.#emitInOrder(event, [payload]));
+  }
+
+  /**
+   * A replica ends the process if it fails and has no listener for `error` or `stopped`. So the node
+   * listens for each of these only while it has a listener itself.
+   */
+  #updateStopForwarders(): this {
+    for (const event of ['error', 'stopped'] as const) {
+      const forward = this.#stopForwarders[event];
+      if (this.listenerCount(event) === 0) this.#replica.off(event, forward);
+      else if (!this.#replica.listeners(event).includes(forward)) this.#replica.on(event, forward);
+    }
+    return this;
   }
 
   /** Emits an event that reports a condition, which lasts until `signal` aborts. */
@@ -54,7 +75,7 @@ export class NodeEventEmitter extends EventEmitter<NodeEvents> {
     (this as EventEmitter).emit(event, ...args);
   }
 
-  // `once` and `prependOnceListener` call the next three methods too.
+  // `once` and `prependOnceListener` call these methods too.
 
   override addListener(event: string | symbol, listener: (...args: never) => void): this {
     return this.on(event, listener);
@@ -70,7 +91,22 @@ export class NodeEventEmitter extends EventEmitter<NodeEvents> {
     return this.#onListenerAdded(event as EventName, listener as Listener);
   }
 
+  override off(event: string | symbol, listener: (...args: never) => void): this {
+    return this.removeListener(event, listener);
+  }
+
+  override removeListener(event: string | symbol, listener: (...args: never) => void): this {
+    super.removeListener(event as EventName, listener as Listener);
+    return this.#updateStopForwarders();
+  }
+
+  override removeAllListeners(...event: [unknown?]): this {
+    super.removeAllListeners(...(event as []));
+    return this.#updateStopForwarders();
+  }
+
   #onListenerAdded(event: EventName, listener: Listener): this {
+    this.#updateStopForwarders();
     const condition = this.#conditions.get(event);
     if (condition === undefined || condition.isEmitting) return this;
     if (condition.notified.has(listener.listener ?? listener)) return this;

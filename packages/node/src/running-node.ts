@@ -42,7 +42,7 @@ export class RunningNode extends NodeEventEmitter {
   readonly #instance: MachineInstance | undefined;
 
   constructor({ configChange, instance, replica, snapshots }: NodeParts) {
-    super();
+    super(replica);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noCalls;
     this.queries = instance?.queries(replica) ?? noCalls;
@@ -50,7 +50,6 @@ export class RunningNode extends NodeEventEmitter {
     this.snapshots = snapshots;
     this.replica = replica;
     this.#instance = instance;
-    this.forwardEventsOf(replica);
   }
 
   onRetired(): void {

@@ -22,6 +22,7 @@ import { inspectMutants } from './inspect.ts';
 import { quorumLossMutants } from './quorum-loss.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
 import { misconfigurationMutants } from './misconfiguration.ts';
+import { nodeMutants } from './node.ts';
 import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
 import { readMutants } from './reads.ts';
@@ -63,6 +64,7 @@ export const mutants: readonly Mutant[] = [
   ...streamMutants,
   ...clientMutants,
   ...bootstrapMutants,
+  ...nodeMutants,
   ...codecMutants,
   ...logFileMutants,
   ...logWriteMutants,

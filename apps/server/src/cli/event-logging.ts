@@ -1,8 +1,8 @@
 /** Logs the node's events. Each line has an `event` field for tools to match on. */
-import type { Logger } from '@rsl/core';
+import type { Logger, StateMachine } from '@rsl/core';
 import type { RslNode } from '@rsl/node';
 
-export function logNodeEvents(node: Pick<RslNode, 'on' | 'status'>, logger: Logger): void {
+export function logNodeEvents(node: RslNode<StateMachine>, logger: Logger): void {
   const { store, configuration, executedThrough, log } = node.status();
   const fields = { event: 'open', store, configuration, executedThrough, log: log.mode };
   logger.info(fields, 'log opened');

@@ -32,8 +32,6 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const snapshotAdmin = new SnapshotAdmin(logger);
   const node = await openNode(settings, machine, snapshotAdmin, logger);
   const { replica, clients: sessionServer } = node;
-  // The shutdown code reports a fatal error, which `stopped` also carries.
-  node.on('error', () => {});
   const stopped = new Promise<RslError | undefined>((resolve) => {
     node.once('stopped', ({ error }) => resolve(error));
   });

@@ -1,0 +1,21 @@
+/** Mutants of the rules by which `startNode` creates a group. */
+import { inFile, type Mutant } from '../mutant.ts';
+
+export const nodeMutants: readonly Mutant[] = inFile(
+  'packages/node/src/group-finder.ts',
+  ['packages/node/test/integration/membership.test.ts'],
+  [
+    {
+      name: 'every listed node proposes a group',
+      rule: 'S10',
+      find: 'members[0]?.id === this.#replica.id',
+      replace: 'members.some(({ id }) => id === this.#replica.id)',
+    },
+    {
+      name: 'a node without data creates a group without waiting for an existing one',
+      rule: 'S10',
+      find: 'if (bootstrap === undefined && this.#needsGroup)',
+      replace: 'if (bootstrap === false && this.#needsGroup)',
+    },
+  ],
+);
