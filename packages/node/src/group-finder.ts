@@ -18,8 +18,6 @@ import { peerAddressOf } from './addresses.ts';
 export const reconnectDelayMsMax = 500;
 /** How long a node without data waits for the members of an existing group to connect to it. */
 const contactWaitMs = 2 * reconnectDelayMsMax;
-/** How much longer it waits if a node that `members` does not list has connected. */
-const discoveryWaitMs = 1_500;
 const attemptTimeoutMs = 5_000;
 const retryDelayMs = 200;
 /** The delay between reports doubles from the minimum to the maximum. */
@@ -76,7 +74,9 @@ export class GroupFinder {
 
   async #createGroup(): Promise<void> {
     const { bootstrap, logger, members } = this.#options;
-    if (bootstrap === undefined && this.#needsGroup) await this.#waitForExistingGroup();
+    // If the group has grown and all of the listed members have lost their data, only the unlisted
+    // members know that it exists. They keep dialing this node, so give them time to get through.
+    if (bootstrap === undefined && this.#needsGroup) await this.#sleep(contactWaitMs);
     while (this.#needsGroup) {
       try {
         const outcome = await this.#replica.bootstrap(members, { timeoutMs: attemptTimeoutMs });
@@ -90,17 +90,6 @@ export class GroupFinder {
       }
       await this.#sleep(retryDelayMs);
     }
-  }
-
-  /**
-   * If the group has grown and all of the listed members have lost their data, only the unlisted
-   * members know that it exists. They keep dialing this node, so give them time to get through.
-   */
-  async #waitForExistingGroup(): Promise<void> {
-    await this.#sleep(contactWaitMs);
-    const isUnlisted = (id: ReplicaId): boolean => !this.#options.members.some((m) => m.id === id);
-    if (this.#needsGroup && [...this.#connected].some(isUnlisted))
-      await this.#sleep(discoveryWaitMs);
   }
 
   async #reportWhileWaiting(): Promise<void> {
