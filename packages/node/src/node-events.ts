@@ -8,7 +8,7 @@ import type { NodeEvents } from './api.ts';
 
 type EventName = keyof NodeEvents;
 /** `once` registers a wrapper, whose `listener` is the function that the user passed. */
-type Listener = ((...args: unknown[]) => unknown) & { readonly listener?: object };
+type Listener = Parameters<EventEmitter['on']>[1] & { readonly listener?: object };
 
 interface Condition {
   readonly args: unknown[];
@@ -22,7 +22,7 @@ interface Condition {
   isEmitting: boolean;
 }
 
-export class NodeEventEmitter extends EventEmitter<NodeEvents> {
+export class NodeEventEmitter extends EventEmitter {
   readonly #conditions = new Map<EventName, Condition>();
   readonly #replica: EventEmitter;
   readonly #stopForwarders = {
@@ -72,31 +72,31 @@ export class NodeEventEmitter extends EventEmitter<NodeEvents> {
 
   #emitInOrder(event: EventName, args: unknown[]): void {
     this.#notifyLateListeners();
-    (this as EventEmitter).emit(event, ...args);
+    this.emit(event, ...args);
   }
 
   // `once` and `prependOnceListener` call these methods too.
 
-  override addListener(event: string | symbol, listener: (...args: never) => void): this {
+  override addListener(event: string | symbol, listener: Listener): this {
     return this.on(event, listener);
   }
 
-  override on(event: string | symbol, listener: (...args: never) => void): this {
-    super.on(event as EventName, listener as Listener);
-    return this.#onListenerAdded(event as EventName, listener as Listener);
+  override on(event: string | symbol, listener: Listener): this {
+    super.on(event, listener);
+    return this.#onListenerAdded(event as EventName, listener);
   }
 
-  override prependListener(event: string | symbol, listener: (...args: never) => void): this {
-    super.prependListener(event as EventName, listener as Listener);
-    return this.#onListenerAdded(event as EventName, listener as Listener);
+  override prependListener(event: string | symbol, listener: Listener): this {
+    super.prependListener(event, listener);
+    return this.#onListenerAdded(event as EventName, listener);
   }
 
-  override off(event: string | symbol, listener: (...args: never) => void): this {
+  override off(event: string | symbol, listener: Listener): this {
     return this.removeListener(event, listener);
   }
 
-  override removeListener(event: string | symbol, listener: (...args: never) => void): this {
-    super.removeListener(event as EventName, listener as Listener);
+  override removeListener(event: string | symbol, listener: Listener): this {
+    super.removeListener(event, listener);
     return this.#updateStopForwarders();
   }
 

@@ -26,19 +26,19 @@ export interface MembersReport extends MembersState, Pick<ReplicaStatus, 'alarms
 }
 
 export class MembersAdmin {
-  readonly #layer: ConfigChange;
+  /** The plugin that implements membership changes. */
+  readonly layer: ConfigChange;
   readonly #logger: Logger;
   #lagging: readonly LaggingMember[] = [];
 
-  /** `layer` is the plugin that implements membership changes. */
   constructor(layer: ConfigChange, logger: Logger) {
-    this.#layer = layer;
+    this.layer = layer;
     this.#logger = logger;
   }
 
   /** Undefined until this replica is in a group. */
   get state(): MembersState | undefined {
-    const { group } = this.#layer;
+    const { group } = this.layer;
     if (group === undefined) return undefined;
     const highestSlot = Math.max(0, ...group.members.map(({ through }) => through));
     const members = group.members.map((member) => {
@@ -54,7 +54,7 @@ export class MembersAdmin {
       this.#lagging = lagging;
     };
     try {
-      return await this.#layer.change(edit, { ...options, onProgress });
+      return await this.layer.change(edit, { ...options, onProgress });
     } finally {
       this.#lagging = [];
     }
