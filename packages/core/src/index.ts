@@ -56,6 +56,7 @@ export type { SessionId } from './sessions/session-key.ts';
 export { startReplica } from './start-replica.ts';
 export {
   type Commands,
+  type CreateMachineOptions,
   defineMachine,
   type Machine,
   type MachineInstance,
@@ -70,6 +71,8 @@ export type {
   CommandHandlers,
   MachineContext,
   MachineDefinition,
+  MachineWarning,
+  NotPromise,
   QueryCallOptions,
   QueryCalls,
   QueryHandlers,
@@ -82,9 +85,3 @@ export type {
 export type { Invocation } from './machine/machine-codec.ts';
 export type { Classes } from './values/class-table.ts';
 export { type FrozenMap, SnapshotMap } from './values/snapshot-map.ts';
-export {
-  msgpack,
-  type TypedStateMachine,
-  typed,
-  type ValueCodec,
-} from './typed.ts';
