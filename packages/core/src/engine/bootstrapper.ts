@@ -26,6 +26,7 @@ import { Quorum } from '../paxos/quorum.ts';
 import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
 import type { EngineContext } from './engine-context.ts';
+import { listConnections } from './members/connection-report.ts';
 
 type BootstrapperContext = Pick<
   EngineContext,
@@ -35,6 +36,7 @@ type BootstrapperContext = Pick<
   | 'hasPassedRollbackCheck'
   | 'onBootstrapped'
   | 'onRollbackDetected'
+  | 'peerStatus'
   | 'persist'
   | 'self'
   | 'send'
@@ -444,14 +446,15 @@ export class Bootstrapper {
     if (conflict !== undefined)
       return new BootstrapError('RSL_ALREADY_BOOTSTRAPPED', conflict.message);
     const self = this.#context.self.id;
-    const reached = new Set([self, ...[...this.#context.connectedPeers()].map(({ id }) => id)]);
-    const missing = addresses.filter(({ id }) => !reached.has(id));
-    let message = 'not every member responded in time; bootstrap again with the same members';
+    const members = addresses.map((member) => this.#context.peerStatus(member));
+    const missing = members.filter(({ connected }) => !connected);
+    let problem = 'not every member responded in time; bootstrap again with the same members';
     if (!addresses.some(({ id }) => id === self)) {
-      const problem = `replica ${self} is not among members ${idsOf(addresses)}`;
-      message = `${problem}, and none of them reported a group; bootstrap one of them first`;
+      const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
+      problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
     } else if (missing.length > 0)
-      message = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
+      problem = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
+    const message = `${problem}. The members are:${listConnections(members, self)}`;
     return new BootstrapError('RSL_BOOTSTRAP_INCOMPLETE', message);
   }
 }
