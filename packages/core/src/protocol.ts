@@ -43,6 +43,7 @@ export * from './ports/factory.ts';
 export * from './ports/random.ts';
 export * from './ports/snapshot-store.ts';
 export * from './ports/state-machine.ts';
+export { resolveLogger } from './ports/stderr-logger.ts';
 export * from './ports/transport.ts';
 export { toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';

@@ -91,6 +91,11 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * that member has caught up. Defaults to true. Otherwise call `members.renew`.
    */
   readonly renewsLostStores?: boolean;
+  /**
+   * Enables the development checks of a machine from `defineMachine`, which are slow. Defaults to
+   * true in the development build (`node -C development`), and to false otherwise.
+   */
+  readonly checks?: boolean;
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */
   readonly log?: FileLogOptions | LogFactory;
   /** Options for TCP between the nodes, or another transport, such as `rdma(options)`. */

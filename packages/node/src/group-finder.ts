@@ -2,16 +2,8 @@
  * Gets a node into its group in the background: creates the group at the first start, and logs what
  * the node is waiting for. A node that has no group asks every connected peer for it by itself.
  */
-import type { EventEmitter } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  type Logger,
-  type PeerAddress,
-  type Replica,
-  type ReplicaEvents,
-  type ReplicaId,
-  RslError,
-} from '@rsl/core';
+import { type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { peerAddressOf } from './addresses.ts';
 
 /** The longest delay between two attempts to connect to a member, with the default transport. */
@@ -31,20 +23,17 @@ export interface GroupFinderOptions {
   readonly logger: Logger;
 }
 
-type FinderReplica = Pick<Replica, 'bootstrap' | 'ended' | 'id' | 'status'> &
-  EventEmitter<ReplicaEvents>;
+type FinderReplica = Pick<Replica, 'bootstrap' | 'ended' | 'id' | 'status'>;
 
 export class GroupFinder {
   readonly #replica: FinderReplica;
   readonly #options: GroupFinderOptions;
-  readonly #connected = new Set<ReplicaId>();
   /** Why the last attempt to create the group failed, unless it only timed out. */
   #refusal: RslError | undefined;
 
   constructor(replica: FinderReplica, options: GroupFinderOptions) {
     this.#replica = replica;
     this.#options = options;
-    replica.on('peer', ({ id, up }) => (up ? this.#connected.add(id) : this.#connected.delete(id)));
   }
 
   start(): void {
@@ -95,14 +84,14 @@ export class GroupFinder {
   async #reportWhileWaiting(): Promise<void> {
     for (let delayMs = reportDelayMsMin; ; delayMs = Math.min(2 * delayMs, reportDelayMsMax)) {
       await this.#sleep(delayMs);
-      const { configuration, members, state } = this.#replica.status();
+      const { configuration, members, peers, state } = this.#replica.status();
       if (state !== 'waiting') return;
-      const expected = configuration === 0 ? this.#options.members : members;
-      const missing = expected.filter(
-        ({ id }) => id !== this.#replica.id && !this.#connected.has(id),
-      );
-      const names = missing.map(({ addresses, id }) => `${id} (${peerAddressOf(addresses)})`);
-      const unreachable = missing.length === 0 ? '' : `; cannot reach ${names.join(', ')}`;
+      const missing = (configuration === 0 ? peers : members).filter(({ connected }) => !connected);
+      const names = missing.map(({ addresses, id, lastError }) => {
+        const reason = lastError === undefined ? '' : `: ${lastError}`;
+        return `${id} at ${peerAddressOf(addresses)}${reason}`;
+      });
+      const unreachable = missing.length === 0 ? '' : `; cannot reach ${names.join('; ')}`;
       const fields = { event: 'waiting', unreachable: missing.map(({ id }) => id) };
       this.#options.logger.warn(fields, `${this.#describeWait(configuration)}${unreachable}`);
     }

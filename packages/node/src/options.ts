@@ -2,6 +2,7 @@
 import {
   defaultLimits,
   InvalidOptionError,
+  type Logger,
   type Machine,
   type MachineInstance,
   type PeerAddress,
@@ -38,6 +39,7 @@ const optionNames: OptionNames<NodeOptions> = {
   allowPlaintext: true,
   bootstrap: true,
   renewsLostStores: true,
+  checks: true,
   log: true,
   transport: true,
   clients: true,
@@ -50,7 +52,7 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   checkOptionNames(options, optionNames);
   const { bootstrap, dataDir, id, limits, listen } = options;
   checkId('id', id);
-  for (const name of ['allowPlaintext', 'bootstrap', 'renewsLostStores'] as const) {
+  for (const name of ['allowPlaintext', 'bootstrap', 'checks', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
     throw new InvalidOptionError(name, `expected true or false, got ${describe(options[name])}`);
   }
@@ -89,7 +91,7 @@ export interface ResolvedMachine {
   readonly instance: MachineInstance | undefined;
 }
 
-export function resolveMachine(machine: unknown): ResolvedMachine {
+export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger): ResolvedMachine {
   // A state machine may well be iterable, so `isRecord` does not apply.
   if (typeof (machine as Partial<StateMachine> | undefined)?.execute === 'function')
     return { stateMachine: machine as StateMachine, instance: undefined };
@@ -97,7 +99,10 @@ export function resolveMachine(machine: unknown): ResolvedMachine {
     const reason = 'expected the result of defineMachine({ … }), or a byte-level StateMachine';
     throw new InvalidOptionError('machine', reason);
   }
-  const instance = (machine as Machine).create();
+  const instance = (machine as Machine).create({
+    ...(checks === undefined ? {} : { checks }),
+    onWarning: ({ code, message }) => logger.warn({ code }, message),
+  });
   return { stateMachine: instance, instance };
 }
 

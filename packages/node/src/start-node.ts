@@ -1,14 +1,8 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import {
-  type Invocation,
-  type Logger,
-  RslError,
-  type StateMachine,
-  startReplica,
-  stderrLogger,
-} from '@rsl/core';
+import { type Invocation, type Logger, RslError, type StateMachine, startReplica } from '@rsl/core';
 import { type ClientServer, serveClients } from '@rsl/core/client';
+import { resolveLogger } from '@rsl/core/protocol';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { GroupFinder } from './group-finder.ts';
 import { logMembershipProblems } from './membership-warnings.ts';
@@ -29,11 +23,12 @@ import { resolveStorage } from './storage.ts';
 export function startNode<M extends NodeMachine>(options: NodeOptions<M>): Promise<RslNode<M>>;
 export async function startNode(options: NodeOptions): Promise<unknown> {
   const members = checkNodeOptions(options);
-  const { bootstrap, group = defaultGroup, id, logger = stderrLogger } = options;
+  const { bootstrap, group = defaultGroup, id } = options;
+  const logger = resolveLogger(options.logger, group, id);
   const own = members.find((member) => member.id === id);
   const { log, snapshots } = resolveStorage(options);
   const network = resolveNetwork(options, own);
-  const { instance, stateMachine } = resolveMachine(options.machine);
+  const { instance, stateMachine } = resolveMachine(options, logger);
   let onRetired = (): void => {};
   const retired = new Promise<void>((resolve) => {
     onRetired = resolve;

@@ -17,7 +17,8 @@ test('the group is created once its last member is up, and the others say what t
   await group.start(1, three);
   const ofNode = (id: number) => () =>
     group.warnings.find((line) => line.startsWith(`${id}: wait`));
-  for (const id of [1, 3]) await expect.poll(ofNode(id)).toContain(`reach 2 (${group.address(2)})`);
+  for (const id of [1, 3])
+    await expect.poll(ofNode(id)).toContain(`reach 2 at ${group.address(2)}`);
   expect(idsOf(group.node(1))).toEqual([]);
   await group.start(2, three);
   await opened;
