@@ -47,10 +47,12 @@ const optionNames: OptionNames<NodeOptions> = {
   ...sharedOptionNames,
 };
 
+const logLevels = ['debug', 'info', 'warn', 'error'];
+
 /** Returns the parsed `members`. Throws RSL_INVALID_OPTION. */
 export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   checkOptionNames(options, optionNames);
-  const { bootstrap, dataDir, id, limits, listen } = options;
+  const { bootstrap, dataDir, id, limits, listen, logger } = options;
   checkId('id', id);
   for (const name of ['allowPlaintext', 'bootstrap', 'checks', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
@@ -63,6 +65,8 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   }
   if (dataDir !== undefined && (typeof dataDir !== 'string' || !/^[^\0]+$/.test(dataDir)))
     throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
+  if (logger !== undefined && !logLevels.every((level) => hasMethod(logger, level)))
+    throw new InvalidOptionError('logger', `expected the methods ${logLevels.join(', ')}`);
   if (listen !== undefined) parseHostPort('listen', listen);
   const members = parseMembers('members', options.members);
   const membersMax = limits?.membersMax ?? defaultLimits.membersMax;
