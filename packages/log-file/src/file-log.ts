@@ -28,7 +28,7 @@ export function fileLog(directory: string, options: FileLogOptions = {}): LogFac
       return {
         // One segment is being prepared, and the oldest is freed only once all of it is truncated.
         capacityBytes: resolved.storeBytesMax - 2 * resolved.segmentBytes,
-        // A write fills whole blocks, and a slot may have one for its vote and one for its decision.
+        // A write fills whole blocks. A slot may need one for its vote and one for its decision.
         slotOverheadBytes: 2 * blockBytes,
       };
     },

@@ -74,7 +74,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * if both the log and the snapshot store are replaced.
    */
   readonly dataDir?: string;
-  /** The name of the group, 1 to 128 bytes, the same on all nodes and clients. Default: `default`. */
+  /** The group's name, 1 to 128 bytes, the same on all nodes and clients. Default: `default`. */
   readonly group?: string;
   /** The address to bind, such as `0.0.0.0:7001`. Defaults to this node's entry in `members`. */
   readonly listen?: string;

@@ -25,7 +25,7 @@ export interface NodeMember extends MemberStatus {
 
 /** Options for a change that adds members. */
 export interface AddOptions extends ChangeCallOptions {
-  /** The role of the added members. Defaults to `voter`. An `observer` replicates without voting. */
+  /** The role of the added members. Defaults to `voter`. An `observer` does not vote. */
   readonly role?: MemberStatus['role'];
 }
 

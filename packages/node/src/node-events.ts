@@ -45,8 +45,8 @@ export class NodeEventEmitter extends EventEmitter {
   }
 
   /**
-   * A replica ends the process if it fails and has no listener for `error` or `stopped`. So the node
-   * listens for each of these only while it has a listener itself.
+   * A replica ends the process if it fails and has no listener for `error` or `stopped`. So the
+   * node listens for each of these only while it has a listener itself.
    */
   #updateStopForwarders(): this {
     for (const event of ['error', 'stopped'] as const) {

@@ -1,4 +1,4 @@
-/** Checks the options of `startNode` that no other package checks. Touches neither disk nor network. */
+/** Checks the options of `startNode` that no other package checks, without any I/O. */
 import {
   defaultLimits,
   InvalidOptionError,

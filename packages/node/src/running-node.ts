@@ -17,7 +17,7 @@ import type { Snapshots } from '@rsl/snapshot';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
-/** The commands of a byte-level state machine have other types, but the node only passes them on. */
+/** A byte-level state machine has other types of commands, but the node only passes them on. */
 export type NodeReplica = Replica<Invocation, unknown>;
 
 export interface NodeParts {

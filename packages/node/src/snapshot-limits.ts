@@ -1,4 +1,4 @@
-/** Reduces the snapshot intervals and the log retention, so that a log of fixed size never fills. */
+/** Reduces the snapshot intervals and log retention, so that a log of fixed size never fills. */
 import { InvalidOptionError } from '@rsl/core';
 import type { LogSize } from '@rsl/core/protocol';
 import { defaultProtocolOptions, defaultSaveOptions, type SnapshotsOptions } from '@rsl/snapshot';

@@ -1,6 +1,6 @@
 /**
- * One node of the bank as a process. It takes its options as JSON, and instructions on stdin. At the
- * end of stdin it closes the node, and relies on the process to exit by itself.
+ * One node of the bank as a process. It takes its options as JSON, and instructions on stdin. At
+ * the end of stdin it closes the node, and relies on the process to exit by itself.
  */
 import { createInterface } from 'node:readline';
 import { connect, startNode } from '../src/index.ts';

@@ -1,4 +1,4 @@
-/** Starts nodes of the bank in this process, with real files and TCP, and closes them after a test. */
+/** Starts nodes of the bank in this process, with real files and TCP, for one test. */
 import { randomInt } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -11,7 +11,7 @@ const four = [1, 2, 3, 4];
 const isVoting = (group: TestGroup, id: number) => (): boolean =>
   ['follower', 'leader'].includes(group.node(id).status().state);
 
-test('the group is created once its last member is up, and the others say what they wait for', async () => {
+test('nodes log what they wait for, and create the group once all are up', async () => {
   const group = await TestGroup.create();
   const opened = (await group.start(3, three)).commands.open('alice', patiently);
   await group.start(1, three);
@@ -73,7 +73,7 @@ test.each([
   await expect.poll(isVoting(group, 4)).toBe(true);
 });
 
-test('a new node that starts before the group exists does not take part in creating it', async () => {
+test('a new node that starts before the group exists does not help to create it', async () => {
   const group = await TestGroup.create();
   // Node 4 has all of its members as soon as node 1 starts, and has already waited for a group.
   for (const id of [4, 2, 3]) await group.start(id, id === 4 ? four : three);
@@ -105,7 +105,7 @@ test('every node may add the same member, also right after its start', async () 
   await expect(members.remove([0])).rejects.toMatchObject({ code: 'RSL_INVALID_OPTION' });
 });
 
-test('an observer is promoted, demoted, moved and removed, and then stops without an error', async () => {
+test('an observer is promoted, demoted, moved and removed, and stops quietly', async () => {
   const group = await TestGroup.create();
   const { members } = await group.startWithAccount([1]);
   await group.start(2, [1, 2]);
