@@ -7,7 +7,7 @@ import { InvalidOptionError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
-import { ClassTable } from '../values/class-table.ts';
+import { type Classes, ClassTable } from '../values/class-table.ts';
 import { MachineChecks } from './checks/machine-checks.ts';
 import type {
   AnyDefinition,
@@ -31,6 +31,8 @@ export interface Machine<S = unknown, C = unknown, Q = unknown> {
    * `state()` returns a shared object or varies between calls.
    */
   create(options?: CreateMachineOptions): MachineInstance<S, C, Q>;
+  /** The definition's `classes`, which a client needs to send and receive their instances. */
+  readonly classes: Classes;
 }
 
 /** Options for `Machine.create`. */
@@ -84,7 +86,7 @@ export function defineMachine(definition: AnyDefinition): Machine {
     const checks = isChecked ? new MachineChecks(definition, classes, onWarning) : undefined;
     return new RunningMachine(definition, classes, checks);
   };
-  return Object.freeze({ create });
+  return Object.freeze({ create, classes: definition.classes ?? {} });
 }
 
 const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };

@@ -1,0 +1,134 @@
+/**
+ * The event emitter of a node. A node may already lead when `startNode` resolves, or after any
+ * later `await`, so events that report a lasting condition also reach listeners that come late.
+ */
+import { EventEmitter } from 'node:events';
+import type { Leadership, ReplicaEvents } from '@rsl/core';
+import type { NodeEvents } from './api.ts';
+
+type EventName = keyof NodeEvents;
+/** `once` registers a wrapper, whose `listener` is the function that the user passed. */
+type Listener = Parameters<EventEmitter['on']>[1] & { readonly listener?: object };
+
+interface Condition {
+  readonly args: unknown[];
+  /** Aborts when the condition ends. Undefined if it lasts for good. */
+  readonly signal: AbortSignal | undefined;
+  /** The functions that have received the event, and do not receive it again if added again. */
+  readonly notified: WeakSet<object>;
+  /** The listeners that were added late and have not been called yet. */
+  readonly late: Set<Listener>;
+  /** Listeners that are added by a listener of the same event wait for the next occurrence. */
+  isEmitting: boolean;
+}
+
+export class NodeEventEmitter extends EventEmitter {
+  readonly #conditions = new Map<EventName, Condition>();
+  readonly #replica: EventEmitter;
+  readonly #stopForwarders = {
+    error: (error: unknown) => this.#emitInOrder('error', [error]),
+    stopped: (stopped: unknown) => {
+      if (!this.#conditions.has('stopped')) this.begin('stopped', [stopped]);
+    },
+  };
+
+  /** Passes on the events of `replica`, which must not have emitted any yet. */
+  constructor(replica: EventEmitter<ReplicaEvents>) {
+    super();
+    this.#replica = replica as EventEmitter;
+    const whileLeading = (event: 'leading' | 'recovered') => (leadership: Leadership) =>
+      this.begin(event, [leadership], leadership.signal);
+    replica.on('leading', whileLeading('leading'));
+    replica.on('recovered', whileLeading('recovered'));
+    for (const event of ['following', 'configuration', 'peer'] as const)
+      this.#replica.on(event, (payload: unknown) => this.#emitInOrder(event, [payload]));
+  }
+
+  /**
+   * A replica ends the process if it fails and has no listener for `error` or `stopped`. So the
+   * node listens for each of these only while it has a listener itself.
+   */
+  #updateStopForwarders(): this {
+    for (const event of ['error', 'stopped'] as const) {
+      const forward = this.#stopForwarders[event];
+      if (this.listenerCount(event) === 0) this.#replica.off(event, forward);
+      else if (!this.#replica.listeners(event).includes(forward)) this.#replica.on(event, forward);
+    }
+    return this;
+  }
+
+  /** Emits an event that reports a condition, which lasts until `signal` aborts. */
+  protected begin(event: EventName, args: unknown[], signal?: AbortSignal): void {
+    const notified = new WeakSet<object>(this.listeners(event));
+    const condition = { args, signal, notified, late: new Set<Listener>(), isEmitting: true };
+    this.#notifyLateListeners();
+    this.#conditions.set(event, condition);
+    try {
+      this.#emitInOrder(event, args);
+    } finally {
+      condition.isEmitting = false;
+    }
+  }
+
+  #emitInOrder(event: EventName, args: unknown[]): void {
+    this.#notifyLateListeners();
+    this.emit(event, ...args);
+  }
+
+  // `once` and `prependOnceListener` call these methods too.
+
+  override addListener(event: string | symbol, listener: Listener): this {
+    return this.on(event, listener);
+  }
+
+  override on(event: string | symbol, listener: Listener): this {
+    super.on(event, listener);
+    return this.#onListenerAdded(event as EventName, listener);
+  }
+
+  override prependListener(event: string | symbol, listener: Listener): this {
+    super.prependListener(event, listener);
+    return this.#onListenerAdded(event as EventName, listener);
+  }
+
+  override off(event: string | symbol, listener: Listener): this {
+    return this.removeListener(event, listener);
+  }
+
+  override removeListener(event: string | symbol, listener: Listener): this {
+    super.removeListener(event, listener);
+    return this.#updateStopForwarders();
+  }
+
+  override removeAllListeners(...event: [unknown?]): this {
+    super.removeAllListeners(...(event as []));
+    return this.#updateStopForwarders();
+  }
+
+  #onListenerAdded(event: EventName, listener: Listener): this {
+    this.#updateStopForwarders();
+    const condition = this.#conditions.get(event);
+    if (condition === undefined || condition.isEmitting) return this;
+    if (condition.notified.has(listener.listener ?? listener)) return this;
+    condition.late.add(listener);
+    // Not a microtask, so that a loop around `await once(node, 'leading')` cannot block all I/O.
+    setImmediate(() => this.#notifyLateListeners());
+    return this;
+  }
+
+  #notifyLateListeners(): void {
+    for (const [event, condition] of this.#conditions) {
+      for (const listener of condition.late) {
+        condition.late.delete(listener);
+        if (condition.signal?.aborted || !this.rawListeners(event).includes(listener)) continue;
+        condition.notified.add(listener.listener ?? listener);
+        condition.isEmitting = true;
+        try {
+          listener.apply(this, condition.args);
+        } finally {
+          condition.isEmitting = false;
+        }
+      }
+    }
+  }
+}
