@@ -1,6 +1,6 @@
 /** Saves snapshots in the background, one at a time, when they are due or requested. */
 import { requires } from '@rsl/contracts';
-import { ClosedError, OverloadedError } from '@rsl/core';
+import { ClosedError, OverloadedError, UnsupportedValueError } from '@rsl/core';
 import type { Clock, Logger, Membership, ReplicatedState, SnapshotMeta } from '@rsl/core/protocol';
 import { toError } from '../errors.ts';
 import { imageLayout } from '../image-layout.ts';
@@ -177,7 +177,11 @@ export class SnapshotSaver {
       return;
     }
     this.#retryAtMs = clock.nowMs() + saveRetryMs;
-    logger.warn({ err: error, slot, saveRetryMs }, 'failed to save a snapshot; will retry');
+    const fields = { err: error, slot, saveRetryMs };
+    // Retrying cannot help until a command or a new release has removed the value.
+    if (error instanceof UnsupportedValueError)
+      logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
+    else logger.warn(fields, 'failed to save a snapshot; will retry');
     reporter.report({ kind: 'save-failed', slot, error });
     for (const { reject } of waiters) reject(error);
   }

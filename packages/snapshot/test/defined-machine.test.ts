@@ -1,0 +1,62 @@
+/** Tests snapshots of a machine from `defineMachine` in a group. */
+import { defineMachine, type MachineInstance, silentLogger, type State } from '@rsl/core';
+import { afterEach, expect, test, vi } from 'vitest';
+import { Group } from './group.ts';
+
+const machine = defineMachine({
+  version: 2,
+  state: () => ({ values: new Map<string, unknown>(), migrations: 0 }),
+  commands: {
+    draw: ({ values }, key: string, { now, random }) =>
+      values.set(key, [now, Float64Array.of(random())]).size,
+    storeFunction: ({ values }) => values.set('bad', { onChange() {} }).size,
+    delete: ({ values }, key: string) => values.delete(key),
+  },
+  migrate: { 2: (state) => (state.migrations += 1) },
+});
+
+let group: Group;
+afterEach(() => group.close());
+
+const instanceAt = (id: number) => group.machines.get(id) as ReturnType<typeof machine.create>;
+const commandsAt = (id: number) => instanceAt(id).commands(group.replica(id) as never);
+const create = (): MachineInstance => machine.create({ checks: false });
+
+async function stateAt(id: number): Promise<State<typeof machine>> {
+  await group.replica(id).barrier('linearizable');
+  return instanceAt(id).state;
+}
+
+test('a replica that restarts from a snapshot continues exactly like the others', async () => {
+  group = await new Group({ machine: create }).bootstrap();
+  await group.until('version 2', () => instanceAt(2).state.migrations === 1);
+  await commandsAt(2).draw('before');
+  await group.layer(2).saveNow();
+  await commandsAt(2).draw('replayed');
+  await group.stop(2);
+  await group.start(2);
+  await group.leader();
+  await commandsAt(2).draw('after');
+  expect(await stateAt(2)).toStrictEqual(await stateAt(1));
+  expect(await stateAt(2)).toMatchObject({ migrations: 1, values: { size: 3 } });
+});
+
+test('an unsupported value fails snapshots loudly, and the log keeps every command', async () => {
+  const error = vi.fn();
+  group = new Group({ machine: create });
+  group.overrides.set(1, { logger: { ...silentLogger, error } });
+  await group.bootstrap();
+  await commandsAt(1).draw('kept');
+  await commandsAt(1).storeFunction();
+
+  const path = 'state.values.get("bad").onChange is a function';
+  await expect(group.layer(1).saveNow()).rejects.toThrow(path);
+  expect(error).toHaveBeenCalledWith(expect.anything(), expect.stringContaining(path));
+  await group.stop(1);
+  await group.start(1);
+  await group.leader();
+  expect([...(await stateAt(1)).values.keys()]).toEqual(['kept', 'bad']);
+
+  await commandsAt(1).delete('bad');
+  await expect(group.layer(1).saveNow()).resolves.toHaveProperty('location');
+});
