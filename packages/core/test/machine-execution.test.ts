@@ -98,7 +98,7 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
 const hookRecorder = defineMachine({
   onException: 'stop',
   state: (): string[] => [],
-  beginSlot: (calls, { slot, timeMs, live }) => void calls.push(`begin ${slot} ${timeMs} ${live}`),
+  beginSlot: (calls, { slot, live }) => void calls.push(`begin ${slot} ${live}`),
   endSlot: (calls, { slot }) => void calls.push(`end ${slot}`),
   commands: {
     record: (calls, text: string, { slot, offset }) => calls.push(`${text} ${slot}.${offset}`),
@@ -111,21 +111,51 @@ const hookRecorder = defineMachine({
   },
 });
 
-test('calls beginSlot and endSlot around every slot, even an empty one', () => {
-  const machine = hookRecorder.create();
-  const encode = (name: string, args?: string) => machine.codec.encodeCommand({ name, args });
-  executeSlot(machine, 3, encode('record', 'a'), encode('reject'), encode('record', 'b'));
-  executeSlot(machine, 4);
-  const expected = ['begin 3 5 true', 'a 3.0', 'b 3.2', 'end 3', 'begin 4 5 true', 'end 4'];
-  expect(machine.state).toEqual(expected);
+/** The calls that `hookRecorder` has recorded from the start of `slot` on. */
+function callsFrom(slot: number): string[] {
+  const calls = (cluster?.machines.get(1) as MachineInstance<string[]> | undefined)?.state ?? [];
+  return calls.slice(calls.indexOf(`begin ${slot} true`));
+}
+
+test('calls beginSlot and endSlot around every slot, even an empty one', async () => {
+  cluster = await new Cluster({ replicas: 1, machine: () => hookRecorder.create() }).bootstrap();
+  const call = (name: string, args?: string) => replicaOf(1).propose({ name, args });
+  await call('record', 'first');
+  const slot = replicaOf(1).executedThrough + 1;
+  await Promise.allSettled([call('record', 'a'), call('reject'), call('record', 'b')]);
+  // The slot that opens a session has no commands for the machine.
+  const session = await replicaOf(1).openSession();
+  expect(callsFrom(slot)).toEqual([
+    `begin ${slot} true`,
+    `a ${slot}.0`,
+    `b ${slot}.2`,
+    `end ${slot}`,
+    `begin ${slot + 1} true`,
+    `end ${slot + 1}`,
+  ]);
+  await session.close();
 });
 
-test('does not call endSlot after an exception that stops the replica', () => {
+test('does not call endSlot after an exception that stops the replica', async () => {
   // A machine that commits a transaction in endSlot must not commit half of a slot.
-  const machine = hookRecorder.create();
-  const fault = machine.codec.encodeCommand({ name: 'fault' });
-  expect(() => executeSlot(machine, 3, fault)).toThrow('a fault');
-  expect(machine.state).toEqual(['begin 3 5 true']);
+  cluster = await new Cluster({ replicas: 1, machine: () => hookRecorder.create() }).bootstrap();
+  await replicaOf(1).propose({ name: 'record', args: 'first' });
+  const slot = replicaOf(1).executedThrough + 1;
+  await expect(replicaOf(1).propose({ name: 'fault' })).rejects.toMatchObject({
+    outcome: 'unknown',
+  });
+  expect(replicaOf(1).status().reason?.message).toMatch('a fault');
+  expect(callsFrom(slot)).toEqual([`begin ${slot} true`]);
+});
+
+test('beginSlot gets the time of the slot', () => {
+  const machine = defineMachine({
+    state: () => ({ timeMs: 0 }),
+    beginSlot: (state, { timeMs }) => void (state.timeMs = timeMs),
+    commands: {},
+  }).create();
+  executeSlot(machine, 1);
+  expect(machine.state).toEqual({ timeMs: 5 });
 });
 
 test('distinguishes a result from an identical-looking error, and omits unwanted results', () => {

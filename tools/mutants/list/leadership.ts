@@ -210,7 +210,7 @@ const stateMachines = [
         rule: 'P7',
         find: 'throw exception;',
         replace: `{
-        this.#definition.endSlot?.(this.#state, this.#hookContext(batch));
+        this.endSlot(batch);
         throw exception;
       }`,
       },
