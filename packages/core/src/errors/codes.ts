@@ -17,6 +17,18 @@ export const errorCodes = {
     meaning: 'No leader accepted the command before the timeout.',
     action: 'Retry. If the error persists, check that a majority of members is up and connected.',
   },
+  RSL_UNREACHABLE: {
+    class: 'UnreachableError',
+    outcome: 'not-executed',
+    meaning: 'A client reached no replica of its group before the timeout.',
+    action: 'The message says what each address answered. Check the addresses and the replicas.',
+  },
+  RSL_CLIENT_REFUSED: {
+    class: 'ClientRefusedError',
+    outcome: 'not-executed',
+    meaning: "Each of a client's addresses belongs to another group or speaks another protocol.",
+    action: 'The message says what each address answered. Correct `group` or `addresses`.',
+  },
   RSL_OVERLOADED: {
     class: 'OverloadedError',
     outcome: 'not-executed',
@@ -297,6 +309,12 @@ export const errorCodes = {
     outcome: 'none',
     meaning: 'A connection was refused: wrong group or version, or a wrong or duplicate ID.',
     action: 'Compare the group names, addresses and replica IDs on both sides.',
+  },
+  RSL_CONNECT_FAILED: {
+    class: 'ConnectError',
+    outcome: 'none',
+    meaning: 'A client could not connect to one address. `reason` says what answered, if anything.',
+    action: 'Check the address, and that a replica serves clients there.',
   },
   RSL_LISTEN_FAILED: {
     class: 'ListenError',

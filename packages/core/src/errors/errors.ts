@@ -29,6 +29,22 @@ export class NotLeaderError extends RslError {
   }
 }
 
+/** A client reached no replica of its group before the timeout. */
+export class UnreachableError extends RslError {
+  override readonly name = 'UnreachableError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_UNREACHABLE', 'not-executed', message, options);
+  }
+}
+
+/** Each of a client's addresses belongs to another group or speaks another protocol. */
+export class ClientRefusedError extends RslError {
+  override readonly name = 'ClientRefusedError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_CLIENT_REFUSED', 'not-executed', message, options);
+  }
+}
+
 /** A bounded queue is full. Retry with backoff. */
 export class OverloadedError extends RslError {
   override readonly name = 'OverloadedError';
@@ -162,6 +178,44 @@ export class PeerRefusedError extends RslError {
   override readonly name = 'PeerRefusedError';
   constructor(message: string) {
     super('RSL_PEER_REFUSED', 'none', message);
+  }
+}
+
+/**
+ * Why a client could not connect:
+ *
+ * - `refused`: nothing listens at the address.
+ * - `dns`: the host name could not be resolved.
+ * - `unreachable`: another network error, such as a missing route.
+ * - `timeout`: the connection or its handshake took too long.
+ * - `closed`: the other end closed the connection during the handshake.
+ * - `not-rsl`: another kind of server answered.
+ * - `incompatible`: the handshake was corrupt or has another version.
+ * - `peer-port`: the port accepts only replicas.
+ * - `not-serving`: the replica does not serve clients at the moment.
+ * - `too-many-connections`: the replica has reached its limit on client connections.
+ */
+export type ConnectFailureReason =
+  | 'refused'
+  | 'dns'
+  | 'unreachable'
+  | 'timeout'
+  | 'closed'
+  | 'not-rsl'
+  | 'incompatible'
+  | 'peer-port'
+  | 'not-serving'
+  | 'too-many-connections';
+
+/** A client's attempt to connect to one address failed. The message starts with the address. */
+export class ConnectError extends RslError {
+  override readonly name = 'ConnectError';
+  readonly address: string;
+  readonly reason: ConnectFailureReason;
+  constructor(address: string, reason: ConnectFailureReason, text: string, options?: ErrorOptions) {
+    super('RSL_CONNECT_FAILED', 'none', `${address}: ${text}`, options);
+    this.address = address;
+    this.reason = reason;
   }
 }
 
