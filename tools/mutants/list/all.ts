@@ -27,6 +27,7 @@ import { proposerMutants } from './proposer.ts';
 import { readMutants } from './reads.ts';
 import { recoveryMutants } from './recovery.ts';
 import { lostTailMutants } from './lost-tail.ts';
+import { machineMutants } from './machine.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverCommandMutants } from './server-commands.ts';
@@ -60,6 +61,7 @@ export const mutants: readonly Mutant[] = [
   ...storeRollbackMutants,
   ...quiescenceMutants,
   ...sessionMutants,
+  ...machineMutants,
   ...streamMutants,
   ...clientMutants,
   ...bootstrapMutants,

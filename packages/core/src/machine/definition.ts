@@ -141,7 +141,9 @@ export interface MachineDefinition<S, C, Q, V> {
    * The version that introduced each command or query; 1 by default. Calls fail with
    * RSL_VERSION_NOT_ACTIVE until all voters run that version.
    */
-  readonly introducedIn?: { readonly [K in NoInfer<keyof C | keyof Q>]?: number };
+  readonly introducedIn?: {
+    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: number;
+  };
   /**
    * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same
    * slot on every replica, when the group moves to version n. A new group runs every migration.

@@ -146,15 +146,15 @@ async function startPersistent(isFaulty: (id: number) => boolean, options: Group
     const stored = states.get(id) ?? { slot: 0, total: 0 };
     states.set(id, stored);
     return defineMachine({
-      state: () => stored,
-      open: ({ slot }) => ({ slot, version: 1 }),
-      save: ({ total }) => total,
-      load: (state, total: number, { slot }) => void Object.assign(state, { slot, total }),
+      state: () => ({ disk: stored }),
+      open: ({ disk }) => ({ slot: disk.slot, version: 1 }),
+      save: ({ disk }) => disk.total,
+      load: ({ disk }, total: number, { slot }) => void Object.assign(disk, { slot, total }),
       commands: {
-        fine: (state) => (state.total += 1),
-        fault: (state) => (state.total += isFaulty(id) ? 2 : 1),
+        fine: ({ disk }) => (disk.total += 1),
+        fault: ({ disk }) => (disk.total += isFaulty(id) ? 2 : 1),
       },
-      endSlot: (state, { slot }) => void (state.slot = slot),
+      endSlot: ({ disk }, { slot }) => void (disk.slot = slot),
     });
   }, options);
   return { cluster, states };

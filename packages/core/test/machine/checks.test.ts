@@ -136,25 +136,28 @@ describe('a query that changes the state', () => {
     await expect(start(state).query(change)).rejects.toEqual(errorWith('RSL_QUERY_FAILED', text));
   });
 
-  test.each([Map, SnapshotMap])('is caught in a map too large to copy (%#)', async (Large) => {
-    const { query, solo } = start(() => ({ map: new Large() as Map<number, { n: number }> }));
-    const get: unknown = Reflect.get(Map.prototype, 'get');
-    for (let i = 0; i < 60_000; i += 1) solo.machine.state.map.set(i, { n: i });
-    const grouped = await query(({ map }) => {
-      const groups = new Map([[0, [] as unknown[]]]);
-      groups.get(0)?.push(map.get(5)?.n);
-      return groups.get(0);
-    });
-    expect(grouped).toEqual([5]);
-    await expect(query(({ map }) => Object.assign(map.get(7) ?? {}, { n: 0 }))).rejects.toThrow(
-      'changed state.map.get(7).n,',
-    );
-    await expect(query(({ map }) => map.set(8, { n: 8 }).size)).rejects.toThrow(
-      'changed state.map.get(8),',
-    );
-    await expect(query(({ map }) => map.delete(9))).rejects.toThrow('changed state.map,');
-    expect(Reflect.get(Map.prototype, 'get')).toBe(get);
-  });
+  test.each<new () => object>([Map, SnapshotMap])(
+    'is caught in a map too large to copy (%#)',
+    async (Large) => {
+      const { query, solo } = start(() => ({ map: new Large() as Map<number, { n: number }> }));
+      const get: unknown = Reflect.get(Map.prototype, 'get');
+      for (let i = 0; i < 60_000; i += 1) solo.machine.state.map.set(i, { n: i });
+      const grouped = await query(({ map }) => {
+        const groups = new Map([[0, [] as unknown[]]]);
+        groups.get(0)?.push(map.get(5)?.n);
+        return groups.get(0);
+      });
+      expect(grouped).toEqual([5]);
+      await expect(query(({ map }) => Object.assign(map.get(7) ?? {}, { n: 0 }))).rejects.toThrow(
+        'changed state.map.get(7).n,',
+      );
+      await expect(query(({ map }) => map.set(8, { n: 8 }).size)).rejects.toThrow(
+        'changed state.map.get(8),',
+      );
+      await expect(query(({ map }) => map.delete(9))).rejects.toThrow('changed state.map,');
+      expect(Reflect.get(Map.prototype, 'get')).toBe(get);
+    },
+  );
 
   test('costs a bounded amount per query, however large the state is', async () => {
     let reads = 0;

@@ -1,0 +1,149 @@
+/** Mutants of `defineMachine`: determinism, isolation, versions and the development checks. */
+import { inFile, type Mutant } from '../mutant.ts';
+
+const source = (name: string): string => `packages/core/src/machine/${name}.ts`;
+const tests = (name: string): string[] => [`packages/core/test/machine/${name}.test.ts`];
+
+const commands = inFile(source('running-machine'), tests('commands'), [
+  {
+    name: 'ignores a command in the log that the machine does not define',
+    rule: 'P7',
+    find: 'throw otherCodeError(`no command is named ${call.name}`);',
+    replace: 'return results.push(emptyBytes);',
+  },
+  {
+    name: 'fails a command in the log whose class is not listed',
+    rule: 'P7',
+    find: 'if (exception instanceof UnknownClassError)',
+    replace: 'if (exception instanceof UnknownClassError && i < 0)',
+  },
+  {
+    name: 'accepts a thenable from a handler',
+    rule: 'P7',
+    file: source('synchronous'),
+    find: 'if (!discardIfPromise(result)) return result;',
+    replace: 'if (!discardIfPromise(result) || !types.isPromise(result)) return result;',
+  },
+  {
+    name: 'does not validate the command of a remote client',
+    rule: 'P7',
+    file: source('machine-codec'),
+    find: 'schema === undefined ? bytes : this.encodeCommand(command)',
+    replace: 'schema === undefined ? bytes : bytes',
+  },
+  {
+    name: 'lets replicas share a part of the initial state',
+    rule: 'P7',
+    file: source('initial-state'),
+    killers: tests('definition'),
+    find: 'if (shared !== undefined) throw sharedError(pathOf(shared));',
+    replace: 'if (shared !== undefined) pathOf(shared);',
+  },
+  {
+    name: 'accepts an initial state that varies',
+    rule: 'P7',
+    file: source('initial-state'),
+    killers: tests('definition'),
+    find: 'if (path === undefined) return state;',
+    replace: "if (path !== '') return state;",
+  },
+]);
+
+const queries = inFile(source('running-machine'), tests('queries'), [
+  {
+    name: 'answers a query locally by default',
+    rule: 'P7',
+    file: source('calls'),
+    find: "{ consistency = 'linearizable' }",
+    replace: "{ consistency = 'local' }",
+  },
+  {
+    name: 'gives the caller of a query a part of the state',
+    rule: 'P7',
+    find: "copyValue(this.#runQuery(call), 'result', this.#classes)",
+    replace: 'this.#runQuery(call)',
+  },
+  {
+    name: 'answers a query from half of a slot',
+    rule: 'P7',
+    find: 'if (this.#isChanging)',
+    replace: 'if (this.#isChanging && version < 0)',
+  },
+]);
+
+const context = inFile(source('context'), tests('context'), [
+  {
+    name: 'gives all commands of a slot the same random numbers',
+    rule: 'P7',
+    find: 'lazyRandom(slot, offset, timeMs)',
+    replace: 'lazyRandom(slot, 0, timeMs)',
+  },
+  {
+    name: 'calls endSlot before the last sessions of the slot have ended',
+    rule: 'P7, P9',
+    file: 'packages/core/src/application/state-machine-runner.ts',
+    find: 'this.#notifySessionsEnded(plan.closedSessions);',
+    replace: `this.#machine.endSlot?.(this.#context);
+    this.#notifySessionsEnded(plan.closedSessions);
+    if (plan.closedSessions.length > 0) return;`,
+  },
+  {
+    name: 'migrates a state on disk again after a restart',
+    rule: 'P7',
+    file: source('running-machine'),
+    find: 'this.#stateVersion = version;\n    this.#slot = slot;',
+    replace: 'this.#slot = slot;',
+  },
+]);
+
+const versions = inFile(source('running-machine'), tests('versions'), [
+  {
+    name: "migrates to the code's version before the group does",
+    rule: 'P7',
+    find: 'while (this.#stateVersion < slot.version)',
+    replace: 'while (this.#stateVersion < this.version)',
+  },
+  {
+    name: 'runs only one migration in a slot',
+    rule: 'P7',
+    find: 'while (this.#stateVersion < slot.version)',
+    replace: 'if (this.#stateVersion < slot.version)',
+  },
+  {
+    name: 'migrates a restored state again',
+    rule: 'P7',
+    find: 'this.#stateVersion = version;\n    this.#checks?.onLoaded();',
+    replace: 'this.#checks?.onLoaded();',
+  },
+  {
+    name: 'ignores introducedIn',
+    rule: 'P7',
+    file: source('handler-table'),
+    find: 'version: versions.get(name) ?? 1,',
+    replace: 'version: Math.min(versions.get(name) ?? 1, 1),',
+  },
+]);
+
+const checks = inFile(source('checks/verified-save'), tests('checks'), [
+  {
+    name: 'does not compare the getters of a restored state',
+    rule: 'P7',
+    find: 'if (difference === undefined) return',
+    replace: 'if (path === undefined) return',
+  },
+  {
+    name: 'leaves a global replaced after a handler',
+    rule: 'P7',
+    file: source('checks/patch'),
+    find: 'Reflect.set(owner, key, originals[i])',
+    replace: 'i > 0 && Reflect.set(owner, key, originals[i])',
+  },
+]);
+
+export const machineMutants: readonly Mutant[] = [
+  ...commands,
+  ...queries,
+  ...context,
+  ...versions,
+  ...checks,
+];
