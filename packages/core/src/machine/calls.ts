@@ -2,8 +2,7 @@
 import type { CallOptions, ReadLevel } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
-import type { QueryCallOptions } from './definition.ts';
-import type { Invocation } from './machine-codec.ts';
+import type { Invocation, QueryCallOptions } from './definition.ts';
 
 export type Invoke = (
   call: Invocation,

@@ -10,13 +10,13 @@ export interface MachineContext {
   readonly now: Date;
   /** `now` in Unix milliseconds. Only `resetTime` makes it decrease. */
   readonly timeMs: number;
-  /** Use it in place of `Math.random`. The numbers are predictable, so derive no secret from them. */
+  /** Use it in place of `Math.random`. The numbers are predictable, and unfit for secrets. */
   readonly random: () => number;
   /** The position in the log. One slot can hold many commands. */
   readonly slot: Slot;
   /** The application version that the group runs. */
   readonly version: number;
-  /** False while the log is replayed at startup. The state and the results must not depend on it. */
+  /** False while the log is replayed at startup. The state and results must not depend on it. */
   readonly live: boolean;
 }
 
@@ -151,7 +151,7 @@ export interface MachineDefinition<S, C, Q, V> {
   readonly migrate?: Readonly<Record<number, (state: S, context: MachineContext) => NotPromise>>;
   /** Runs before the commands of each slot, even if it has none. An exception stops the replica. */
   readonly beginSlot?: (state: S, context: MachineContext) => NotPromise;
-  /** Runs last in each slot, after the commands and `sessionEnded`. An exception stops the replica. */
+  /** Runs last in each slot, after `sessionEnded`. An exception stops the replica. */
   readonly endSlot?: (state: S, context: MachineContext) => NotPromise;
   /**
    * Returns the time of the next timer in Unix milliseconds, if there is one. The leader proposes a
@@ -181,6 +181,12 @@ export type AnyDefinition = MachineDefinition<
   Readonly<Record<string, (state: unknown, args: unknown) => unknown>>,
   Readonly<Record<string, Schema>>
 >;
+
+/** A call of a command or query: its name and its argument. */
+export interface Invocation {
+  readonly name: string;
+  readonly args?: unknown;
+}
 
 /** Options for a query. */
 export interface QueryCallOptions extends CallOptions {

@@ -12,7 +12,7 @@ const createdStates = new WeakSet<object>();
 export function createState(create: () => unknown): object {
   const state = checkSynchronous('state', create());
   if (!isObject(state)) {
-    const reason = `must return an object that commands can change, such as { value: ${String(state)} }`;
+    const reason = `must return an object that commands can change, got ${String(state)}`;
     throw new InvalidOptionError('state', reason);
   }
   if (createdStates.has(state)) throw sharedError('state');

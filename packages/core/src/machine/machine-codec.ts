@@ -16,16 +16,13 @@ import { ClassTable, type Classes } from '../values/class-table.ts';
 import { propertyPath } from '../values/contents.ts';
 import { packTokens, unpackTokens } from '../values/tokens.ts';
 import { readValue, writeValue } from '../values/value-codec.ts';
+import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { discardIfPromise } from './synchronous.ts';
 
-/** A call of a command or query: its name and its argument. */
-export interface Invocation {
-  readonly name: string;
-  readonly args?: unknown;
-}
+export type { Invocation };
 
-/** A handler that recurses into a deeper argument could overflow the stack on some replicas only. */
+/** Recursing into a deeper argument could overflow the stack on some replicas only. */
 export const argumentDepthMax = 256;
 
 export const resultKinds = {

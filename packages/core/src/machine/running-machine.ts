@@ -3,7 +3,7 @@ import type { Replica } from '../api.ts';
 import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Batch, BatchResults, SlotContext } from '../ports/state-machine.ts';
+import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { saveState, StateLoader } from '../values/state-codec.ts';
@@ -14,7 +14,6 @@ import type { MachineChecks } from './checks/machine-checks.ts';
 import { saveVerified } from './checks/verified-save.ts';
 import { pushApplicationError, pushException, pushUnreadable } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
-import type { MachineInstance } from './define-machine.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
 import { checkArgument, HandlerTable } from './handler-table.ts';
 import { createPlainState, createState } from './initial-state.ts';
@@ -31,7 +30,7 @@ type QueryFunction = (state: unknown, args: unknown) => unknown;
 
 const emptyBytes = new Uint8Array(0);
 
-export class RunningMachine implements MachineInstance {
+export class RunningMachine implements StateMachine {
   readonly version: number;
   readonly codec: MachineCodec;
   /** Defined only if the definition has it, because it tells the replica where the state is. */
@@ -280,8 +279,8 @@ export class RunningMachine implements MachineInstance {
  */
 const otherCodeError = (reason: string): Error =>
   new Error(
-    `the log holds a command that this code cannot execute (${reason}). Run the code that defines ` +
-      'it. A new command needs `version` and `introducedIn`, and an old one must stay defined',
+    `the log holds a command that this code cannot execute (${reason}). Run the code that ` +
+      'defines it. A new command needs `version` and `introducedIn`, and an old one must remain',
   );
 
 function textOf(exception: unknown): string {

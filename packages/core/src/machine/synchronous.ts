@@ -1,7 +1,7 @@
 /** Detects a promise that a function of the user returns in place of its result. */
 import { types } from 'node:util';
 
-/** True for any thenable. A rejection is discarded, as it would end the process of every replica. */
+/** True for any thenable. A rejection is discarded, as it would end every replica's process. */
 export function discardIfPromise(value: unknown): value is PromiseLike<unknown> {
   if (typeof (value as Partial<PromiseLike<unknown>> | undefined)?.then !== 'function')
     return false;

@@ -34,7 +34,7 @@ export const deposit = (commands: import('@rsl/core').Commands<typeof bank>): Pr
   commands.deposit({ id: 'alice', amount: 5n });
 `;
 
-test('an exported machine compiles under strict, and its declaration names only public types', () => {
+test('an exported machine compiles under strict, and declares only public types', () => {
   const file = fileURLToPath(new URL('bank.ts', import.meta.url));
   const options: ts.CompilerOptions = {
     strict: true,

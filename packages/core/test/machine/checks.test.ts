@@ -32,7 +32,7 @@ describe('clocks and random numbers', () => {
     ['crypto.randomBytes()', '`random()`', () => nodeCrypto.randomBytes(1)],
   ])('%s throws in a command, and names %s', async (call, replacement, run) => {
     const { command, query } = start(empty);
-    const text = `the command run called ${call}, which differs between replicas; use ${replacement}`;
+    const text = `run called ${call}, which differs between replicas; use ${replacement}`;
     await expect(command(run)).rejects.toEqual(errorWith('RSL_COMMAND_EXCEPTION', text));
     expect(await query(run)).toBeDefined();
     expect(await start(empty, {}, false).command(run)).toBeDefined();

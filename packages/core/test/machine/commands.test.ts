@@ -140,7 +140,7 @@ describe('arguments', () => {
     const commands: Record<string, (state: object, args: { timeoutMs: number }) => unknown> = {
       withDefault: (_, { timeoutMs } = { timeoutMs: 0 }) => timeoutMs,
       withRest: (...all) => all[1].timeoutMs,
-      withArguments(_) {
+      withArguments(_state) {
         return arguments[1].timeoutMs;
       },
       bound: ((_: object, args = { timeoutMs: 0 }) => args.timeoutMs).bind(null),

@@ -21,7 +21,7 @@ const dice = defineMachine({
 });
 const roll = { name: 'roll' };
 
-test('now and random are equal on all replicas and after a replay, and differ by command', async () => {
+test('now and random are equal on all replicas and in a replay, and vary by command', async () => {
   const group = await new MachineGroup(dice).bootstrap();
   const startMs = clock.wallMs();
   const calls = Array.from({ length: 30 }, (_, i) => group.commands(1 + (i % 3)).roll());
@@ -171,7 +171,7 @@ function machineOnDisk(disk: { committed: Disk }) {
 
 const newDisk = (): { committed: Disk } => ({ committed: { slot: 0, version: 1, events: [] } });
 
-test('a state that endSlot commits includes the ended sessions, and nothing runs twice', async () => {
+test('what endSlot commits includes the ended sessions, and nothing runs twice', async () => {
   const group = new MachineGroup(machineOnDisk(newDisk()));
   for (const id of group.cluster.ids) group.releases.set(id, machineOnDisk(newDisk()));
   await group.bootstrap();

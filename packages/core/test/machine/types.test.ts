@@ -1,4 +1,4 @@
-/** Tests the types of `defineMachine`. `npm run typecheck` checks them; little happens at run time. */
+/** Tests the types of `defineMachine`. `npm run typecheck` checks them. */
 import { type Commands, defineMachine, type Machine, type Queries, type State } from '@rsl/core';
 import * as v from 'valibot';
 import { expect, expectTypeOf, test } from 'vitest';
@@ -118,7 +118,7 @@ test('wrong definitions do not compile', () => {
     // @ts-expect-error No command has this name.
     defineMachine({ state, commands, schemas: { rum: z.string() } }),
     // @ts-expect-error The handler does not accept the schema's output.
-    defineMachine({ state, schemas: { run: z.string() }, commands: { run(_, _n: number) {} } }),
+    defineMachine({ state, schemas: { run: z.string() }, commands: { run(_s, _n: 1) {} } }),
     // @ts-expect-error There is no such option.
     defineMachine({ state, commands, querys: {} }),
   ]).toBeFunction();

@@ -68,7 +68,7 @@ const guard = (original: object, call: string, advice: string): object =>
     },
   });
 
-/** The proxy has the prototype of `Date` and constructs real dates, so `instanceof` is unchanged. */
+/** The proxy shares `Date.prototype` and constructs real dates, so `instanceof` is unchanged. */
 function guardDate(original: DateConstructor): object {
   const proxy: DateConstructor = new Proxy(original, {
     apply(target) {
