@@ -49,5 +49,4 @@ export { OfflineState } from './application/offline-state.ts';
 export { MultiPaxos } from './paxos/multi-paxos.ts';
 export type { PaxosSettings } from './paxos/settings.ts';
 export { advanceToSnapshot } from './engine/recovery.ts';
-export { withFreezeCheck } from './values/late-freeze.ts';
 export { checkOptionNames, type OptionNames } from './suggest.ts';

@@ -113,3 +113,15 @@ describe('a map that is frozen after the first chunk', () => {
     expect(meta.slot).toBe(1);
   });
 });
+
+test('a save that iterates a map without freezing it fails once the map changes', async () => {
+  function* unfrozen(counts: Counts): Generator<Uint8Array> {
+    for (const [name, count] of counts) yield Buffer.from(`${name} ${count}\n`);
+  }
+  const source = new StandaloneMachine(createCounter(unfrozen));
+  source.execute('alice');
+  const image = source.state.save();
+  source.execute('bob');
+  const load = new StandaloneMachine(createCounter(unfrozen)).state.load(1, image);
+  await expect(load).rejects.toMatchObject({ cause: { message: expect.stringMatching(/Freeze/) } });
+});

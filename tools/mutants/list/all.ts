@@ -41,6 +41,7 @@ import { snapshotMutants } from './snapshots.ts';
 import { storeRollbackMutants } from './store-rollback.ts';
 import { streamMutants } from './streams.ts';
 import { transportMutants } from './transport.ts';
+import { valueMutants } from './values.ts';
 
 export const mutants: readonly Mutant[] = [
   ...acceptorMutants,
@@ -69,6 +70,7 @@ export const mutants: readonly Mutant[] = [
   ...sharedLogMutants,
   ...inspectMutants,
   ...snapshotMutants,
+  ...valueMutants,
   ...serverStateMutants,
   ...serverCommandMutants,
   ...simulatedMutants,

@@ -2,7 +2,6 @@
 import { inFile, type Mutant } from '../mutant.ts';
 
 const frozenViewsTest = 'apps/server/test/frozen-views.test.ts';
-const snapshotMapTest = 'packages/snapshot/src/snapshot-map.test.ts';
 
 const keyspace = inFile(
   'apps/server/src/state/keyspace.ts',
@@ -89,42 +88,10 @@ const save = inFile(
   ],
 );
 
-const snapshotMap = inFile(
-  'packages/snapshot/src/snapshot-map.ts',
-  [snapshotMapTest],
-  [
-    {
-      name: 'splits a shard in place while a view shares it',
-      rule: 'P9',
-      find: 'const low = this.#views.size > 0 ? new Map(shard) : shard;',
-      replace: 'const low = shard;',
-    },
-    {
-      name: 'iterates the entries of a shard in insertion order',
-      rule: 'P7',
-      find: 'packed.sort();',
-      replace: '',
-    },
-    {
-      name: 'iterates shards in the order they were split',
-      rule: 'P7',
-      find: 'const index = level === 1 ? 0 : reverseBits(i) >>> shift;',
-      replace: 'const index = i;',
-    },
-    {
-      name: 'iterates keys with equal hashes in insertion order',
-      rule: 'P7',
-      find: '    if (to - from > 1) {',
-      replace: '    if (to - from > sorted.length) {',
-    },
-  ],
-);
-
 export const serverStateMutants: readonly Mutant[] = [
   ...keyspace,
   ...keyspaceView,
   ...entryTable,
   ...list,
   ...save,
-  ...snapshotMap,
 ];

@@ -120,10 +120,10 @@ const savedImage = inFile(
     {
       name: 'freezes a map that has changed since the save began',
       rule: 'P9',
-      file: 'packages/snapshot/src/snapshot-map.ts',
+      file: 'packages/core/src/values/snapshot-map.ts',
       killers: [generatorSaveTest],
-      find: 'checkFreeze(this.#lastChangeStamp);',
-      replace: '',
+      find: 'checkFreeze(this.#lastChangeStamp);\n    return',
+      replace: 'return',
     },
   ],
 );

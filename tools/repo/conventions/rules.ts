@@ -116,7 +116,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
     client: [...coreBase, 'machine', 'proposals', 'raw-codec.ts'],
     // The engine and the application know each other only through boundary.ts.
     engine: [...coreBase, 'boundary.ts', 'metrics'],
-    application: [...coreBase, 'boundary.ts', 'metrics', 'proposals'],
+    application: [...coreBase, 'boundary.ts', 'metrics', 'proposals', 'values'],
     worker: [...coreBase, 'application', 'boundary.ts', 'engine', 'metrics', 'running-replica.ts'],
     conformance: [...coreBase, 'application'],
     testing: [

@@ -15,6 +15,7 @@ const names = [
   'allocations',
   'block',
   'groups',
+  'machine-save',
   'nvm',
   'pipelining',
   'restart',
@@ -35,6 +36,7 @@ test.each(names)('%s is listed in the help and runs without options', async (nam
 test.each([
   ['block --seconds 601', /an integer from 1 to 600/],
   ['snapshot-save --quiet-seconds 0.5', /a number from 1 to/],
+  ['machine-save --entries 0', /an integer from 1/],
   ['snapshot-transfer --values maps', /pages, strings/],
   ['groups --backend disk', /memory, shared/],
   ['allocations --in-flight many', /an integer from 1/],

@@ -21,6 +21,7 @@ const loaders = {
   nvm: () => import('./nvm/main.ts'),
   restart: () => import('./restart.ts'),
   'snapshot-save': () => import('./snapshot-save.ts'),
+  'machine-save': () => import('./machine-save.ts'),
   'snapshot-transfer': () => import('./snapshot-transfer/main.ts'),
   block: () => import('./block/main.ts'),
   groups: () => import('./groups/main.ts'),
@@ -78,6 +79,14 @@ function addSnapshotScenarios(add: AddScenario): void {
       'duration of each phase in which no snapshot is saved (default: 20, or 2 with --small)',
       decimalParser(1, 86_400),
     );
+  add('machine-save', 'Measures event-loop stalls while a defined machine saves a large state.')
+    .option(...small)
+    .option(
+      '--entries <n>',
+      'entries in the state (default: 1000000, or 100000 with --small)',
+      integerParser(1, 100_000_000),
+    )
+    .option('--in-flight <n>', 'commands in flight', integerParser(1, 65_536), 100);
   add('snapshot-transfer', 'Measures how fast a replica catches up from a snapshot.')
     .option(...small)
     .addOption(valuesOption())

@@ -11,3 +11,10 @@ test('a scenario prints its report, and its exit code matches its verdict', asyn
   expect(Object.keys(report.commandsPerSecond)).toEqual(['1', '4', '16', '64']);
   expect(code).toBe(report.isFast ? 0 : 3);
 }, 60_000);
+
+test('machine-save restores the snapshot that it saved under load', async () => {
+  const { code, stdout } = await runBench('machine-save', '--small', '--entries', '5000');
+  const report = parseLastJsonLine(stdout) as Verdict;
+  expect(report).toMatchObject({ entries: 5_000, isCorrect: true, wrongAccounts: 0 });
+  expect(code).toBe(report.isFast ? 0 : 3);
+}, 60_000);

@@ -8,12 +8,7 @@ export const smallItemsMax = 128;
  * A large hash never becomes small again, so replicas agree on which hashes are large. They must
  * agree, because replies list a hash's fields in insertion order only while the hash is small.
  */
-export class LargeHash extends SnapshotMap<string, string> {
-  constructor(fields: Iterable<readonly [string, string]> = []) {
-    super();
-    for (const [field, value] of fields) this.set(field, value);
-  }
-}
+export class LargeHash extends SnapshotMap<string, string> {}
 
 /** The set counterpart of `LargeHash`. */
 export class LargeSet {
@@ -40,8 +35,8 @@ export class LargeSet {
     return this.#members.delete(member);
   }
 
-  *[Symbol.iterator](): IterableIterator<string> {
-    for (const [member] of this.#members) yield member;
+  [Symbol.iterator](): IterableIterator<string> {
+    return this.#members.keys();
   }
 
   /** Returns a view of the current members that later changes to the set do not affect. */

@@ -1,4 +1,5 @@
 /** Streams an image (a snapshot's bytes): the library's header, then the state machine's data. */
+import { withFreezeCheck } from '../values/late-freeze.ts';
 
 /** The size limit of a yielded chunk. Larger chunks from the state machine are split. */
 export const imageChunkBytes = 256 * 1024;
@@ -8,6 +9,7 @@ type Chunks = Iterator<Uint8Array> | AsyncIterator<Uint8Array>;
 /** A caller that stops early must call `return`, so the state machine can release its snapshot. */
 export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined, undefined> {
   readonly #chunks: Chunks;
+  readonly #requestChunk = withFreezeCheck(() => this.#chunks.next());
   #firstChunk: Promise<IteratorResult<Uint8Array>> | undefined;
   #remainingBytes: Uint8Array;
   #isDone = false;
@@ -30,7 +32,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
   async next(): Promise<IteratorResult<Uint8Array, undefined>> {
     while (this.#remainingBytes.length === 0) {
       if (this.#isDone) return doneResult;
-      const { done, value } = await (this.#takeFirstChunk() ?? this.#chunks.next());
+      const { done, value } = await (this.#takeFirstChunk() ?? this.#requestChunk());
       if (done === true) this.#isDone = true;
       else this.#remainingBytes = value;
     }
@@ -52,7 +54,7 @@ export class ImageStream implements AsyncIterableIterator<Uint8Array, undefined,
 
   /** This is async so that an exception from a synchronous iterator becomes a rejection. */
   async #nextChunk(): Promise<IteratorResult<Uint8Array>> {
-    return this.#chunks.next();
+    return this.#requestChunk();
   }
 
   #takeFirstChunk(): Promise<IteratorResult<Uint8Array>> | undefined {

@@ -1,7 +1,7 @@
 /** The types of objects that can be encoded: some built-in ones, and the classes a user lists. */
 import { InvalidOptionError } from '../errors/errors.ts';
 import { SnapshotMap } from './snapshot-map.ts';
-import { tags } from './tokens.ts';
+import { isOneToken, tags } from './tokens.ts';
 
 /** Classes by the name under which their instances are stored. A name must never change. */
 export type Classes = Readonly<Record<string, abstract new (...args: never) => object>>;
@@ -62,9 +62,11 @@ export class ClassTable {
   constructor(classes: Classes = {}) {
     for (const [name, listed] of Object.entries(classes)) {
       const prototype = typeof listed === 'function' ? (listed.prototype as object) : undefined;
-      if (prototype === undefined)
+      if (typeof prototype !== 'object' || prototype === null)
         throw new InvalidOptionError(`classes.${name}`, `expected a class, got ${typeof listed}`);
       if (builtInTypes.has(prototype)) continue;
+      if (!isOneToken(name))
+        throw new InvalidOptionError(`classes.${name}`, 'the name is not well-formed text');
       const problem = this.#types.has(prototype) ? 'is listed twice' : problemOf(prototype);
       if (problem !== undefined) throw new InvalidOptionError(`classes.${name}`, problem);
       this.#types.set(prototype, { tag: tags.instance, name });
@@ -94,22 +96,38 @@ function sourceOf(prototype: object): string {
 const isNative = (prototype: object): boolean =>
   /\{\s*\[native code]\s*}$/.test(sourceOf(prototype));
 
+const typesInOtherRealms = new WeakMap<object, ObjectType>();
+
 /** Test runners run code in `vm` contexts, each of which has its own built-in classes. */
 function typeInOtherRealm(prototype: object): ObjectType | undefined {
-  if (!isNative(prototype)) return undefined;
-  return [...builtInTypes.values()].find(({ name }) => name === prototype.constructor.name);
+  const known = typesInOtherRealms.get(prototype);
+  if (known !== undefined || !isNative(prototype)) return known;
+  const type = [...builtInTypes.values()].find(({ name }) => name === prototype.constructor.name);
+  if (type !== undefined) typesInOtherRealms.set(prototype, type);
+  return type;
 }
 
-/** Private members, also as TypeScript, esbuild, Babel and SWC compile them for older targets. */
-const privateMember = /\bthis\s*\??\.\s*#|_(?:classPrivate|class_private|_private(?:Get|Set|Add))/;
+/** Private members as TypeScript, esbuild, Babel and SWC compile them for older targets. */
+const compiledPrivateMember = /_(?:classPrivate|class_private|_private(?:Get|Set|Add))/;
+const privateAccess = /\.(#[\p{ID_Start}$_][\p{ID_Continue}$]*)/gu;
+const staticDeclaration = /\bstatic[\s*]*(?:(?:async|get|set)[\s*]*)?(#[\p{ID_Continue}$]+)/gu;
 
-function problemOf(listed: object): string | undefined {
+/** Static private members are allowed, because an instance does not hold them. */
+function hasPrivateMembers(source: string): boolean {
+  const namesOf = (pattern: RegExp) => Array.from(source.matchAll(pattern), ([, name]) => name);
+  const statics = namesOf(staticDeclaration);
+  const isInInstance = (name: string | undefined): boolean => !statics.includes(name);
+  return compiledPrivateMember.test(source) || namesOf(privateAccess).some(isInInstance);
+}
+
+/** Why the instances of a class cannot be restored from their fields. Undefined if they can. */
+export function problemOf(listed: object): string | undefined {
   let prototype: object | null = listed;
   for (; prototype !== null; prototype = Object.getPrototypeOf(prototype) as object | null) {
     const { name } = prototype.constructor ?? Object;
-    if (isNative(prototype) && name !== 'Object')
+    if ((builtInTypes.has(prototype) || isNative(prototype)) && name !== 'Object')
       return `cannot be or extend the built-in class ${name}, whose contents are not fields`;
-    if (privateMember.test(sourceOf(prototype)))
+    if (hasPrivateMembers(sourceOf(prototype)))
       return `${name} has #private members, which cannot be saved; use ordinary fields instead`;
   }
   return undefined;

@@ -1,6 +1,10 @@
 /** Reads what one object holds, and finds anything in it that the encoding would lose. */
 import { isDeepStrictEqual, types } from 'node:util';
-import type { ClassTable } from './class-table.ts';
+import { type ClassTable, problemOf } from './class-table.ts';
+import type { Key } from './key-order.ts';
+import type { MapView, ValueObserver } from './map-view.ts';
+import type { Memory } from './overlap-detector.ts';
+import { freezeForSave, isSnapshotMap, type SnapshotMap } from './snapshot-map.ts';
 import { tags, type Integrity } from './tokens.ts';
 
 /** Stands for a missing element of a sparse array. */
@@ -8,126 +12,202 @@ export const hole = Symbol('hole');
 
 /** A shallow copy of an object. Later changes to the object do not affect it. */
 export class Contents {
-  readonly tag: number;
+  tag: number = tags.object;
   /** The name of the class or of the binary type. */
-  readonly name: string;
+  name = '';
   /** Elements, or alternating keys and values. A date or binary value has one item, its data. */
   items: unknown[] = [];
   integrity: Integrity = 0;
-  /** Why the object cannot be encoded, as text that continues the object's path. */
+  /**
+   * Why the object cannot be encoded, as text that continues the object's path. The text can become
+   * a command's result, so it must not depend on the version of Node.
+   */
   problem: string | undefined;
-  /** The entries of a `SnapshotMap`. The writer reads them into `items` one at a time. */
-  entries: (Iterable<unknown[]> & { readonly size: number; close(): void }) | undefined;
-
-  constructor(tag: number, name: string) {
-    this.tag = tag;
-    this.name = name;
-  }
+  /** The entries of a `SnapshotMap` in a state. The writer reads them into `items` gradually. */
+  view: MapView<Key, unknown> | undefined;
+  memory: Memory | undefined;
 }
 
 export const propertyPath = (key: string): string =>
-  /^[A-Za-z_$][\w$]*$/.test(key) ? `.${key}` : `[${JSON.stringify(key.slice(0, 100))}]`;
+  /^[A-Za-z_$][\w$]{0,99}$/.test(key) ? `.${key}` : `[${JSON.stringify(key.slice(0, 100))}]`;
+
+const keyPath = (key: string | symbol): string =>
+  typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`;
 
 /**
- * Copies everything but the entries of a `SnapshotMap`. `isState` also records whether the object
- * is frozen or sealed. An argument or a result is a new copy that its receiver may change.
+ * Never throws. With `save`, the object is part of a state: the contents record whether it is
+ * frozen or sealed, and a `SnapshotMap` is frozen for that save instead of being copied. Without
+ * it, the object is an argument or a result, whose receiver gets a copy that it may change.
  */
-export function readContents(object: object, classes: ClassTable, isState: boolean): Contents {
-  const prototype = Object.getPrototypeOf(object) as object | null;
-  const type = classes.typeOf(prototype);
-  const contents = new Contents(type?.tag ?? tags.object, type?.name ?? '');
-  if (type === undefined) contents.problem = unsupportedType(object);
-  else if (isState && types.isProxy(object)) contents.problem = ' is a Proxy; store plain data';
-  else {
-    if (isState) contents.integrity = integrityOf(object);
-    if (type.tag >= tags.object) readProperties(object, contents, isState);
-    else if (type.tag === tags.array) readElements(object as unknown[], contents);
-    else readBuiltIn(object, contents);
+export function readContents(
+  object: object,
+  classes: ClassTable,
+  save: ValueObserver | undefined,
+): Contents {
+  const contents = new Contents();
+  try {
+    contents.problem = read(object, contents, classes, save);
+  } catch {
+    contents.problem = ' throws when it is read; use plain data instead';
   }
   return contents;
 }
 
-function unsupportedType(object: object): string {
-  const { constructor } = Object.getPrototypeOf(object) as object;
-  if (typeof constructor !== 'function' || constructor.prototype !== Object.getPrototypeOf(object))
+/** Like the functions that it calls, fills `contents` and returns the problem, if there is one. */
+function read(
+  object: object,
+  contents: Contents,
+  classes: ClassTable,
+  save: ValueObserver | undefined,
+): string | undefined {
+  const isState = save !== undefined;
+  if (isState && types.isProxy(object)) return ' is a Proxy; store plain data';
+  const prototype = Object.getPrototypeOf(object) as object | null;
+  const type = classes.typeOf(prototype);
+  if (type === undefined) return unsupportedType(prototype as object);
+  const { name, tag } = type;
+  contents.tag = tag;
+  contents.name = name;
+  if (isState && !Object.isExtensible(object)) contents.integrity = integrityOf(object, tag);
+  if (tag >= tags.object) return readProperties(object, contents, isState);
+  if (!isGenuine(object, contents))
+    return ` is a Proxy or an imitation of ${name}; use a real ${name} instead`;
+  if (tag === tags.array) return readElements(object as unknown[], contents, isState);
+  if (tag === tags.binary) return readBinary(object, contents, isState);
+  if (Reflect.ownKeys(object).length > 0) return extraProperty(object, name);
+  const { items } = contents;
+  if (tag === tags.date) items.push((object as Date).getTime());
+  else if (tag === tags.set) for (const element of object as Set<unknown>) items.push(element);
+  else if (tag === tags.snapshotMap && isState)
+    contents.view = freezeForSave(object as SnapshotMap<Key, unknown>, save);
+  else for (const [key, value] of object as Map<unknown, unknown>) items.push(key, value);
+  return undefined;
+}
+
+function unsupportedType(prototype: object): string {
+  const { constructor } = prototype;
+  if (typeof constructor !== 'function' || constructor.prototype !== prototype)
     return ' inherits from another object; use a plain object or a class';
-  const { name } = constructor;
-  return Object.prototype.toString.call(object) === '[object Object]'
-    ? ` is an instance of ${name || 'an anonymous class'}; add that class to \`classes\``
+  const name = constructor.name || 'an anonymous class';
+  return problemOf(prototype) === undefined
+    ? ` is an instance of ${name}; add that class to \`classes\``
     : ` is an instance of ${name}, which cannot be encoded; use plain data instead`;
 }
 
-function integrityOf(object: object): Integrity {
-  if (Object.isExtensible(object)) return 0;
-  if (Object.isFrozen(object)) return 3;
-  return Object.isSealed(object) ? 2 : 1;
+/** False for an object that has the prototype of a built-in class, but is not an instance. */
+function isGenuine(object: object, { name, tag }: Contents): boolean {
+  if (tag === tags.array) return Array.isArray(object);
+  if (tag === tags.set) return types.isSet(object);
+  if (tag === tags.map) return types.isMap(object);
+  if (tag === tags.date) return types.isDate(object);
+  if (tag === tags.snapshotMap) return isSnapshotMap(object);
+  if (name === 'ArrayBuffer') return types.isArrayBuffer(object);
+  if (name === 'DataView') return types.isDataView(object);
+  const actualName = (object as Uint8Array)[Symbol.toStringTag] as string | undefined;
+  return actualName === (name === 'Buffer' ? 'Uint8Array' : name);
 }
 
-function readProperties(object: object, contents: Contents, isState: boolean): void {
+/** `object` is not extensible. */
+function integrityOf(object: object, tag: number): Integrity {
+  if (tag === tags.binary || !Object.isSealed(object)) return 1;
+  // V8 reports an empty array as frozen even if its length can still change.
+  const canGrow = tag === tags.array && descriptorOf(object, 'length').writable === true;
+  return !canGrow && Object.isFrozen(object) ? 3 : 2;
+}
+
+const descriptorOf = (object: object, key: string | number): PropertyDescriptor =>
+  Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
+
+function propertyProblem(
+  { configurable, enumerable, writable }: PropertyDescriptor,
+  integrity: Integrity,
+  isState: boolean,
+): string | undefined {
+  if (writable === undefined) return ' is a getter or setter; move it to a class';
+  const isLocked = (!writable && integrity < 3) || (configurable !== true && integrity < 2);
+  return enumerable !== true || (isState && isLocked) ? hiddenOrReadOnly : undefined;
+}
+
+const hiddenOrReadOnly = ' is hidden or read-only; use an ordinary property';
+
+function readProperties(object: object, contents: Contents, isState: boolean): string | undefined {
   const { integrity, items } = contents;
   for (const key of Object.getOwnPropertyNames(object)) {
-    const { configurable, enumerable, value, writable } = Object.getOwnPropertyDescriptor(
-      object,
-      key,
-    ) as PropertyDescriptor;
-    const isLocked =
-      (writable !== true && integrity < 3) || (configurable !== true && integrity < 2);
-    if (writable === undefined)
-      contents.problem = `${propertyPath(key)} is a getter or setter; move it to a class`;
-    else if (enumerable !== true || (isState && isLocked))
-      contents.problem = `${propertyPath(key)} is hidden or read-only; use an ordinary property`;
-    items.push(key, value);
+    const descriptor = descriptorOf(object, key);
+    const problem = propertyProblem(descriptor, integrity, isState);
+    if (problem !== undefined) return propertyPath(key) + problem;
+    items.push(key, descriptor.value);
   }
-  const [symbol] = Object.getOwnPropertySymbols(object);
-  if (symbol !== undefined) contents.problem = `[${String(symbol)}] has a symbol as its key`;
+  const symbols = Object.getOwnPropertySymbols(object);
+  return symbols.length > 0
+    ? `${keyPath(symbols[0] as symbol)} has a symbol as its key`
+    : undefined;
 }
 
-/** Listing the keys of a longer array is slower than comparing the array with a copy. */
-const listedElementsMax = 16;
+/**
+ * Inspecting each property of a longer array is too slow. Such an array is compared with a copy,
+ * which finds everything but the effects of `Object.defineProperty`.
+ */
+const inspectedElementsMax = 16;
 /** Holes are encoded one by one, so a huge sparse array is refused. */
 const holesMax = 1_048_576;
 
-function readElements(array: readonly unknown[], contents: Contents): void {
-  const { items } = contents;
+function readElements(array: unknown[], contents: Contents, isState: boolean): string | undefined {
+  const { integrity, items } = contents;
+  const { length } = array;
+  const isInspected = length <= inspectedElementsMax;
   let holes = 0;
-  for (let i = 0; i < array.length && holes <= holesMax; i += 1) {
-    const element = array[i];
-    const isHole = element === undefined && !(i in array);
-    if (isHole) holes += 1;
-    items.push(isHole ? hole : element);
+  for (let i = 0; i < length; i += 1) {
+    if (!(i in array)) {
+      holes += 1;
+      if (holes > holesMax) return ` is an array with more than ${holesMax} holes; use a Map`;
+      items.push(hole);
+      continue;
+    }
+    if (isInspected && isState) {
+      const problem = propertyProblem(descriptorOf(array, i), integrity, isState);
+      if (problem !== undefined) return `[${i}]${problem}`;
+    }
+    items.push(array[i]);
   }
-  if (holes > holesMax) {
-    contents.problem = ` is an array with more than ${holesMax} holes; use a Map instead`;
-    return;
-  }
-  const hasOnlyElements =
-    array.length > listedElementsMax
-      ? isDeepStrictEqual(array, array.slice())
-      : Reflect.ownKeys(array).length === array.length - holes + 1;
-  if (!hasOnlyElements) contents.problem = extraProperty(array, 'Array');
+  if (isState && integrity < 3 && descriptorOf(array, 'length').writable !== true)
+    return `.length${hiddenOrReadOnly}`;
+  const hasOnlyElements = isInspected
+    ? Reflect.ownKeys(array).length === length - holes + 1
+    : isDeepStrictEqual(array, array.slice());
+  return hasOnlyElements ? undefined : extraProperty(array, 'Array');
 }
 
-function readBuiltIn(object: object, contents: Contents): void {
-  const { items, name, tag } = contents;
-  if (tag === tags.map)
-    for (const [key, value] of object as Map<unknown, unknown>) items.push(key, value);
-  else if (tag === tags.set) for (const element of object as Set<unknown>) items.push(element);
-  else if (tag === tags.date) items.push((object as Date).getTime());
-  else if (tag === tags.binary) items.push(new Uint8Array(bytesOf(object)));
-  const hasNoProperties = types.isTypedArray(object)
-    ? isDeepStrictEqual(object, object.subarray())
-    : Reflect.ownKeys(object).length === 0;
-  if (!hasNoProperties) contents.problem = extraProperty(object, name);
+/** A view stands for the bytes in its range. The rest of its buffer is not part of the value. */
+function readBinary(binary: object, contents: Contents, isState: boolean): string | undefined {
+  const view = ArrayBuffer.isView(binary) ? binary : undefined;
+  const buffer = (view?.buffer ?? binary) as ArrayBuffer & Record<string, unknown>;
+  if (buffer['resizable'] === true || buffer['growable'] === true)
+    return ' has a resizable buffer; use a copy';
+  if (isState && types.isSharedArrayBuffer(buffer)) return ' is in shared memory; use a copy';
+  const bufferBytes = buffer.byteLength;
+  if (bufferBytes === 0 && isDetached(buffer)) return ' has a detached buffer';
+  const hasNoProperties = types.isTypedArray(binary)
+    ? isDeepStrictEqual(binary, binary.subarray())
+    : Reflect.ownKeys(binary).length === 0;
+  if (!hasNoProperties) return extraProperty(binary, contents.name);
+  const start = view?.byteOffset ?? 0;
+  const length = view?.byteLength ?? bufferBytes;
+  contents.memory = { buffer, bufferBytes, start, length };
+  contents.items.push(new Uint8Array(new Uint8Array(buffer, start, length)));
+  return undefined;
 }
 
-/** A view of the memory of an ArrayBuffer, a typed array or a DataView. */
-export const bytesOf = (binary: object): Uint8Array =>
-  ArrayBuffer.isView(binary)
-    ? new Uint8Array(binary.buffer, binary.byteOffset, binary.byteLength)
-    : new Uint8Array(binary as ArrayBuffer);
+/** Node 20 lacks `ArrayBuffer.prototype.detached`. */
+function isDetached(buffer: ArrayBuffer): boolean {
+  try {
+    return new Uint8Array(buffer).length < 0;
+  } catch {
+    return true;
+  }
+}
 
 function extraProperty(object: object, type: string): string {
-  const key = Reflect.ownKeys(object).findLast((own) => own !== 'length') ?? '';
-  const path = typeof key === 'string' ? propertyPath(key) : `[${String(key)}]`;
-  return `${path} is an extra property of the ${type}, and would be lost; store it elsewhere`;
+  const key = Reflect.ownKeys(object).findLast((own) => own !== 'length' || type !== 'Array') ?? '';
+  return `${keyPath(key)} is an extra property of the ${type}, and would be lost; store it elsewhere`;
 }

@@ -15,26 +15,26 @@ let runningSaveNumber = 0;
 /** Returns 0 for changes made by `save()` itself, so that it can fill and freeze its own maps. */
 export const currentChangeStamp = (): number => (runningSaveNumber === 0 ? latestSaveNumber : 0);
 
-/** Throws if a save is freezing a map that has changed since that save began. */
+/** Throws if a save is freezing or iterating a map that has changed since that save began. */
 export function checkFreeze(lastChangeStamp: number): void {
   if (runningSaveNumber === 0 || lastChangeStamp < runningSaveNumber) return;
   throw new Error(
-    'save() froze a SnapshotMap that commands had changed since the save began, so the snapshot ' +
+    'save() read a SnapshotMap that commands had changed since the save began, so the snapshot ' +
       'was discarded. Freeze every map before save() yields its first chunk.',
   );
 }
 
-/** Wraps the output of a new save, so that `checkFreeze` can tell which save is running. */
-export function withFreezeCheck(chunks: AsyncIterator<Uint8Array>): AsyncIterable<Uint8Array> {
+/** Starts a save. Returns a function that calls `next`, and attributes its work to that save. */
+export function withFreezeCheck<T>(next: () => T): () => T {
   latestSaveNumber += 1;
   const saveNumber = latestSaveNumber;
-  const next = (): Promise<IteratorResult<Uint8Array>> => {
+  return () => {
+    const outerSaveNumber = runningSaveNumber;
     runningSaveNumber = saveNumber;
     try {
-      return chunks.next();
+      return next();
     } finally {
-      runningSaveNumber = 0;
+      runningSaveNumber = outerSaveNumber;
     }
   };
-  return { [Symbol.asyncIterator]: () => ({ next }) };
 }

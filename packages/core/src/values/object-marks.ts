@@ -4,7 +4,7 @@
  * private field that no other code can see.
  */
 
-const mappedObjectsMax = 32_768;
+export const mappedObjectsMax = 32_768;
 
 /** A subclass adds its private fields to whatever object the base constructor returns. */
 const ReturnsArgument = function (object: object) {
@@ -26,11 +26,20 @@ function createField() {
     /** Returns false if the field cannot be added. */
     static set(object: object, value: number): boolean {
       if (#value in object) object.#value = value;
-      else if (Object.isExtensible(object)) new Field(object).#value = value;
+      else if (canMarkFrozenObjects || Object.isExtensible(object))
+        new Field(object).#value = value;
       else return false;
       return true;
     }
   };
+}
+
+/** A proposed change to the language forbids new private fields on objects that are frozen. */
+let canMarkFrozenObjects = true;
+try {
+  createField().set(Object.freeze({}), 0);
+} catch {
+  canMarkFrozenObjects = false;
 }
 
 type Field = ReturnType<typeof createField>;

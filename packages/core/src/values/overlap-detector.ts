@@ -1,21 +1,39 @@
 /** Finds binary values that share memory. Decoding would silently give each a copy of its own. */
-import { bytesOf } from './contents.ts';
 import { ObjectMarks } from './object-marks.ts';
 
-export class OverlapDetector {
-  /** For each buffer, its index in `#used`. */
-  readonly #indexes = new ObjectMarks();
-  /** The only value seen so far on a buffer or, once there are several, a flag for each byte. */
-  readonly #used: (object | { readonly flags: Uint8Array })[] = [];
+/** Where a binary value was when it was read. A handler may detach the buffer afterwards. */
+export interface Memory {
+  readonly buffer: object;
+  readonly bufferBytes: number;
+  readonly start: number;
+  readonly length: number;
+}
 
-  /** Returns false if `binary` overlaps a value that was added earlier. */
-  add(binary: object): boolean {
-    const { buffer, byteOffset: start, length } = bytesOf(binary);
-    const index = this.#indexes.get(buffer);
-    if (index === undefined) {
-      this.#indexes.set(buffer, this.#used.push(binary) - 1);
+export class OverlapDetector {
+  /** Most values hold only one binary value, which needs no bookkeeping. */
+  #first: Memory | undefined;
+  /** For each buffer, its index in `#used`. */
+  #indexes: ObjectMarks | undefined;
+  /** The only value seen so far on a buffer or, once there are several, a flag for each byte. */
+  readonly #used: (Memory | Uint8Array)[] = [];
+
+  /** Returns false if `memory` overlaps memory that was added earlier. */
+  add(memory: Memory): boolean {
+    if (this.#first === undefined) {
+      this.#first = memory;
       return true;
     }
+    if (this.#indexes === undefined) {
+      this.#indexes = new ObjectMarks();
+      this.add(this.#first);
+    }
+    const { buffer, start, length } = memory;
+    const index = this.#indexes.get(buffer);
+    if (index === undefined) {
+      this.#indexes.set(buffer, this.#used.push(memory) - 1);
+      return true;
+    }
+    // Sharing a buffer is not enough: Node allocates unrelated small Buffers from one pool.
     const flags = this.#flagsAt(index).subarray(start, start + length);
     if (flags.includes(1)) return false;
     flags.fill(1);
@@ -23,15 +41,14 @@ export class OverlapDetector {
   }
 
   #flagsAt(index: number): Uint8Array {
-    const used = this.#used[index] as object;
-    if ('flags' in used) return used.flags as Uint8Array;
-    const { buffer, byteOffset, length } = bytesOf(used);
-    const flags = new Uint8Array(buffer.byteLength).fill(1, byteOffset, byteOffset + length);
-    this.#used[index] = { flags };
+    const used = this.#used[index] as Memory | Uint8Array;
+    if (used instanceof Uint8Array) return used;
+    const flags = new Uint8Array(used.bufferBytes).fill(1, used.start, used.start + used.length);
+    this.#used[index] = flags;
     return flags;
   }
 
   release(): void {
-    this.#indexes.release();
+    this.#indexes?.release();
   }
 }

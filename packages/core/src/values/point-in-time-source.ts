@@ -2,16 +2,18 @@
  * Presents a state as it was when a save began, while commands keep changing it in place.
  *
  * To *capture* an object is to take a shallow copy of it and of every object that it leads to,
- * stopping at each `SnapshotMap`, which is frozen instead. The root is captured at once. A frozen
- * map reports each value before a handler gets it, and the value is captured then. So a handler can
- * reach only objects that have been captured or are new. The writer visits the objects in an order
- * that depends only on the state, so all replicas write the same bytes whatever their handlers
- * touched, and an object that several entries share stays shared.
+ * stopping at each `SnapshotMap`, which is frozen instead. Before the writer pauses, the unwritten
+ * items of its open containers are captured, starting with the root's. A frozen map reports each
+ * value before a handler gets it, and the value is captured then. So a handler can reach only
+ * objects that have been written or captured, or are new, and any other object is unchanged.
+ *
+ * The writer visits the objects in an order that depends only on the state, so all replicas write
+ * the same bytes whatever their handlers touched, and an object that entries share stays shared.
  */
 import type { ClassTable } from './class-table.ts';
-import { Contents, readContents } from './contents.ts';
+import { type Contents, readContents } from './contents.ts';
+import type { ValueObserver } from './map-view.ts';
 import { ObjectMarks } from './object-marks.ts';
-import { freezeForSave, type SnapshotMap, type ValueObserver } from './snapshot-map.ts';
 import { tags } from './tokens.ts';
 import type { ObjectSource } from './value-writer.ts';
 
@@ -29,17 +31,28 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   /** The copies that have not been written yet, and the unused positions among them. */
   readonly #captured: (Contents | undefined)[] = [];
   readonly #freeIndexes: number[] = [];
+  /** An error in a call from a handler. It must fail the save, not the command on one replica. */
+  #failure: { readonly error: unknown } | undefined;
 
   constructor(classes: ClassTable) {
     this.#classes = classes;
   }
 
   onRead(value: unknown): void {
-    if (isObject(value) && this.#marks.get(value) === undefined) this.#capture(value);
+    try {
+      if (isObject(value) && this.#marks.get(value) === undefined) this.#capture(value);
+    } catch (error) {
+      this.#failure ??= { error };
+    }
   }
 
+  /** Marking a new object only avoids copying it. */
   onStored(value: unknown): void {
-    if (isObject(value) && this.#marks.get(value) === undefined) this.#marks.set(value, newMark);
+    try {
+      if (isObject(value) && this.#marks.get(value) === undefined) this.#marks.set(value, newMark);
+    } catch (error) {
+      this.#failure ??= { error };
+    }
   }
 
   numberOf(object: object): number | undefined {
@@ -48,14 +61,15 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
   }
 
   take(object: object, number: number): Contents {
+    if (this.#failure !== undefined) throw this.#failure.error;
+    const mark = this.#marks.get(object) ?? newMark;
+    this.#marks.set(object, writtenMark(number));
     // A constant of the application can be stored anew and also be part of the old state.
-    if ((this.#marks.get(object) ?? newMark) === newMark) this.#capture(object);
-    const index = ((this.#marks.get(object) as number) - 1) / 2;
+    if (mark === newMark) return readContents(object, this.#classes, this);
+    const index = (mark - 1) / 2;
     const contents = this.#captured[index] as Contents;
     this.#captured[index] = undefined;
     this.#freeIndexes.push(index);
-    this.#marks.set(object, writtenMark(number));
-    if (contents.problem !== undefined) contents.entries?.close();
     return contents;
   }
 
@@ -68,17 +82,8 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     }
   }
 
-  /** Must not throw, because a handler may be running and other replicas may not be saving. */
   #copy(object: object): Contents {
-    let contents: Contents;
-    try {
-      contents = readContents(object, this.#classes, true);
-      if (contents.tag === tags.snapshotMap)
-        contents.entries = freezeForSave(object as SnapshotMap<string, unknown>, this);
-    } catch (error) {
-      contents = new Contents(tags.object, '');
-      contents.problem = ` cannot be read: ${String(error)}`;
-    }
+    const contents = readContents(object, this.#classes, this);
     const index = this.#freeIndexes.pop() ?? this.#captured.length;
     this.#captured[index] = contents;
     this.#marks.set(object, capturedMark(index));
@@ -87,7 +92,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
 
   /** Must be called, so that the maps stop reporting to this save. */
   close(): void {
-    for (const contents of this.#captured) contents?.entries?.close();
+    for (const contents of this.#captured) contents?.view?.close();
     this.#marks.release();
   }
 }

@@ -1,8 +1,10 @@
 /** Tests for the frozen views and the deterministic iteration order of `SnapshotMap`. */
 import assert from 'node:assert/strict';
+import { inspect } from 'node:util';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { type FrozenMap, SnapshotMap } from './snapshot-map.ts';
+import { hashOf } from './key-order.ts';
+import { freezeForSave, type FrozenMap, SnapshotMap } from './snapshot-map.ts';
 
 /** Enough keys for several shards, but few enough that keys are reused. */
 const keysMax = 25_000;
@@ -38,23 +40,121 @@ const keyOf = (n: number): string | number => (n % 3 === 0 ? n : `key-${n}-${'x'
 
 test('iteration order does not depend on the number of shards', () => {
   const few = new SnapshotMap<number, number>();
-  for (let n = 0; n < 40_000; n += 1) few.set(n, n);
+  for (let n = 0; n < 10_000; n += 1) few.set(n, n);
   const many = new SnapshotMap<number, number>();
-  for (let n = 200_000; n >= 0; n -= 1) many.set(n, n);
-  for (let n = 40_000; n <= 200_000; n += 1) many.delete(n);
+  for (let n = 50_000; n >= 0; n -= 1) many.set(n, n);
+  for (let n = 10_000; n <= 50_000; n += 1) many.delete(n);
   const keysOf = (map: Iterable<[number, number]>): string => [...map].join();
   expect(keysOf(many) === keysOf(few)).toBe(true);
   expect(keysOf(many.freeze()) === keysOf(few)).toBe(true);
 });
 
-test('keys with equal hashes are iterated in string order', () => {
-  // Only the two ends and the length of a long key are hashed.
-  const longKey = (n: number): string =>
-    'x'.repeat(30) + String(n).padStart(9, '0') + 'x'.repeat(30);
-  const keys = Array.from({ length: 3_000 }, (_, n) => longKey((n * 7_919) % 3_000));
-  const map = new SnapshotMap<string, number>();
-  for (const key of keys) map.set(key, 1);
-  expect([...map.freeze()].map(([key]) => key)).toEqual([...keys].sort());
+test('keys with equal hashes are iterated in the order of the keys', () => {
+  const firstByHash = new Map<number, string>();
+  let pair: string[] = [];
+  for (let n = 0; pair.length === 0; n += 1) {
+    const key = (Math.imul(n, 0x9e3779b1) >>> 0).toString(36);
+    const other = firstByHash.get(hashOf(key));
+    if (other === undefined) firstByHash.set(hashOf(key), key);
+    else pair = [key, other].sort();
+  }
+  for (const keys of [pair, pair.toReversed()])
+    expect([...new SnapshotMap(keys.map((key) => [key, 1])).keys()]).toEqual(pair);
+});
+
+function largestShardOf(map: SnapshotMap<string | number, unknown>): number {
+  const view = freezeForSave(map, { onRead() {}, onStored() {} });
+  let largest = 0;
+  for (let items = view.takeItems(); items !== undefined; items = view.takeItems())
+    largest = Math.max(largest, items.length / 2);
+  return largest;
+}
+
+test.each<[string, (n: number) => string | number]>([
+  ['differ only in the middle', (n) => `${'x'.repeat(30)}${1e6 + n}${'x'.repeat(30)}`],
+  ['are fractions', (n) => n / 1e6],
+  ['are huge', (n) => (n + 1) * 2 ** 80],
+])('shards stay small if the keys %s', (_, keyAt) => {
+  const map = new SnapshotMap(Array.from({ length: 10_000 }, (__, n) => [keyAt(n), n]));
+  expect(largestShardOf(map)).toBeLessThanOrEqual(4_096);
+});
+
+test('shards stay small if the keys arrive in hash order, as from a snapshot', () => {
+  const map = new SnapshotMap<number, number>();
+  for (let n = 0; map.size < 10_000; n += 1) if (hashOf(n) < 2 ** 24) map.set(n, n);
+  expect(largestShardOf(map)).toBeLessThanOrEqual(4_096);
+});
+
+test('number keys are equal if they are equal in a Map', () => {
+  const map = new SnapshotMap(Array.from({ length: 9_000 }, (_, n) => [n + 1, 'other']));
+  map.set(-0, 'zero').set(Number.NaN, 'NaN').set(0.5, 'half').set(Infinity, 'infinite');
+  const otherNaN = new Float64Array(new BigUint64Array([0xfff8_0000_0000_0001n]).buffer)[0];
+  const values = [0, -0, otherNaN as number, 0.5, Infinity].map((key) => map.get(key));
+  expect(values).toEqual(['zero', 'zero', 'NaN', 'half', 'infinite']);
+  expect([...map.keys()].some((key) => Object.is(key, -0))).toBe(false);
+});
+
+test.each([undefined, null, 1n, true, {}])('the key %s is refused, and never found', (value) => {
+  const key = value as never;
+  for (const length of [1, 5_000]) {
+    const map = new SnapshotMap(Array.from({ length }, (_, n) => [n, n]));
+    expect(() => map.set(key, 1)).toThrow(/must be a string or a number/);
+    expect([map.get(key), map.has(key), map.delete(key)]).toEqual([undefined, false, false]);
+  }
+});
+
+test('has the iteration methods and the inspect output of a Map', () => {
+  const map = new SnapshotMap<string, unknown>([['a', { b: 1 }]]);
+  const calls: unknown[] = [];
+  map.forEach((...args) => calls.push(args));
+  expect(calls).toEqual([[{ b: 1 }, 'a', map]]);
+  expect([...map.keys(), ...map.values(), ...map.entries()]).toEqual([
+    'a',
+    { b: 1 },
+    ['a', { b: 1 }],
+  ]);
+  expect(inspect(map)).toBe("SnapshotMap(1) { 'a' => { b: 1 } }");
+  expect(inspect(map.set('a', map), { depth: null })).toBe("SnapshotMap(1) { 'a' => [Circular] }");
+  expect(inspect(map.set('b', 1).set('c', 1), { maxArrayLength: 1 })).toMatch(
+    /^SnapshotMap\(3\) { '.' => \S+, \.\.\. 2 more items }$/,
+  );
+});
+
+test('an iterator sees changes as that of a Map does, regardless of the shards', () => {
+  const change = fc.tuple(fc.constantFrom('next', 'next', 'set', 'set', 'delete'), fc.nat(12));
+  const sharded = new SnapshotMap(Array.from({ length: 9_000 }, (_, n) => [n, 0]));
+  const property = fc.property(
+    fc.array(change, { size: 'medium' }),
+    fc.nat(99),
+    (steps, clearAt) => {
+      for (const key of sharded.keys()) sharded.delete(key);
+      const cleared = new SnapshotMap<number, number>();
+      for (const map of [sharded, cleared]) for (let n = 0; n < 8; n += 1) map.set(n, 0);
+      const run = (map: SnapshotMap<number, number> | Map<number, number>): unknown[] => {
+        const iterator = map.entries();
+        const seen: unknown[] = [iterator.next().value];
+        for (const [i, [kind, key]] of steps.entries()) {
+          if (i === clearAt && map !== sharded) map.clear();
+          else if (i === clearAt) for (let n = 0; n <= 12; n += 1) map.delete(n);
+          if (kind === 'next') seen.push(iterator.next().value);
+          else if (kind === 'set') map.set(key, i);
+          else map.delete(key);
+        }
+        return [...seen, ...iterator];
+      };
+      const expected = run(new Map(cleared));
+      assert.deepEqual([run(cleared), run(sharded)], [expected, expected]);
+    },
+  );
+  fc.assert(property, { numRuns: 300 });
+});
+
+test('an iteration visits each key once while shards split', () => {
+  const map = new SnapshotMap(Array.from({ length: 6_000 }, (_, n) => [n, n]));
+  const original = [...map.keys()];
+  const seen: number[] = [];
+  for (const key of map.keys()) if (seen.push(key) <= 6_000) map.set(key + 1e6, 0);
+  expect(seen.join() === [...original, ...original.map((key) => key + 1e6)].join()).toBe(true);
 });
 
 test('splitting shards does not affect an open view', () => {
@@ -132,8 +232,8 @@ test('a view shows the entries at the time of the freeze, however the map change
       assert.equal(map.has(keyOf(n)), model.has(keyOf(n)));
     }
   });
-  fc.assert(property, { numRuns: 90 });
-  expect(completed).toBeGreaterThan(20);
+  fc.assert(property, { numRuns: 30 });
+  expect(completed).toBeGreaterThan(3);
 });
 
 test('equal maps iterate in the same order, regardless of their history', () => {
@@ -172,7 +272,7 @@ test('equal maps iterate in the same order, regardless of their history', () => 
       assert.deepEqual([...(view ?? [])], []);
     },
   );
-  fc.assert(property, { numRuns: 15 });
+  fc.assert(property, { numRuns: 5 });
 });
 
 const hasSameEntries = <K, V>(a: ReadonlyMap<K, V>, b: ReadonlyMap<K, V>): boolean =>

@@ -1,98 +1,118 @@
 /** `SnapshotMap`: a map with cheap point-in-time views, for state machines that save snapshots. */
-import { ensures, invariant } from '@rsl/contracts';
-import { currentChangeStamp, checkFreeze } from './late-freeze.ts';
+import { ensures } from '@rsl/contracts';
+import { UnsupportedValueError } from '../errors/errors.ts';
+import { hashBits, hashOf, type Key, sortedPositions } from './key-order.ts';
+import { checkFreeze, currentChangeStamp } from './late-freeze.ts';
+import { type FrozenMap, MapView, type ValueObserver } from './map-view.ts';
+
+export type { FrozenMap } from './map-view.ts';
 
 /** Shards stay small, because a V8 map holds at most 2^24 entries and blocks while it rehashes. */
-const entriesPerShard = 8_192;
+const entriesPerShard = 4_096;
 
-type Key = string | number;
+/** The entries whose hashes start with the same `depth` bits. */
+interface Shard<K, V> {
+  readonly depth: number;
+  readonly entries: Map<K, V>;
+}
 
-/** A view stores this as the old value of a key that was added after the view was created. */
-const wasAbsent = Symbol('was absent');
-type OldValue<V> = V | typeof wasAbsent;
+const createShard = <K, V>(depth: number): Shard<K, V> => ({ depth, entries: new Map() });
 
-/** Told about the objects that pass through a map while a save of the map is open. */
-export interface ValueObserver {
-  /** Called before the map hands out `value`, which the receiver may change in place. */
-  onRead(value: unknown): void;
-  onStored(value: unknown): void;
+/** A node in the list of keys that were added during an iteration. */
+interface Addition<K> {
+  /** Undefined in the first node. */
+  readonly key: K | undefined;
+  next: Addition<K> | undefined;
 }
 
 /** Like `freeze`, for a save that uses `observer` to copy each value before it can change. */
 export let freezeForSave: <K extends Key, V>(
   map: SnapshotMap<K, V>,
   observer: ValueObserver,
-) => FrozenMap<K, V>;
+) => MapView<K, V>;
+
+/** False for an object that only inherits from `SnapshotMap.prototype`. */
+export let isSnapshotMap: (object: object) => boolean;
 
 /**
- * A map that can be frozen: `freeze()` returns a view of its current entries, which can be iterated
- * gradually while the map continues to change. Freezing costs one pointer per 8,192 entries. When
- * a key changes before an open view has visited it, the view retains the old value, so a view's
- * memory use grows with the changes. A view shows changes that are made to a value in place.
+ * A map for large replicated state. No call stalls to rehash all entries, and the size is limited
+ * only by memory. In the state of `defineMachine`, use it like a `Map`: the library saves it
+ * gradually, and values may be changed in place. A byte-level state machine saves it with `freeze`.
  *
- * In the state of `defineMachine`, use this map like a `Map` for any large collection. The library
- * saves it gradually, and values may be changed in place.
+ * It differs from a `Map` in two ways. Keys must be strings or numbers. And iteration is in order
+ * of the keys' hashes, so equal maps iterate identically regardless of their history.
  *
- * Keys are hashed to shards, which are split one at a time (linear hashing: W. Litwin, VLDB 1980),
- * so no call stalls to rehash all entries, and size is limited only by memory. Iteration is in
- * order of bit-reversed hash (split ordering: O. Shalev and N. Shavit, JACM 2006). That order
- * depends only on the keys, so equal maps iterate identically regardless of their history.
+ * As with a `Map`, an iterator skips entries that are deleted before it reaches them, returns
+ * current values, and visits the keys that are added during the iteration last.
  */
-export class SnapshotMap<K extends Key, V> {
-  #shards: Map<K, V>[] = [new Map()];
-  /** The next shard to split. Lower shards have already been split in this round of doubling. */
-  #nextSplit = 0;
-  /** The number of shards at the start of this round: a power of two. */
-  #level = 1;
+export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
+  /**
+   * The shard for each value of a hash's first `#depth` bits. A full shard is split on its own
+   * (extendible hashing: R. Fagin et al., TODS 1979), so shards stay small even if the keys arrive
+   * in hash order, as they do from a snapshot.
+   */
+  #directory: Shard<K, V>[] = [createShard(0)];
+  #depth = 0;
   #size = 0;
   #lastChangeStamp = 0;
-  readonly #views = new Set<View<K, V>>();
+  #views: readonly MapView<K, V>[] = [];
+  /** The map refers only to the end of the list, so an abandoned iterator leaks nothing. */
+  #lastAddition: Addition<K> | undefined;
+  #iteratorCount = 0;
 
   static {
     freezeForSave = (map, observer) => map.#openView(observer);
+    isSnapshotMap = (object) => #size in object;
   }
 
+  /** Creates a map with these entries. Throws like `set`. */
+  constructor(entries?: Iterable<readonly [K, V]> | null) {
+    for (const [key, value] of entries ?? []) this.set(key, value);
+  }
+
+  /** The number of entries. */
   get size(): number {
     return this.#size;
   }
 
   /** Returns the current value of the key, regardless of open views. */
   get(key: K): V | undefined {
-    const value = this.#shardOf(key).get(key);
-    if (this.#views.size > 0) this.#onRead(value);
+    const value = this.#shardOf(key).entries.get(key);
+    if (this.#views.length > 0) this.#onRead(value);
     return value;
   }
 
   /** Returns whether the key is currently present. */
   has(key: K): boolean {
-    return this.#shardOf(key).has(key);
+    return this.#shardOf(key).entries.has(key);
   }
 
-  /** Sets the value of the key. May split one shard of about 8,192 entries. */
+  /** Sets the value of the key. Throws RSL_UNSUPPORTED_VALUE unless it is a string or a number. */
   set(key: K, value: V): this {
-    const index = this.#indexOf(key);
-    const shard = this.#shards[index] as Map<K, V>;
-    if (this.#views.size > 0) {
-      this.#preserveOldValue(index, shard, key);
-      for (const { observer } of this.#views) observer?.onStored(value);
+    if (typeof key !== 'string' && typeof key !== 'number') throw unsupportedKeyError(key);
+    const shard = this.#shardOf(key);
+    const { entries } = shard;
+    for (const view of this.#views) {
+      view.preserve(entries, key);
+      view.observer?.onStored(value);
     }
-    const sizeBefore = shard.size;
-    shard.set(key, value);
+    const sizeBefore = entries.size;
+    entries.set(key, value);
     this.#lastChangeStamp = currentChangeStamp();
-    if (shard.size !== sizeBefore) {
-      this.#size += 1;
-      if (this.#size > this.#shards.length * entriesPerShard) this.#splitNextShard();
-    }
+    if (entries.size === sizeBefore) return this;
+    this.#size += 1;
+    const last = this.#lastAddition;
+    if (last !== undefined) this.#lastAddition = last.next = { key, next: undefined };
+    if (entries.size >= entriesPerShard) this.#split(shard, hashOf(key));
     return this;
   }
 
   /** Deletes the key. Returns true if it was present. */
   delete(key: K): boolean {
-    const index = this.#indexOf(key);
-    const shard = this.#shards[index] as Map<K, V>;
-    if (!shard.has(key)) return false;
-    if (this.#views.size > 0) this.#preserveOldValue(index, shard, key);
-    shard.delete(key);
+    const { entries } = this.#shardOf(key);
+    if (!entries.has(key)) return false;
+    for (const view of this.#views) view.preserve(entries, key);
+    entries.delete(key);
     this.#size -= 1;
     this.#lastChangeStamp = currentChangeStamp();
     return true;
@@ -100,21 +120,75 @@ export class SnapshotMap<K extends Key, V> {
 
   /** Deletes all entries. Open views are not affected. */
   clear(): void {
-    this.#shards = [new Map()];
-    this.#nextSplit = 0;
-    this.#level = 1;
+    this.#directory = [createShard(0)];
+    this.#depth = 0;
     this.#size = 0;
     this.#lastChangeStamp = currentChangeStamp();
   }
 
-  /** Iterates in hash order over the entries that exist when iteration starts. */
-  *[Symbol.iterator](): IterableIterator<[K, V]> {
-    yield* this.freeze();
+  /** Iterates over the keys. Reaching the first one takes a sort of up to 4,096 keys. */
+  *keys(): IterableIterator<K> {
+    // Whether a new key is in a shard that has yet to be sorted depends on the map's history.
+    // Setting all new keys aside gives the same order on a replica that restored a snapshot.
+    const added = new Set<K>();
+    let seen = (this.#lastAddition ??= { key: undefined, next: undefined });
+    const noteChanges = (): void => {
+      checkFreeze(this.#lastChangeStamp);
+      for (; seen.next !== undefined; seen = seen.next) {
+        added.delete(seen.next.key as K);
+        added.add(seen.next.key as K);
+      }
+    };
+    this.#iteratorCount += 1;
+    try {
+      noteChanges();
+      for (let hash = 0; hash < 2 ** hashBits; ) {
+        const { depth, entries } = this.#shardAt(hash);
+        hash += 2 ** (hashBits - depth);
+        const keys = [...entries.keys()];
+        for (const position of sortedPositions(keys)) {
+          const key = keys[position] as K;
+          if (added.has(key) || !this.has(key)) continue;
+          yield key;
+          noteChanges();
+        }
+      }
+      for (const key of added) {
+        added.delete(key);
+        if (this.has(key)) yield key;
+        noteChanges();
+      }
+    } finally {
+      this.#iteratorCount -= 1;
+      if (this.#iteratorCount === 0) this.#lastAddition = undefined;
+    }
+  }
+
+  /** Iterates over the values, in the order of `keys`. */
+  *values(): IterableIterator<V> {
+    for (const key of this.keys()) yield this.get(key) as V;
+  }
+
+  /** Iterates over the entries, in the order of `keys`. */
+  *entries(): IterableIterator<[K, V]> {
+    for (const key of this.keys()) yield [key, this.get(key) as V];
+  }
+
+  /** The same as `entries`. */
+  [Symbol.iterator](): IterableIterator<[K, V]> {
+    return this.entries();
+  }
+
+  /** Calls `visit` for each entry, in the order of `keys`. */
+  forEach(visit: (value: V, key: K, map: this) => void, thisArg?: unknown): void {
+    for (const key of this.keys()) visit.call(thisArg, this.get(key) as V, key, this);
   }
 
   /**
-   * Returns a view of the current entries, which can be iterated once, in hash order. Close the
-   * view if you do not iterate it to the end.
+   * Returns a view of the current entries, which can be iterated once, in hash order, while the map
+   * continues to change. Close the view if you do not iterate it to the end. Freezing costs about
+   * one pointer per 2,048 entries, and the view retains the old value of each key that changes
+   * before it is visited. A view shows changes that are made to a value in place.
    *
    * @throws If a state machine's `save()` calls this on a map that changed after the save began.
    */
@@ -123,15 +197,14 @@ export class SnapshotMap<K extends Key, V> {
     return this.#openView(undefined);
   }
 
-  #openView(observer: ValueObserver | undefined): View<K, V> {
-    const order = shardIndexes(this.#level, this.#nextSplit);
-    const view: View<K, V> = new View(this.#size, [...this.#shards], order, {
+  #openView(observer: ValueObserver | undefined): MapView<K, V> {
+    const shards = this.#directory.map(({ entries }) => entries);
+    const view: MapView<K, V> = new MapView(this.#size, shards, {
       observer,
-      // A save changes no value, so other saves need not copy what it reads.
-      onRead: observer === undefined ? (value) => this.#onRead(value) : undefined,
-      onClosed: () => this.#views.delete(view),
+      onRead: (value) => this.#onRead(value),
+      onClosed: () => void (this.#views = this.#views.filter((other) => other !== view)),
     });
-    this.#views.add(view);
+    this.#views = [...this.#views, view];
     return view;
   }
 
@@ -139,207 +212,84 @@ export class SnapshotMap<K extends Key, V> {
     for (const { observer } of this.#views) observer?.onRead(value);
   }
 
-  #preserveOldValue(index: number, shard: Map<K, V>, key: K): void {
-    for (const view of this.#views) view.preserve(index, shard, key);
+  #shardOf(key: K): Shard<K, V> {
+    return this.#shardAt(this.#depth === 0 ? 0 : hashOf(key));
   }
 
-  #shardOf(key: K): Map<K, V> {
-    return this.#shards[this.#indexOf(key)] as Map<K, V>;
+  #shardAt(hash: number): Shard<K, V> {
+    return this.#directory[hash >>> (hashBits - this.#depth)] as Shard<K, V>;
   }
 
-  #indexOf(key: K): number {
-    const hash = hashOf(key);
-    const index = hash & (this.#level - 1);
-    return index < this.#nextSplit ? hash & (2 * this.#level - 1) : index;
-  }
-
-  /** Splits the next shard. Open views retain the original shard, which is not modified again. */
-  #splitNextShard(): void {
-    const shard = this.#shards[this.#nextSplit] as Map<K, V>;
-    const low = this.#views.size > 0 ? new Map(shard) : shard;
-    const high = new Map<K, V>();
-    const { size } = shard;
-    const bit = this.#level;
-    for (const [key, value] of low) {
-      if ((hashOf(key) & bit) === 0) continue;
-      high.set(key, value);
-      low.delete(key);
-    }
-    this.#shards[this.#nextSplit] = low;
-    this.#shards.push(high);
-    this.#nextSplit += 1;
-    if (this.#nextSplit === this.#level) {
-      this.#level *= 2;
-      this.#nextSplit = 0;
-    }
-    invariant(
-      () => this.#shards.length === this.#level + this.#nextSplit,
-      'snapshot-map-1 each split at this level has appended one shard',
-    );
-    ensures(() => low.size + high.size === size, 'snapshot-map-2 a split loses no entries');
-  }
-}
-
-/** The entries of a `SnapshotMap` at the time of `freeze()`. */
-export interface FrozenMap<K, V> extends Iterable<[K, V]> {
-  /** The number of entries in the view. */
-  readonly size: number;
-  /** Releases the view. Safe to call more than once. */
-  close(): void;
-}
-
-interface ViewHooks {
-  readonly observer: ValueObserver | undefined;
-  readonly onRead: ((value: unknown) => void) | undefined;
-  readonly onClosed: () => void;
-}
-
-class View<K extends Key, V> implements FrozenMap<K, V> {
-  readonly size: number;
-  readonly observer: ValueObserver | undefined;
-  readonly #hooks: ViewHooks;
-  /** The shards at the time of the freeze. Each is dropped once it has been visited. */
-  #shards: (Map<K, V> | undefined)[];
-  readonly #order: Iterable<number>;
-  /** Per shard, the old values of keys that have changed since the freeze. */
-  readonly #oldValues = new Map<number, Map<K, OldValue<V>>>();
-  #isConsumed = false;
-
-  constructor(size: number, shards: Map<K, V>[], order: Iterable<number>, hooks: ViewHooks) {
-    this.size = size;
-    this.#shards = shards;
-    this.#order = order;
-    this.#hooks = hooks;
-    this.observer = hooks.observer;
-  }
-
-  /** Call before changing `key`. Ignores shards already visited, or replaced since the freeze. */
-  preserve(index: number, shard: ReadonlyMap<K, V>, key: K): void {
-    if (this.#shards[index] !== shard) return;
-    let oldValues = this.#oldValues.get(index);
-    if (oldValues === undefined) this.#oldValues.set(index, (oldValues = new Map()));
-    if (oldValues.has(key)) return;
-    oldValues.set(key, shard.has(key) ? (shard.get(key) as V) : wasAbsent);
-  }
-
-  *[Symbol.iterator](): IterableIterator<[K, V]> {
-    if (this.#isConsumed) throw new Error('a frozen map can be iterated only once');
-    this.#isConsumed = true;
-    let remaining = this.size;
-    try {
-      for (const index of this.#order) {
-        const entries = this.#takeShard(index);
-        remaining -= entries.length;
-        for (const entry of sortEntries(entries)) {
-          this.#hooks.onRead?.(entry[1]);
-          yield entry;
-        }
-      }
-      ensures(
-        () => remaining === 0 || this.#shards.length === 0,
-        'snapshot-map-3 a view has as many entries as the map had',
+  /** Replaces the shard of `hash` with two. Open views retain the original, which stays as it is. */
+  #split({ depth, entries }: Shard<K, V>, hash: number): void {
+    if (depth === this.#depth) {
+      // Keys that were chosen to collide must not make the directory outgrow the map.
+      if (2 * this.#directory.length > this.#size) return;
+      const old = this.#directory;
+      this.#directory = Array.from(
+        { length: 2 * old.length },
+        (_, i) => old[i >> 1] as Shard<K, V>,
       );
-    } finally {
-      this.close();
+      this.#depth += 1;
     }
-  }
-
-  close(): void {
-    this.#isConsumed = true;
-    this.#shards = [];
-    this.#oldValues.clear();
-    this.#hooks.onClosed();
-  }
-
-  /** Returns the entries that the shard had at the time of the freeze, and drops the shard. */
-  #takeShard(index: number): [K, V][] {
-    const shard = this.#shards[index] ?? new Map<K, V>();
-    const oldValues = this.#oldValues.get(index);
-    this.#shards[index] = undefined;
-    if (oldValues === undefined) return [...shard];
-    const entries: [K, V][] = [];
-    for (const entry of shard) if (!oldValues.has(entry[0])) entries.push(entry);
-    for (const [key, value] of oldValues) if (value !== wasAbsent) entries.push([key, value]);
-    this.#oldValues.delete(index);
-    return entries;
+    const low = createShard<K, V>(depth + 1);
+    const high = createShard<K, V>(depth + 1);
+    const bit = 1 << (hashBits - depth - 1);
+    entries.forEach((value, key) => (hashOf(key) & bit ? high : low).entries.set(key, value));
+    const half = 1 << (this.#depth - depth - 1);
+    const start = (hash >>> (hashBits - depth)) * 2 * half;
+    this.#directory.fill(low, start, start + half).fill(high, start + half, start + 2 * half);
+    ensures(
+      () => this.#shardAt(hash) === (hash & bit ? high : low),
+      'snapshot-map-1 the directory leads to the new shards',
+    );
+    ensures(
+      () => low.entries.size + high.entries.size === entries.size,
+      'snapshot-map-2 a split loses no entries',
+    );
   }
 }
 
-/** Yields the shard indexes in order of bit-reversed hash. */
-function* shardIndexes(level: number, nextSplit: number): Generator<number, void, undefined> {
-  const shift = Math.clz32(level) + 1;
-  for (let i = 0; i < level; i += 1) {
-    const index = level === 1 ? 0 : reverseBits(i) >>> shift;
-    yield index;
-    if (index < nextSplit) yield index + level;
-  }
-}
+type Inspect = (value: unknown, options: object) => string;
 
-/** The most entries that a view can have in one shard: a full V8 map plus a map of old values. */
-const entriesMax = 2 ** 25;
-/** A bucket is a 31-bit rank without its low 3 bits. It fits in a double with a 25-bit index. */
-const ranksPerBucket = 2 ** 3;
-
-/** Sorts by rank (bit-reversed hash), then by key. Must be fast, as it blocks the event loop. */
-function sortEntries<K extends Key, V>(entries: [K, V][]): [K, V][] {
-  if (entries.length < 2) return entries;
-  // Sorting packed numbers is 10x faster than sorting entries. `Float64Array.from` would be slow.
-  const packed = new Float64Array(entries.length);
-  for (let position = 0; position < entries.length; position += 1) {
-    const rank = rankOf((entries[position] as [K, V])[0]);
-    packed[position] = Math.floor(rank / ranksPerBucket) * entriesMax + position;
-  }
-  packed.sort();
-  const sorted = entries.map((_, i) => entries[(packed[i] as number) & (entriesMax - 1)] as [K, V]);
-  const bucketAt = (i: number): number => Math.floor((packed[i] as number) / entriesMax);
-  for (let from = 0, to = 1; to <= sorted.length; to += 1) {
-    if (to < sorted.length && bucketAt(to) === bucketAt(from)) continue;
-    if (to - from > 1) {
-      const ties = sorted
-        .slice(from, to)
-        .sort(([a], [b]) => rankOf(a) - rankOf(b) || compareKeys(a, b));
-      for (const [i, entry] of ties.entries()) sorted[from + i] = entry;
+/** Formats the map like a `Map`, without reading more entries than are shown. */
+function inspectMap(
+  this: SnapshotMap<Key, unknown>,
+  depth: number | null,
+  options: { readonly maxArrayLength?: number | null },
+  inspect: Inspect,
+): unknown {
+  const { name } = this.constructor;
+  if (!isSnapshotMap(this)) return `${name} {}`;
+  if ((depth ?? 0) < 0) return `[${name}]`;
+  if (inspectedMaps.has(this)) return '[Circular]';
+  inspectedMaps.add(this);
+  try {
+    const shown = new Map<Key, unknown>();
+    for (const key of this.keys()) {
+      if (shown.size >= (options.maxArrayLength ?? Infinity)) break;
+      shown.set(key, this.get(key));
     }
-    from = to;
+    const text = inspect(shown, { ...options, depth }).replace(
+      /Map\(\d+\)/,
+      `${name}(${this.size})`,
+    );
+    const hidden = this.size - shown.size;
+    return hidden === 0 ? text : text.replace(/(\s*)}$/, `,$1... ${hidden} more items$1}`);
+  } finally {
+    inspectedMaps.delete(this);
   }
-  return sorted;
 }
 
-/** Numbers sort before strings. */
-const compareKeys = (a: Key, b: Key): number =>
-  typeof a === typeof b ? (a < b ? -1 : 1) : typeof a === 'number' ? -1 : 1;
+const inspectedMaps = new Set<object>();
 
-/** The 31-bit hash with its bits reversed. */
-const rankOf = (key: Key): number => reverseBits(hashOf(key)) >>> 1;
+Object.defineProperties(SnapshotMap.prototype, {
+  [Symbol.toStringTag]: { value: 'SnapshotMap', configurable: true },
+  [Symbol.for('nodejs.util.inspect.custom')]: { value: inspectMap, configurable: true },
+});
 
-function reverseBits(bits: number): number {
-  let out = ((bits >>> 1) & 0x5555_5555) | ((bits & 0x5555_5555) << 1);
-  out = ((out >>> 2) & 0x3333_3333) | ((out & 0x3333_3333) << 2);
-  out = ((out >>> 4) & 0x0f0f_0f0f) | ((out & 0x0f0f_0f0f) << 4);
-  out = ((out >>> 8) & 0x00ff_00ff) | ((out & 0x00ff_00ff) << 8);
-  return (out >>> 16) | (out << 16);
-}
-
-/** How many characters are hashed at each end of a string key. */
-const hashedCharsPerEnd = 24;
-
-/** A 31-bit hash: FNV-1a, followed by a finalizer that mixes the low bits well. */
-function hashOf(key: Key): number {
-  let hash = 0x811c9dc5;
-  if (typeof key === 'number') {
-    hash ^= key | 0;
-    hash = Math.imul(hash ^ Math.trunc(key / 0x1_0000_0000), 0x01000193);
-  } else {
-    const { length } = key;
-    const prefixLength = Math.min(length, hashedCharsPerEnd);
-    for (let i = 0; i < prefixLength; i += 1)
-      hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
-    for (let i = Math.max(prefixLength, length - hashedCharsPerEnd); i < length; i += 1) {
-      hash = Math.imul(hash ^ key.charCodeAt(i), 0x01000193);
-    }
-    hash ^= length;
-  }
-  hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b);
-  hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35);
-  return (hash ^ (hash >>> 16)) & 0x7fff_ffff;
-}
+const unsupportedKeyError = (key: unknown): Error =>
+  new UnsupportedValueError(
+    `a key of a SnapshotMap must be a string or a number, got ${key === null ? key : typeof key}; ` +
+      'convert the key, or use a Map',
+  );

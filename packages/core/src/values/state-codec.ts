@@ -1,6 +1,7 @@
 /**
  * Saves and loads a whole state. The bytes are a series of parts, each a u32 length (little-endian)
  * and an array of tokens. The first two tokens are the format and the state's application version.
+ * Each part numbers its names afresh, which bounds the table of names.
  */
 import { put32, u32At } from '../codec/bytes.ts';
 import type { ClassTable } from './class-table.ts';
@@ -11,7 +12,7 @@ import { ValueWriter } from './value-writer.ts';
 
 const format = 1;
 const lengthBytes = 4;
-/** About the size of a part in bytes. Writing one takes a few milliseconds. */
+/** Writing a part takes a few milliseconds. Like the weights, this is part of the format. */
 const partWeight = 64 * 1024;
 
 export interface VersionedState {
@@ -30,15 +31,19 @@ export function* saveState(
   const source = new PointInTimeSource(classes);
   const writer = new ValueWriter([format, version], source, 'state');
   try {
+    writer.names = new Map();
     writer.write(state);
     for (let isDone = false; !isDone; ) {
       isDone = writer.resume(partWeight);
+      // Commands execute at the `yield`, and can reach these items without a `SnapshotMap`.
+      writer.visitUnwritten((item) => source.onRead(item));
       const packed = packTokens(writer.tokens);
       const part = new Uint8Array(lengthBytes + packed.length);
       put32(part, 0, packed.length);
       part.set(packed, lengthBytes);
       writer.tokens = [];
       writer.weight = 0;
+      writer.names.clear();
       yield part;
     }
   } finally {
@@ -70,18 +75,24 @@ export class StateLoader {
       const available = bytes.length - start;
       this.#neededBytes = lengthBytes + (available < lengthBytes ? 0 : u32At(bytes, start));
       if (available < this.#neededBytes) break;
-      this.#read(unpackTokens(bytes, start + lengthBytes, start + this.#neededBytes));
+      this.#readPart(bytes, start + lengthBytes, start + this.#neededBytes);
       start += this.#neededBytes;
     }
     this.#chunks = [bytes.subarray(start)];
     this.#bufferedBytes = bytes.length - start;
   }
 
-  #read(tokens: readonly unknown[]): void {
-    if (this.#version !== undefined) return this.#reader.read(tokens, 0);
+  #readPart(bytes: Uint8Array, start: number, end: number): void {
+    if (this.#version !== undefined) return this.#reader.read(unpackTokens(bytes, start, end), 0);
+    let tokens: unknown[];
+    try {
+      tokens = unpackTokens(bytes, start, end);
+    } catch (cause) {
+      throw foreignSnapshotError({ cause });
+    }
     const [savedFormat, version] = tokens;
-    if (savedFormat !== format || typeof version !== 'number') throw foreignSnapshotError();
-    this.#version = version;
+    if (savedFormat !== format || !Number.isSafeInteger(version)) throw foreignSnapshotError();
+    this.#version = version as number;
     this.#reader.read(tokens, 2);
   }
 
@@ -91,5 +102,8 @@ export class StateLoader {
   }
 }
 
-const foreignSnapshotError = (): Error =>
-  new Error('the snapshot is incomplete, or was not saved by a machine from defineMachine');
+const foreignSnapshotError = (options?: ErrorOptions): Error =>
+  new Error(
+    'the snapshot is incomplete, or was not saved by a machine from defineMachine',
+    options,
+  );

@@ -5,7 +5,8 @@
  *
  * A boolean, and an ordinary number, string or 64-bit bigint, is one token. Any other value starts
  * with `null` and a tag, followed by the tokens listed below. Objects are numbered in order of
- * appearance. Replicas compare these bytes, so the encoding of a value must never change.
+ * appearance. So are the names of properties and classes, and in a state a repeated name is written
+ * as its number. Replicas compare these bytes, so the encoding of a value must never change.
  */
 import { Packr } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
@@ -34,6 +35,17 @@ export const tags = {
 
 /** 0 for an ordinary object; 1 if it is not extensible, 2 if it is sealed, 3 if it is frozen. */
 export type Integrity = 0 | 1 | 2 | 3;
+
+const byteOrderMark = 0xfeff;
+
+/**
+ * True if msgpackr preserves the string. UTF-8 has no lone surrogates, and TextDecoder, which
+ * msgpackr uses for long strings, drops a leading byte order mark.
+ */
+export const isOneToken = (text: string): boolean =>
+  // Node 20 has `isWellFormed`, but the ES2023 types do not.
+  (text as unknown as { isWellFormed(): boolean }).isWellFormed() &&
+  (text === '' || text.charCodeAt(0) !== byteOrderMark);
 
 const packr = new Packr({ useRecords: false });
 const unpackr = new Unpackr({ useRecords: false });

@@ -2,8 +2,6 @@
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
 import { ObjectMarks } from './object-marks.ts';
-import type { SnapshotMap } from './snapshot-map.ts';
-import { tags } from './tokens.ts';
 import { ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
 
@@ -28,10 +26,7 @@ class LiveSource implements ObjectSource {
   take(object: object, number: number): Contents {
     if (number < searchedObjectsMax) this.#firstObjects.push(object);
     else (this.#laterObjects ??= new ObjectMarks()).set(object, number);
-    const contents = readContents(object, this.#classes, false);
-    if (contents.tag === tags.snapshotMap && contents.problem === undefined)
-      contents.entries = (object as SnapshotMap<string, unknown>).freeze();
-    return contents;
+    return readContents(object, this.#classes, undefined);
   }
 
   release(): void {
@@ -71,7 +66,8 @@ export function readValue(
   depthMax?: number,
 ): unknown {
   const first = tokens[position];
-  if (position === tokens.length - 1 && typeof first !== 'object') return first;
+  if (position === tokens.length - 1 && typeof first !== 'object' && !Number.isNaN(first))
+    return first;
   const reader = new ValueReader(classes, depthMax);
   reader.read(tokens, position);
   return reader.end();

@@ -14,13 +14,19 @@ interface Frame {
   key: unknown;
 }
 
+const objectsPerPage = 8_192;
+
 export class ValueReader {
   readonly #classes: ClassTable;
   readonly #depthMax: number;
-  readonly #objects: object[] = [];
+  /** The objects by number, in pages, because growing one huge array blocks the event loop. */
+  readonly #pages: object[][] = [];
+  #objectCount = 0;
   readonly #stack: Frame[] = [];
   #tokens: readonly unknown[] = [];
   #position = 0;
+  /** The names of properties and classes in `#tokens` so far. A number can stand for one. */
+  #names: string[] = [];
   #hasValue = false;
   #value: unknown;
 
@@ -34,8 +40,14 @@ export class ValueReader {
     const stack = this.#stack;
     this.#tokens = tokens;
     this.#position = position;
+    if (this.#names.length > 0) this.#names = [];
     while (this.#position < tokens.length) {
       const parent = stack.length === 0 ? undefined : stack[stack.length - 1];
+      if (parent !== undefined && parent.tag >= tags.object && parent.remaining % 2 === 0) {
+        parent.key = this.#nameOf(this.#readItem());
+        parent.remaining -= 1;
+        continue;
+      }
       const item = this.#readItem();
       if (item === hole && parent?.tag !== tags.array) throw malformed('a hole outside an array');
       if (parent !== undefined) addItem(parent, item);
@@ -55,10 +67,19 @@ export class ValueReader {
     return this.#value;
   }
 
+  #nameOf(item: unknown): string {
+    if (typeof item === 'string') this.#names.push(item);
+    const name = typeof item === 'number' ? this.#names[item] : item;
+    if (typeof name !== 'string') throw malformed('something else in place of a name');
+    return name;
+  }
+
   #readItem(): unknown {
     const token = this.#next();
     if (token === null) return this.#readTagged(this.#nextInteger());
     if (typeof token === 'object') throw malformed('binary data without a type');
+    // Its bits could reach a typed array, and engines differ in whether they preserve them.
+    if (Number.isNaN(token)) throw malformed('a NaN without a tag');
     return token;
   }
 
@@ -76,19 +97,27 @@ export class ValueReader {
         return hole;
       case tags.bigint: {
         const text = this.#nextString();
+        if (!/^-?[\da-f]+$/.test(text)) throw malformed('a bigint that is not hexadecimal');
         return text.startsWith('-') ? -BigInt(`0x${text.slice(1)}`) : BigInt(`0x${text}`);
       }
-      case tags.utf16:
-        return Buffer.from(this.#nextBytes()).toString('utf16le');
+      case tags.utf16: {
+        const bytes = this.#nextBytes();
+        if (bytes.length % 2 !== 0) throw malformed('half a code unit');
+        return Buffer.from(bytes).toString('utf16le');
+      }
       case tags.reference: {
-        const object = this.#objects[this.#nextInteger()];
+        const number = this.#nextInteger();
+        const object = this.#pages[Math.floor(number / objectsPerPage)]?.[number % objectsPerPage];
         if (object === undefined) throw malformed('a reference to no object');
         return object;
       }
       case tags.integrity: {
         const integrity = this.#nextInteger();
         if (this.#next() !== null) throw malformed('a frozen primitive');
-        return this.#readObject(this.#nextInteger(), integrity);
+        const objectTag = this.#nextInteger();
+        // Versions of V8 differ in whether a typed array can be sealed.
+        if (integrity > (objectTag === tags.binary ? 1 : 3)) throw malformed('a bad integrity');
+        return this.#readObject(objectTag, integrity);
       }
       default:
         return this.#readObject(tag, 0);
@@ -99,7 +128,9 @@ export class ValueReader {
     if (this.#stack.length >= this.#depthMax)
       throw malformed(`more than ${this.#depthMax} levels of nesting`);
     const target = this.#create(tag);
-    this.#objects.push(target);
+    if (this.#objectCount % objectsPerPage === 0) this.#pages.push([target]);
+    else this.#pages[this.#pages.length - 1]?.push(target);
+    this.#objectCount += 1;
     const remaining = tag < tags.array ? 0 : this.#nextInteger();
     if (tag >= tags.map && remaining % 2 !== 0) throw malformed('a key without a value');
     this.#stack.push({ target, tag, integrity, remaining, key: undefined });
@@ -113,7 +144,7 @@ export class ValueReader {
       case tags.array:
         return [];
       case tags.instance:
-        return this.#classes.instantiate(this.#nextString());
+        return this.#classes.instantiate(this.#nameOf(this.#next()));
       case tags.nullPrototypeObject:
         return Object.create(null) as object;
       case tags.set:
@@ -124,7 +155,8 @@ export class ValueReader {
         return new SnapshotMap();
       case tags.date: {
         const timeMs = this.#next();
-        return new Date(typeof timeMs === 'number' ? timeMs : Number.NaN);
+        if (timeMs !== null && typeof timeMs !== 'number') throw malformed('a date without a time');
+        return new Date(timeMs ?? Number.NaN);
       }
       case tags.binary: {
         const create = binaryTypes.get(this.#nextString());
@@ -176,8 +208,9 @@ function addItem(frame: Frame, item: unknown): void {
   else (target as Map<unknown, unknown>).set(frame.key, item);
 }
 
-function addProperty({ key, tag, target }: Frame, value: unknown): void {
-  if (typeof key !== 'string') throw malformed('a property name that is not a string');
+function addProperty(frame: Frame, value: unknown): void {
+  const { tag, target } = frame;
+  const key = frame.key as string;
   // An assignment would run an inherited setter, such as `__proto__`.
   if (tag === tags.instance ? key in target : key === '__proto__') {
     const descriptor = { value, writable: true, enumerable: true, configurable: true };

@@ -1,8 +1,8 @@
 /** Flattens a value into tokens, depth first. It can pause, so a large state takes many calls. */
 import { UnsupportedValueError } from '../errors/errors.ts';
 import { type Contents, hole, propertyPath } from './contents.ts';
-import { OverlapDetector } from './overlap-detector.ts';
-import { tags } from './tokens.ts';
+import { type Memory, OverlapDetector } from './overlap-detector.ts';
+import { isOneToken, tags } from './tokens.ts';
 
 /** Supplies the objects of a value, and remembers which of them have been written. */
 export interface ObjectSource {
@@ -14,26 +14,29 @@ export interface ObjectSource {
 
 interface Frame {
   readonly contents: Contents;
-  readonly entries: Iterator<unknown[]> | undefined;
   /** The position of the next item. */
   next: number;
+  /** True once `visitUnwritten` has reported the remaining items. */
+  isVisited: boolean;
 }
 
-const byteOrderMark = 0xfeff;
 /** What an item adds to `weight`, besides the length of a string or of binary data. */
 const itemWeight = 8;
+/** What an object adds to `weight` besides its items. Reading it takes as long as several items. */
+const objectWeight = 32;
 
 export class ValueWriter {
   /** The output so far. The caller may replace the array between calls. */
   tokens: unknown[];
-  /** An estimate of the output's size in bytes. It depends only on the value. */
+  /** An estimate of the output's size in bytes, and of the work. It depends only on the value. */
   weight = 0;
+  /** If the caller sets this, a repeated name of a property or class is written as its number. */
+  names: Map<string, number> | undefined;
   readonly #source: ObjectSource;
   readonly #rootName: string;
   readonly #depthMax: number;
   readonly #stack: Frame[] = [];
   #objectCount = 0;
-  #firstBinary: object | undefined;
   #overlaps: OverlapDetector | undefined;
 
   /** `rootName` starts the path in error messages. */
@@ -47,10 +50,15 @@ export class ValueWriter {
   /** Writes one value, but leaves the items of a container to `resume`. */
   write(value: unknown): void {
     this.weight += typeof value === 'string' ? itemWeight + value.length : itemWeight;
-    if (writePrimitive(this.tokens, value)) return;
-    if (typeof value === 'object') this.#writeObject(value as object);
-    else if (value === hole) this.tokens.push(null, tags.hole);
-    else this.#fail(` is a ${typeof value}`);
+    const { tokens } = this;
+    if (typeof value === 'object' && value !== null) this.#writeObject(value);
+    else if (!writePrimitive(tokens, value)) {
+      if (value !== hole) this.#fail(` is a ${typeof value}`);
+      tokens.push(null, tags.hole);
+    } else if (typeof value === 'bigint') {
+      const digits = tokens[tokens.length - 1];
+      if (typeof digits === 'string') this.weight += digits.length;
+    }
   }
 
   /** Returns true once the value is complete, or false as soon as `weight` reaches `weightMax`. */
@@ -61,17 +69,41 @@ export class ValueWriter {
       const { contents } = frame;
       if (frame.next < contents.items.length) {
         if (this.weight >= weightMax) return false;
+        const item = contents.items[frame.next];
+        const isName = contents.tag >= tags.object && frame.next % 2 === 0;
         frame.next += 1;
-        this.write(contents.items[frame.next - 1]);
-      } else if (!readNextEntry(frame)) stack.pop();
+        if (isName) this.#writeName(item as string);
+        else this.write(item);
+      } else if (!readMoreItems(frame)) stack.pop();
     }
     return true;
   }
 
+  /**
+   * Reports the items that the open containers have yet to write, except for the entries of a
+   * frozen `SnapshotMap`, and except for items that an earlier call has reported.
+   */
+  visitUnwritten(visit: (item: unknown) => void): void {
+    for (let depth = this.#stack.length - 1; depth >= 0; depth -= 1) {
+      const frame = this.#stack[depth] as Frame;
+      if (frame.isVisited) return;
+      frame.isVisited = true;
+      const { items, view } = frame.contents;
+      if (view === undefined) for (let i = frame.next; i < items.length; i += 1) visit(items[i]);
+    }
+  }
+
   /** Must be called, also after a failure. */
   close(): void {
-    for (const { contents } of this.#stack) contents.entries?.close();
+    for (const { contents } of this.#stack) contents.view?.close();
     this.#overlaps?.release();
+  }
+
+  #writeName(name: string): void {
+    const { names } = this;
+    const number = names?.get(name);
+    if (number === undefined) names?.set(name, names.size);
+    this.write(number ?? name);
   }
 
   #writeObject(object: object): void {
@@ -82,25 +114,24 @@ export class ValueWriter {
       this.#fail(` is nested more than ${this.#depthMax} levels deep`);
     const contents = this.#source.take(object, this.#objectCount);
     this.#objectCount += 1;
-    const { entries, integrity, items, name, problem, tag } = contents;
+    this.weight += objectWeight;
+    const { integrity, items, name, problem, tag, view } = contents;
     if (problem !== undefined) this.#fail(problem);
     if (integrity !== 0) tokens.push(null, tags.integrity, integrity);
     tokens.push(null, tag);
     if (tag === tags.date) return void tokens.push(Number.isNaN(items[0]) ? null : items[0]);
-    if (tag === tags.binary) return this.#writeBinary(object, name, items[0] as Uint8Array);
-    if (tag === tags.instance) tokens.push(name);
-    tokens.push(entries === undefined ? items.length : 2 * entries.size);
-    this.#stack.push({ contents, entries: entries?.[Symbol.iterator](), next: 0 });
+    if (tag === tags.binary) return this.#writeBinary(contents);
+    if (tag === tags.instance) this.#writeName(name);
+    tokens.push(view === undefined ? items.length : 2 * view.size);
+    if (items.length > 0 || view !== undefined)
+      this.#stack.push({ contents, next: 0, isVisited: false });
   }
 
-  #writeBinary(binary: object, type: string, bytes: Uint8Array): void {
-    this.tokens.push(type, bytes);
-    this.weight += bytes.length;
-    this.#firstBinary ??= binary;
-    if (this.#firstBinary === binary) return;
-    if (this.#overlaps === undefined)
-      (this.#overlaps = new OverlapDetector()).add(this.#firstBinary);
-    if (!this.#overlaps.add(binary)) this.#fail(' shares memory with another value; use a copy');
+  #writeBinary({ items, memory, name }: Contents): void {
+    this.tokens.push(name, items[0]);
+    this.weight += (memory as Memory).length;
+    if (!(this.#overlaps ??= new OverlapDetector()).add(memory as Memory))
+      this.#fail(' shares memory with another value; use a copy');
   }
 
   #fail(problem: string): never {
@@ -113,10 +144,8 @@ export class ValueWriter {
 /** Appends the tokens of a primitive value. Returns false for any other value. */
 export function writePrimitive(tokens: unknown[], value: unknown): boolean {
   if (typeof value === 'string') {
-    // TextDecoder, which msgpackr uses for long strings, drops a leading byte order mark.
-    const isExact = isWellFormed(value) && (value === '' || value.charCodeAt(0) !== byteOrderMark);
-    if (isExact) tokens.push(value);
-    else tokens.push(null, tags.utf16, Buffer.from(value, 'utf16le'));
+    if (isOneToken(value)) tokens.push(value);
+    else tokens.push(null, tags.utf16, new Uint8Array(Buffer.from(value, 'utf16le')));
   } else if (typeof value === 'number') {
     if (Number.isNaN(value)) tokens.push(null, tags.nan);
     else if (Object.is(value, -0)) tokens.push(null, tags.negativeZero);
@@ -131,14 +160,11 @@ export function writePrimitive(tokens: unknown[], value: unknown): boolean {
   return true;
 }
 
-/** Node 20 has this method, but the ES2023 types do not. */
-const isWellFormed = (text: string): boolean =>
-  (text as unknown as { isWellFormed(): boolean }).isWellFormed();
-
-function readNextEntry(frame: Frame): boolean {
-  const entry = frame.entries?.next();
-  if (entry === undefined || entry.done === true) return false;
-  frame.contents.items = entry.value;
+/** Moves a frame of a `SnapshotMap` to its next shard. Returns false if there is none. */
+function readMoreItems(frame: Frame): boolean {
+  const items = frame.contents.view?.takeItems();
+  if (items === undefined) return false;
+  frame.contents.items = items;
   frame.next = 0;
   return true;
 }

@@ -6,16 +6,19 @@ import type {
   SnapshotStore,
   SnapshotWriter,
 } from '@rsl/core/protocol';
-import { withFreezeCheck } from '@rsl/core/protocol';
 
 export const saveAbortedError = new Error('the save was aborted');
 
 /** A save calls `throttle`, which yields to the event loop, after at least this many bytes. */
 const throttleIntervalBytes = 256 * 1024;
+/** It also does so once the state machine has worked this long, as few bytes can take much work. */
+const throttleIntervalMs = 4;
 
 export interface SaveImageHooks {
   readonly isAborted: () => boolean;
   readonly onWritten: (totalBytes: number) => void;
+  /** Monotonic time. Omit it if nothing else needs the event loop. */
+  readonly nowMs?: () => number;
   /** Receives the bytes written since the previous call. Resolves when the save may continue. */
   readonly throttle: (bytes: number) => Promise<void>;
 }
@@ -27,11 +30,10 @@ export async function saveImage(
   image: AsyncIterableIterator<Uint8Array, undefined, undefined>,
   hooks: SaveImageHooks,
 ): Promise<SnapshotMeta> {
-  const chunks = withFreezeCheck(image);
   let writer: SnapshotWriter | undefined;
   try {
     writer = await store.create(descriptor);
-    await writeAll(writer, chunks, hooks);
+    await writeAll(writer, image, hooks);
     return await writer.commit();
   } catch (error) {
     await writer?.abort().catch(() => {});
@@ -55,7 +57,7 @@ export async function hashImage(
     },
   };
   try {
-    await writeAll(writer, withFreezeCheck(image), hooks);
+    await writeAll(writer, image, hooks);
     return hash.digest('hex');
   } finally {
     await image.return?.();
@@ -64,18 +66,24 @@ export async function hashImage(
 
 async function writeAll(
   writer: Pick<SnapshotWriter, 'bytes' | 'write'>,
-  image: AsyncIterable<Uint8Array>,
-  { isAborted, throttle, onWritten }: SaveImageHooks,
+  image: AsyncIterator<Uint8Array, undefined, undefined>,
+  { isAborted, nowMs = () => 0, throttle, onWritten }: SaveImageHooks,
 ): Promise<void> {
   let unthrottledBytes = 0;
-  for await (const chunk of image) {
+  let unthrottledMs = 0;
+  for (;;) {
+    const startMs = nowMs();
+    const { done, value: chunk } = await image.next();
+    if (done === true) break;
+    unthrottledMs += nowMs() - startMs;
     if (isAborted()) throw saveAbortedError;
     await writer.write(chunk);
     onWritten(writer.bytes);
     unthrottledBytes += chunk.length;
-    if (unthrottledBytes < throttleIntervalBytes) continue;
+    if (unthrottledBytes < throttleIntervalBytes && unthrottledMs < throttleIntervalMs) continue;
     await throttle(unthrottledBytes);
     unthrottledBytes = 0;
+    unthrottledMs = 0;
   }
   if (isAborted()) throw saveAbortedError;
 }

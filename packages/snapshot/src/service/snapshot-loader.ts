@@ -2,6 +2,7 @@
 import { FrameError, LogTruncatedError, SnapshotCorruptError, StorageError } from '@rsl/core';
 import {
   type ApplicationLayerContext,
+  type Clock,
   type Logger,
   emptyMembership,
   type ReplicatedState,
@@ -12,12 +13,14 @@ import {
 import { toError, errorCodeOf } from '../errors.ts';
 import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
 import { streamContent } from '../stream-content.ts';
+import { paceChunks } from './pace-chunks.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { ProgressReporter } from './progress.ts';
 
 export interface SnapshotLoaderContext {
   readonly catalog: SnapshotCatalog;
   readonly state: ReplicatedState;
+  readonly clock: Clock;
   readonly logger: Logger;
   readonly reporter: ProgressReporter;
 }
@@ -84,14 +87,14 @@ export class SnapshotLoader {
 
   /** Loads a snapshot into the state machine. Pass 'verified' if it was checked when it arrived. */
   async install(meta: SnapshotMeta, mode: 'verified' | 'verify'): Promise<void> {
-    const { catalog, logger, state, reporter } = this.#context;
+    const { catalog, clock, logger, state, reporter } = this.#context;
     checkLayoutIsKnown(meta);
     if (meta.layout !== imageLayout) throw layoutError(meta);
     const reader = await catalog.store.open(meta);
     try {
       if (mode === 'verify') await reader.verify();
       const onProgress = (bytes: number): void => reporter.report({ kind: 'loading', meta, bytes });
-      await state.load(meta.slot, streamContent(reader, onProgress));
+      await state.load(meta.slot, paceChunks(streamContent(reader, onProgress), clock));
     } finally {
       await reader.close();
     }

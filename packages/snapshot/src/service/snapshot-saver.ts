@@ -155,6 +155,7 @@ export class SnapshotSaver {
     const meta = await saveImage(catalog.store, descriptor, chunks, {
       isAborted,
       onWritten: (bytes) => reporter.report({ kind: 'saving', slot, bytes }),
+      nowMs: () => clock.nowMs(),
       throttle: (bytes) => waitForThrottle(throttle, bytes, clock, isAborted),
     });
     await catalog.onAdded();

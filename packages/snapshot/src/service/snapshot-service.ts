@@ -204,7 +204,7 @@ export class SnapshotService implements ApplicationLayer {
       divergence: () => divergence.error,
       fail: (error) => replica.fail(error),
     });
-    const loader = new SnapshotLoader({ catalog, state, logger, reporter });
+    const loader = new SnapshotLoader({ catalog, state, clock, logger, reporter });
     const readers = new ReaderPool(catalog, readersMax);
     const copyWriter = new CopyWriter(catalog, reporter);
     return { replica, catalog, saver, hasher, divergence, loader, readers, copyWriter, reporter };

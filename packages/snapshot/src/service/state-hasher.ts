@@ -69,6 +69,7 @@ export class StateHasher {
       const digest = await hashImage(state.save('comparison'), {
         isAborted,
         onWritten: () => {},
+        nowMs: () => clock.nowMs(),
         throttle: (bytes) => waitForThrottle(throttle, bytes, clock, isAborted),
       });
       respond({ kind: 'state-digest', slot, layout: imageLayout, digest });

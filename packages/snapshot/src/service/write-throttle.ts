@@ -41,7 +41,7 @@ export async function waitForThrottle(
   } while (throttle.waitMs(clock.nowMs()) > 0 && !isAborted());
 }
 
-const yieldToEventLoop = (clock: Clock): Promise<void> =>
+export const yieldToEventLoop = (clock: Clock): Promise<void> =>
   new Promise((resolve) => clock.defer(resolve));
 
 const sleep = (clock: Clock, ms: number): Promise<void> =>

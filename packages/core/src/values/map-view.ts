@@ -1,0 +1,109 @@
+/** A point-in-time view of the shards of a `SnapshotMap`. */
+import { ensures } from '@rsl/contracts';
+import { type Key, sortedPositions } from './key-order.ts';
+
+/** The entries of a `SnapshotMap` at the time of `freeze()`. */
+export interface FrozenMap<K, V> extends Iterable<[K, V]> {
+  /** The number of entries in the view. */
+  readonly size: number;
+  /** Releases the view. Safe to call more than once. */
+  close(): void;
+}
+
+/** Receives the objects that pass through a map while a save of the map is open. */
+export interface ValueObserver {
+  /** Called before the map hands out `value`, which the receiver may change in place. */
+  onRead(value: unknown): void;
+  onStored(value: unknown): void;
+}
+
+export interface ViewHooks {
+  /** Defined if the view belongs to a save of a defined machine. */
+  readonly observer: ValueObserver | undefined;
+  /** Called before the iterator hands out `value`. */
+  readonly onRead: (value: unknown) => void;
+  readonly onClosed: () => void;
+}
+
+/** A view stores this as the old value of a key that was added after the view was created. */
+const wasAbsent = Symbol('was absent');
+
+export class MapView<K extends Key, V> implements FrozenMap<K, V> {
+  readonly size: number;
+  readonly observer: ValueObserver | undefined;
+  readonly #hooks: ViewHooks;
+  /** The unvisited shards in hash order, each with the old values of keys that have changed. */
+  readonly #shards = new Map<ReadonlyMap<K, V>, Map<K, V | typeof wasAbsent> | undefined>();
+  #takenCount = 0;
+  #isIterated = false;
+  #isClosed = false;
+
+  /** `shards` must be in hash order, and may repeat. */
+  constructor(size: number, shards: Iterable<ReadonlyMap<K, V>>, hooks: ViewHooks) {
+    this.size = size;
+    for (const shard of shards) this.#shards.set(shard, undefined);
+    this.#hooks = hooks;
+    this.observer = hooks.observer;
+  }
+
+  /** Call before changing `key`. Ignores shards already visited, or created since the freeze. */
+  preserve(shard: ReadonlyMap<K, V>, key: K): void {
+    if (!this.#shards.has(shard)) return;
+    let oldValues = this.#shards.get(shard);
+    if (oldValues === undefined) this.#shards.set(shard, (oldValues = new Map()));
+    if (oldValues.has(key)) return;
+    oldValues.set(key, shard.has(key) ? (shard.get(key) as V) : wasAbsent);
+  }
+
+  *[Symbol.iterator](): IterableIterator<[K, V]> {
+    if (this.#isIterated || this.#isClosed)
+      throw new Error('a frozen map can be iterated only once');
+    this.#isIterated = true;
+    try {
+      for (let items = this.takeItems(); items !== undefined; items = this.takeItems()) {
+        for (let i = 0; i < items.length; i += 2) {
+          this.#hooks.onRead(items[i + 1]);
+          yield [items[i] as K, items[i + 1] as V];
+        }
+      }
+    } finally {
+      this.close();
+    }
+  }
+
+  /**
+   * Returns the alternating keys and values that the next shard had at the time of the freeze.
+   * If no shard is left, closes the view and returns undefined.
+   */
+  takeItems(): unknown[] | undefined {
+    const [next] = this.#shards;
+    if (next === undefined) {
+      ensures(
+        () => this.#takenCount === this.size || this.#isClosed,
+        'snapshot-map-3 a view has as many entries as the map had',
+      );
+      return void this.close();
+    }
+    const [shard, oldValues] = next;
+    this.#shards.delete(shard);
+    const keys: K[] = [];
+    const values: V[] = [];
+    const add = (value: V | typeof wasAbsent, key: K): void => {
+      if (value === wasAbsent) return;
+      keys.push(key);
+      values.push(value);
+    };
+    shard.forEach((value, key) => oldValues?.has(key) === true || add(value, key));
+    oldValues?.forEach(add);
+    this.#takenCount += keys.length;
+    const items: unknown[] = [];
+    for (const position of sortedPositions(keys)) items.push(keys[position], values[position]);
+    return items;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#shards.clear();
+    this.#hooks.onClosed();
+  }
+}

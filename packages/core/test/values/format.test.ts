@@ -1,0 +1,122 @@
+/** The bytes of a value never change, and malformed bytes can only be rejected. */
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { SnapshotMap } from '../../src/values/snapshot-map.ts';
+import { packTokens, tags } from '../../src/values/tokens.ts';
+import { readValue } from '../../src/values/value-codec.ts';
+import { classes, decode, Derived, describeValue, encode, load, save } from './fixture.ts';
+
+const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
+const shared = {};
+
+const golden: [unknown, string][] = [
+  [[true, 1, -1, 300, 1.5, 'é'], '99c00b06c301ffcd012ccb3ff8000000000000a2c3a9'],
+  [[null, undefined, -0, Number.NaN], '9bc00b04c000c001c002c003'],
+  [[1n, -(2n ** 64n)], `97c00b02d30000000000000001c004b22d31${'30'.repeat(16)}`],
+  ['\ud800', '93c005c40200d8'],
+  [Object.assign([], { length: 1 }), '95c00b01c006'],
+  [[shared, shared], '99c00b02c00f00c00701'],
+  [[new Date(5), new Date(Number.NaN)], '99c00b02c00905c009c0'],
+  [Buffer.from([7]), '94c00aa6427566666572c40107'],
+  [new Map([[1, new Set([2])]]), '98c00d0201c00c0102'],
+  [new SnapshotMap([['a', Object.create(null)]]), '97c00e02a161c01000'],
+  [Object.assign(new Derived(), { a: 1 }), '96c011a74465726976656402a16101'],
+];
+
+test.each(golden)('value %# has the same bytes as in every release', (value, bytes) => {
+  expect(hex(encode(value))).toBe(bytes);
+});
+
+test('a state has the same bytes as in every release, including its order and parts', () => {
+  expect(hex(save(Object.freeze({ a: 1 })))).toBe('0c0000009a0101c00803c00f02a16101');
+  expect(hex(save([{ a: 1 }, { a: 2 }]))).toBe('110000009f0101c00b02c00f02a16101c00f020002');
+  const map = new SnapshotMap<string | number, unknown>();
+  for (let n = 0; n < 5_000; n += 1) map.set(n % 2 === 0 ? n / 4 : `key-${n}`, { n });
+  expect(createHash('sha256').update(save({ map })).digest('hex')).toBe(
+    'cfdd075f8cdd07b0a4ac381f0384092b1e2b6e89bf6f47348c3cc25e610582d0',
+  );
+});
+
+test('the bytes depend neither on how V8 stores a value nor on earlier calls', () => {
+  const flat = 'é'.repeat(80);
+  const twoByteSlice = `€${flat}`.slice(1);
+  const dictionary: Record<string, unknown> = { gone: 1, a: twoByteSlice, b: [0.5, 1].slice(1) };
+  delete dictionary['gone'];
+  const expected = hex(encode({ a: flat, b: [1] }));
+  const earlier = packTokens(['earlier']);
+  for (const length of [1, 3_000, 70_000, 1_100_000]) {
+    encode('x'.repeat(length));
+    expect(hex(encode(dictionary))).toBe(expected);
+  }
+  expect(hex(earlier)).toBe('91a76561726c696572');
+});
+
+/** Reading either fails with an Error or gives a value that can be saved, the same each time. */
+function checkReading(read: () => unknown): void {
+  const attempt = (): string => {
+    let value: unknown;
+    try {
+      value = read();
+    } catch (error) {
+      assert(error instanceof Error);
+      return error.message;
+    }
+    assert.equal(describeValue(load(save(value))), describeValue(value));
+    return describeValue(value);
+  };
+  assert.equal(attempt(), attempt());
+}
+
+test('arbitrary tokens are rejected or give a supported value', () => {
+  const item = fc.oneof(
+    fc.tuple(fc.constant(null), fc.nat(18), fc.nat(4)),
+    fc.tuple(fc.constant(null), fc.nat(18)),
+    fc.tuple(fc.constantFrom('__proto__', 'Derived', 'label', 'Float64Array', '-f', 2 ** 40, -1)),
+    fc.tuple(fc.oneof(fc.nat(4), fc.double(), fc.uint8Array())),
+  );
+  const property = fc.property(fc.array(item, { maxLength: 5 }), (items) =>
+    checkReading(() => readValue(items.flat(), 0, classes)),
+  );
+  fc.assert(property, { numRuns: 1_000 });
+});
+
+test('damaged bytes are rejected or give a supported value', () => {
+  const values = golden.map(([value]) => value);
+  const formats = [
+    { bytes: encode(values), read: decode },
+    { bytes: save(values), read: load },
+  ];
+  const edits = fc.array(fc.tuple(fc.nat(999), fc.nat(255)), { minLength: 1, maxLength: 2 });
+  const property = fc.property(fc.constantFrom(...formats), edits, ({ bytes, read }, changes) => {
+    const damaged = new Uint8Array(bytes);
+    for (const [position, byte] of changes) damaged[position % damaged.length] = byte;
+    checkReading(() => read(damaged));
+  });
+  fc.assert(property, { numRuns: 500 });
+  for (const { bytes, read } of formats)
+    for (let length = 0; length < bytes.length; length += 1)
+      assert.throws(() => read(bytes.subarray(0, length)));
+});
+
+test.each([
+  ['nested arrays', '91'.repeat(100_000), /not allowed/],
+  ['an extension', '91d40000', /not allowed/],
+  ['a huge token count', 'ddffffffff01', /does not fill/],
+  ['a huge string', '91dbffffffff', /does not fill/],
+  ['a huge item count', hex(packTokens([null, tags.array, 2 ** 50])), /too few/],
+  ['a NaN', '91cb7ff8000000000001', /NaN/],
+  ['two values', '920101', /after its end/],
+  ['a hole outside an array', '92c006', /hole/],
+  ['a reference to a later object', '93c00700', /no object/],
+])('%s is rejected', (_, bytes, message) => {
+  expect(() => decode(Buffer.from(bytes, 'hex'))).toThrow(message);
+});
+
+test('a snapshot that ends between two parts, or has another format, is rejected', () => {
+  const bytes = save(['x'.repeat(70_000), 1]);
+  expect(() => load(bytes.subarray(0, 4 + bytes.readUInt32LE()))).toThrow(/too few/);
+  for (const foreign of [Buffer.from('{"a":1}'), Buffer.from([1, 0, 0, 0, 5])])
+    expect(() => load(foreign)).toThrow(/not saved by a machine from defineMachine/);
+});
