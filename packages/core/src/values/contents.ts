@@ -209,5 +209,5 @@ function isDetached(buffer: ArrayBuffer): boolean {
 
 function extraProperty(object: object, type: string): string {
   const key = Reflect.ownKeys(object).findLast((own) => own !== 'length' || type !== 'Array') ?? '';
-  return `${keyPath(key)} is an extra property of the ${type}, and would be lost; store it elsewhere`;
+  return `${keyPath(key)} is an extra property of the ${type}; store it elsewhere`;
 }

@@ -171,8 +171,10 @@ test('splitting shards does not affect an open view', () => {
   expect([...map.freeze()].length).toBe(98_500);
 });
 
-test('a view can be iterated only once', () => {
-  const view = new SnapshotMap<string, number>().set('a', 1).freeze();
+test('a view keeps the first old value, and can be iterated only once', () => {
+  const map = new SnapshotMap([['a', 1]]);
+  const view = map.freeze();
+  map.set('a', 2).set('a', 3);
   expect([...view]).toEqual([['a', 1]]);
   expect(() => [...view]).toThrow('once');
 });

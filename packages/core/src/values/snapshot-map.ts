@@ -220,7 +220,7 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
     return this.#directory[hash >>> (hashBits - this.#depth)] as Shard<K, V>;
   }
 
-  /** Replaces the shard of `hash` with two. Open views retain the original, which stays as it is. */
+  /** Replaces the shard of `hash` with two. Open views retain the original, unchanged. */
   #split({ depth, entries }: Shard<K, V>, hash: number): void {
     if (depth === this.#depth) {
       // Keys that were chosen to collide must not make the directory outgrow the map.
@@ -290,6 +290,6 @@ Object.defineProperties(SnapshotMap.prototype, {
 
 const unsupportedKeyError = (key: unknown): Error =>
   new UnsupportedValueError(
-    `a key of a SnapshotMap must be a string or a number, got ${key === null ? key : typeof key}; ` +
-      'convert the key, or use a Map',
+    'a key of a SnapshotMap must be a string or a number, ' +
+      `got ${key === null ? key : typeof key}; convert the key, or use a Map`,
   );

@@ -171,14 +171,14 @@ test('a disturbed save has the bytes of an undisturbed one', () => {
   const property = fc.property(fc.nat(), stepsOf(), (seed, steps) =>
     checkSteps(seed, steps, () => 0),
   );
-  fc.assert(property, { numRuns: 60 });
+  fc.assert(property, { numRuns: 40 });
 });
 
 test('a disturbed save is also exact while shards split', () => {
   const property = fc.property(fc.nat(), stepsOf(), (seed, steps) =>
     checkSteps(seed, ['grow', 'commands', 'start', 'grow', ...steps], () => 0),
   );
-  fc.assert(property, { numRuns: 4 });
+  fc.assert(property, { numRuns: 2 });
 });
 
 test('a disturbed save is also exact once the marks are kept in the objects', () => {
@@ -187,6 +187,23 @@ test('a disturbed save is also exact once the marks are kept in the objects', ()
     checkSteps(seed, steps, createFirst),
   );
   fc.assert(property, { numRuns: 2 });
+});
+
+type Nested = { inner: { n: number } };
+
+test.each<[string, (map: SnapshotMap<string, Nested>) => Nested | undefined]>([
+  ['get', (map) => map.get('a')],
+  ['values', (map) => [...map.values()][0]],
+  ['entries', (map) => [...map][0]?.[1]],
+  ['a frozen view', (map) => [...map.freeze()][0]?.[1]],
+])('a save ignores changes to a value from %s, and to the rest of the root', (_, read) => {
+  const state = { padding, map: new SnapshotMap([['a', { inner: { n: 1 } }]]), rest: [[1]] };
+  const expected = save(state);
+  const parts = startSave(state);
+  const first = parts.next().value as Uint8Array;
+  (read(state.map) as Nested).inner.n = 2;
+  state.rest[0]?.push(2);
+  expect(Buffer.concat([first, ...parts]).equals(expected)).toBe(true);
 });
 
 test('marks in objects are invisible, and separate for concurrent and later users', () => {

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { paceChunks } from '../../src/service/pace-chunks.ts';
 import { hashImage } from '../../src/service/save-image.ts';
 
-test('a save yields after every few milliseconds of work, however small the chunks are', async () => {
+test('a save yields after every few milliseconds of work, even with tiny chunks', async () => {
   let nowMs = 0;
   const yieldTimes: number[] = [];
   async function* image(): AsyncGenerator<Uint8Array, undefined, undefined> {
