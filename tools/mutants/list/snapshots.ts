@@ -122,8 +122,8 @@ const savedImage = inFile(
       rule: 'P9',
       file: 'packages/core/src/values/snapshot-map.ts',
       killers: [generatorSaveTest],
-      find: 'checkFreeze(this.#lastChangeStamp);',
-      replace: '',
+      find: 'checkFreeze(this.#lastChangeStamp);\n    return',
+      replace: 'return',
     },
   ],
 );
