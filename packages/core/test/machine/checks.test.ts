@@ -117,7 +117,7 @@ describe('a query that changes the state', () => {
   test.each<[string, (state: State) => unknown]>([
     ['state.hits', (s) => (s.hits += 1)],
     ['state.cache', (s) => Object.assign(s, { cache: undefined }).hits],
-    ['state.list[0]', (s) => s.list.sort()],
+    ['state.list[0]', (s) => s.list.sort((a, b) => a - b)],
     ['state.list[1]', (s) => s.list.pop()],
     ['state.users.get("alice")', (s) => s.users.clear()],
     ['state.users.get("alice").seen', (s) => s.users.get('alice')?.seen.setTime(1)],

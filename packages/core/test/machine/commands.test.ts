@@ -137,13 +137,14 @@ describe('arguments', () => {
   });
 
   test('an argument that looks like options reaches any handler that can read it', async () => {
+    const withDefault = (_: object, args = { timeoutMs: 0 }): number => args.timeoutMs;
     const commands: Record<string, (state: object, args: { timeoutMs: number }) => unknown> = {
-      withDefault: (_, { timeoutMs } = { timeoutMs: 0 }) => timeoutMs,
+      withDefault,
       withRest: (...all) => all[1].timeoutMs,
       withArguments(_state) {
         return arguments[1].timeoutMs;
       },
-      bound: ((_: object, args = { timeoutMs: 0 }) => args.timeoutMs).bind(null),
+      bound: withDefault.bind(null),
     };
     const solo = new Solo(defineMachine({ state: () => ({}), commands }).create());
     for (const name in commands) expect(await solo.commands[name]?.({ timeoutMs: 5 })).toBe(5);
