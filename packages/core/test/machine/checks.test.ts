@@ -32,7 +32,7 @@ describe('clocks and random numbers', () => {
     ['crypto.randomBytes()', '`random()`', () => nodeCrypto.randomBytes(1)],
   ])('%s throws in a command, and names %s', async (call, replacement, run) => {
     const { command, query } = start(empty);
-    const text = `the command run called ${call}, which differs between replicas; use ${replacement}`;
+    const text = `run called ${call}, which differs between replicas; use ${replacement}`;
     await expect(command(run)).rejects.toEqual(errorWith('RSL_COMMAND_EXCEPTION', text));
     expect(await query(run)).toBeDefined();
     expect(await start(empty, {}, false).command(run)).toBeDefined();
@@ -117,7 +117,7 @@ describe('a query that changes the state', () => {
   test.each<[string, (state: State) => unknown]>([
     ['state.hits', (s) => (s.hits += 1)],
     ['state.cache', (s) => Object.assign(s, { cache: undefined }).hits],
-    ['state.list[0]', (s) => s.list.sort()],
+    ['state.list[0]', (s) => s.list.sort((a, b) => a - b)],
     ['state.list[1]', (s) => s.list.pop()],
     ['state.users.get("alice")', (s) => s.users.clear()],
     ['state.users.get("alice").seen', (s) => s.users.get('alice')?.seen.setTime(1)],
