@@ -25,5 +25,5 @@ export const withSnapshotCoverage = (
   safetyOnly: false,
   ...options,
   faults: { ...faults, ...options.faults },
-  canStop: (report) => missingCoverage(report).length === 0,
+  canStop: (report) => options.durationMs !== undefined || missingCoverage(report).length === 0,
 });

@@ -33,3 +33,11 @@ export type { DivergenceCounts } from './faults/divergence-faults.ts';
 export * from './world.ts';
 export type { ClockConfig } from './random-config.ts';
 export { Simulation, type SimulationOptions, type SimulationReport } from './simulation.ts';
+export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';
+export type {
+  CommandCounts,
+  GeneratedCall,
+  MachineReport,
+  SimulateMachineOptions,
+} from './user-machine/options.ts';
+export { simulateMachineWithLayers } from './user-machine/simulate-machine.ts';

@@ -50,7 +50,7 @@ import { CheckerSet } from './checkers/checker-set.ts';
 export interface SimulationOptions {
   readonly seed: number;
   /** Creates the state machine each time a replica starts. The default hashes its commands. */
-  readonly stateMachine?: () => StateMachine;
+  readonly stateMachine?: (replica: number) => StateMachine;
   /** Makes a client's next few calls. Defaults to a mix of reads and random proposals. */
   readonly workload?: Workload;
   /** Runs each replica's protocol through the worker-thread code path. Defaults to false. */
@@ -77,7 +77,7 @@ export interface SimulationOptions {
   readonly durationMs?: number;
   /**
    * Called when the run is about to end. Returning false adds a round, up to 100 rounds in total.
-   * Has no effect with `durationMs`, `safetyOnly` or `faults: 'none'`.
+   * Has no effect with `safetyOnly` or `faults: 'none'`.
    */
   readonly canStop?: (report: SimulationReport) => boolean;
   /** The length of each round's fault phase: 6 to 18 s by default. */
@@ -191,7 +191,7 @@ export class Simulation {
     const canExceedQuorum =
       hasDataLossFaults(this.faultProfile) || this.faultProfile.divergence > 0;
     this.safetyOnly = options.safetyOnly ?? (canExceedQuorum && groupRandom.chance(15));
-    this.checkers = new CheckerSet((error) => this.#fail(error));
+    this.checkers = new CheckerSet((error) => this.fail(error));
     this.network = this.#createNetwork(groupRandom);
     const { soakMsMax = 0, workload = this.#createWorkload() } = options;
     const isSoak = soakMsMax > 0;
@@ -219,7 +219,7 @@ export class Simulation {
     this.#divergenceFaults = this.#createDivergenceFaults(statusIntervalMs);
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
     for (const process of allProcesses) checkers.attachDisks(process);
-    const shared = { world, processes, checkers, onFailure: (error: unknown) => this.#fail(error) };
+    const shared = { world, processes, checkers, onFailure: (error: unknown) => this.fail(error) };
     this.#localClients = new LocalClients({ ...shared, workload });
     this.#externalClients = new ExternalClients({
       ...shared,
@@ -321,7 +321,7 @@ export class Simulation {
       world: this.world,
       coordinator: this.processes[0] as SimProcess,
       members: this.processes.map(({ id }) => addressOf(id)),
-      onFailure: (error) => this.#fail(error),
+      onFailure: (error) => this.fail(error),
     });
     bootstrap.start();
     await this.#runUntil('bootstrap to complete', () => bootstrap.isDone, 10_000);
@@ -383,9 +383,10 @@ export class Simulation {
     if (this.#rounds === 0 || this.world.nowMs < durationMs) return true;
     const { executed } = this.checkers.outcomes;
     const { canStop = () => true } = this.#options;
+    const hasMinimums = executed >= commandsMin && this.#faultCount >= faultsMin;
     const isEnough =
-      executed >= commandsMin && this.#faultCount >= faultsMin && canStop(this.#report());
-    const canExtend = this.#options.durationMs === undefined && this.#rounds < roundsMax;
+      (hasMinimums || this.#options.durationMs !== undefined) && canStop(this.#report());
+    const canExtend = this.#rounds < roundsMax;
     return !isEnough && canExtend && !this.safetyOnly && this.#options.faults !== 'none';
   }
 
@@ -444,7 +445,7 @@ export class Simulation {
             this.#faultContext.scheduleRestart(process, 20 + this.#random.nextInt(1_000));
           },
           unexpectedError: (_, message) =>
-            this.#fail(new CheckFailedError('safety', `replica ${id}: ${message}`)),
+            this.fail(new CheckFailedError('safety', `replica ${id}: ${message}`)),
         },
       });
       return process;
@@ -454,7 +455,7 @@ export class Simulation {
   #createMachine(id: number, version: number): StateMachine {
     const onDeviation = (deviation: Deviation): void =>
       this.#divergenceFaults.onDeviation(id, deviation);
-    const machine = this.#options.stateMachine?.() ?? new SimMachine({ id, version, onDeviation });
+    const machine = this.#options.stateMachine?.(id) ?? new SimMachine({ id, version, onDeviation });
     this.checkers.versions.onStart(id, machine.version ?? 1);
     return machine;
   }
@@ -483,7 +484,7 @@ export class Simulation {
     const root = error instanceof Error ? (error.cause ?? error) : error;
     const stack = root instanceof Error ? root.stack : String(root);
     const message = `replica ${process.id} stopped: ${stack}`;
-    this.#fail(new CheckFailedError(kind, message, { cause: error }));
+    this.fail(new CheckFailedError(kind, message, { cause: error }));
   }
 
   #handleExpectedStop(process: SimProcess, error: RslError): boolean {
@@ -538,7 +539,8 @@ export class Simulation {
       .reduce((sum, [, count]) => sum + count, 0);
   }
 
-  #fail(error: unknown): void {
+  /** Ends the run after the current event. `run` rejects with the first error that was passed. */
+  fail(error: unknown): void {
     this.#failure ??= error;
     this.world.stop();
   }

@@ -1,5 +1,6 @@
 /** The kinds of faults, and the choice of their intensity for each seed. */
 import { InvalidOptionError } from '../../errors/errors.ts';
+import { suggestName } from '../../suggest.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 
 /** Every kind of fault. Reordering the keys changes which faults a given seed produces. */
@@ -122,7 +123,7 @@ export function chooseFaultProfile(
   if (!canInject.limitsChange) unavailable.push('limitsChange');
   for (const [kind, level] of Object.entries(faults)) {
     if (!Object.hasOwn(faultKinds, kind))
-      throw new InvalidOptionError(`faults.${kind}`, `is unknown; use ${kinds.join(', ')}`);
+      throw new InvalidOptionError(`faults.${kind}`, `is unknown; ${suggestName(kind, kinds)}`);
     if (![0, 1, 2, 3].includes(level))
       throw new InvalidOptionError(`faults.${kind}`, `must be 0, 1, 2 or 3, got ${String(level)}`);
     if (level === 0 || !unavailable.includes(kind as FaultKind)) continue;

@@ -1,0 +1,139 @@
+/** The state machine of one simulated replica: passes every call through a `MachineChecker`. */
+import type { MachineInstance } from '../../machine/define-machine.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { Batch, BatchResults, SlotContext, StateMachine } from '../../ports/state-machine.ts';
+import type { SessionId } from '../../sessions/session-key.ts';
+import { Finding, showError } from './failure.ts';
+import {
+  type MachineChecker,
+  readWakeTime,
+  type StepRecord,
+  type Subject,
+  timeResetHook,
+} from './machine-checker.ts';
+import { chunksOf, SavedState } from './saved-state.ts';
+import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
+
+export class CheckedMachine implements StateMachine, Subject {
+  readonly instance: MachineInstance;
+  readonly replica: number;
+  readonly version: number;
+  readonly #checker: MachineChecker;
+  readonly #onFinding: (finding: unknown) => void;
+  isRestored = false;
+  #stateVersion = 1;
+  #slot: Slot = 0;
+  #stepsInSlot = 0;
+  /** The step that led to the current state. Unknown right after a restore. */
+  #lastStep: StepRecord | undefined;
+
+  constructor(checker: MachineChecker, replica: number, onFinding: (finding: unknown) => void) {
+    this.instance = checker.createInstance();
+    this.replica = replica;
+    this.version = this.instance.version ?? 1;
+    this.#checker = checker;
+    this.#onFinding = onFinding;
+  }
+
+  get isMigrated(): boolean {
+    return this.#stateVersion === this.version;
+  }
+
+  commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
+    return this.instance.commandVersion?.(bytes, start, end);
+  }
+
+  execute(batch: Batch, results: BatchResults): void {
+    this.#stateVersion = batch.version;
+    for (const { bytes, errorCode } of this.#takeStep(stepOfBatch(batch), batch.live)) {
+      if (errorCode !== undefined) results.recordError(errorCode);
+      results.push(bytes);
+    }
+  }
+
+  sessionEnded(session: SessionId, slot: SlotContext): void {
+    const context = contextOf(slot);
+    const run: Step['run'] = (instance, live) =>
+      instance.sessionEnded?.(session, { ...context, live });
+    this.#takeStep({ context, commands: [], hook: `sessionEnded(${session})`, run }, slot.live);
+  }
+
+  timeReset(previousTimeMs: number, slot: SlotContext): void {
+    const context = contextOf(slot);
+    const run: Step['run'] = (instance, live) =>
+      instance.timeReset?.(previousTimeMs, { ...context, live });
+    this.#takeStep({ context, commands: [], hook: timeResetHook, run }, slot.live);
+  }
+
+  #takeStep(step: Step, live: boolean): Result[] {
+    const { slot } = step.context;
+    this.#stepsInSlot = slot === this.#slot ? this.#stepsInSlot + 1 : 1;
+    this.#slot = slot;
+    const key = `${slot} ${this.#stepsInSlot}`;
+    const [record, results] = this.#report(() => this.#checker.takeStep(this, key, step, live));
+    this.#lastStep = record;
+    return results;
+  }
+
+  wakeAtMs(): number | undefined {
+    return this.#report(() => readWakeTime(this.instance));
+  }
+
+  /** Commands execute between the chunks, and must not affect them. */
+  *save(): Iterable<Uint8Array> {
+    const slot = this.#slot;
+    const expected = this.#report(() =>
+      this.#lastStep === undefined
+        ? SavedState.of(this.instance)
+        : this.#checker.compareState(this, this.#lastStep),
+    );
+    const saved = new SavedState();
+    for (const chunk of chunksOf(this.instance)) {
+      saved.add(new Uint8Array(chunk));
+      yield chunk;
+    }
+    this.#report(() => {
+      if (saved.equals(expected)) return;
+      const difference = expected.describeDifference(saved, ['in the state', 'in the snapshot']);
+      const message = `The snapshot of slot ${slot} is not the state at that slot: ${difference}.`;
+      throw new Finding('snapshot', message);
+    });
+  }
+
+  async load(chunks: AsyncIterable<Uint8Array>, version: number): Promise<void> {
+    // Reading all chunks first separates the injected disk faults from the machine's exceptions.
+    const received: Uint8Array[] = [];
+    for await (const chunk of chunks) received.push(new Uint8Array(chunk));
+    const loaded = new SavedState();
+    for (const chunk of received) loaded.add(chunk);
+    const failure = await this.instance.load(toAsync(received), version).catch((cause: unknown) => {
+      const message = `The state does not survive a snapshot: restoring it threw ${showError(cause)}`;
+      return new Finding('snapshot', message, { cause });
+    });
+    this.isRestored = true;
+    this.#stateVersion = version;
+    this.#lastStep = undefined;
+    this.#slot = this.#checker.slotOf(loaded) ?? 0;
+    this.#report(() => {
+      if (failure !== undefined) throw failure;
+      this.#checker.checkRestore(this, loaded);
+    });
+    // The same state can occur in several slots, so the slot above serves only for messages.
+    this.#slot = 0;
+  }
+
+  /** Reports a failure before the replica can handle it, and then lets it stop the replica. */
+  #report<T>(run: () => T): T {
+    try {
+      return run();
+    } catch (error) {
+      if (error instanceof Finding && this.#slot > 0) error.slot = this.#slot;
+      this.#onFinding(error);
+      throw error;
+    }
+  }
+}
+
+async function* toAsync(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+}

@@ -1,0 +1,84 @@
+/** Calls the user's generators of commands and queries, and encodes what they return. */
+import { InvalidArgumentError } from '../../errors/errors.ts';
+import { defaultLimits } from '../../limits.ts';
+import type { MachineInstance } from '../../machine/define-machine.ts';
+import type { Invocation } from '../../machine/machine-codec.ts';
+import { suggestName } from '../../suggest.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import { commandIdBytes } from '../recording-state-machine.ts';
+import { Finding, show, showCall, showError } from './failure.ts';
+import type { AnyOptions } from './options.ts';
+
+type Generate = AnyOptions['command'];
+type Kind = 'command' | 'query';
+
+/** If the schemas reject this many commands in a row, the generator is considered useless. */
+const attemptsMax = 1_000;
+
+/** The functions that are listed here are never called, so they need no replica. */
+export const namesOf = (instance: MachineInstance, kind: Kind): string[] =>
+  Object.keys(instance[kind === 'command' ? 'commands' : 'queries'](undefined as never) as object);
+
+function generate(
+  kind: Kind,
+  generator: Generate,
+  random: SeededRandom,
+  instance: MachineInstance,
+): Invocation {
+  let call: Invocation | undefined;
+  try {
+    call = generator(random, instance.state);
+  } catch (cause) {
+    throw new Finding('test', `The ${kind} generator threw ${showError(cause)}`, { cause });
+  }
+  const names = namesOf(instance, kind);
+  if (call instanceof Promise) call.catch(() => {});
+  const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
+  if (typeof call?.name !== 'string' || hasOtherKey)
+    throw new Finding('test', `The ${kind} generator must return { name, args }, not ${show(call)}.`);
+  if (names.includes(call.name)) return call;
+  const advice = suggestName(call.name, names);
+  throw new Finding('test', `The ${kind} generator returned the unknown name ${call.name}; ${advice}`);
+}
+
+const unsendable = (call: Invocation, cause: unknown): Finding =>
+  new Finding('test', `The generated ${showCall(call)} cannot be sent: ${showError(cause)}`, {
+    cause,
+  });
+
+/** Returns a command that its schema accepts. Throws a `Finding`. */
+export function generateCommand(
+  generator: Generate,
+  random: SeededRandom,
+  instance: MachineInstance,
+): Uint8Array {
+  let cause: unknown;
+  for (let attempt = 0; attempt < attemptsMax; attempt += 1) {
+    const call = generate('command', generator, random, instance);
+    try {
+      const bytes = instance.codec.encodeCommand(call);
+      const { commandBytesMax } = defaultLimits;
+      if (commandIdBytes + bytes.length <= commandBytesMax) return bytes;
+      throw new RangeError(`its ${bytes.length} bytes exceed commandBytesMax = ${commandBytesMax}`);
+    } catch (error) {
+      if (!(error instanceof InvalidArgumentError)) throw unsendable(call, error);
+      cause = error;
+    }
+  }
+  const reason = `the schemas rejected ${attemptsMax} generated commands in a row`;
+  throw new Finding('vacuous', `No command can execute: ${reason}. ${showError(cause)}`, { cause });
+}
+
+/** Throws a `Finding`. */
+export function generateQuery(
+  generator: Generate,
+  random: SeededRandom,
+  instance: MachineInstance,
+): Uint8Array {
+  const call = generate('query', generator, random, instance);
+  try {
+    return instance.codec.encodeQuery?.(call) as Uint8Array;
+  } catch (error) {
+    throw unsendable(call, error);
+  }
+}

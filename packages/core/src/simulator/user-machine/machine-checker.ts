@@ -1,0 +1,324 @@
+/**
+ * Checks a machine from `defineMachine` during one seed. The first replica to take a step (a slot's
+ * commands, or a hook) records what it did, and every other replica must then do the same.
+ */
+import type { MachineInstance } from '../../machine/define-machine.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import { Finding, show, showError } from './failure.ts';
+import { generateQuery } from './generators.ts';
+import type { AnyMachine, AnyOptions } from './options.ts';
+import { SavedState } from './saved-state.ts';
+import {
+  checkResult,
+  exceptionFinding,
+  type Result,
+  runStep,
+  showEncodedCall,
+  showResult,
+  type Step,
+} from './step.ts';
+
+/** One instance of the machine. A replica gets a new one at every start. */
+export interface Subject {
+  readonly instance: MachineInstance;
+  readonly replica: number;
+  /** True if the state comes from a snapshot. */
+  readonly isRestored: boolean;
+  /** False until the state has had every migration. */
+  readonly isMigrated: boolean;
+}
+
+/** A value, and the replica that produced it. */
+interface Observed<T> {
+  readonly value: T;
+  readonly replica: number;
+  readonly isRestored: boolean;
+}
+
+export interface StepRecord {
+  readonly step: Step;
+  results?: Observed<readonly Result[]>;
+  wakeAtMs?: Observed<number | undefined>;
+  state?: Observed<SavedState>;
+  /** True if every replica compares its state after this step. */
+  comparesState?: boolean;
+  query?: { readonly call: Uint8Array; readonly answer: Observed<Uint8Array> };
+}
+
+/** The bytes of state compared per step, on average. A larger state skips some comparisons. */
+const comparedBytesPerStep = 1_024;
+const queryPercent = 50;
+const shownCommandsMax = 10;
+
+export class MachineChecker {
+  readonly options: AnyOptions;
+  readonly #machine: AnyMachine;
+  readonly #random: SeededRandom;
+  /** In the order of execution. A key is a slot and the number of the step within that slot. */
+  readonly #records = new Map<string, StepRecord>();
+  /** The bytes of state that may still be compared. The first steps are always compared. */
+  #creditBytes = 64 * comparedBytesPerStep;
+  queryCount = 0;
+
+  constructor(machine: AnyMachine, options: AnyOptions, random: SeededRandom) {
+    this.#machine = machine;
+    this.options = options;
+    this.#random = random;
+  }
+
+  createInstance(): MachineInstance {
+    return this.#machine.create();
+  }
+
+  /** Takes a step on one replica, and returns its record and results. Throws a `Finding`. */
+  takeStep(subject: Subject, key: string, step: Step, live: boolean): [StepRecord, Result[]] {
+    const isFirst = !this.#records.has(key);
+    const record = this.#records.get(key) ?? { step };
+    this.#records.set(key, record);
+    const results = runStep(step, subject.instance, live);
+    this.#compareResults(subject, record, results);
+    if (isFirst) {
+      this.#creditBytes += comparedBytesPerStep;
+      record.comparesState = this.#creditBytes > 0;
+    }
+    const saved = record.comparesState === true ? this.compareState(subject, record) : undefined;
+    if (isFirst) this.#creditBytes -= saved?.byteLength ?? 0;
+    this.#compareWakeTime(subject, record);
+    if (subject.isMigrated && step.hook !== timeResetHook) {
+      this.#checkInvariant(subject, `after slot ${step.context.slot}`, isFirst ? saved : undefined);
+      if (isFirst) this.#recordQuery(subject, record, saved);
+      else this.#repeatQuery(subject, record);
+    }
+    return [record, results];
+  }
+
+  #compareResults(subject: Subject, record: StepRecord, results: readonly Result[]): void {
+    const { instance } = subject;
+    const isFirst = record.results === undefined;
+    const first = (record.results ??= observe(subject, results));
+    for (const [i, { bytes }] of results.entries()) {
+      const call = record.step.commands[i] as Uint8Array;
+      if (isFirst) checkResult(instance, call, bytes);
+      else this.#compareBytes(subject, record, call, { ...first, value: first.value[i]?.bytes }, bytes);
+    }
+  }
+
+  #compareBytes(
+    subject: Subject,
+    record: StepRecord,
+    call: Uint8Array,
+    first: Observed<Uint8Array | undefined>,
+    result: Uint8Array,
+  ): void {
+    const { instance } = subject;
+    const { value: expected = new Uint8Array(0) } = first;
+    if (Buffer.compare(expected, result) === 0) return;
+    throw this.#explain(subject, record, first, ([there, here]) => {
+      const results = `${showResult(instance, expected)} ${there}, but ${showResult(instance, result)}`;
+      return `the result of ${showEncodedCall(instance, call)} is ${results} ${here}`;
+    });
+  }
+
+  /** Compares the replica's state, which is that after the record's step, and returns it. */
+  compareState(subject: Subject, record: StepRecord): SavedState {
+    const saved = SavedState.of(subject.instance);
+    const first = (record.state ??= observe(subject, saved));
+    if (first.value.equals(saved)) return saved;
+    throw this.#explain(subject, record, first, (labels) =>
+      first.value.describeDifference(saved, labels),
+    );
+  }
+
+  #compareWakeTime(subject: Subject, record: StepRecord): void {
+    const wakeAtMs = readWakeTime(subject.instance);
+    const first = (record.wakeAtMs ??= observe(subject, wakeAtMs));
+    if (Object.is(first.value, wakeAtMs)) return;
+    throw this.#explain(subject, record, first, ([there, here]) => {
+      return `wakeAtMs returns ${show(first.value)} ${there}, but ${show(wakeAtMs)} ${here}`;
+    });
+  }
+
+  /** With `before`, also checks that the invariant leaves the state unchanged. */
+  #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
+    const { invariant } = this.options;
+    if (invariant === undefined) return;
+    const failed = `The invariant failed on replica ${replica} ${when}`;
+    let verdict: unknown;
+    try {
+      verdict = invariant(instance.state);
+    } catch (cause) {
+      throw new Finding('invariant', `${failed}: ${showError(cause)}`, { cause });
+    }
+    if (verdict === false)
+      throw new Finding('invariant', `${failed}: it returned false for ${show(instance.state)}`);
+    if (verdict instanceof Promise) {
+      verdict.catch(() => {});
+      throw new Finding('test', 'The invariant returned a promise, but it must be synchronous.');
+    }
+    const change = describeChange(instance, before);
+    if (change !== undefined)
+      throw new Finding('test', `The invariant changed the state: ${change}. It may only read.`);
+  }
+
+  #recordQuery(subject: Subject, record: StepRecord, before: SavedState | undefined): void {
+    const { instance } = subject;
+    const { query } = this.options;
+    if (query === undefined || !this.#random.chance(queryPercent)) return;
+    const call = generateQuery(query, this.#random, instance);
+    const answer = runQuery(instance, call, before);
+    checkResult(instance, call, answer);
+    record.query = { call, answer: observe(subject, answer) };
+    this.queryCount += 1;
+  }
+
+  #repeatQuery(subject: Subject, record: StepRecord): void {
+    if (record.query === undefined) return;
+    const { answer, call } = record.query;
+    this.#compareBytes(subject, record, call, answer, runQuery(subject.instance, call));
+  }
+
+  /** Checks a replica that has just restored `loaded`. Throws a `Finding`. */
+  checkRestore(subject: Subject, loaded: SavedState): void {
+    const restored = SavedState.of(subject.instance);
+    if (!restored.equals(loaded)) {
+      const difference = loaded.describeDifference(restored, ['in the snapshot', 'once restored']);
+      throw new Finding('snapshot', `The state does not survive a snapshot: ${difference}.`);
+    }
+    if (!subject.isMigrated) return;
+    try {
+      this.#checkInvariant(subject, 'after it restored a snapshot');
+    } catch (error) {
+      const { cause, message } = error as Finding;
+      const advice = 'It held before the save, so the state does not survive a snapshot.';
+      throw new Finding('snapshot', `${message}\n${advice}`, { cause });
+    }
+  }
+
+  /** The last slot after which a replica had this state. */
+  slotOf(saved: SavedState): Slot | undefined {
+    const records = [...this.#records.values()];
+    return records.findLast(({ state }) => state?.value.equals(saved))?.step.context.slot;
+  }
+
+  /** Decides whether a difference between two replicas is due to a restore. */
+  #explain(
+    subject: Subject,
+    record: StepRecord,
+    first: Observed<unknown>,
+    describe: (labels: readonly [string, string]) => string,
+  ): Finding {
+    const there = labelOf(first);
+    const here = labelOf(subject) + (subject.replica === first.replica ? ' after a restart' : '');
+    const difference = `after slot ${record.step.context.slot}, ${describe([there, here])}`;
+    if ((first.isRestored || subject.isRestored) && this.#isRepeatable(record))
+      return new Finding(
+        'snapshot',
+        `The state does not survive a snapshot: ${difference}.\n${snapshotAdvice}`,
+      );
+    return new Finding(
+      'nondeterminism',
+      `The machine is not deterministic: ${difference}.\n${determinismAdvice}`,
+    );
+  }
+
+  /** True if two new instances, one of them `live`, behave alike in all steps through `last`. */
+  #isRepeatable(last: StepRecord): boolean {
+    const replay = (live: boolean): number => {
+      const instance = this.createInstance();
+      const output = new SavedState();
+      for (const record of this.#records.values()) {
+        for (const { bytes } of runStep(record.step, instance, live)) output.add(bytes);
+        if (record.query !== undefined) output.add(runQuery(instance, record.query.call));
+        if (record === last) break;
+      }
+      output.add(Buffer.from(`${readWakeTime(instance)} ${SavedState.of(instance).checksum}`));
+      return output.checksum;
+    };
+    try {
+      return replay(true) === replay(false);
+    } catch {
+      return false; // The original steps did not throw.
+    }
+  }
+
+  /** Yields the name of every executed command, and whether it threw an ApplicationError. */
+  *outcomes({ codec }: MachineInstance): Generator<[name: string, isRejected: boolean]> {
+    for (const { step, results } of this.#records.values())
+      for (const [i, { errorCode }] of results?.value.entries() ?? []) {
+        const call = codec.decodeCommand?.(step.commands[i] as Uint8Array);
+        yield [call?.name ?? '', errorCode !== undefined];
+      }
+  }
+
+  /** Describes the last commands and hooks through a slot, one per line. */
+  lastCommands(instance: MachineInstance, through: Slot = Infinity): string[] {
+    const lines: string[] = [];
+    for (const { step, results } of [...this.#records.values()].reverse()) {
+      const { slot } = step.context;
+      if (slot > through) continue;
+      if (lines.length >= shownCommandsMax) break;
+      const calls = step.commands.map((call, i) => {
+        const result = results?.value[i];
+        const text = showEncodedCall(instance, call);
+        return result === undefined ? text : `${text} → ${showResult(instance, result.bytes)}`;
+      });
+      const texts = step.hook === undefined ? calls : [step.hook];
+      lines.unshift(...texts.map((text) => `slot ${slot}: ${text}`));
+    }
+    return lines;
+  }
+}
+
+/** This hook runs before the commands of its slot, so no caller sees the state right after it. */
+export const timeResetHook = 'timeReset()';
+
+const determinismAdvice =
+  'Handlers and hooks may depend only on the state, their argument and their context. Look for a ' +
+  'variable outside the state (in a module or a closure), an object that replicas share, a clock ' +
+  'or random source other than context.now and context.random, an order that comes from outside ' +
+  'the state, and uses of context.live.';
+
+const snapshotAdvice =
+  'Replicas that execute all commands from the start agree, so a snapshot lacks something that ' +
+  'the machine uses. Look for a field that `save` or `load` omits, a variable or WeakMap outside ' +
+  'the state, and a comparison by identity with an object outside the state.';
+
+function observe<T>({ isRestored, replica }: Subject, value: T): Observed<T> {
+  return { value, replica, isRestored };
+}
+
+const labelOf = ({ isRestored, replica }: Pick<Subject, 'isRestored' | 'replica'>): string =>
+  `on replica ${replica}${isRestored ? ' (restored from a snapshot)' : ''}`;
+
+function describeChange(instance: MachineInstance, before?: SavedState): string | undefined {
+  if (before === undefined) return undefined;
+  const after = SavedState.of(instance);
+  return before.equals(after) ? undefined : before.describeDifference(after, ['before', 'after']);
+}
+
+export function readWakeTime(instance: MachineInstance): number | undefined {
+  try {
+    return instance.wakeAtMs?.();
+  } catch (exception) {
+    throw exceptionFinding('wakeAtMs', exception, 'This stops every replica.');
+  }
+}
+
+/** With `before`, also checks that the query leaves the state unchanged. */
+function runQuery(instance: MachineInstance, call: Uint8Array, before?: SavedState): Uint8Array {
+  let answer: Uint8Array | undefined;
+  let cause: unknown;
+  try {
+    answer = instance.query?.(call);
+  } catch (error) {
+    cause = error instanceof Error ? (error.cause ?? error) : error;
+  }
+  const change = describeChange(instance, before);
+  if (change === undefined && answer !== undefined) return new Uint8Array(answer);
+  const source = `The query ${showEncodedCall(instance, call)}`;
+  if (change === undefined)
+    throw exceptionFinding(source, cause, 'To reject a query, throw an ApplicationError.');
+  const advice = 'A query runs on one replica only, so a change makes the replicas differ.';
+  throw new Finding('query', `${source} changed the state: ${change}.\n${advice}`, { cause });
+}

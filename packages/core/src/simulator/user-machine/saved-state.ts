@@ -1,0 +1,105 @@
+/** The saved form of a machine's state, by which the simulator compares states. */
+import { crc32 } from 'node:zlib';
+import type { MachineInstance } from '../../machine/define-machine.ts';
+import { ClassTable } from '../../values/class-table.ts';
+import { propertyPath } from '../../values/contents.ts';
+import { StateLoader } from '../../values/state-codec.ts';
+import { Finding, show, showError } from './failure.ts';
+
+/** A larger state is remembered by its checksum only. */
+const keptBytesMax = 1024 * 1024;
+
+export class SavedState {
+  checksum = 0;
+  byteLength = 0;
+  #chunks: Uint8Array[] | undefined = [];
+
+  static of(instance: MachineInstance): SavedState {
+    const saved = new SavedState();
+    try {
+      for (const chunk of chunksOf(instance)) saved.add(chunk);
+    } catch (cause) {
+      const message = `The state does not survive a snapshot: ${showError(cause)}`;
+      throw new Finding('snapshot', message, { cause });
+    }
+    return saved;
+  }
+
+  add(chunk: Uint8Array): void {
+    this.checksum = crc32(chunk, this.checksum);
+    this.byteLength += chunk.length;
+    if (this.byteLength > keptBytesMax) this.#chunks = undefined;
+    this.#chunks?.push(chunk);
+  }
+
+  equals(other: SavedState): boolean {
+    return this.checksum === other.checksum && this.byteLength === other.byteLength;
+  }
+
+  /** Says where this state differs from `other`. The labels name the origin of each state. */
+  describeDifference(other: SavedState, [label, otherLabel]: readonly [string, string]): string {
+    if (this.#chunks === undefined || other.#chunks === undefined)
+      return 'the states differ (they are too large to show where)';
+    const found = findDifference(decode(this.#chunks), decode(other.#chunks));
+    if (found === undefined) return 'the states differ in which of their objects are shared';
+    const [path, value, otherValue] = found;
+    return `${path} is ${show(value)} ${label}, but ${show(otherValue)} ${otherLabel}`;
+  }
+}
+
+/** A machine from `defineMachine` saves synchronously. */
+export const chunksOf = (instance: MachineInstance): Iterable<Uint8Array> =>
+  instance.save(instance.version ?? 1) as Iterable<Uint8Array>;
+
+/** Decodes an instance of any class as a plain object that shows the class's name. */
+class AnyClasses extends ClassTable {
+  override instantiate(name: string): object {
+    return Object.defineProperty({}, Symbol.toStringTag, { value: name });
+  }
+}
+
+function decode(chunks: readonly Uint8Array[]): unknown {
+  const loader = new StateLoader(new AnyClasses());
+  for (const chunk of chunks) loader.add(chunk);
+  return loader.end().state;
+}
+
+type Pair = readonly [path: string, value: unknown, otherValue: unknown];
+
+/** Returns the least deeply nested difference. */
+function findDifference(state: unknown, otherState: unknown): Pair | undefined {
+  const pairs: Pair[] = [['state', state, otherState]];
+  const visited = new Set<unknown>();
+  for (const pair of pairs) {
+    const [path, value, other] = pair;
+    if (Object.is(value, other) || visited.has(value)) continue;
+    if (!isObject(value) || !isObject(other) || typeOf(value) !== typeOf(other)) return pair;
+    visited.add(value);
+    const [parts, otherParts] = [partsOf(value), partsOf(other)];
+    if (parts.length !== otherParts.length) return pair;
+    for (const [i, [step, part]] of parts.entries()) {
+      const [otherStep, otherPart] = otherParts[i] as Part;
+      if (step !== otherStep) return [`entry ${i} of ${path}`, path + step, path + otherStep];
+      pairs.push([path + step, part, otherPart]);
+    }
+  }
+  return undefined;
+}
+
+const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+const typeOf = (object: object): string => Object.prototype.toString.call(object);
+
+/** The expression that leads from an object to something that it holds, and the held value. */
+type Part = readonly [step: string, value: unknown];
+
+function partsOf(object: object): Part[] {
+  if (object instanceof Date) return [['.getTime()', object.getTime()]];
+  if (object instanceof ArrayBuffer) return partsOf(new Uint8Array(object));
+  if (object instanceof DataView) return partsOf(object.buffer);
+  if (!(Symbol.iterator in object))
+    return Object.entries(object).map(([key, value]) => [propertyPath(key), value]);
+  const items = [...(object as Iterable<unknown>)];
+  if ('get' in object)
+    return (items as [unknown, unknown][]).map(([key, value]) => [`.get(${show(key)})`, value]);
+  return items.map((item, i) => [`${object instanceof Set ? '.values()' : ''}[${i}]`, item]);
+}

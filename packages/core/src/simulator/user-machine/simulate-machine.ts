@@ -1,0 +1,135 @@
+/** Runs a machine from `defineMachine` in a `Simulation`, one seed after the other. */
+import { InvalidOptionError } from '../../errors/errors.ts';
+import { defaultLimits } from '../../limits.ts';
+import type { Machine, MachineInstance } from '../../machine/define-machine.ts';
+import { SeededRandom } from '../../testing/seeded-random.ts';
+import type { Workload } from '../client-turn.ts';
+import type { SimLayerFactory } from '../process.ts';
+import { Simulation, type SimulationOptions, type SimulationReport } from '../simulation.ts';
+import { CheckedMachine } from './checked-machine.ts';
+import { Finding, showError, SimulationFailedError } from './failure.ts';
+import { generateCommand, namesOf } from './generators.ts';
+import { MachineChecker } from './machine-checker.ts';
+import {
+  type AnyMachine,
+  type AnyOptions,
+  checkOptions,
+  type MachineReport,
+  seedsOf,
+  type SimulateMachineOptions,
+} from './options.ts';
+
+/**
+ * Does the work of `simulateMachine` in `@rsl/node/testing`, which most tests should call instead.
+ * `layers` creates the snapshot layer of each replica, which this package does not contain.
+ */
+export function simulateMachineWithLayers<M extends Machine>(
+  machine: M,
+  options: SimulateMachineOptions<M>,
+  layers: SimLayerFactory,
+): Promise<MachineReport<M>>;
+export async function simulateMachineWithLayers(
+  machine: AnyMachine,
+  options: AnyOptions,
+  layers: SimLayerFactory,
+): Promise<MachineReport<AnyMachine>> {
+  checkOptions(machine, options);
+  const seeds = seedsOf(options);
+  const instance = machine.create();
+  if (instance.open !== undefined) {
+    const reason =
+      'has `open`, but the simulator cannot crash real storage; simulate a definition without ' +
+      '`open`, whose `state` creates an empty store in memory';
+    throw new InvalidOptionError('machine', reason);
+  }
+  const counts = new Map(
+    namesOf(instance, 'command').map((name) => [name, { succeeded: 0, rejected: 0 }]),
+  );
+  const totals = { simulatedMs: 0, queries: 0, restores: 0, transfers: 0 };
+  const faults: Record<string, number> = {};
+  for (const seed of seeds) {
+    const checker = new MachineChecker(machine, options, new SeededRandom(seed).fork('queries'));
+    const report = await runSeed(seed, checker, layers, instance);
+    for (const [name, isRejected] of checker.outcomes(instance)) {
+      const count = counts.get(name);
+      if (count !== undefined) count[isRejected ? 'rejected' : 'succeeded'] += 1;
+    }
+    for (const [kind, count] of Object.entries(report.faults))
+      faults[kind] = (faults[kind] ?? 0) + count;
+    totals.simulatedMs += report.simulatedMs;
+    totals.queries += checker.queryCount;
+    totals.restores += report.snapshots.loads + report.snapshots.installs;
+    totals.transfers += report.snapshots.fetches;
+  }
+  return { seeds, ...totals, commands: Object.fromEntries(counts), faults };
+}
+
+/** `instance` serves only to decode commands and results for messages. */
+async function runSeed(
+  seed: number,
+  checker: MachineChecker,
+  layers: SimLayerFactory,
+  instance: MachineInstance,
+): Promise<SimulationReport> {
+  const onFinding = (finding: unknown): void => simulation.fail(finding);
+  const simulation: Simulation = new Simulation({
+    ...groupOptionsOf(checker.options),
+    seed,
+    layers,
+    stateMachine: (replica) => new CheckedMachine(checker, replica, onFinding),
+    workload: createWorkload(checker.options.command),
+  });
+  try {
+    return await simulation.run();
+  } catch (error) {
+    const finding = toFinding(error, simulation.checkers.outcomes.executed);
+    throw new SimulationFailedError(finding, seed, checker.lastCommands(instance, finding.slot));
+  }
+}
+
+/** A run in which no command executes always fails, because it waits for acknowledgements. */
+function toFinding(cause: unknown, executedCount: number): Finding {
+  if (cause instanceof Finding) return cause;
+  if (executedCount === 0) {
+    const message = `No command executed, so nothing was tested: ${showError(cause)}`;
+    return new Finding('vacuous', message, { cause });
+  }
+  const advice = 'Unless the test changes globals such as timers, please report this as a bug in RSL.';
+  const message = `A check of the replication failed: ${showError(cause)}\n${advice}`;
+  return new Finding('replication', message, { cause });
+}
+
+/** Rounds of faults are added, up to this total, until a replica has restored a peer's snapshot. */
+const roundsMax = 10;
+
+function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
+  const { durationMs = 5_000, faults = {}, replicas = 3 } = options;
+  const { commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax } = defaultLimits;
+  return {
+    durationMs,
+    replicas,
+    faultPhaseMs: 4_000,
+    safetyOnly: false,
+    // `wrongClock` moves replicated time by years, which stalls a machine with a periodic timer.
+    faults: faults === 'none' ? faults : { crash: 2, isolate: 2, wrongClock: 0, ...faults },
+    limits: { commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax },
+    // Frequent ticks and heartbeats cost real time, and do not exercise the machine.
+    timings: { tickMs: 50, heartbeatMs: 100, electionTimeoutMsMin: 400, candidateTimeoutMsMin: 200 },
+    canStop: ({ rounds, snapshots }) =>
+      rounds >= roundsMax || (snapshots.fetches > 0 && snapshots.installs > 0),
+  };
+}
+
+function createWorkload(generator: AnyOptions['command']): Workload {
+  return async (turn) => {
+    const { random } = turn;
+    const { instance, isMigrated } = turn.stateMachine as CheckedMachine;
+    if (!isMigrated) return;
+    const next = (): Uint8Array => generateCommand(generator, random, instance);
+    const roll = random.nextInt(100);
+    // The short lifetime makes sessions expire.
+    if (roll < 30) await turn.proposeInSession(next(), random.pick([1_000, 1_000, 5_000]));
+    else if (roll < 60) await turn.propose(next());
+    else await turn.proposeMany(Array.from({ length: 2 + random.nextInt(6) }, next));
+  };
+}
