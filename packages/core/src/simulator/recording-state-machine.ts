@@ -75,6 +75,10 @@ export class RecordingStateMachine implements StateMachine {
     this.#machine.sessionEnded?.(session, context);
   }
 
+  endSlot(context: SlotContext): void {
+    this.#machine.endSlot?.(context);
+  }
+
   timeReset(previousTimeMs: number, context: SlotContext): void {
     this.#timeResetSlot = context.slot;
     this.#machine.timeReset?.(previousTimeMs, context);
