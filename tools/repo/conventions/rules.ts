@@ -127,7 +127,15 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'start-replica.ts',
       'worker',
     ],
-    simulator: [...coreBase, 'client', 'start-replica.ts', 'testing', 'typed.ts'],
+    simulator: [
+      ...coreBase,
+      'client',
+      'machine',
+      'start-replica.ts',
+      'testing',
+      'typed.ts',
+      'values',
+    ],
   },
   'packages/log-file': {
     format: [],

@@ -455,7 +455,8 @@ export class Simulation {
   #createMachine(id: number, version: number): StateMachine {
     const onDeviation = (deviation: Deviation): void =>
       this.#divergenceFaults.onDeviation(id, deviation);
-    const machine = this.#options.stateMachine?.(id) ?? new SimMachine({ id, version, onDeviation });
+    const machine =
+      this.#options.stateMachine?.(id) ?? new SimMachine({ id, version, onDeviation });
     this.checkers.versions.onStart(id, machine.version ?? 1);
     return machine;
   }

@@ -19,9 +19,14 @@ export function runDeterministically<T>(name: string, run: () => T): T {
   }
 }
 
+/** A class of its own, so that the simulator can tell this mistake from other exceptions. */
+export class NondeterminismError extends Error {}
+
 function refuse(call: string, advice: string): void {
   if (running === undefined) return;
-  throw new Error(`${running} called ${call}, which differs between replicas; ${advice}`);
+  throw new NondeterminismError(
+    `${running} called ${call}, which differs between replicas; ${advice}`,
+  );
 }
 
 /** The globals are looked up on every call, because fake timers replace them. */

@@ -133,10 +133,13 @@ export class MachineChecks {
   }
 }
 
+/** A class of its own, so that the simulator can tell this mistake from other exceptions. */
+export class StateChangedError extends Error {}
+
 function throwIfChanged(name: string, watch: StateWatch): void {
   const path = watch.findChange();
   if (path === undefined) return;
-  throw new Error(
+  throw new StateChangedError(
     `${name} changed ${path}, so this replica now differs from the others. Only commands and ` +
       'hooks that have a context may change the state',
   );

@@ -9,9 +9,8 @@ import {
   readWakeTime,
   type StepRecord,
   type Subject,
-  timeResetHook,
 } from './machine-checker.ts';
-import { chunksOf, SavedState } from './saved-state.ts';
+import { chunksOf, SavedState, unsavedStateFinding } from './saved-state.ts';
 import { contextOf, type Result, type Step, stepOfBatch } from './step.ts';
 
 export class CheckedMachine implements StateMachine, Subject {
@@ -52,17 +51,29 @@ export class CheckedMachine implements StateMachine, Subject {
   }
 
   sessionEnded(session: SessionId, slot: SlotContext): void {
-    const context = contextOf(slot);
-    const run: Step['run'] = (instance, live) =>
-      instance.sessionEnded?.(session, { ...context, live });
-    this.#takeStep({ context, commands: [], hook: `sessionEnded(${session})`, run }, slot.live);
+    this.#runHook('sessionEnded', slot, (machine, context) =>
+      machine.sessionEnded?.(session, context),
+    );
+  }
+
+  endSlot(slot: SlotContext): void {
+    this.#runHook('endSlot', slot, (machine, context) => machine.endSlot?.(context));
   }
 
   timeReset(previousTimeMs: number, slot: SlotContext): void {
+    this.#runHook('timeReset', slot, (machine, context) =>
+      machine.timeReset?.(previousTimeMs, context),
+    );
+  }
+
+  #runHook(
+    hook: NonNullable<Step['hook']>,
+    slot: SlotContext,
+    call: (machine: MachineInstance, context: SlotContext) => void,
+  ): void {
     const context = contextOf(slot);
-    const run: Step['run'] = (instance, live) =>
-      instance.timeReset?.(previousTimeMs, { ...context, live });
-    this.#takeStep({ context, commands: [], hook: timeResetHook, run }, slot.live);
+    const run: Step['run'] = (machine, live) => call(machine, { ...context, live });
+    this.#takeStep({ context, commands: [], hook, run }, slot.live);
   }
 
   #takeStep(step: Step, live: boolean): Result[] {
@@ -88,9 +99,14 @@ export class CheckedMachine implements StateMachine, Subject {
         : this.#checker.compareState(this, this.#lastStep),
     );
     const saved = new SavedState();
-    for (const chunk of chunksOf(this.instance)) {
-      saved.add(new Uint8Array(chunk));
-      yield chunk;
+    try {
+      for (const chunk of chunksOf(this.instance)) {
+        saved.add(new Uint8Array(chunk));
+        yield chunk;
+      }
+    } catch (cause) {
+      this.#onFinding(unsavedStateFinding(cause));
+      throw cause;
     }
     this.#report(() => {
       if (saved.equals(expected)) return;

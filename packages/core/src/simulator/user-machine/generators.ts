@@ -35,10 +35,16 @@ function generate(
   if (call instanceof Promise) call.catch(() => {});
   const hasOtherKey = Object.keys(call ?? {}).some((key) => key !== 'name' && key !== 'args');
   if (typeof call?.name !== 'string' || hasOtherKey)
-    throw new Finding('test', `The ${kind} generator must return { name, args }, not ${show(call)}.`);
+    throw new Finding(
+      'test',
+      `The ${kind} generator must return { name, args }, not ${show(call)}.`,
+    );
   if (names.includes(call.name)) return call;
   const advice = suggestName(call.name, names);
-  throw new Finding('test', `The ${kind} generator returned the unknown name ${call.name}; ${advice}`);
+  throw new Finding(
+    'test',
+    `The ${kind} generator returned the unknown name ${call.name}; ${advice}`,
+  );
 }
 
 const unsendable = (call: Invocation, cause: unknown): Finding =>

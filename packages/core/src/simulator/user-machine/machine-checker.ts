@@ -2,13 +2,15 @@
  * Checks a machine from `defineMachine` during one seed. The first replica to take a step (a slot's
  * commands, or a hook) records what it did, and every other replica must then do the same.
  */
+import { UnsupportedValueError } from '../../errors/errors.ts';
 import type { MachineInstance } from '../../machine/define-machine.ts';
+import type { MachineWarning } from '../../machine/definition.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 import { Finding, show, showError } from './failure.ts';
 import { generateQuery } from './generators.ts';
 import type { AnyMachine, AnyOptions } from './options.ts';
-import { SavedState } from './saved-state.ts';
+import { SavedState, unsavedStateFinding } from './saved-state.ts';
 import {
   checkResult,
   exceptionFinding,
@@ -46,8 +48,8 @@ export interface StepRecord {
   query?: { readonly call: Uint8Array; readonly answer: Observed<Uint8Array> };
 }
 
-/** The bytes of state compared per step, on average. A larger state skips some comparisons. */
-const comparedBytesPerStep = 1_024;
+/** The bytes of state compared per slot, on average. A larger state skips some comparisons. */
+const comparedBytesPerSlot = 1_024;
 const queryPercent = 50;
 const shownCommandsMax = 10;
 
@@ -57,8 +59,10 @@ export class MachineChecker {
   readonly #random: SeededRandom;
   /** In the order of execution. A key is a slot and the number of the step within that slot. */
   readonly #records = new Map<string, StepRecord>();
-  /** The bytes of state that may still be compared. The first steps are always compared. */
-  #creditBytes = 64 * comparedBytesPerStep;
+  /** The bytes of state that may still be compared. The first slots are always compared. */
+  #creditBytes = 64 * comparedBytesPerSlot;
+  /** The messages of the development checks that do not fail a run. */
+  readonly warnings = new Set<string>();
   queryCount = 0;
 
   constructor(machine: AnyMachine, options: AnyOptions, random: SeededRandom) {
@@ -68,7 +72,13 @@ export class MachineChecker {
   }
 
   createInstance(): MachineInstance {
-    return this.#machine.create();
+    const onWarning = ({ message }: MachineWarning): void => void this.warnings.add(message);
+    try {
+      return this.#machine.create({ checks: true, onWarning });
+    } catch (cause) {
+      if (cause instanceof UnsupportedValueError) throw unsavedStateFinding(cause);
+      throw exceptionFinding('Creating the initial state', cause, 'No replica can start.');
+    }
   }
 
   /** Takes a step on one replica, and returns its record and results. Throws a `Finding`. */
@@ -78,19 +88,24 @@ export class MachineChecker {
     this.#records.set(key, record);
     const results = runStep(step, subject.instance, live);
     this.#compareResults(subject, record, results);
+    // Neither a query nor a snapshot can see the state in the middle of a slot.
+    if (step.hook === 'endSlot') this.#checkSlot(subject, record, isFirst);
+    return [record, results];
+  }
+
+  #checkSlot(subject: Subject, record: StepRecord, isFirst: boolean): void {
     if (isFirst) {
-      this.#creditBytes += comparedBytesPerStep;
+      this.#creditBytes += comparedBytesPerSlot;
       record.comparesState = this.#creditBytes > 0;
     }
     const saved = record.comparesState === true ? this.compareState(subject, record) : undefined;
     if (isFirst) this.#creditBytes -= saved?.byteLength ?? 0;
     this.#compareWakeTime(subject, record);
-    if (subject.isMigrated && step.hook !== timeResetHook) {
-      this.#checkInvariant(subject, `after slot ${step.context.slot}`, isFirst ? saved : undefined);
-      if (isFirst) this.#recordQuery(subject, record, saved);
-      else this.#repeatQuery(subject, record);
-    }
-    return [record, results];
+    if (!subject.isMigrated) return;
+    const when = `after slot ${record.step.context.slot}`;
+    this.#checkInvariant(subject, when, isFirst ? saved : undefined);
+    if (isFirst) this.#recordQuery(subject, record, saved);
+    else this.#repeatQuery(subject, record);
   }
 
   #compareResults(subject: Subject, record: StepRecord, results: readonly Result[]): void {
@@ -100,7 +115,14 @@ export class MachineChecker {
     for (const [i, { bytes }] of results.entries()) {
       const call = record.step.commands[i] as Uint8Array;
       if (isFirst) checkResult(instance, call, bytes);
-      else this.#compareBytes(subject, record, call, { ...first, value: first.value[i]?.bytes }, bytes);
+      else
+        this.#compareBytes(
+          subject,
+          record,
+          call,
+          { ...first, value: first.value[i]?.bytes },
+          bytes,
+        );
     }
   }
 
@@ -210,7 +232,7 @@ export class MachineChecker {
   ): Finding {
     const there = labelOf(first);
     const here = labelOf(subject) + (subject.replica === first.replica ? ' after a restart' : '');
-    const difference = `after slot ${record.step.context.slot}, ${describe([there, here])}`;
+    const difference = `at slot ${record.step.context.slot}, ${describe([there, here])}`;
     if ((first.isRestored || subject.isRestored) && this.#isRepeatable(record))
       return new Finding(
         'snapshot',
@@ -232,6 +254,7 @@ export class MachineChecker {
         if (record.query !== undefined) output.add(runQuery(instance, record.query.call));
         if (record === last) break;
       }
+      if (last.step.hook !== 'endSlot') instance.endSlot?.({ ...last.step.context, live });
       output.add(Buffer.from(`${readWakeTime(instance)} ${SavedState.of(instance).checksum}`));
       return output.checksum;
     };
@@ -263,15 +286,12 @@ export class MachineChecker {
         const text = showEncodedCall(instance, call);
         return result === undefined ? text : `${text} → ${showResult(instance, result.bytes)}`;
       });
-      const texts = step.hook === undefined ? calls : [step.hook];
+      const texts = step.hook === undefined || step.hook === 'endSlot' ? calls : [`(${step.hook})`];
       lines.unshift(...texts.map((text) => `slot ${slot}: ${text}`));
     }
     return lines;
   }
 }
-
-/** This hook runs before the commands of its slot, so no caller sees the state right after it. */
-export const timeResetHook = 'timeReset()';
 
 const determinismAdvice =
   'Handlers and hooks may depend only on the state, their argument and their context. Look for a ' +

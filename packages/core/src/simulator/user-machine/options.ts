@@ -67,6 +67,8 @@ export interface MachineReport<M = Machine> {
   readonly transfers: number;
   /** The number of injected faults, by kind. */
   readonly faults: Readonly<Record<string, number>>;
+  /** Likely mistakes that fail no run, such as a command that changes the state and then throws. */
+  readonly warnings: readonly string[];
 }
 
 /** A machine whose types have been erased, as the simulator uses it. */

@@ -19,8 +19,7 @@ export class SavedState {
     try {
       for (const chunk of chunksOf(instance)) saved.add(chunk);
     } catch (cause) {
-      const message = `The state does not survive a snapshot: ${showError(cause)}`;
-      throw new Finding('snapshot', message, { cause });
+      throw unsavedStateFinding(cause);
     }
     return saved;
   }
@@ -46,6 +45,9 @@ export class SavedState {
     return `${path} is ${show(value)} ${label}, but ${show(otherValue)} ${otherLabel}`;
   }
 }
+
+export const unsavedStateFinding = (cause: unknown): Finding =>
+  new Finding('snapshot', `The state does not survive a snapshot: ${showError(cause)}`, { cause });
 
 /** A machine from `defineMachine` saves synchronously. */
 export const chunksOf = (instance: MachineInstance): Iterable<Uint8Array> =>

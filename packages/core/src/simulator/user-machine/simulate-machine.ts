@@ -35,7 +35,7 @@ export async function simulateMachineWithLayers(
 ): Promise<MachineReport<AnyMachine>> {
   checkOptions(machine, options);
   const seeds = seedsOf(options);
-  const instance = machine.create();
+  const instance = createFirstInstance(machine, options, seeds[0] as number);
   if (instance.open !== undefined) {
     const reason =
       'has `open`, but the simulator cannot crash real storage; simulate a definition without ' +
@@ -47,6 +47,7 @@ export async function simulateMachineWithLayers(
   );
   const totals = { simulatedMs: 0, queries: 0, restores: 0, transfers: 0 };
   const faults: Record<string, number> = {};
+  const warnings = new Set<string>();
   for (const seed of seeds) {
     const checker = new MachineChecker(machine, options, new SeededRandom(seed).fork('queries'));
     const report = await runSeed(seed, checker, layers, instance);
@@ -56,12 +57,32 @@ export async function simulateMachineWithLayers(
     }
     for (const [kind, count] of Object.entries(report.faults))
       faults[kind] = (faults[kind] ?? 0) + count;
+    for (const warning of checker.warnings) warnings.add(warning);
     totals.simulatedMs += report.simulatedMs;
     totals.queries += checker.queryCount;
     totals.restores += report.snapshots.loads + report.snapshots.installs;
     totals.transfers += report.snapshots.fetches;
   }
-  return { seeds, ...totals, commands: Object.fromEntries(counts), faults };
+  return {
+    seeds,
+    ...totals,
+    commands: Object.fromEntries(counts),
+    faults,
+    warnings: [...warnings],
+  };
+}
+
+/** Reports a wrong initial state in the same way as any other bug. */
+function createFirstInstance(
+  machine: AnyMachine,
+  options: AnyOptions,
+  seed: number,
+): MachineInstance {
+  try {
+    return new MachineChecker(machine, options, new SeededRandom(seed)).createInstance();
+  } catch (finding) {
+    throw new SimulationFailedError(finding as Finding, seed, []);
+  }
 }
 
 /** `instance` serves only to decode commands and results for messages. */
@@ -94,7 +115,8 @@ function toFinding(cause: unknown, executedCount: number): Finding {
     const message = `No command executed, so nothing was tested: ${showError(cause)}`;
     return new Finding('vacuous', message, { cause });
   }
-  const advice = 'Unless the test changes globals such as timers, please report this as a bug in RSL.';
+  const advice =
+    'Unless the test changes globals such as timers, please report this as a bug in RSL.';
   const message = `A check of the replication failed: ${showError(cause)}\n${advice}`;
   return new Finding('replication', message, { cause });
 }
@@ -114,7 +136,12 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
     faults: faults === 'none' ? faults : { crash: 2, isolate: 2, wrongClock: 0, ...faults },
     limits: { commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax },
     // Frequent ticks and heartbeats cost real time, and do not exercise the machine.
-    timings: { tickMs: 50, heartbeatMs: 100, electionTimeoutMsMin: 400, candidateTimeoutMsMin: 200 },
+    timings: {
+      tickMs: 50,
+      heartbeatMs: 100,
+      electionTimeoutMsMin: 400,
+      candidateTimeoutMsMin: 200,
+    },
     canStop: ({ rounds, snapshots }) =>
       rounds >= roundsMax || (snapshots.fetches > 0 && snapshots.installs > 0),
   };

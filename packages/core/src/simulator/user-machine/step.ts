@@ -1,8 +1,10 @@
 /**
- * A *step* is one call that may change a machine's state: the execution of a slot's commands, or
- * the hook for an ended session or a time reset. Every replica takes the same steps in order.
+ * A *step* is one call that may change a machine's state: the execution of a slot's commands, the
+ * end of a slot, or the hook for an ended session or a time reset. Every replica takes the same steps in order.
  */
 import { ApplicationError, CommandExceptionError, RslError } from '../../errors/errors.ts';
+import { NondeterminismError } from '../../machine/checks/determinism.ts';
+import { StateChangedError } from '../../machine/checks/machine-checks.ts';
 import type { MachineInstance } from '../../machine/define-machine.ts';
 import type { Batch, BatchResults, SlotContext } from '../../ports/state-machine.ts';
 import { Finding, show, showCall, showError } from './failure.ts';
@@ -11,8 +13,8 @@ export interface Step {
   readonly context: Omit<SlotContext, 'live'>;
   /** The encoded commands. */
   readonly commands: readonly Uint8Array[];
-  /** Describes a step that is a hook. */
-  readonly hook?: string;
+  /** The hook that the step calls, if it executes no commands. */
+  readonly hook?: 'endSlot' | 'sessionEnded' | 'timeReset';
   /** Can be called again later, on any instance of the machine. */
   readonly run: (instance: MachineInstance, live: boolean, results: BatchResults) => void;
 }
@@ -71,7 +73,7 @@ export function runStep(step: Step, instance: MachineInstance, live: boolean): R
   try {
     step.run(instance, live, collector);
   } catch (exception) {
-    const source = step.hook ?? 'A hook or command';
+    const source = `${step.hook ?? 'A hook or command'}, in slot ${step.context.slot},`;
     throw finding ?? exceptionFinding(source, exception, 'This stops every replica.');
   }
   if (finding !== undefined) throw finding;
@@ -83,6 +85,16 @@ const commandAdvice =
   'counts as a bug.';
 
 export function exceptionFinding(source: string, cause: unknown, advice: string): Finding {
+  if (cause instanceof NondeterminismError)
+    return new Finding('nondeterminism', `The machine is not deterministic: ${cause.message}.`, {
+      cause,
+    });
+  if (cause instanceof StateChangedError)
+    return new Finding(
+      'query',
+      `A function that may only read changed the state: ${cause.message}.`,
+      { cause },
+    );
   return new Finding('exception', `${source} threw ${showError(cause)}\n${advice}`, { cause });
 }
 
