@@ -127,15 +127,7 @@ export const allowedFolderImports: Readonly<Record<string, Record<string, readon
       'start-replica.ts',
       'worker',
     ],
-    simulator: [
-      ...coreBase,
-      'client',
-      'machine',
-      'start-replica.ts',
-      'testing',
-      'typed.ts',
-      'values',
-    ],
+    simulator: [...coreBase, 'client', 'machine', 'start-replica.ts', 'testing', 'values'],
   },
   'packages/log-file': {
     format: [],
