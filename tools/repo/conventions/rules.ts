@@ -55,12 +55,14 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** Only tests and `benchmarkPackages` may import these entry points. */
+/** Only tests, `benchmarkPackages` and `testOnlyFiles` may import these entry points. */
 export const testOnlyEntries = [
   '@rsl/core/conformance',
   '@rsl/core/simulator',
   '@rsl/core/testing',
+  '@rsl/node/testing',
 ];
+export const testOnlyFiles: readonly string[] = ['packages/node/src/testing.ts'];
 export const benchmarkPackages: readonly string[] = ['apps/bench'];
 
 /** These folders and their imports must be pure: time and randomness are passed as arguments. */
