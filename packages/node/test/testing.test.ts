@@ -74,15 +74,6 @@ describe('an invariant that fails', () => {
   });
 });
 
-test('an invariant does not see the middle of a slot', async () => {
-  const machine = machineWith(({ items }) => void items.push(1), {
-    endSlot: ({ items }) => void items.splice(0),
-  });
-  const invariant = ({ items }: Counter) => items.length === 0;
-  const options = { command, invariant, seeds: 1, faults: 'none', durationMs: 1 } as const;
-  expect((await simulateMachine(machine, options)).commands.add.succeeded).toBeGreaterThan(0);
-});
-
 test.each([
   ['a command', () => bugIn(({ count }) => count > 5 && fail()), 'The command add(1) threw'],
   ['a command that stops the replica', () => bugIn(fail, { onException: 'stop' }), 'or command'],

@@ -21,6 +21,7 @@ import { logWriteMutants } from './log-writes.ts';
 import { inspectMutants } from './inspect.ts';
 import { quorumLossMutants } from './quorum-loss.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
+import { machineSimulationMutants } from './machine-simulation.ts';
 import { misconfigurationMutants } from './misconfiguration.ts';
 import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
@@ -72,6 +73,7 @@ export const mutants: readonly Mutant[] = [
   ...serverStateMutants,
   ...serverCommandMutants,
   ...simulatedMutants,
+  ...machineSimulationMutants,
   ...snapshotIoMutants,
   ...transportMutants,
   ...snapshotLayerMutants,

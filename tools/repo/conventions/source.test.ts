@@ -81,9 +81,10 @@ test('packages import only what the architecture allows', () => {
   const forbidden = shipped.flatMap((path) => {
     const packagePath = source.packageOf(path);
     const allowed = rules.allowedImports[packagePath] ?? [];
-    const forbiddenEntries = rules.benchmarkPackages.includes(packagePath) || rules.testOnlyFiles.includes(path)
-      ? []
-      : rules.testOnlyEntries;
+    const forbiddenEntries =
+      rules.benchmarkPackages.includes(packagePath) || rules.testOnlyFiles.includes(path)
+        ? []
+        : rules.testOnlyEntries;
     return source
       .importsOf(path)
       .filter((name) => source.resolveImport(path, name) === undefined && !name.startsWith('node:'))

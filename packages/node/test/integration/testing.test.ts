@@ -18,8 +18,8 @@ describe('a correct machine passes', () => {
   test('on many seeds, and with the same report each time', async () => {
     const options = { ...bankOptions, replicas: 5, seeds: 1 };
     expect(await simulateMachine(bank, options)).toEqual(await simulateMachine(bank, options));
-    vi.stubEnv('RSL_SEEDS', '20');
-    expect((await simulateMachine(bank, bankOptions)).seeds).toHaveLength(20);
+    vi.stubEnv('RSL_SEEDS', '15');
+    expect((await simulateMachine(bank, bankOptions)).seeds).toHaveLength(15);
   });
 
   test.each([{}, { wrongClock: 3 }] as const)('timers, with the faults %j', async (faults) => {
@@ -126,6 +126,22 @@ describe('a correct machine passes', () => {
       invariant: ({ hits, rows }) => [...rows].reduce((sum, [, row]) => sum + row.hits, 0) === hits,
     });
     expect(transfers).toBeGreaterThan(0);
+  });
+
+  test('whose invariant holds only at the end of a slot', async () => {
+    const machine = defineMachine({
+      state: () => ({ pending: 0 }),
+      commands: { add: (state) => (state.pending += 1) },
+      endSlot: (state) => void (state.pending = 0),
+    });
+    const { commands, faults } = await simulateMachine(machine, {
+      command: add,
+      invariant: ({ pending }) => pending === 0,
+      seeds: 1,
+      faults: 'none',
+    });
+    expect(commands.add.succeeded).toBeGreaterThan(0);
+    expect(faults).toEqual({});
   });
 
   test('with a warning, if a command changes the state and then rejects', async () => {

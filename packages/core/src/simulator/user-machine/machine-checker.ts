@@ -297,7 +297,7 @@ const determinismAdvice =
   'Handlers and hooks may depend only on the state, their argument and their context. Look for a ' +
   'variable outside the state (in a module or a closure), an object that replicas share, a clock ' +
   'or random source other than context.now and context.random, an order that comes from outside ' +
-  'the state, and uses of context.live.';
+  'the state, uses of context.live, and a generator that changes the state.';
 
 const snapshotAdvice =
   'Replicas that execute all commands from the start agree, so a snapshot lacks something that ' +

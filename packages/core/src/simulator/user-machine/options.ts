@@ -37,7 +37,7 @@ export interface SimulateMachineOptions<M> {
   readonly seeds?: number;
   /** Runs only this seed, whatever `seeds` says. `RSL_SEED` in the environment wins. */
   readonly seed?: number;
-  /** The minimum simulated time per seed, in milliseconds. Defaults to 5,000. */
+  /** The minimum simulated time per seed, in milliseconds. Defaults to 3,000. */
   readonly durationMs?: number;
   /** The number of replicas, from 3 to 9. Defaults to 3. */
   readonly replicas?: number;

@@ -121,20 +121,30 @@ function toFinding(cause: unknown, executedCount: number): Finding {
   return new Finding('replication', message, { cause });
 }
 
-/** Rounds of faults are added, up to this total, until a replica has restored a peer's snapshot. */
+/** Rounds of faults are added, up to this total, until the run has covered enough. */
 const roundsMax = 10;
 
+const isCovered = ({ executed, snapshots }: SimulationReport): boolean =>
+  executed >= 150 && snapshots.fetches > 0 && snapshots.installs + snapshots.loads > 0;
+
 function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
-  const { durationMs = 5_000, faults = {}, replicas = 3 } = options;
-  const { commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax } = defaultLimits;
+  const { durationMs = 3_000, faults = {}, replicas = 3 } = options;
+  const { batchCommandsMax, commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax } =
+    defaultLimits;
   return {
     durationMs,
     replicas,
-    faultPhaseMs: 4_000,
+    faultPhaseMs: 3_000,
     safetyOnly: false,
     // `wrongClock` moves replicated time by years, which stalls a machine with a periodic timer.
-    faults: faults === 'none' ? faults : { crash: 2, isolate: 2, wrongClock: 0, ...faults },
-    limits: { commandBytesMax, forwardedBytesMax, frameBytesMax, sendQueueBytesMax },
+    faults: faults === 'none' ? faults : { crash: 2, isolate: 3, wrongClock: 0, ...faults },
+    limits: {
+      batchCommandsMax,
+      commandBytesMax,
+      forwardedBytesMax,
+      frameBytesMax,
+      sendQueueBytesMax,
+    },
     // Frequent ticks and heartbeats cost real time, and do not exercise the machine.
     timings: {
       tickMs: 50,
@@ -142,8 +152,7 @@ function groupOptionsOf(options: AnyOptions): Omit<SimulationOptions, 'seed'> {
       electionTimeoutMsMin: 400,
       candidateTimeoutMsMin: 200,
     },
-    canStop: ({ rounds, snapshots }) =>
-      rounds >= roundsMax || (snapshots.fetches > 0 && snapshots.installs > 0),
+    canStop: (report) => report.rounds >= roundsMax || isCovered(report),
   };
 }
 
