@@ -28,8 +28,8 @@ export type { SeededRandom } from '@rsl/core/testing';
  * partitions and disk faults. The replicas save, restore and exchange snapshots throughout. See
  * docs/guide/simulation.md.
  *
- * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and the
- * seed that replays the run. Rejects with RSL_INVALID_OPTION if an option is unknown or invalid.
+ * Rejects with a `SimulationFailedError` at the first bug. Its message has the last commands and
+ * the seed that replays the run. Rejects with RSL_INVALID_OPTION for an unknown or invalid option.
  */
 export const simulateMachine = <M extends Machine>(
   machine: M,

@@ -123,7 +123,7 @@ export class CheckedMachine implements StateMachine, Subject {
     const loaded = new SavedState();
     for (const chunk of received) loaded.add(chunk);
     const failure = await this.instance.load(toAsync(received), version).catch((cause: unknown) => {
-      const message = `The state does not survive a snapshot: restoring it threw ${showError(cause)}`;
+      const message = `Restoring the state from a snapshot threw ${showError(cause)}`;
       return new Finding('snapshot', message, { cause });
     });
     this.isRestored = true;

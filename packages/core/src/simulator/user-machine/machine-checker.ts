@@ -137,8 +137,9 @@ export class MachineChecker {
     const { value: expected = new Uint8Array(0) } = first;
     if (Buffer.compare(expected, result) === 0) return;
     throw this.#explain(subject, record, first, ([there, here]) => {
-      const results = `${showResult(instance, expected)} ${there}, but ${showResult(instance, result)}`;
-      return `the result of ${showEncodedCall(instance, call)} is ${results} ${here}`;
+      const [value, other] = [expected, result].map((bytes) => showResult(instance, bytes));
+      const source = showEncodedCall(instance, call);
+      return `the result of ${source} is ${value} ${there}, but ${other} ${here}`;
     });
   }
 

@@ -1,6 +1,7 @@
 /**
  * A *step* is one call that may change a machine's state: the execution of a slot's commands, the
- * end of a slot, or the hook for an ended session or a time reset. Every replica takes the same steps in order.
+ * end of a slot, or the hook for an ended session or a time reset. Every replica takes the same
+ * steps in order.
  */
 import { ApplicationError, CommandExceptionError, RslError } from '../../errors/errors.ts';
 import { NondeterminismError } from '../../machine/checks/determinism.ts';
