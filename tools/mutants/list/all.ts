@@ -21,6 +21,7 @@ import { logWriteMutants } from './log-writes.ts';
 import { inspectMutants } from './inspect.ts';
 import { quorumLossMutants } from './quorum-loss.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
+import { machineSimulationMutants } from './machine-simulation.ts';
 import { misconfigurationMutants } from './misconfiguration.ts';
 import { nodeMutants } from './node.ts';
 import { phase1Mutants } from './phase1.ts';
@@ -78,6 +79,7 @@ export const mutants: readonly Mutant[] = [
   ...serverStateMutants,
   ...serverCommandMutants,
   ...simulatedMutants,
+  ...machineSimulationMutants,
   ...snapshotIoMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
