@@ -161,6 +161,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       leader: 1,
       ballot: { configuration: 1, round: 1, proposer: 1 },
       configuration: 1,
+      peers: [],
       members: [{ id: 1, store, role: 'voter', addresses, connected: true, applicationVersion: 1 }],
       firstSlot: 1,
       dispatchedThrough: this.#slot,

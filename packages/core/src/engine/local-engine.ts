@@ -26,7 +26,7 @@ import { zeroBallot } from '../paxos/ballot.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
-import type { Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
+import type { Member, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
 import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -43,7 +43,7 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { foreignConfigurationOf, routeFrame } from './inbound.ts';
-import { describeConnections } from './members/connection-report.ts';
+import { describeConnections, peerStatusOf } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
@@ -646,7 +646,7 @@ export class LocalEngine implements Engine, TransportEvents {
         const { id, role, store } = member;
         const applicationVersion =
           this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-        return { ...this.#peerStatus(member, store), store, role, applicationVersion };
+        return { ...this.#peerStatus(member), store, role, applicationVersion };
       }),
       peers: (membership.members.length > 0 ? [] : this.#dialedPeers).map((peer) =>
         this.#peerStatus(peer),
@@ -664,18 +664,12 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #connect(peers: readonly PeerAddress[]): void {
-    this.#dialedPeers = peers;
+    this.#dialedPeers = peers.slice(0, this.#options.limits.membersMax); // Bounds the status.
     this.#endpoint?.setPeers(peers);
   }
 
-  #peerStatus({ id, addresses }: PeerAddress, store?: StoreId): PeerStatus {
-    const peer = this.#connected.get(id);
-    const isExpected = peer !== undefined && peer.store === (store ?? peer.store);
-    if (id === this.#options.self || isExpected) return { id, addresses, connected: true };
-    const lastError = peer
-      ? `answered with another log (store ${peer.store}, not ${store}), so it cannot vote`
-      : this.#endpoint?.lastError?.(id);
-    return { id, addresses, connected: false, ...(lastError !== undefined && { lastError }) };
+  #peerStatus(peer: PeerAddress | Member): PeerStatus {
+    return peerStatusOf(peer, this.#options.self, this.#connected, this.#endpoint);
   }
 
   /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */
