@@ -1,7 +1,21 @@
 /** `configChange()`: a layer (replica plug-in) that changes the membership of a running group. */
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, type ApplicationLayer, type EngineLayer, type Layer, type Factory, type OpenContext } from '@rsl/core/protocol';
-import type { ChangeCallOptions, ChangeResult, GroupStatus, MembersEdit, NewMember } from './api.ts';
+import {
+  checkOptionNames,
+  type OptionNames,
+  type ApplicationLayer,
+  type EngineLayer,
+  type Layer,
+  type Factory,
+  type OpenContext,
+} from '@rsl/core/protocol';
+import type {
+  ChangeCallOptions,
+  ChangeResult,
+  GroupStatus,
+  MembersEdit,
+  NewMember,
+} from './api.ts';
 import { ChangeService, type RetireOptions } from './change-service.ts';
 import { changeChannel, changeLayerName } from './messages.ts';
 import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/engine-layer.ts';
@@ -37,11 +51,27 @@ export interface ConfigChange extends Layer {
 
 const defaultLingerMs = 5_000;
 
-const optionNames: OptionNames<ConfigChangeOptions> = { lingerMs: true, onRetired: true, renewsLostStores: true };
+const optionNames: OptionNames<ConfigChangeOptions> = {
+  lingerMs: true,
+  onRetired: true,
+  renewsLostStores: true,
+};
 
-const callOptionNames: OptionNames<ChangeCallOptions> = { force: true, timeoutMs: true, onProgress: true };
+const callOptionNames: OptionNames<ChangeCallOptions> = {
+  force: true,
+  timeoutMs: true,
+  onProgress: true,
+};
 
-const editNames: OptionNames<MembersEdit> = { remove: true, add: true, promote: true, demote: true, move: true, renew: true, cookie: true };
+const editNames: OptionNames<MembersEdit> = {
+  remove: true,
+  add: true,
+  promote: true,
+  demote: true,
+  move: true,
+  renew: true,
+  cookie: true,
+};
 
 const newMemberNames: OptionNames<NewMember> = { id: true, addresses: true, role: true };
 

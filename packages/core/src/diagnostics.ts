@@ -1,5 +1,10 @@
 /** The `node:diagnostics_channel` channels; see docs/reference/diagnostics.md. */
-import { type Channel, channel, type TracingChannel, tracingChannel } from 'node:diagnostics_channel';
+import {
+  type Channel,
+  channel,
+  type TracingChannel,
+  tracingChannel,
+} from 'node:diagnostics_channel';
 import type { Alarm, ReadLevel } from './api.ts';
 import type { RslError } from './errors/errors.ts';
 import type { EventObserver, EventPayload, ReportedEvent } from './events.ts';

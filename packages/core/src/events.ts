@@ -73,8 +73,7 @@ interface EventReceiver {
 }
 
 /** The part of a `Replica` that emits events, and that closes the replica once it has stopped. */
-export abstract class ReplicaEmitter extends EventEmitter {
-  declare eventNames: EventEmitter<ReplicaEvents>['eventNames'];
+export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   readonly #clock: Clock;
   readonly #ended = new AbortController();
   /** The payload of `stopped`, once delivered. Listeners added later receive it too. */
@@ -88,12 +87,16 @@ export abstract class ReplicaEmitter extends EventEmitter {
       wants: (event) => event === 'stopped' || this.listenerCount(event) > 0,
       deliver: (event, payload) => {
         if (event === 'stopped') this.#onStopped(payload as EventPayload<'stopped'>);
-        else runListeners(() => this.emit(event, payload));
+        else runListeners(() => this.#untyped.emit(event, payload));
       },
     });
   }
 
   abstract close(): Promise<void>;
+
+  get #untyped(): EventEmitter {
+    return this as unknown as EventEmitter;
+  }
 
   get ended(): AbortSignal {
     return this.#ended.signal;
@@ -105,7 +108,7 @@ export abstract class ReplicaEmitter extends EventEmitter {
 
   // `once` and `prependOnceListener` call `on` and `prependListener`.
   override on(event: unknown, listener: Listener): this {
-    super.on(event as string, listener);
+    super.on(event as 'stopped', listener);
     if (event === 'stopped') this.#repeatStop(listener);
     return this;
   }
@@ -115,7 +118,7 @@ export abstract class ReplicaEmitter extends EventEmitter {
   }
 
   override prependListener(event: unknown, listener: Listener): this {
-    super.prependListener(event as string, listener);
+    super.prependListener(event as 'stopped', listener);
     if (event === 'stopped') this.#repeatStop(listener);
     return this;
   }
@@ -138,7 +141,7 @@ export abstract class ReplicaEmitter extends EventEmitter {
     if (error !== undefined && !isRemoval(error)) {
       if (this.listenerCount('error') > 0) runListeners(() => this.emit('error', error));
       else if (this.listenerCount('stopped') === 0) this.#raiseOnceClosed(error, closing);
-      else runListeners(() => this.emit(errorMonitor, error));
+      else runListeners(() => this.#untyped.emit(errorMonitor, error));
     }
     this.#stop = stop;
     runListeners(() => this.emit('stopped', stop));

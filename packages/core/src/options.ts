@@ -47,7 +47,27 @@ export interface ResolvedOptions {
   readonly support: Support;
 }
 
-export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> = { group: true, self: true, stateMachine: true, log: true, transport: true, runtime: true, peers: true, limits: true, timings: true, slow: true, skip: true, unskip: true, layers: true, groupVersionMax: true, lease: true, isolation: true, logger: true, clock: true, random: true };
+export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> = {
+  group: true,
+  self: true,
+  stateMachine: true,
+  log: true,
+  transport: true,
+  runtime: true,
+  peers: true,
+  limits: true,
+  timings: true,
+  slow: true,
+  skip: true,
+  unskip: true,
+  layers: true,
+  groupVersionMax: true,
+  lease: true,
+  isolation: true,
+  logger: true,
+  clock: true,
+  random: true,
+};
 
 const leaseOptionNames: OptionNames<LeaseOptions> = { durationMs: true, drift: true };
 export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
@@ -164,7 +184,11 @@ export function checkPeers(option: string, peers: readonly PeerAddress[], max: n
     checkInteger(`${option}.id`, id, 1, 65_535);
     if (seen.has(id)) throw new InvalidOptionError(option, `ID ${id} is listed twice`);
     seen.add(id);
-    if (typeof addresses !== 'object' || addresses === null || Object.keys(addresses).length === 0) {
+    if (
+      typeof addresses !== 'object' ||
+      addresses === null ||
+      Object.keys(addresses).length === 0
+    ) {
       throw new InvalidOptionError(option, `ID ${id} has no address`);
     }
   }

@@ -14,7 +14,12 @@ import type {
   SessionOptions,
 } from './api.ts';
 import { type DiagnosticSource, readChannel, trace } from './diagnostics.ts';
-import { AbortedError, ClosedError, InvalidOptionError, OutcomeUnknownError } from './errors/errors.ts';
+import {
+  AbortedError,
+  ClosedError,
+  InvalidOptionError,
+  OutcomeUnknownError,
+} from './errors/errors.ts';
 import { ReplicaEmitter, type ReplicaEventQueue } from './events.ts';
 import { ProposalApi, type SessionTag } from './proposals/proposal-api.ts';
 import { controlMarker } from './proposals/proposal-ring.ts';
@@ -25,7 +30,14 @@ import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
 import type { Limits } from './limits.ts';
-import { callOptionNames, checkCallOptions, checkInteger, checkPeers, checkReadLevel, noOptions } from './options.ts';
+import {
+  callOptionNames,
+  checkCallOptions,
+  checkInteger,
+  checkPeers,
+  checkReadLevel,
+  noOptions,
+} from './options.ts';
 import type { StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Clock } from './ports/clock.ts';
@@ -167,9 +179,12 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return new Promise((resolve, reject) => {
       // The members may already have accepted the group, so the attempt runs until its deadline.
       const message = 'bootstrap was aborted, but may still create the group';
-      const onAbort = (): void => reject(new OutcomeUnknownError(message, { cause: signal.reason }));
+      const onAbort = (): void =>
+        reject(new OutcomeUnknownError(message, { cause: signal.reason }));
       signal.addEventListener('abort', onAbort, { once: true });
-      void outcome.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
+      void outcome
+        .then(resolve, reject)
+        .finally(() => signal.removeEventListener('abort', onAbort));
     });
   }
 

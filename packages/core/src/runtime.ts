@@ -32,7 +32,14 @@ export interface RuntimeOptions<T extends Transport = Transport> {
   readonly random?: Random;
 }
 
-const optionNames: OptionNames<RuntimeOptions> = { transport: true, log: true, limits: true, logger: true, clock: true, random: true };
+const optionNames: OptionNames<RuntimeOptions> = {
+  transport: true,
+  log: true,
+  limits: true,
+  logger: true,
+  clock: true,
+  random: true,
+};
 
 /** Options and limits that a replica on a runtime cannot override. */
 const sharedOptions = ['transport', 'clock', 'random'] as const;

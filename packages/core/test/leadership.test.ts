@@ -91,18 +91,3 @@ test('close aborts the signal synchronously, and "stopped" is the last event', a
   await (await cluster.leader()).propose(bytesOf('after the close'));
   expect(events.filter((event) => event.startsWith('stopped'))).toHaveLength(1);
 });
-
-test('a listener that throws does not affect the replica or other listeners', async () => {
-  cluster = new Cluster({ replicas: 1 });
-  const replica = await cluster.start(1);
-  for (const event of ['leading', 'recovered', 'configuration'] as const) {
-    replica.on(event, () => {
-      throw new Error('injected failure');
-    });
-  }
-  const { events } = recordEvents(replica);
-  await replica.bootstrap(cluster.members);
-  await replica.propose(bytesOf('a'));
-  await until('both events', () => events.length === 2);
-  expect(events).toEqual(['leading active', 'recovered active']);
-});

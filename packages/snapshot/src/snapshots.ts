@@ -1,6 +1,16 @@
 /** `snapshots()`: a layer (replica plug-in) for snapshots and log truncation. */
 import { ClosedError, InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type ApplicationLayer, type EngineLayer, type Layer, type Factory, type OpenContext, type SnapshotMeta, type SnapshotReader, type SnapshotStore } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type ApplicationLayer,
+  type EngineLayer,
+  type Layer,
+  type Factory,
+  type OpenContext,
+  type SnapshotMeta,
+  type SnapshotReader,
+  type SnapshotStore,
+} from '@rsl/core/protocol';
 import { SnapshotService } from './service/snapshot-service.ts';
 import {
   resolveSaveOptions,

@@ -32,6 +32,7 @@ function setUp(machine = new FailingMachine()) {
   };
   const settings = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
   const application = new LocalApplication({
+    group: 'tested',
     self: 1,
     runId: 1,
     limits: defaultLimits,

@@ -76,7 +76,13 @@ class Fixture {
       },
       decodeResult: ([n = 0]: Uint8Array) => n,
     };
-    const api = new ProposalApi<number, number>({ target, codec, clock, logger: silentLogger });
+    const api = new ProposalApi<number, number>({
+      target,
+      codec,
+      clock,
+      logger: silentLogger,
+      source: { group: 'tested', replica: 1 },
+    });
     const recordControl = async (control: string): Promise<void> => {
       this.controls.push(control);
       const error = this.controlOutcomes.shift();

@@ -1,7 +1,13 @@
 /** The options of a client, with their defaults and validation. */
 import type { CallOptions, ReadLevel } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
-import { callOptionNames, checkGroup, checkInteger, mergeWithDefaults, optionValueMax } from '../options.ts';
+import {
+  callOptionNames,
+  checkGroup,
+  checkInteger,
+  mergeWithDefaults,
+  optionValueMax,
+} from '../options.ts';
 import type { ClientConnector } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';

@@ -8,11 +8,7 @@ import type { Logger } from '../ports/logger.ts';
 import { resolveLogger } from '../ports/stderr-logger.ts';
 import { rawCodec } from '../raw-codec.ts';
 import type { SessionId } from '../sessions/session-key.ts';
-import {
-  validateClientOptions,
-  type ClientOptions,
-  type QueryOptions,
-} from './client-options.ts';
+import { validateClientOptions, type ClientOptions, type QueryOptions } from './client-options.ts';
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { QueryApi } from './query-api.ts';
 import { type DiagnosticSource, nameOf, readChannel, trace } from '../diagnostics.ts';

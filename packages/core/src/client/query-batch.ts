@@ -51,7 +51,9 @@ export function executeQueryBatch(
 }
 
 const queryFailedError = (thrown: unknown): RslError =>
-  new QueryFailedError(thrown instanceof Error ? String(thrown) : inspect(thrown), { cause: thrown });
+  new QueryFailedError(thrown instanceof Error ? String(thrown) : inspect(thrown), {
+    cause: thrown,
+  });
 
 /**
  * Shortens a response that does not fit in a frame: keeps the first half of its results, or

@@ -150,6 +150,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     silentLogger,
   );
   const application: LocalApplication = new LocalApplication({
+    group: 'tested',
     self: 1,
     runId: 1,
     limits: merged,

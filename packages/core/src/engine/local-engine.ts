@@ -44,6 +44,7 @@ import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { foreignConfigurationOf, routeFrame } from './inbound.ts';
 import { describeConnections, peerStatusOf } from './members/connection-report.ts';
+import { LogGrowthMonitor } from './log-growth-monitor.ts';
 import { checkMemberCount } from './members/member-count.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
@@ -87,6 +88,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #groupCommit: GroupCommit;
   readonly #catchUpServer: CatchUpServer;
   readonly #diskSpace: DiskSpaceMonitor;
+  readonly #logGrowth: LogGrowthMonitor | undefined;
   readonly #batcher: Batcher;
   readonly #rollbackDetector: RollbackDetector;
   readonly #ticker: Ticker;
@@ -129,6 +131,8 @@ export class LocalEngine implements Engine, TransportEvents {
     );
     this.#catchUpServer = new CatchUpServer(context);
     this.#diskSpace = new DiskSpaceMonitor(limits.logReserveBytes);
+    if (options.support.truncatesLog !== true)
+      this.#logGrowth = new LogGrowthMonitor(options.logger);
     const group = new MemberMonitor(context, options);
     this.#memberMonitor = group;
     this.#batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
@@ -406,7 +410,9 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#memberMonitor.onTick(nowMs);
     const acceptsCommands = !this.#isLogFull() && !this.#diskSpace.isLow;
     this.#batcher.onTick(this.#protocol, acceptsCommands, nowMs);
-    if (this.#diskSpace.update(this.#options.log.info().bytesFree)) {
+    const logInfo = this.#options.log.info();
+    this.#logGrowth?.check(logInfo);
+    if (this.#diskSpace.update(logInfo.bytesFree)) {
       this.#inputs.push({ kind: 'storage', isDiskFull: this.#diskSpace.isLow });
     }
     if (this.#quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
@@ -623,7 +629,9 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#connected.clear();
     this.#application.leadership.end();
     this.#application.close(this.#failure);
-    this.#bootstrapper.close(new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }));
+    this.#bootstrapper.close(
+      new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }),
+    );
     this.#application.emit('stopped', { error: this.#failure });
   }
 

@@ -40,7 +40,9 @@ const workerModuleUrl = new URL(
  * frames. If a transport in use fails, the peer is reported down, and then up again by the same
  * rules. If either transport fails to open, neither is left open.
  */
-export function lanes<Votes extends Transport, Bulk extends Transport>(lanesOptions: LanesOptions<Votes, Bulk>): Factory<LanesTransport<Votes, Bulk>, ProcessContext> {
+export function lanes<Votes extends Transport, Bulk extends Transport>(
+  lanesOptions: LanesOptions<Votes, Bulk>,
+): Factory<LanesTransport<Votes, Bulk>, ProcessContext> {
   checkOptionNames(lanesOptions, { votes: true, bulk: true });
   const { votes, bulk } = lanesOptions;
   for (const [name, transport] of Object.entries({ votes, bulk }))

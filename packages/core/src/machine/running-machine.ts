@@ -142,7 +142,8 @@ export class RunningMachine implements MachineInstance {
     try {
       call = this.codec.decodeCall(view, batch.start(i), batch.end(i));
     } catch (exception) {
-      if (exception instanceof UnknownClassError) throw otherCodeError(exception.message, { cause: exception });
+      if (exception instanceof UnknownClassError)
+        throw otherCodeError(exception.message, { cause: exception });
       return pushUnreadable(exception, this.codec, results);
     }
     const handler = this.#commands.find(call.name);

@@ -1,6 +1,5 @@
 /** Stands in for the application (the state machine and its callers) on the protocol's thread. */
 import { requires } from '@rsl/contracts';
-import type { ReplicaEvents } from '../api.ts';
 import { ByteReader } from '../codec/bytes.ts';
 import { ChecksumHistory } from '../codec/checksum-history.ts';
 import { initialGroupSettings } from '../codec/group-settings.ts';
@@ -83,10 +82,13 @@ export class ApplicationProxy implements Application {
   };
 
   readonly emit: EmitEvent = (event, payload) => {
-    if (event === 'following' || event === 'configuration' || event === 'peer') {
-      const engineEvent = { kind: event, payload: payload as ReplicaEvents[typeof event][0] };
-      this.#options.onEvent(engineEvent as EngineEvent);
-    }
+    if (
+      event === 'following' ||
+      event === 'configuration' ||
+      event === 'peer' ||
+      event === 'alarms'
+    )
+      this.#options.onEvent({ kind: event, payload } as EngineEvent);
   };
 
   /** Handles all records in the ring. Returns true if there were any. */

@@ -31,6 +31,7 @@ function createFixture(overrides: Partial<Limits> = {}) {
   const creditMemory = new SharedArrayBuffer(4);
   const timings = defaultTimings;
   const application = new LocalApplication({
+    group: 'tested',
     self: 1,
     runId: 7,
     limits,

@@ -59,6 +59,7 @@ export class EngineEventQueue {
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');
   const lastDivergenceIndex = events.findLastIndex(({ kind }) => kind === 'divergence');
+  const lastAlarmsIndex = events.findLastIndex(({ kind }) => kind === 'alarms');
   const lastIndexByPeer = new Map(
     events.flatMap((event, index) => (event.kind === 'peer' ? [[event.payload.id, index]] : [])),
   );
@@ -70,6 +71,8 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
         return lastIndexByPeer.get(event.payload.id) === index;
       case 'divergence':
         return index === lastDivergenceIndex;
+      case 'alarms':
+        return index === lastAlarmsIndex;
       case 'configuration':
         return true;
       default:

@@ -39,6 +39,7 @@ function createFixture() {
   const options = { slow: defaultSlowThresholds, limits: defaultLimits, timings: defaultTimings };
   const { counters, metrics } = createInstrumentation(options, clock, silentLogger);
   const application: LocalApplication = new LocalApplication({
+    group: 'tested',
     self: 1,
     runId: 7,
     limits: defaultLimits,

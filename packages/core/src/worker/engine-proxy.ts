@@ -199,7 +199,9 @@ export class EngineProxy implements Engine {
     const { application } = this.#options;
     application.leadership.end();
     application.close(failure);
-    const error = new ClosedError('the replica stopped before bootstrap completed', { cause: failure });
+    const error = new ClosedError('the replica stopped before bootstrap completed', {
+      cause: failure,
+    });
     for (const { reject } of this.#bootstraps.values()) reject(error);
     this.#bootstraps.clear();
     this.#options.send({ kind: 'close' });
@@ -277,6 +279,8 @@ export class EngineProxy implements Engine {
         return application.emit('following', event.payload);
       case 'configuration':
         return application.emit('configuration', event.payload);
+      case 'alarms':
+        return application.emit('alarms', event.payload);
       case 'peer':
         return application.emit('peer', event.payload);
       case 'log':

@@ -17,6 +17,7 @@ import type { FactorySpec } from '../ports/factory-spec.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import type { SerializedError } from './serialized-error.ts';
 import type { StatusUpdate } from './shared-status.ts';
+import type { EventPayload } from '../events.ts';
 
 /** The only record kind in the `slots` ring buffer: a decided slot. */
 export const slotRecordKind = 1;
@@ -65,6 +66,7 @@ export type EngineEvent =
   | { readonly kind: 'divergence'; readonly error: SerializedError | undefined }
   | { readonly kind: 'following'; readonly payload: ReplicaEvents['following'][0] }
   | { readonly kind: 'configuration'; readonly payload: ReplicaEvents['configuration'][0] }
+  | { readonly kind: 'alarms'; readonly payload: EventPayload<'alarms'> }
   | { readonly kind: 'peer'; readonly payload: ReplicaEvents['peer'][0] }
   | {
       readonly kind: 'log';

@@ -3,7 +3,13 @@
  * values and a second scan streams them, so that only their locations have to stay in memory.
  */
 import { CorruptionError, InvalidOptionError, LogTruncatedError, OverloadedError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, type DecidedLog, type Slot, type Value } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type OptionNames,
+  type DecidedLog,
+  type Slot,
+  type Value,
+} from '@rsl/core/protocol';
 import { SlotLocations } from './slot-locations.ts';
 import { inspectLog } from './inspect-log.ts';
 import type {

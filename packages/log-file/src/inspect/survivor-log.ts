@@ -1,5 +1,11 @@
 /** Reads a surviving member's log for disaster recovery, treating its last votes as decided. */
-import { checkOptionNames, type OptionNames, type DecidedLog, type Slot, type SnapshotMeta } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type OptionNames,
+  type DecidedLog,
+  type Slot,
+  type SnapshotMeta,
+} from '@rsl/core/protocol';
 import { abandonedStoreError } from '../format/successor.ts';
 import { type DecidedLogOptions, FileDecidedLog, scanValues } from './decided-log.ts';
 import { TailVotes } from './tail-votes.ts';

@@ -1,6 +1,18 @@
 /** Rebuilds the state at a given slot from a stopped replica's snapshots and log. */
 import { InvalidOptionError, LogTruncatedError, StorageError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, type DecidedLog, type Logger, type Membership, emptyMembership, OfflineState, sameInitialState, type Slot, type SnapshotMeta, type StateMachine } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type OptionNames,
+  type DecidedLog,
+  type Logger,
+  type Membership,
+  emptyMembership,
+  OfflineState,
+  sameInitialState,
+  type Slot,
+  type SnapshotMeta,
+  type StateMachine,
+} from '@rsl/core/protocol';
 import { toError } from '../errors.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { checkLayoutIsKnown, imageLayout } from '../image-layout.ts';
@@ -48,7 +60,15 @@ export interface ReplayResult {
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
 
-const optionNames: OptionNames<ReplayOptions> = { stateMachine: true, log: true, snapshots: true, through: true, skip: true, to: true, logger: true };
+const optionNames: OptionNames<ReplayOptions> = {
+  stateMachine: true,
+  log: true,
+  snapshots: true,
+  through: true,
+  skip: true,
+  to: true,
+  logger: true,
+};
 
 /**
  * Loads the newest valid snapshot at or before slot `through`, then executes the log up to that

@@ -58,7 +58,10 @@ export class ProgressReporter {
   readonly #source: DiagnosticSource;
   #lastBytes = 0;
 
-  constructor(listener: ((progress: SnapshotProgress) => void) | undefined, { group, logger, self }: OpenContext) {
+  constructor(
+    listener: ((progress: SnapshotProgress) => void) | undefined,
+    { group, logger, self }: OpenContext,
+  ) {
     this.#source = { group, replica: self };
     this.#listener = listener;
     this.#logger = logger;

@@ -1,6 +1,11 @@
 /** Copies a snapshot into a backup directory. */
 import { FrameError, silentLogger, StorageError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, emptyMembership, type SnapshotMeta } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type OptionNames,
+  emptyMembership,
+  type SnapshotMeta,
+} from '@rsl/core/protocol';
 import { FileSnapshotStore } from './file-snapshot-store.ts';
 import { nodeFileSystem } from './file-system.ts';
 import { resolveStoreOptions } from './store-options.ts';
@@ -19,7 +24,13 @@ export interface CopySnapshotOptions {
   readonly onBytes?: (bytes: number) => void;
 }
 
-const optionNames: OptionNames<CopySnapshotOptions> = { directory: true, group: true, meta: true, read: true, onBytes: true };
+const optionNames: OptionNames<CopySnapshotOptions> = {
+  directory: true,
+  group: true,
+  meta: true,
+  read: true,
+  onBytes: true,
+};
 
 /**
  * Copies a snapshot, one `read` at a time, and resolves with the new file's path once the file is

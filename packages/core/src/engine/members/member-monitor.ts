@@ -43,7 +43,7 @@ export interface MemberMonitorOptions {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly recovered: Pick<RecoveredState, 'difference'>;
-  readonly application: Pick<Application, 'onReadReady' | 'progress' | 'setDivergence'>;
+  readonly application: Pick<Application, 'emit' | 'onReadReady' | 'progress' | 'setDivergence'>;
 }
 
 /** The polling state of a connected peer. */
@@ -113,7 +113,7 @@ export class MemberMonitor implements GroupView {
     this.#divergenceDetector = new DivergenceDetector(self);
     this.divergenceRecord = new DivergenceRecord(context, options.recovered.difference);
     this.#compatibility = new Compatibility(self, capabilities, applicationVersion, this.#statuses);
-    this.#alarms = new AlarmList(context.logger);
+    this.#alarms = new AlarmList(context.logger, options.application.emit);
     this.readGate = new ReadGate({
       application: options.application,
       awaitsStatus: () => this.#awaitsStatus(),

@@ -1,0 +1,28 @@
+/** Tests that the public functions of this package suggest the name of a misspelt option. */
+import { configChange } from '../src/index.ts';
+import { expect, test } from 'vitest';
+
+const cases: [name: string, typo: string, meant: string, call: (options: never) => unknown][] = [
+  ['configChange', 'linger', 'lingerMs', (options) => configChange(options)],
+  ['an edit', 'remov', 'remove', (options) => configChange().change(options)],
+  [
+    'an added member',
+    'address',
+    'addresses',
+    (options) => configChange().change({ add: [options] }),
+  ],
+  [
+    'a moved member',
+    'address',
+    'addresses',
+    (options) => configChange().change({ move: [options] }),
+  ],
+  ['change', 'timeout', 'timeoutMs', (options) => configChange().change({}, options)],
+];
+
+test.each(cases)('%s rejects %s and suggests %s', async (_, typo, meant, call) => {
+  await expect((async () => call({ [typo]: 1 } as never))()).rejects.toMatchObject({
+    code: 'RSL_INVALID_OPTION',
+    message: expect.stringContaining(`${typo}: unknown option; did you mean ${meant}?`) as string,
+  });
+});

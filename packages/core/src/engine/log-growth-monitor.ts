@@ -1,0 +1,32 @@
+/** Warns about a large log on a replica that has no layer to truncate it. */
+import type { LogStore } from '../ports/log-store.ts';
+import type { Logger } from '../ports/logger.ts';
+
+const MiB = 1024 * 1024;
+const firstWarningBytes = 256 * MiB;
+/** With fewer slots, the size is mostly space that the log has preallocated. */
+const slotsMin = 100;
+
+type LogSize = Pick<ReturnType<LogStore['info']>, 'bytesFree' | 'bytesUsed' | 'lastSlot'>;
+
+export class LogGrowthMonitor {
+  readonly #logger: Logger;
+  #warnedAtBytes: number | undefined;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  /** Warns at 256 MiB or half of the available space, and then at each doubling. */
+  check({ bytesFree, bytesUsed, lastSlot }: LogSize): void {
+    const warnedAt = this.#warnedAtBytes;
+    const dueBytes = warnedAt === undefined ? Math.min(firstWarningBytes, bytesFree) : 2 * warnedAt;
+    if (bytesUsed < Math.max(1, dueBytes) || lastSlot < slotsMin) return;
+    this.#warnedAtBytes = bytesUsed;
+    this.#logger.warn(
+      { bytesUsed, bytesFree },
+      `the log has grown to ${Math.round(bytesUsed / MiB)} MiB, is never truncated, and is ` +
+        'replayed at every start; add snapshots() from @rsl/snapshot to the layers of every member',
+    );
+  }
+}

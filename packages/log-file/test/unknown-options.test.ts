@@ -1,0 +1,19 @@
+/** Tests that the public functions of this package suggest the name of a misspelt option. */
+import { fileLog, sharedFileLog } from '../src/index.ts';
+import { inspectLog, openDecidedLog, openSurvivorLog } from '../src/inspect/index.ts';
+import { expect, test } from 'vitest';
+
+const cases: [name: string, typo: string, meant: string, call: (options: never) => unknown][] = [
+  ['fileLog', 'segmentByte', 'segmentBytes', (options) => fileLog('nowhere', options)],
+  ['sharedFileLog', 'synch', 'sync', (options) => sharedFileLog('nowhere', options)],
+  ['inspectLog', 'vist', 'visit', (options) => inspectLog('nowhere', options)],
+  ['openDecidedLog', 'grup', 'group', (options) => openDecidedLog('nowhere', options)],
+  ['openSurvivorLog', 'snapshots', 'snapshot', (options) => openSurvivorLog('nowhere', options)],
+];
+
+test.each(cases)('%s rejects %s and suggests %s', async (_, typo, meant, call) => {
+  await expect((async () => call({ [typo]: 1 } as never))()).rejects.toMatchObject({
+    code: 'RSL_INVALID_OPTION',
+    message: expect.stringContaining(`${typo}: unknown option; did you mean ${meant}?`) as string,
+  });
+});
