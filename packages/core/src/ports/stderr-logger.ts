@@ -39,9 +39,15 @@ class LevelWriter {
   }
 }
 
-/** A failed write, such as EPIPE, is followed by an `error` event that would end the process. */
+const ignore = (): void => {};
+
+/**
+ * A failed write, such as EPIPE, is followed by an `error` event that would end the process. Other
+ * listeners may not prevent that: the one that a worker thread's pipe adds emits the error again.
+ */
 function onWritten(error: Error | null | undefined): void {
-  if (error && process.stderr.listenerCount('error') === 0) process.stderr.once('error', () => {});
+  if (error && !process.stderr.listeners('error').includes(ignore))
+    process.stderr.on('error', ignore);
 }
 
 function describeFields(fields: object, message: string): string {
