@@ -272,7 +272,7 @@ test('a refusal does not fail a replica that then learns of the existing group',
   expect(await result).toBe('already-bootstrapped');
 });
 
-test('a replica that missed a membership change asks its peers before it rejects a list', async () => {
+test('a replica that missed a membership change asks its peers before it rejects', async () => {
   const { bootstrapper, receive } = createFixture(initial, initial);
   const result = bootstrapper.bootstrap(addresses.slice(1), 10_000);
   bootstrapper.onTick(0, 100);
