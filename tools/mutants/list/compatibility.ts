@@ -151,6 +151,32 @@ export const compatibilityMutants: readonly Mutant[] = [
       replace: 'if (reply.unsentFrameBytes < 0) {',
     },
   ]),
+  ...inFile('packages/core/src/engine/members/member-monitor.ts', limitTests, [
+    {
+      name: 'keeps running although it cannot send its 1b',
+      rule: 'V3',
+      find: "if (kind !== 'learn-reply') this.#sendProblem",
+      replace: "if (kind === '2a') this.#sendProblem",
+    },
+    {
+      name: 'keeps leading although it cannot send its 2a',
+      rule: 'V3',
+      find: "if (kind !== 'learn-reply') this.#sendProblem",
+      replace: "if (kind === '1b') this.#sendProblem",
+    },
+    {
+      name: 'stops because it cannot send a catch-up reply',
+      rule: 'V3',
+      find: "if (kind !== 'learn-reply') this.#sendProblem",
+      replace: "if (kind !== 'nack') this.#sendProblem",
+    },
+    {
+      name: 'raises no alarm for a catch-up reply that it cannot send',
+      rule: 'V3',
+      find: 'unsentReply.atMs < sinceMs',
+      replace: 'unsentReply.atMs < sinceMs + Infinity',
+    },
+  ]),
   ...inFile('packages/core/src/engine/batcher.ts', limitTests, [
     {
       name: "fills batches up to the leader's own batchBytesMax",

@@ -78,7 +78,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #application: Application;
   readonly #outbound = new Outbound(
     () => this.#endpoint,
-    (to, bytes) => this.#memberMonitor.admitFrame(to, bytes),
+    (to, bytes, kind) => this.#memberMonitor.admitFrame(to, bytes, kind),
   );
   readonly #memberMonitor: MemberMonitor;
   readonly #groupCommit: GroupCommit;

@@ -12,9 +12,11 @@ import type { Message } from '../paxos/messages.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { Endpoint, Lane } from '../ports/transport.ts';
 
+type AdmitFrame = (to: ReplicaId, bytes: number, kind: Message['kind']) => boolean;
+
 export class Outbound {
   readonly #endpoint: () => Endpoint | undefined;
-  readonly #admitFrame: (to: ReplicaId, bytes: number) => boolean;
+  readonly #admitFrame: AdmitFrame;
   readonly #writer = new FrameWriter();
   #envelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
@@ -23,11 +25,8 @@ export class Outbound {
   framesSent = 0;
   framesDropped = 0;
 
-  /** `admitFrame` returns false for a frame that would make the recipient close the connection. */
-  constructor(
-    endpoint: () => Endpoint | undefined,
-    admitFrame: (to: ReplicaId, bytes: number) => boolean,
-  ) {
+  /** `admitFrame` returns false for a frame that exceeds the limit of either end. */
+  constructor(endpoint: () => Endpoint | undefined, admitFrame: AdmitFrame) {
     this.#admitFrame = admitFrame;
     this.#endpoint = endpoint;
   }
@@ -53,7 +52,7 @@ export class Outbound {
     }
     const frame = this.#lastFrame;
     if (!carriesValues(message)) return this.#send(to, 'votes', frame);
-    if (this.#admitFrame(to, frameLengthOf(frame))) this.#send(to, 'bulk', frame);
+    if (this.#admitFrame(to, frameLengthOf(frame), message.kind)) this.#send(to, 'bulk', frame);
     else this.framesDropped += 1;
   }
 

@@ -520,13 +520,15 @@ export class Simulation {
   }
 
   #checkReplicas(): void {
-    for (const { id, replica, limits, monotonicityChecker, disk } of this.processes) {
+    for (const process of this.processes) {
+      const { id, replica, limits, monotonicityChecker, disk } = process;
       if (replica === undefined) continue;
       const status = replica.status();
       monotonicityChecker.onStatus(status, this.checkers.time);
       const unwrittenBytes = disk.pendingBytes;
       const longestQueueBytes = this.network.longestQueueBytes(id);
       checkBounds({ status, limits, unwrittenBytes, longestQueueBytes });
+      this.#upgradeFaults.handleAlarms(process, status.alarms);
     }
   }
 

@@ -155,6 +155,52 @@ test('a candidate with lower limits receives the undecided votes in parts', asyn
   expect(group.machine(3).commandCount).toBe(3 + 8 + 1);
 });
 
+describe('a member whose log has a value that exceeds its own new frameBytesMax', () => {
+  const message = expect.stringMatching(
+    /must send member \d a frame of \d+ bytes, but frameBytesMax is 196608 here; raise it/,
+  );
+
+  test.each([
+    ['propose', 150, 4_000],
+    ['report', 4_000, 150],
+  ])('stops if it must %s that value', async (_, timeoutMs1, timeoutMs2) => {
+    const group = await startGroup('inline', [large, large, large]);
+    await group.proposeOnAll();
+    // Only member 1 votes for the value, and every later quorum needs member 1.
+    for (const id of [2, 3]) await group.stop(id);
+    const pending = group.propose(1, 1, bigBytes);
+    await group.wait(20);
+    await group.start(1, { ...small, timings: { electionTimeoutMsMin: timeoutMs1 } });
+    await pending;
+    await group.start(2, { ...large, timings: { electionTimeoutMsMin: timeoutMs2 } });
+    await group.wait(2_000);
+    expect(group.replica(1).status().reason).toEqual({ code: 'RSL_INCOMPATIBLE', message });
+    await group.start(1, large);
+    expect(await group.proposeOnAll()).toEqual([1, 1]);
+    expect(group.machine(2).commandCount).toBe(3 + 1 + 2);
+  });
+
+  test('keeps running and raises an alarm while a lagging member needs that value', async () => {
+    const group = await startGroup('inline', [large, large, large]);
+    await group.proposeOnAll();
+    await group.stop(3);
+    expect(await group.propose(1, 1, bigBytes)).toBe(1);
+    await group.proposeOnAll();
+    await group.wait(600);
+    for (const id of [1, 2]) await group.start(id, small);
+    await group.proposeOnAll();
+    await group.start(3, large);
+    await group.wait(2_000);
+    const alarms = [{ kind: 'frame-too-large', member: 3, message }];
+    for (const id of [1, 2]) expect(group.replica(id).status().alarms).toEqual(alarms);
+    expect(await group.propose(1)).toBe(1);
+    await group.start(2, large);
+    expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
+    await group.wait(6_000);
+    expect(group.alarmsOf(1)).toEqual([]);
+  });
+});
+
 test('a command that must be resent fails if the limit has fallen meanwhile', async () => {
   const group = await startGroup('inline', [large, large, large]);
   await group.proposeOnAll();

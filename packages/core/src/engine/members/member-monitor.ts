@@ -11,6 +11,7 @@ import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
 import type { Support } from '../../options.ts';
 import { emptyMembership, type Membership, type ReplicaId } from '../../paxos/membership.ts';
+import type { Message } from '../../paxos/messages.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { GroupView } from '../batcher.ts';
@@ -56,12 +57,16 @@ interface Poll {
   hasPeerAsked: boolean;
   /** See `StatusReply.unsentFrameBytes`. */
   unsentFrameBytes: number;
+  /** The latest catch-up reply that exceeded this replica's own `frameBytesMax`. */
+  unsentReply?: { readonly problem: string; readonly atMs: number };
 }
 
 /** A clock reading is used for this many status intervals. */
 const readingLifetimeIntervals = 10;
 /** Members get this many status intervals to outvote a difference before reads are refused. */
 const verdictWaitIntervals = 2;
+/** A `frame-too-large` alarm ends this many status intervals after the last unsent reply. */
+const unsentReplyIntervals = 10;
 /** Replicated time raises an alarm if it leads the clocks by this many times `clockSkewMsMax`. */
 const timeAheadFactor = 10;
 
@@ -88,6 +93,8 @@ export class MemberMonitor implements GroupView {
   #skewed: readonly ReplicaId[] = [];
   /** Why this non-member cannot join. It stops later, so a leader can read its status. */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
+  /** Why this replica cannot send a 1b or a 2a. It stops at the next tick. */
+  #sendProblem: string | undefined;
   #checkedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
   #clocksCheckedAtMs = -Infinity;
@@ -184,12 +191,28 @@ export class MemberMonitor implements GroupView {
     return this.#statuses.get(id)?.reply;
   }
 
-  /** Returns false if a frame is too large for a peer. The next reply tells the peer about it. */
-  admitFrame(to: ReplicaId, bytes: number): boolean {
-    if (bytes <= (this.#statuses.get(to)?.reply.frameBytesMax ?? Infinity)) return true;
+  /** Returns false if a frame is too large for either end. A peer learns so from the next reply. */
+  admitFrame(to: ReplicaId, bytes: number, kind: Message['kind']): boolean {
+    const canSend = bytes <= this.#capabilities.frameBytesMax;
+    if (!canSend) this.#onUnsendable(to, bytes, kind);
+    if (bytes <= (this.#statuses.get(to)?.reply.frameBytesMax ?? Infinity)) return canSend;
     const poll = this.#polls.get(to);
     if (poll !== undefined) poll.unsentFrameBytes = Math.max(poll.unsentFrameBytes, bytes);
     return false;
+  }
+
+  /**
+   * The log holds a value from before `frameBytesMax` was lowered. Without its 1b or 2a, this
+   * replica can block the group, so it stops. A catch-up reply only raises an alarm, or one lagging
+   * peer would stop every member that it asks.
+   */
+  #onUnsendable(to: ReplicaId, bytes: number, kind: Message['kind']): void {
+    const problem =
+      `this replica must send member ${to} a frame of ${bytes} bytes, but ` +
+      `frameBytesMax is ${this.#capabilities.frameBytesMax} here; raise it`;
+    const poll = this.#polls.get(to);
+    if (kind !== 'learn-reply') this.#sendProblem ??= problem;
+    else if (poll !== undefined) poll.unsentReply = { problem, atMs: this.#context.clock.nowMs() };
   }
 
   get alarms(): readonly Alarm[] {
@@ -232,6 +255,7 @@ export class MemberMonitor implements GroupView {
   /** Throws the error that must stop this replica, if there is one. */
   onTick(nowMs: number): void {
     const { heartbeatMs, statusIntervalMs } = this.#options.timings;
+    if (this.#sendProblem !== undefined) throw new IncompatibleError(this.#sendProblem);
     if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs) {
       throw new IncompatibleError(this.#joinProblem.problem);
     }
@@ -423,6 +447,12 @@ export class MemberMonitor implements GroupView {
     for (const [member, problem] of this.#compatibility.layerMismatches(this.#membership)) {
       const message = `${problem}; give all members the same layers`;
       alarms.push({ kind: 'layers-differ', member, message });
+    }
+    const { statusIntervalMs } = this.#options.timings;
+    const sinceMs = this.#context.clock.nowMs() - unsentReplyIntervals * statusIntervalMs;
+    for (const [member, { unsentReply }] of this.#polls) {
+      if (unsentReply === undefined || unsentReply.atMs < sinceMs) continue;
+      alarms.push({ kind: 'frame-too-large', member, message: unsentReply.problem });
     }
     this.#alarms.replace(alarms);
   }

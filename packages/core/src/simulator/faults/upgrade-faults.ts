@@ -2,9 +2,11 @@
  * Restarts replicas with other application versions and size limits, one replica or all in turn.
  * It also acts as the operator who upgrades a replica that has stopped with RSL_INCOMPATIBLE.
  */
+import type { Alarm } from '../../api.ts';
 import { frameOverheadBytes, type Limits, payloadBytesMaxOf } from '../../limits.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
+import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
@@ -65,13 +67,25 @@ export class UpgradeFaults {
       if (version >= Math.max(...possible)) return false;
       process.nextVersion = Math.max(process.nextVersion, version + 1, versions.version);
     } else {
-      const isLowered = process.limits.commandBytesMax < largeCommandBytesMax;
-      const canBeTooSmall = this.#context.faultProfile.limitsChange > 0 && isLowered;
-      if (!canBeTooSmall || !message.includes('frameBytesMax')) return false;
+      if (!this.#hasLoweredLimits(process) || !message.includes('frameBytesMax')) return false;
       this.#setLimits(process, largeCommandBytesMax);
     }
     this.incompatibleStops += 1;
     return true;
+  }
+
+  /** Restarts a replica with higher limits if its frames are too small to help a peer catch up. */
+  handleAlarms(process: SimProcess, alarms: readonly Alarm[]): void {
+    const alarm = alarms.find(({ kind }) => kind === 'frame-too-large');
+    if (alarm === undefined) return;
+    check(this.#hasLoweredLimits(process), () => `replica ${process.id}: ${alarm.message}`);
+    this.#setLimits(process, largeCommandBytesMax);
+    void process.close();
+  }
+
+  #hasLoweredLimits({ limits }: SimProcess): boolean {
+    const isEnabled = this.#context.faultProfile.limitsChange > 0;
+    return isEnabled && limits.commandBytesMax < largeCommandBytesMax;
   }
 
   /** Waits until the group runs the highest version that all of its voters support. */
