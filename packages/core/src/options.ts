@@ -112,7 +112,18 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   if (options.peers !== undefined) checkPeers('peers', options.peers, limits.membersMax);
   const support = resolveSupport(options);
   const skips = resolveSkips(options.skip ?? [], options.unskip ?? []);
+  checkStateMachine(options.stateMachine);
   return { limits, timings, slow, skips, support };
+}
+
+function checkStateMachine(machine: object): void {
+  const hasMethod = (name: string): boolean => typeof Reflect.get(machine, name) === 'function';
+  const missing = ['execute', 'save', 'load'].filter((name) => !hasMethod(name));
+  if (missing.length === 0) return;
+  const advice = hasMethod('create')
+    ? 'this is a definition, so pass machine.create()'
+    : 'spreading an instance, as in { ...machine }, drops its methods, so pass the instance itself';
+  throw new InvalidOptionError('stateMachine', `has no method ${missing.join(', ')}; ${advice}`);
 }
 
 function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {

@@ -254,8 +254,10 @@ export class ApplicationError extends Error {
   override readonly name = 'ApplicationError';
   /** A machine-readable code defined by the application, such as `insufficient-funds`. */
   readonly code: string;
-  /** Optional details. Must be encodable by the state machine's codec. */
+  /** Optional details. Data that cannot be sent is left out, and the message then says why. */
   readonly data: unknown;
+  /** As in RslError. The handler has run, so sending the command again would run it again. */
+  readonly outcome = 'executed' satisfies Outcome;
 
   constructor(code: string, message: string, data?: unknown) {
     super(message);

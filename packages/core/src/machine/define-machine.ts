@@ -91,7 +91,7 @@ export function defineMachine(definition: AnyDefinition): Machine {
 
 const createOptionNames: OptionNames<CreateMachineOptions> = { checks: true, onWarning: true };
 
-/** True for the synchronous functions among the options. */
+/** Every option. The value is true if the option must be a synchronous function. */
 const optionNames: OptionNames<AnyDefinition> = {
   state: true,
   classes: false,
@@ -122,6 +122,7 @@ function checkDefinition(definition: AnyDefinition): void {
   }
   checkHandlers('commands', commands);
   checkHandlers('queries', queries);
+  checkTable('classes', definition.classes ?? {}, 'class');
   checkTable('schemas', schemas, 'schema');
   for (const [name, schema] of Object.entries(schemas)) {
     checkDefined(`schemas.${name}`, name, Object.keys(commands));
@@ -188,6 +189,7 @@ function checkVersions(definition: AnyDefinition): void {
   }
   if (typeof migrate !== 'object' || migrate === null)
     throw new InvalidOptionError('migrate', 'expected functions by version, as in { 2(state) {} }');
+  checkTable('migrate', migrate, 'function');
   for (const [target, migration] of Object.entries(migrate)) {
     checkVersion(`migrate.${target}`, Number(target), 2);
     checkFunction(`migrate.${target}`, migration);

@@ -86,12 +86,13 @@ export interface MachineWarning {
   /**
    * - `RSL_UNSUPPORTED_VALUE`: the state holds a value that no snapshot can save.
    * - `RSL_PARTIAL_COMMAND`: a command changed the state and then threw.
+   * - `RSL_SHARED_OBJECT`: the states of two replicas hold the same object, such as a constant.
    */
-  readonly code: 'RSL_UNSUPPORTED_VALUE' | 'RSL_PARTIAL_COMMAND';
+  readonly code: 'RSL_UNSUPPORTED_VALUE' | 'RSL_PARTIAL_COMMAND' | 'RSL_SHARED_OBJECT';
   readonly message: string;
 }
 
-/** How far a state that the machine stores itself has come: slot 0 and version 1 if it is new. */
+/** The last slot that a state on disk includes, and its version. A new state has 0 and 1. */
 export interface StoredPosition {
   readonly slot: Slot;
   readonly version: number;

@@ -19,11 +19,11 @@ export interface Handler {
   readonly ignoresArgument: boolean;
 }
 
-/** `length` would not do, because it leaves out rest parameters and those with defaults. */
+/** Reads the source text, because `run.length` omits rest parameters and those with defaults. */
 function hasOnlyStateParameter(run: Handler['run']): boolean {
   const source = Function.prototype.toString.call(run);
-  const isListed = /^(?:[\w$\s]*\([\w$\s]*\)|[\w$]+\s*=>)/.test(source);
-  return isListed && !/\barguments\b|\[native code]/.test(source);
+  const hasAtMostOneParameter = /^(?:[\w$\s]*\([\w$\s]*\)|[\w$]+\s*=>)/.test(source);
+  return hasAtMostOneParameter && !/\barguments\b|\[native code]/.test(source);
 }
 
 /** Throws RSL_INVALID_OPTION for options that were passed in place of the argument. */

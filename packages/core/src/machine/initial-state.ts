@@ -2,13 +2,13 @@
 import { types } from 'node:util';
 import { InvalidOptionError } from '../errors/errors.ts';
 import type { ClassTable } from '../values/class-table.ts';
-import { saveState } from '../values/state-codec.ts';
+import { saveState, StateLoader } from '../values/state-codec.ts';
 import { compareStates, isBinary, isMap, isObject, pathOf } from './object-contents.ts';
 import { checkSynchronous } from './synchronous.ts';
 
 const createdStates = new WeakSet<object>();
 
-/** For any state. It calls `create` only once, because `create` may open a database. */
+/** Calls `create` only once, because `create` may open a database. */
 export function createState(create: () => unknown): object {
   const state = checkSynchronous('state', create());
   if (!isObject(state)) {
@@ -27,9 +27,20 @@ export function createPlainState(create: () => unknown, classes: ClassTable): ob
   const { path, pairs } = compareStates(state, createState(create));
   const shared = pairs.find(({ object, other }) => object === other && !isImmutable(object));
   if (shared !== undefined) throw sharedError(pathOf(shared));
-  if (path === undefined) return state;
+  const hasConstants = pairs.some(({ object, other }) => object === other);
+  if (path === undefined) return hasConstants ? restoredCopyOf(state, classes) : state;
   const reason = `must return the same data on every call, but ${path} varies; set it in a command`;
   throw new InvalidOptionError('state', reason);
+}
+
+/**
+ * A restored state holds copies of frozen constants. If a new state held the constants themselves,
+ * `===` and the bytes of snapshots would depend on whether a replica had restored a snapshot.
+ */
+function restoredCopyOf(state: object, classes: ClassTable): object {
+  const loader = new StateLoader(classes);
+  for (const part of saveState({ state, version: 1 }, classes)) loader.add(part);
+  return loader.end().state as object;
 }
 
 /** Freezing does not protect the contents of collections, dates and binary values. */

@@ -12,7 +12,7 @@ import {
   UnsupportedValueError,
 } from '../errors/errors.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
-import { ClassTable, type Classes } from '../values/class-table.ts';
+import { ClassTable, type Classes, UnknownClassError } from '../values/class-table.ts';
 import { propertyPath } from '../values/contents.ts';
 import { packTokens, unpackTokens } from '../values/tokens.ts';
 import { readValue, writeValue } from '../values/value-codec.ts';
@@ -22,12 +22,12 @@ import { discardIfPromise } from './synchronous.ts';
 
 export type { Invocation };
 
-/** Recursing into a deeper argument could overflow the stack on some replicas only. */
+/** A handler that recurses into a deeper argument might overflow only some replicas' stacks. */
 export const argumentDepthMax = 256;
 
 export const resultKinds = {
   value: 0,
-  applicationError: 1, // [code, message, data]
+  applicationError: 1, // { code, message, data }
   exception: 2, // The slot. The message is left out, as it varies with the version of Node.
   unreadable: 3,
   unsupportedResult: 4, // The reason.
@@ -60,7 +60,9 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     } catch (cause) {
       throw new CommandUnreadableError(cause);
     }
-    const schema = this.#commands?.get(command.name).schema;
+    const handler = this.#commands?.get(command.name);
+    if (handler !== undefined) checkArgument(handler, command.args);
+    const schema = handler?.schema;
     return schema === undefined ? bytes : this.encodeCommand(command);
   }
 
@@ -91,6 +93,8 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       return packTokens(writeValue([kind], value, name, this.#classes));
     } catch (error) {
       const reason = error instanceof UnsupportedValueError ? error.message : 'reading it failed';
+      if (kind === resultKinds.applicationError && (value as ErrorFields).data !== undefined)
+        return this.encodeResult(kind, withoutData(value as ErrorFields, reason));
       return this.encodeResult(resultKinds.unsupportedResult, reason);
     }
   }
@@ -119,7 +123,11 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
       kind = tokens[0];
       value = readValue(tokens, 1, this.#classes);
     } catch (cause) {
-      throw unusable((cause as Error).message, { cause });
+      const reason = (cause as Error).message;
+      if (kind !== resultKinds.applicationError || !(cause instanceof UnknownClassError))
+        throw unusable(reason, { cause });
+      const tokens = unpackTokens(viewOf(bytes), 0, bytes.length);
+      value = withoutData(readValue(tokens, 1, new AnyClassTable()) as ErrorFields, reason);
     }
     if (kind === resultKinds.value) return value;
     if (kind === resultKinds.exception) throw new CommandExceptionError(value as number);
@@ -140,9 +148,24 @@ export type ErrorFields = Pick<ApplicationError, 'code' | 'message' | 'data'>;
 export function applicationErrorOf(exception: unknown): ErrorFields | undefined {
   try {
     if (!(exception instanceof ApplicationError)) return undefined;
-    return { code: String(exception.code), message: exception.message, data: exception.data };
+    const { code, message, data } = exception;
+    return { code: String(code), message: String(message), data };
   } catch {
     return undefined;
+  }
+}
+
+/** The error itself must arrive. A lost result would suggest that the command had succeeded. */
+export const withoutData = ({ code, message }: ErrorFields, reason: string): ErrorFields => ({
+  code,
+  message: `${message} (the error's data was left out: ${reason})`,
+  data: undefined,
+});
+
+/** Decodes any instance as a plain object, to read the rest of a value that contains one. */
+class AnyClassTable extends ClassTable {
+  override instantiate(): object {
+    return {};
   }
 }
 

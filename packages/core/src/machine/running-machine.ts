@@ -19,21 +19,25 @@ import { checkArgument, HandlerTable } from './handler-table.ts';
 import { createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
+  type ErrorFields,
   type Invocation,
   MachineCodec,
   resultKinds,
   viewOf,
+  withoutData,
 } from './machine-codec.ts';
 import { checkSynchronous } from './synchronous.ts';
 
 type QueryFunction = (state: unknown, args: unknown) => unknown;
 
 const emptyBytes = new Uint8Array(0);
+/** Only the snapshot of a machine that defines `save` has this key. */
+const slotKey = 'rsl:slot';
 
 export class RunningMachine implements StateMachine {
   readonly version: number;
   readonly codec: MachineCodec;
-  /** Defined only if the definition has it, because it tells the replica where the state is. */
+  /** Exists only if the definition has `open`: a replica then assumes that the state is on disk. */
   declare readonly open?: () => Promise<Slot>;
   readonly #definition: AnyDefinition;
   readonly #classes: ClassTable;
@@ -41,10 +45,12 @@ export class RunningMachine implements StateMachine {
   readonly #queries: HandlerTable;
   readonly #checks: MachineChecks | undefined;
   #state: object;
-  /** The application version whose migration the state has had. */
+  /** The application version to which the state has been migrated. */
   #stateVersion = 1;
   /** The last slot that the machine has executed. */
   #slot: Slot = 0;
+  /** Like `#slot`, but 0 after `open` or `load`, from which execution may resume at any slot. */
+  #executedSlot: Slot = 0;
   /** The numbers of commands and of ended sessions in the slot that is executing. */
   #commandCount = 0;
   #endedSessionCount = 0;
@@ -81,6 +87,7 @@ export class RunningMachine implements StateMachine {
     checkInteger('open().version', version, 1, this.version);
     this.#stateVersion = version;
     this.#slot = slot;
+    this.#executedSlot = 0;
     return slot;
   }
 
@@ -102,6 +109,8 @@ export class RunningMachine implements StateMachine {
   }
 
   execute(batch: Batch, results: BatchResults): void {
+    if (batch.slot <= this.#executedSlot) throw reusedInstanceError(batch.slot);
+    this.#executedSlot = batch.slot;
     this.#migrate(batch);
     this.#runHook('beginSlot', batch, 0, this.#definition.beginSlot);
     this.#isChanging = true;
@@ -160,7 +169,7 @@ export class RunningMachine implements StateMachine {
       if (this.#definition.onException === 'stop') throw exception;
       return pushException(exception, batch.slot, this.codec, results);
     }
-    // A result that cannot be encoded is not recorded as an error: other replicas may not try.
+    // A failure to encode is not recorded as an error, because not every replica encodes results.
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }
@@ -242,8 +251,16 @@ export class RunningMachine implements StateMachine {
       const fields = applicationErrorOf(cause);
       if (fields === undefined)
         throw new QueryFailedError(`the query ${name} threw ${textOf(cause)}`, { cause });
-      const data = copyValue(fields.data, 'error.data', this.#classes);
-      throw new ApplicationError(fields.code, fields.message, data);
+      const { code, message, data } = this.#copyError(fields);
+      throw new ApplicationError(code, message, data);
+    }
+  }
+
+  #copyError(fields: ErrorFields): ErrorFields {
+    try {
+      return { ...fields, data: copyValue(fields.data, 'error.data', this.#classes) };
+    } catch (error) {
+      return withoutData(fields, (error as Error).message);
     }
   }
 
@@ -251,7 +268,8 @@ export class RunningMachine implements StateMachine {
 
   save(): Iterable<Uint8Array> {
     const { save } = this.#definition;
-    const state = save === undefined ? this.#state : { slot: this.#slot, saved: save(this.#state) };
+    const state =
+      save === undefined ? this.#state : { [slotKey]: this.#slot, saved: save(this.#state) };
     const encode = this.#checks === undefined ? saveState : saveVerified;
     return encode({ state, version: this.#stateVersion }, this.#classes);
   }
@@ -261,14 +279,17 @@ export class RunningMachine implements StateMachine {
     for await (const chunk of chunks) loader.add(chunk);
     const { state, version } = loader.end();
     const { load } = this.#definition;
+    const hasOwnSave = Object.hasOwn(state as object, slotKey);
+    if (hasOwnSave !== (load !== undefined)) throw otherStorageError(hasOwnSave);
     if (load === undefined) this.#state = state as object;
     else {
-      const { slot, saved } = state as { slot: Slot; saved: never };
+      const { [slotKey]: slot, saved } = state as { [slotKey]: Slot; saved: never };
       this.#isChanging = true;
       checkSynchronous('load', load(this.#state, saved, { slot, version }));
       this.#isChanging = false;
       this.#slot = slot;
     }
+    this.#executedSlot = 0;
     this.#stateVersion = version;
     this.#checks?.onLoaded();
   }
@@ -283,6 +304,18 @@ const otherCodeError = (reason: string, options?: ErrorOptions): Error =>
     `the log holds a command that this code cannot execute (${reason}). Run the code that ` +
       'defines it. A new command needs `version` and `introducedIn`, and an old one must remain',
     options,
+  );
+
+const reusedInstanceError = (slot: Slot): Error =>
+  new Error(
+    `this instance of the machine has already executed slot ${slot}, so another replica uses or ` +
+      'has used it. Call create() for each start of each replica',
+  );
+
+const otherStorageError = (hasOwnSave: boolean): Error =>
+  new Error(
+    `the snapshot was saved by a machine ${hasOwnSave ? 'with' : 'without'} \`save\`, unlike ` +
+      'this one. A release cannot add or remove `save` and `load`; run the earlier code',
   );
 
 function textOf(exception: unknown): string {

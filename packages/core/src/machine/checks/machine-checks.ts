@@ -7,14 +7,15 @@ import type { ClassTable } from '../../values/class-table.ts';
 import { saveState } from '../../values/state-codec.ts';
 import type { AnyDefinition, CommandContext, MachineWarning } from '../definition.ts';
 import type { Handler } from '../handler-table.ts';
+import { pathOf, type Place } from '../object-contents.ts';
 import { runDeterministically } from './determinism.ts';
 import { StateWatch } from './state-watch.ts';
 
-/** Each call earns the right to copy this many entries, and can always copy that many. */
+/** Each call adds this many entries to the budget for copying, and may always copy this many. */
 const entriesPerCall = 128;
 const entriesPerCallMax = 50_000;
 const earnedEntriesMax = 500_000;
-/** Each slot earns the right to encode this many bytes of the state, and more for each command. */
+/** Each slot, and each command in it, adds to the budget for encoding the state. */
 const scanBytesPerSlot = 2_048;
 const scanBytesPerCommand = 256;
 const earnedScanBytesMax = 1024 * 1024;
@@ -22,7 +23,12 @@ const earnedScanBytesMax = 1024 * 1024;
 /** The warnings that the process has printed. The replicas of one definition print each once. */
 const printedWarnings = new WeakMap<AnyDefinition, Set<string>>();
 
+/** For each object of a state, a token of the replica on which it was first seen. */
+const owners = new WeakMap<object, object>();
+
 export class MachineChecks {
+  /** Not `this`, because `owners` would then keep a closed replica's state alive. */
+  readonly #ownerToken = {};
   readonly #classes: ClassTable;
   /** False if the machine saves its own state, which may then hold caches and handles. */
   readonly #isPlain: boolean;
@@ -94,7 +100,22 @@ export class MachineChecks {
     const watch = new StateWatch(state, isThorough ? entriesPerCallMax : entriesPerCall);
     const earned = this.#earnedEntries + entriesPerCall - (isThorough ? watch.cost : 0);
     this.#earnedEntries = Math.min(earned, earnedEntriesMax);
+    if (!this.#warned.has('shared')) this.#checkOwners(watch.places);
     return watch;
+  }
+
+  /** A restore replaces a constant with a copy, after which the replicas' snapshots differ. */
+  #checkOwners(places: readonly Place[]): void {
+    for (const place of places) {
+      const owner = owners.get(place.object);
+      if (owner === undefined) owners.set(place.object, this.#ownerToken);
+      else if (owner !== this.#ownerToken) {
+        const message =
+          `the object at ${pathOf(place)} is also in the state of another replica, so it comes ` +
+          'from outside the state. Replicas will differ after a restore; store a copy instead';
+        return this.#warn('shared', { code: 'RSL_SHARED_OBJECT', message });
+      }
+    }
   }
 
   onSlotEnded(state: object, commandCount: number): void {

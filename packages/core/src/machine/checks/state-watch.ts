@@ -1,7 +1,7 @@
 /**
  * Finds out whether one call changed the state, by comparing shallow copies of its objects. The
- * call works on the real state, so watching cannot affect it. The copies have a size limit. Of a
- * collection beyond the limit only the size is kept and, for a map, the entries that the call uses.
+ * call works on the real state, so watching cannot affect it. The copies have a size limit. For a
+ * larger collection the watch keeps only the size, and the entries of a map that the call uses.
  */
 import { types } from 'node:util';
 import { SnapshotMap } from '../../values/snapshot-map.ts';
@@ -18,6 +18,7 @@ import { type Patch, withPatches } from './patch.ts';
 
 interface Copy extends Place {
   readonly size: number | undefined;
+  readonly isExtensible: boolean;
   /** Undefined if the object was too large to copy. */
   entries: unknown[] | undefined;
 }
@@ -75,7 +76,13 @@ export class StateWatch {
   #add(object: unknown, parent: Place | undefined, key: unknown): void {
     if (!isObject(object) || this.#seen.has(object)) return;
     this.#seen.add(object);
-    this.#copies.push({ object, parent, key, size: sizeOf(object), entries: undefined });
+    const [size, isExtensible] = [sizeOf(object), Object.isExtensible(object)];
+    this.#copies.push({ object, parent, key, size, isExtensible, entries: undefined });
+  }
+
+  /** The objects of the state that the watch has reached. */
+  get places(): readonly Place[] {
+    return this.#copies;
   }
 
   run<T>(call: () => T): T {
@@ -118,6 +125,7 @@ export class StateWatch {
       const path = copy.entries === undefined ? undefined : changedEntryOf(copy, copy.entries);
       if (path !== undefined) return path;
       if (sizeOf(copy.object) !== copy.size) return pathOf(copy);
+      if (Object.isExtensible(copy.object) !== copy.isExtensible) return pathOf(copy);
     }
     return undefined;
   }
