@@ -78,7 +78,9 @@ test('a peer that is added while the device is missing comes up when it returns'
   await until('the removal is detected', () => peer1.counter('deviceRemovals') === 1);
   peer1.addPeer(2, peer2.transport.address);
   await until('a dial has failed', () => peer1.hasLogged('could not connect'));
-  expect(peer1.logLines.map(({ fields }) => fields['reason'])).toContain('there is no RDMA device');
+  expect(peer1.logLines.map(({ fields }) => fields['reason'])).toContain(
+    'cannot connect (there is no RDMA device)',
+  );
   device.restore();
   await until('both peers are up', () => peer1.up.has(2) && peer2.up.has(1));
 });
