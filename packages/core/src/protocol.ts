@@ -51,3 +51,4 @@ export { MultiPaxos } from './paxos/multi-paxos.ts';
 export type { PaxosSettings } from './paxos/settings.ts';
 export { advanceToSnapshot } from './engine/recovery.ts';
 export { checkOptionNames, type OptionNames } from './suggest.ts';
+export { workerEntryOf } from './worker/worker-entry.ts';

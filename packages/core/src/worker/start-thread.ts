@@ -9,6 +9,7 @@ import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { FactorySpec } from '../ports/factory-spec.ts';
 import type { ReplicaSides } from '../running-replica.ts';
 import { type EngineStartupData, startWorkerEngine } from './start-worker-engine.ts';
+import { workerEntryOf } from './worker-entry.ts';
 import { WorkerHandle } from './worker-handle.ts';
 import { transferListOf } from './transfer-list.ts';
 import type { EngineThreadData, WorkerResponse } from './messages.ts';
@@ -80,7 +81,7 @@ function launchWorker(
 function createWorker(workerData: EngineThreadData): Worker {
   try {
     const transferList = [workerData.port];
-    return new Worker(threadFile, { workerData, transferList, name: 'rsl-engine' });
+    return new Worker(workerEntryOf(threadFile), { workerData, transferList, name: 'rsl-engine' });
   } catch (error) {
     if (!(error instanceof DOMException) || error.name !== 'DataCloneError') throw error;
     const reason = `the options cannot be cloned for the engine thread: ${error.message}`;

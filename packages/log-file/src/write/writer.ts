@@ -3,6 +3,7 @@
  * thread cannot be delayed by other work on the main thread or in libuv's pool.
  */
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { workerEntryOf } from '@rsl/core/protocol';
 import type { Durability, FileSystem, FileTask } from '../format/file-system.ts';
 import { runTask, taskSteps } from '../format/file-system.ts';
 import type { WriterRequest, WriterResponse } from './writer-messages.ts';
@@ -120,7 +121,8 @@ export class ThreadWriter implements Writer {
     const { port1, port2 } = new MessageChannel();
     this.#port = port1;
     const workerData = { control: this.#control.buffer, port: port2, durability };
-    this.#worker = new Worker(file, { workerData, transferList: [port2], name: 'rsl-log-writer' });
+    const options = { workerData, transferList: [port2], name: 'rsl-log-writer' };
+    this.#worker = new Worker(workerEntryOf(file), options);
     port1.on('message', (response: WriterResponse) => this.#onResponse(response));
     this.#worker.on('error', (error) => this.#onExit(error));
     this.#worker.on('exit', () => this.#onExit(new Error('the writer thread exited')));

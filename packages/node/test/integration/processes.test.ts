@@ -1,9 +1,10 @@
 /** The bank in separate processes, which are killed, restored from snapshots, closed or broken. */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
 import { connect } from '../../src/index.ts';
 import type { bank } from '../bank.ts';
@@ -93,4 +94,18 @@ test('a fatal error that nobody handles ends the process with the error', async 
     code: 1,
     stderr: expect.stringContaining('RSL_STORAGE_FAILED'),
   });
+});
+
+test('a node and its threads run in a script that is passed with --input-type', async () => {
+  const { dataDir, log, members } = (await TestGroup.create()).options(1, [1]);
+  const options = { id: 1, members, dataDir, log, bootstrap: true, isolation: 'thread' };
+  const script = `
+    import { startNode } from '${new URL('../../src/index.ts', import.meta.url).href}';
+    import { bank } from '${new URL('../bank.ts', import.meta.url).href}';
+    const node = await startNode({ ...${JSON.stringify(options)}, machine: bank });
+    await node.commands.open('alice', { timeoutMs: 60_000 });
+    console.log(await node.queries.balance('alice'));
+    await node.close();`;
+  const args = [...process.execArgv, '--input-type=module', '--eval', script];
+  expect((await promisify(execFile)(process.execPath, args)).stdout).toContain('0n');
 });
