@@ -53,8 +53,9 @@ export interface ChangeResult {
   /** The new configuration. */
   readonly membership: Membership;
   /**
-   * Members that still lacked slots of earlier configurations at the timeout; usually none. Until
-   * they catch up, keep the removed members running, because those may hold the missing slots.
+   * Members that still lack slots of earlier configurations; usually none. Until they catch up,
+   * keep the removed members running, because those may hold the missing slots. A change that
+   * removes a member waits for all until its timeout. Others do not wait for members that are down.
    */
   readonly waitingFor: readonly ReplicaId[];
 }

@@ -305,6 +305,12 @@ const changes: readonly Mutant[] = [
     [refusalsTest, pendingChangesTest],
     [
       {
+        name: 'resolves a removal without waiting for a member that is down',
+        rule: 'R5',
+        find: '!isDown || !keepsAll ||',
+        replace: '!isDown ||',
+      },
+      {
         name: 'reports a change as refused although an earlier leader may have proposed it',
         rule: 'R9',
         find: 'if (hasLeaderChanged) this.#notify(',

@@ -241,7 +241,9 @@ export class ConfigExchange {
     const due = leader === undefined ? [] : this.#pending.takeDueRequests(leader.ballot, nowMs);
     for (const request of due) this.#send(leader?.id ?? 0, request, nowMs);
     this.#coordinator.onTick(view, isQuorumCaughtUp, nowMs);
-    this.#pending.finishCalls(this.#membership, waitingFor, nowMs);
+    const isDown = (id: ReplicaId): boolean =>
+      id !== self && !this.#peers.isConnectedOrUp(id, nowMs);
+    this.#pending.finishCalls(this.#membership, waitingFor, isDown, nowMs);
     if (this.#isRetiring && waitingFor.length === 0) {
       this.#isRetiring = false;
       this.#isRetired = true;

@@ -3,7 +3,13 @@
  * to the current leader until this replica enters a new configuration, so a lost reply is harmless.
  */
 import { ensures } from '@rsl/contracts';
-import { type Ballot, type Membership, type ReplicaId, sameBallot } from '@rsl/core/protocol';
+import {
+  type Ballot,
+  type Membership,
+  memberOf,
+  type ReplicaId,
+  sameBallot,
+} from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type {
   ChangeSubmission,
@@ -47,6 +53,15 @@ function findOutcome(latest: Membership, { base, target }: PendingChange): Membe
   const candidate = cookie === undefined ? withoutCookie : { ...withoutCookie, cookie };
   const isAmbiguous = cookie !== target.cookie && matchesTarget(previous, candidate, base);
   return isAmbiguous ? undefined : previous;
+}
+
+/**
+ * A caller may shut down the removed members once its call resolves, so a removal waits for every
+ * member. Other changes do not wait for an old member that is down, which may never return.
+ */
+function mustWaitFor({ base, target }: PendingChange, id: ReplicaId, isDown: boolean): boolean {
+  const keepsAll = base.members.every((old) => memberOf(target, old.id, old.store) !== undefined);
+  return !isDown || !keepsAll || !base.members.some((old) => old.id === id);
 }
 
 export class PendingChanges {
@@ -124,11 +139,17 @@ export class PendingChanges {
     }
   }
 
-  /** Answers each call that has timed out, or whose change is applied with `waitingFor` empty. */
-  finishCalls(membership: Membership, waitingFor: readonly ReplicaId[], nowMs: number): void {
-    for (const { deadlineMs, isApplied, lagging, requestId } of this.#changes.values()) {
-      const isTimedOut = nowMs >= deadlineMs;
-      if (!isTimedOut && !(isApplied && waitingFor.length === 0)) continue;
+  /** Answers each call that has timed out, or whose change is applied and waits for no member. */
+  finishCalls(
+    membership: Membership,
+    waitingFor: readonly ReplicaId[],
+    isDown: (id: ReplicaId) => boolean,
+    nowMs: number,
+  ): void {
+    for (const change of this.#changes.values()) {
+      const { deadlineMs, isApplied, lagging, requestId } = change;
+      const isDone = isApplied && waitingFor.every((id) => !mustWaitFor(change, id, isDown(id)));
+      if (!isDone && nowMs < deadlineMs) continue;
       this.#changes.delete(requestId);
       if (isApplied) this.#notify({ kind: 'changed', requestId, membership, waitingFor });
       else this.#notify({ kind: 'unfinished', requestId, lagging });

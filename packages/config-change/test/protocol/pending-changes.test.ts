@@ -51,8 +51,18 @@ test('a change continues after the leader crashes', () => {
   cluster.restart(4);
   cluster.wait(1_000);
   expect(cluster.checker.newestConfiguration.number).toBe(2);
+  // The change removes no member, so the call does not wait for the crashed one.
+  expect(cluster.outcome(call)).toMatchObject({ kind: 'changed', waitingFor: [1] });
+});
+
+test('a call that removes a member waits even for a member that is down', () => {
+  const cluster = createCluster();
+  cluster.crash(3);
+  const call = cluster.change(1, { remove: [2], add: [memberAddressOf(4)] });
+  cluster.wait(5_000);
+  expect(cluster.checker.newestConfiguration.number).toBe(2);
   expect(cluster.outcome(call)).toBeUndefined();
-  cluster.restart(1);
+  cluster.restart(3);
   cluster.wait(3_000);
   expect(cluster.outcome(call)).toMatchObject({ kind: 'changed', waitingFor: [] });
 });
