@@ -146,8 +146,15 @@ export interface Alarm {
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time follows a slow clock.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
    * - `layers-differ`: `member` and this replica have different layers.
+   * - `other-group`: the connected replica `member` belongs to another group of the same name.
    */
-  readonly kind: 'diverged' | 'clock-skew' | 'clocks-disagree' | 'time-ahead' | 'layers-differ';
+  readonly kind:
+    | 'diverged'
+    | 'clock-skew'
+    | 'clocks-disagree'
+    | 'time-ahead'
+    | 'layers-differ'
+    | 'other-group';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;

@@ -2,7 +2,8 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { expect, onTestFinished, test } from 'vitest';
 import { ReplicaDiagnostics } from '../src/diagnostics.ts';
-import { bytesOf, Cluster, clusterMode, until } from './cluster.ts';
+import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
+import { bytesOf, Cluster, clusterMode, peerAddressOf, until } from './cluster.ts';
 
 function record(name: string): object[] {
   const messages: object[] = [];
@@ -45,3 +46,41 @@ test('publishes an alarm when the first side raises it and when the last side en
       diagnostics.prepare({ kind: 'alarms', payload: { side, alarms } })?.();
   expect(messages).toEqual([true, false].map((isActive) => ({ ...source, alarm, isActive })));
 });
+
+test('traces the calls of a client once, in the client', async () => {
+  clusterMode.useWorker = false;
+  const cluster = await new Cluster({ clientNetwork: new MemoryClientNetwork() }).bootstrap();
+  onTestFinished(() => cluster.close());
+  const commands = record('tracing:rsl:command:asyncEnd');
+  const reads = record('tracing:rsl:read:asyncEnd');
+  const client = cluster.client();
+  const command = bytesOf('a');
+  const result = await client.propose(command);
+  await client.close();
+  const error = await client.query(command).catch((reason: unknown) => reason);
+  expect(error).toMatchObject({ code: 'RSL_CLOSED' });
+  expect(commands).toEqual([{ group: 'tested', command, result }]);
+  expect(reads).toEqual([{ group: 'tested', level: 'linearizable', error }]);
+});
+
+test.each([false, true])(
+  'two groups of the same name raise an alarm on both sides (worker: %s)',
+  async (useWorker) => {
+    clusterMode.useWorker = useWorker;
+    const messages = record('rsl:alarm');
+    const cluster = await new Cluster({ replicas: 2 }).bootstrap();
+    onTestFinished(() => cluster.close());
+    await Promise.all([cluster.stop(1), cluster.stop(2)]);
+    cluster.disks.delete(1);
+    await (await cluster.start(1)).bootstrap([peerAddressOf(1)]);
+    await cluster.start(2);
+    await until('both alarms', () => messages.length === 2);
+    for (const replica of [1, 2]) {
+      const alarm = expect.objectContaining({ kind: 'other-group', member: 3 - replica });
+      expect(messages).toContainEqual({ group: 'tested', replica, alarm, isActive: true });
+    }
+    await cluster.stop(1);
+    await until('the end of the alarm', () => messages.length === 3);
+    expect(messages[2]).toMatchObject({ replica: 2, isActive: false });
+  },
+);

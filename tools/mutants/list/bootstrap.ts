@@ -123,4 +123,17 @@ const diskSpace = inFile(
   ],
 );
 
-export const bootstrapMutants: readonly Mutant[] = [...bootstrapper, ...diskSpace];
+const otherGroup = inFile(
+  'packages/core/src/engine/members/member-monitor.ts',
+  ['packages/core/test/diagnostics.test.ts'],
+  [
+    {
+      name: 'stays silent about a second group of the same name',
+      rule: 'S10',
+      find: 'this.#otherGroups.set(from, group);',
+      replace: '',
+    },
+  ],
+);
+
+export const bootstrapMutants: readonly Mutant[] = [...bootstrapper, ...otherGroup, ...diskSpace];

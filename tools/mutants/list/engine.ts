@@ -261,8 +261,8 @@ const inbound = inFile(
     {
       name: 'accepts frames from another group',
       rule: 'S10',
-      find: 'if (frame.group !== envelope.group) return',
-      replace: "if (frame.group === '') return",
+      find: 'if (frame.group !== envelope.group)',
+      replace: "if (frame.group === '')",
     },
     {
       name: 'accepts a message in another proposer’s ballot',

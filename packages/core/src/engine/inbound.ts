@@ -3,7 +3,7 @@ import { channels, type Envelope, type Frame, readFrame } from '../codec/frame.t
 import { type EngineMessage, readEngineMessage } from '../codec/engine-codec.ts';
 import { readMessage } from '../codec/message-codec.ts';
 import type { Input } from '../paxos/input.ts';
-import { type Membership, memberOf, type ReplicaId } from '../paxos/membership.ts';
+import { type GroupId, type Membership, memberOf, type ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
@@ -16,7 +16,14 @@ export type RoutedFrame =
   /** For a layer (protocol plug-in): its own message, or one sent in another configuration. */
   | { readonly to: 'layer'; readonly input: LayerInput }
   /** The frame is dropped. `reason` names the counter. `configuration` is set if it differs. */
-  | { readonly to: 'none'; readonly reason: string; readonly configuration?: number };
+  | { readonly to: 'none'; readonly reason: string; readonly configuration?: number }
+  /** The frame is dropped, because the sender's group has the same name but another ID. */
+  | {
+      readonly to: 'none';
+      readonly reason: string;
+      readonly configuration?: undefined;
+      readonly otherGroup: GroupId;
+    };
 
 /**
  * Votes, promises and heartbeats are accepted only from members of the current configuration.
@@ -38,7 +45,8 @@ export function routeFrame(
     return { to: 'none', reason: 'framesDroppedUnknownKind' };
   }
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
-  if (frame.group !== envelope.group) return { to: 'none', reason: 'framesDroppedWrongGroup' };
+  if (frame.group !== envelope.group)
+    return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
   if (frame.channel === channels.paxos) {
     const isSameConfiguration =
       frame.configuration === envelope.configuration && frame.fingerprint === envelope.fingerprint;

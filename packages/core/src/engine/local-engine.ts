@@ -268,9 +268,9 @@ export class LocalEngine implements Engine, TransportEvents {
     const { membership } = this.#membershipTracker;
     const routed = routeFrame(from, bytes, envelope, membership, layers);
     const configuration = foreignConfigurationOf(routed);
-    if (configuration > membership.number) {
+    if (configuration > membership.number)
       this.#runOrFail(() => this.#memberMonitor.onLaterConfiguration(from.id, configuration));
-    }
+    if ('otherGroup' in routed) this.#memberMonitor.onOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);

@@ -10,7 +10,13 @@ import type { Capabilities, StatusReply, StatusRequest } from '../../codec/statu
 import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
 import type { Support } from '../../options.ts';
-import { emptyMembership, type Membership, type ReplicaId } from '../../paxos/membership.ts';
+import {
+  emptyMembership,
+  type GroupId,
+  type Membership,
+  noGroup,
+  type ReplicaId,
+} from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { GroupView } from '../batcher.ts';
@@ -71,6 +77,8 @@ export class MemberMonitor implements GroupView {
   readonly #capabilities: Capabilities;
   readonly #polls = new Map<ReplicaId, Poll>();
   readonly #statuses = new Map<ReplicaId, PeerStatus>();
+  /** The group IDs of the connected peers that belong to another group of the same name. */
+  readonly #otherGroups = new Map<ReplicaId, GroupId>();
   readonly #quorumClock: QuorumClock;
   readonly #divergenceDetector: DivergenceDetector;
   readonly #compatibility: Compatibility;
@@ -214,6 +222,7 @@ export class MemberMonitor implements GroupView {
     const status = this.#statuses.get(id);
     if (status !== undefined) status.isCurrent = false;
     this.#polls.delete(id);
+    if (this.#otherGroups.delete(id)) this.#updateAlarms();
     if (isUp) {
       const connectedAtMs = wholeMs(this.#context.clock.nowMs());
       const poll: Poll = {
@@ -341,6 +350,13 @@ export class MemberMonitor implements GroupView {
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
+  /** Called for a frame from another group. Both sides get one, as each requests a status. */
+  onOtherGroup(from: ReplicaId, group: GroupId): void {
+    if (group === noGroup || this.#otherGroups.has(from)) return;
+    this.#otherGroups.set(from, group);
+    this.#updateAlarms();
+  }
+
   #isMember(id: ReplicaId): boolean {
     return this.#membership.members.some((member) => member.id === id);
   }
@@ -423,6 +439,14 @@ export class MemberMonitor implements GroupView {
     for (const [member, problem] of this.#compatibility.layerMismatches(this.#membership)) {
       const message = `${problem}; give all members the same layers`;
       alarms.push({ kind: 'layers-differ', member, message });
+    }
+    for (const [member, group] of this.#otherGroups) {
+      const message =
+        `two groups have the same name: replica ${member} belongs to ${group}, and this replica ` +
+        `to ${this.#membership.group}. They share no data, and clients may reach either. If one ` +
+        'was created by mistake, stop its members, move their data away, and start them with ' +
+        'the members of the other group. If they are unrelated, correct their addresses';
+      alarms.push({ kind: 'other-group', member, message });
     }
     this.#alarms.replace(alarms);
   }
