@@ -19,7 +19,7 @@ import {
 } from '@rsl/core/client';
 import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
 import { type TcpClientOptions, tcpConnector } from '@rsl/transport-tcp';
-import { parseHostPort } from './addresses.ts';
+import { describe, isRecord, parseHostPort } from './addresses.ts';
 import { defaultGroup, hasMethod, withOptionPrefix } from './options.ts';
 
 /** Options for `connect`. Only `addresses` is required. */
@@ -94,6 +94,8 @@ export function connect<M extends Machine = Machine>(options: ConnectOptions<M>)
 
 function resolveConnector({ addresses, logger, transport = {} }: ConnectOptions): ClientConnector {
   if (hasMethod(transport, 'connect')) return transport as ClientConnector;
+  if (!isRecord(transport))
+    throw new InvalidOptionError('transport', `expected an object, got ${describe(transport)}`);
   if (Array.isArray(addresses)) for (const text of addresses) parseHostPort('addresses', text);
   const options = { ...(transport as TcpClientOptions), ...(logger && { logger }) };
   return withOptionPrefix('transport', () => tcpConnector(options));

@@ -1,6 +1,7 @@
 /**
  * Gets a node into its group in the background: creates the group at the first start, and logs what
- * the node is waiting for. A node that has no group asks every connected peer for it by itself.
+ * the node is waiting for. Joining an existing group needs no help here, because a replica without
+ * a group keeps asking its connected peers for theirs.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';

@@ -1,4 +1,5 @@
 /** `node.members`: lists and changes the members of the group, through @rsl/config-change. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ChangeCallOptions, ConfigChange, MembersEdit } from '@rsl/config-change';
 import {
   IllegalChangeError,
@@ -44,17 +45,17 @@ export interface MembersChangeResult {
   /** The number of the configuration (the set of members) that the group has now. */
   readonly configuration: number;
   /**
-   * Members that had not caught up by the timeout; usually none. Until they have, keep the removed
-   * members running.
+   * Members that have not caught up, usually because they are down. Until they have, keep the
+   * removed members running. A change that removes a member waits for them until its timeout.
    */
   readonly waitingFor: readonly ReplicaId[];
 }
 
 /**
  * The members of the group. A change can be made on any node, and needs a majority of the voters.
- * It takes up to `timeoutMs`, 60,000 by default. It rejects with RSL_INVALID_OPTION, with
- * RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if nothing changed, or with RSL_CHANGE_UNFINISHED if the
- * change has not taken effect but still may.
+ * It waits for any other change in progress, and takes up to `timeoutMs`, 60,000 by default. It
+ * rejects with RSL_INVALID_OPTION, with RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if nothing changed, or
+ * with RSL_CHANGE_UNFINISHED if the change has not taken effect but still may.
  */
 export interface Members {
   /** The members as this node knows them, in order of ID. Empty until it has found its group. */
@@ -93,6 +94,7 @@ export interface Members {
 }
 
 const defaultTimeoutMs = 60_000;
+const retryDelayMs = 200;
 
 const changeNames: OptionNames<MembersChange> = {
   remove: true,
@@ -115,11 +117,18 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
   const change: Members['change'] = async (changes, options = {}) => {
     const edit = parseChange(changes, options);
     const { role: _, timeoutMs = defaultTimeoutMs, ...rest } = options;
-    const startMs = performance.now();
-    // The barrier waits for the group to exist, and for this node to learn of all earlier changes.
-    await replica.barrier('linearizable', { timeoutMs });
-    const remainingMs = Math.max(1, Math.round(timeoutMs - (performance.now() - startMs)));
-    return applyEdit(replica, layer, edit, { ...rest, timeoutMs: remainingMs });
+    const deadlineMs = performance.now() + timeoutMs;
+    const remainingMs = (): number => Math.max(1, Math.round(deadlineMs - performance.now()));
+    for (let barrierMs = timeoutMs; ; barrierMs = remainingMs()) {
+      // The barrier waits for the group to exist, and for this node to learn of earlier changes.
+      await replica.barrier('linearizable', { timeoutMs: barrierMs });
+      try {
+        return await applyEdit(replica, layer, edit, { ...rest, timeoutMs: remainingMs() });
+      } catch (error) {
+        if (!isBlockedByOtherChange(error) || remainingMs() < 2 * retryDelayMs) throw error;
+      }
+      await sleep(retryDelayMs);
+    }
   };
   return {
     list: () =>
@@ -137,6 +146,11 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
     layer,
   };
 }
+
+/** The other change may also be one that has just timed out, which the leader drops a bit later. */
+const isBlockedByOtherChange = (error: unknown): boolean =>
+  error instanceof IllegalChangeError &&
+  (error.rule === 'one-at-a-time' || error.rule === 'follows-the-newest');
 
 function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   checkOptionNames(change, changeNames);

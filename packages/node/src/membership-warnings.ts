@@ -3,10 +3,16 @@ import type { EventEmitter } from 'node:events';
 import type { Logger, PeerAddress, Replica, ReplicaEvents } from '@rsl/core';
 import { peerAddressOf } from './addresses.ts';
 
-/** `listed` is this node's entry in the `members` option, if it has one. */
+export interface ListedNode {
+  /** This node's entry in the `members` option, if it has one. */
+  readonly listed: PeerAddress | undefined;
+  /** Whether this node, if started without data, would create a group of only itself. */
+  readonly bootstrapsAlone: boolean;
+}
+
 export function logMembershipProblems(
   replica: Pick<Replica, 'status'> & EventEmitter<ReplicaEvents>,
-  listed: PeerAddress | undefined,
+  { bootstrapsAlone, listed }: ListedNode,
   logger: Logger,
 ): void {
   let checkedConfiguration = 0;
@@ -23,6 +29,13 @@ export function logMembershipProblems(
       return logger[listed === undefined ? 'info' : 'warn']({ event: 'non-voter', store }, message);
     }
     wasMember = true;
+    if (bootstrapsAlone && members.length > 1) {
+      logger.warn(
+        { event: 'stale-members' },
+        'the group has grown, but the `members` option lists only this node, which could create ' +
+          'a second group after losing its data; list the other members, or pass bootstrap: false',
+      );
+    }
     // A member can vote only with the store (the log on its disk) that the configuration lists.
     if (member.store !== store) {
       logger.warn(

@@ -18,7 +18,7 @@ export interface Network {
   readonly transport: Factory<Transport>;
   readonly clients: Factory<ClientListener> | undefined;
   /** The clients' address is also that of a replaced transport, which may bind it first. */
-  readonly mayConflict?: boolean;
+  readonly mayClientPortBeTaken?: boolean;
 }
 
 /** `own` is this node's entry in `members`. Opens nothing. Throws RSL_INVALID_OPTION. */
@@ -38,7 +38,7 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
     return {
       transport: options.transport as Factory<Transport>,
       clients: listenerAt(hasOwnClientPort ? clientAddress : (listen ?? clientAddress)),
-      mayConflict: needsDefaultListener && !hasOwnClientPort,
+      mayClientPortBeTaken: needsDefaultListener && !hasOwnClientPort,
     };
   }
   const settings = resolveTcpOptions(options, listen ?? peerAddress);

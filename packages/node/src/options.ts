@@ -47,12 +47,10 @@ const optionNames: OptionNames<NodeOptions> = {
   ...sharedOptionNames,
 };
 
-const logLevels = ['debug', 'info', 'warn', 'error'];
-
 /** Returns the parsed `members`. Throws RSL_INVALID_OPTION. */
 export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   checkOptionNames(options, optionNames);
-  const { bootstrap, dataDir, id, limits, listen, logger } = options;
+  const { bootstrap, dataDir, id, limits, listen } = options;
   checkId('id', id);
   for (const name of ['allowPlaintext', 'bootstrap', 'checks', 'renewsLostStores'] as const) {
     if (options[name] === undefined || typeof options[name] === 'boolean') continue;
@@ -65,10 +63,9 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   }
   if (dataDir !== undefined && (typeof dataDir !== 'string' || !/^[^\0]+$/.test(dataDir)))
     throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
-  if (logger !== undefined && !logLevels.every((level) => hasMethod(logger, level)))
-    throw new InvalidOptionError('logger', `expected the methods ${logLevels.join(', ')}`);
   if (listen !== undefined) parseHostPort('listen', listen);
   const members = parseMembers('members', options.members);
+  if (!hasMethod(options.transport, 'open')) for (const member of members) checkTcpMember(member);
   const membersMax = limits?.membersMax ?? defaultLimits.membersMax;
   if (members.length > membersMax) {
     const reason = `expected at most ${membersMax} (limits.membersMax), got ${members.length}`;
@@ -77,6 +74,19 @@ export function checkNodeOptions(options: NodeOptions): readonly PeerAddress[] {
   if (bootstrap === true && !members.some((member) => member.id === id))
     throw new InvalidOptionError('bootstrap', `requires \`members\` to list this node (ID ${id})`);
   return members;
+}
+
+/** `rdma` is allowed so that one list serves a group that is switching its transport. */
+const addressNames = { tcp: true, client: true, rdma: true };
+
+/** With the default transport, a member without a TCP address could never be reached. */
+function checkTcpMember({ addresses, id }: PeerAddress): void {
+  checkOptionNames(addresses, addressNames, `members.${id}.`);
+  if (addresses.tcp !== undefined) return;
+  throw new InvalidOptionError(
+    `members.${id}`,
+    'has no `tcp` address; add one, or pass `transport`',
+  );
 }
 
 export const sharedOptionsOf = (options: NodeOptions): SharedReplicaOptions =>

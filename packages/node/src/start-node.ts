@@ -47,7 +47,8 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   // Subscribe before the next await, so that no event of the replica is missed.
   const node = new RunningNode({ replica, instance, snapshots, configChange: changes });
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
-  logMembershipProblems(replica, own, logger);
+  const bootstrapsAlone = bootstrap !== false && own !== undefined && members.length === 1;
+  logMembershipProblems(replica, { listed: own, bootstrapsAlone }, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
     node.clients = await serve(replica, network, stateMachine, logger);
@@ -75,7 +76,7 @@ async function finishStart(node: RunningNode, finish: () => Promise<void>): Prom
 
 async function serve(
   replica: NodeReplica,
-  { clients: listen, mayConflict = false }: Network,
+  { clients: listen, mayClientPortBeTaken = false }: Network,
   stateMachine: StateMachine,
   logger: Logger,
 ): Promise<ClientServer | undefined> {
@@ -83,7 +84,8 @@ async function serve(
   try {
     return await serveClients(replica, { listen, stateMachine, logger });
   } catch (err) {
-    if (!mayConflict || !(err instanceof RslError) || err.code !== 'RSL_LISTEN_FAILED') throw err;
+    if (!mayClientPortBeTaken || !(err instanceof RslError) || err.code !== 'RSL_LISTEN_FAILED')
+      throw err;
     logger.warn(
       { event: 'no-clients', error: err.message },
       'serving no clients, because their address is in use, probably by the replaced transport; ' +

@@ -50,6 +50,8 @@ test.each<[object, RegExp]>([
   [{ timings: { heartbeat: 1 } }, /^timings\.heartbeat: .*did you mean heartbeatMs\?/],
   [{ isolation: 'process' }, /^isolation: /],
   [{ logger: {} }, /^logger/],
+  [{ members: { 1: { tcp: 'localhost:1', clinet: 'localhost:2' } } }, /did you mean client/],
+  [{ members: { 1: 'localhost:1', 2: { client: 'localhost:2' } } }, /^members.2: has no `tcp`/],
 ])('startNode rejects %o before it creates anything', async (options, message) => {
   const group = await TestGroup.create();
   await expect(group.start(1, [1, 2, 3], options as BankOptions)).rejects.toMatchObject({

@@ -223,7 +223,12 @@ export class ConnectError extends RslError {
 export class ListenError extends RslError {
   override readonly name = 'ListenError';
   constructor(address: string, cause: unknown) {
-    super('RSL_LISTEN_FAILED', 'none', `cannot listen on ${address}: ${String(cause)}`, { cause });
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    const isInUse = (cause as { readonly code?: unknown } | undefined)?.code === 'EADDRINUSE';
+    const advice = isInUse ? '; stop the process that uses this port, or choose another' : '';
+    super('RSL_LISTEN_FAILED', 'none', `cannot listen on ${address}: ${reason}${advice}`, {
+      cause,
+    });
   }
 }
 

@@ -1,5 +1,6 @@
 /** The default `Logger`, which writes warnings and errors to stderr. */
 import { inspect } from 'node:util';
+import { InvalidOptionError } from '../errors/errors.ts';
 import type { Logger } from './logger.ts';
 
 /** Each level has its own budget, so that a flood of warnings cannot hide an error. */
@@ -96,12 +97,19 @@ const createLogger = (source: string): Logger => ({
  */
 export const stderrLogger: Logger = createLogger('');
 
-/** Applies the default to a `logger` option. Lines on stderr then name the group and `member`. */
+const levels = ['debug', 'info', 'warn', 'error'] as const;
+
+/**
+ * Applies the default to a `logger` option. Lines on stderr then name the group and `member`.
+ * Throws RSL_INVALID_OPTION if the logger lacks a method.
+ */
 export function resolveLogger(
   logger: Logger | undefined,
   group: string,
   member: number | 'client',
 ): Logger {
+  if (logger !== undefined && levels.some((level) => typeof logger?.[level] !== 'function'))
+    throw new InvalidOptionError('logger', `expected the methods ${levels.join(', ')}`);
   if (logger !== undefined && logger !== stderrLogger) return logger;
   return createLogger(` [group ${group}, ${member === 'client' ? member : `replica ${member}`}]`);
 }

@@ -184,3 +184,74 @@ test('a client that knows one follower finds a leader that was added later', asy
   await expect.poll(() => client.client.connectedTo).toBe(group.address(2));
   await client.close();
 });
+
+test('a second group that a wiped node creates raises alarms, and can be undone', async () => {
+  const group = await TestGroup.create();
+  const first = await group.startWithAccount([1]);
+  for (const id of [2, 3]) await group.start(id, three);
+  expect(group.warnings.join()).not.toContain('lists only this node');
+  await first.members.add(group.members(2, 3));
+  expect(group.warnings.join()).toMatch(/1: the group has grown.*lists only this node/);
+  await Promise.all([group.stop(2, 3), group.wipe(1)]);
+  await (await group.start(1, [1])).commands.open('alice', patiently);
+  for (const id of [2, 3]) await group.start(id, three);
+  for (const id of three)
+    await expect.poll(() => group.warnings.join()).toContain(`${id}: two groups have the same`);
+  expect(await group.balanceOn(2)).toBe(5n);
+  await group.wipe(1);
+  await group.start(1, three);
+  expect(await group.balanceOn(1)).toBe(5n);
+  for (const id of three) await expect.poll(() => group.node(id).status().alarms).toEqual([]);
+});
+
+test('no write is lost if every disk is wiped in turn, each after the last renewal', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  for (const id of three) {
+    await group.wipe(id);
+    const node = await group.start(id, three);
+    await expect.poll(isVoting(group, id)).toBe(true);
+    await node.commands.deposit({ id: 'alice', amount: 1n }, patiently);
+    for (const other of three) expect(await group.balanceOn(other)).toBe(5n + BigInt(id));
+  }
+});
+
+test('a change waits for other changes, including one that has just timed out', async () => {
+  const group = await TestGroup.create();
+  const { members } = await group.startWithAccount([1, 2]);
+  for (const id of [3, 4, 5]) await group.start(id, [1, 2, id]);
+  const neverStarted = members.add(group.members(6), { timeoutMs: 1_000 });
+  await expect(neverStarted).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
+  await Promise.all([
+    members.add(group.members(3)),
+    members.add(group.members(4)),
+    group.node(2).members.add(group.members(5)),
+  ]);
+  expect(await group.balanceOn(1)).toBe(5n);
+  expect(idsOf(group.node(1))).toEqual([1, 2, 3, 4, 5]);
+});
+
+test('a dead member is replaced in two steps, neither of which waits for it', async () => {
+  const group = await TestGroup.create();
+  const { members } = await group.startWithAccount(three);
+  await group.stop(3);
+  await group.start(4, four);
+  const forADay = { timeoutMs: 86_400_000 };
+  expect(await members.add(group.members(4), forADay)).toMatchObject({ waitingFor: [3] });
+  expect(await members.remove(3, forADay)).toEqual({ configuration: 3, waitingFor: [] });
+});
+
+test('a node that missed two changes finds the group from its first list', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  await group.balanceOn(3);
+  await group.stop(3);
+  const added = await group.start(4, four);
+  await added.members.add(group.members(4));
+  expect(await added.members.remove(1, { timeoutMs: 5_000 })).toMatchObject({ waitingFor: [3] });
+  await added.commands.deposit({ id: 'alice', amount: 1n }, patiently);
+  await group.stop(1, 2, 4);
+  await group.start(3, three);
+  await group.start(4, four);
+  expect(await group.balanceOn(3)).toBe(6n);
+});

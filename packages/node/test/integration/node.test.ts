@@ -1,4 +1,5 @@
 /** The methods, events and replaceable parts of a node, and `connect`. */
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -124,4 +125,19 @@ test('a byte-level state machine runs too, and its failure is an `error` event',
   const failed = once(node, 'error');
   await expect(node.replica.propose(Uint8Array.of(1, 2))).rejects.toThrow();
   expect(await failed).toMatchObject([{ code: 'RSL_STATE_MACHINE_FAILED' }]);
+});
+
+test('saving and loading a snapshot is published on `rsl:snapshot`', async () => {
+  const messages: unknown[] = [];
+  const onMessage = (message: unknown): void => void messages.push(message);
+  subscribe('rsl:snapshot', onMessage);
+  onTestFinished(() => void unsubscribe('rsl:snapshot', onMessage));
+  const group = await TestGroup.create();
+  await (await group.startWithAccount([1], alone)).snapshots.saveNow();
+  await group.stop(1);
+  await group.start(1, [1]);
+  for (const kind of ['saved', 'loaded'])
+    expect(messages).toContainEqual(
+      expect.objectContaining({ group: 'default', replica: 1, kind }),
+    );
 });
