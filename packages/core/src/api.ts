@@ -147,6 +147,7 @@ export interface Alarm {
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
    * - `layers-differ`: `member` and this replica have different layers.
    * - `frame-too-large`: `member` needs a decided value that exceeds the `frameBytesMax` here.
+   * - `other-group`: the connected replica `member` belongs to another group of the same name.
    */
   readonly kind:
     | 'diverged'
@@ -154,7 +155,8 @@ export interface Alarm {
     | 'clocks-disagree'
     | 'time-ahead'
     | 'layers-differ'
-    | 'frame-too-large';
+    | 'frame-too-large'
+    | 'other-group';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;

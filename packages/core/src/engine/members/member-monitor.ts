@@ -10,7 +10,13 @@ import type { Capabilities, StatusReply, StatusRequest } from '../../codec/statu
 import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
 import type { Support } from '../../options.ts';
-import { emptyMembership, type Membership, type ReplicaId } from '../../paxos/membership.ts';
+import {
+  emptyMembership,
+  type GroupId,
+  type Membership,
+  noGroup,
+  type ReplicaId,
+} from '../../paxos/membership.ts';
 import type { Message } from '../../paxos/messages.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -76,6 +82,8 @@ export class MemberMonitor implements GroupView {
   readonly #capabilities: Capabilities;
   readonly #polls = new Map<ReplicaId, Poll>();
   readonly #statuses = new Map<ReplicaId, PeerStatus>();
+  /** The group IDs of the connected peers that belong to another group of the same name. */
+  readonly #otherGroups = new Map<ReplicaId, GroupId>();
   readonly #quorumClock: QuorumClock;
   readonly #divergenceDetector: DivergenceDetector;
   readonly #compatibility: Compatibility;
@@ -237,6 +245,7 @@ export class MemberMonitor implements GroupView {
     const status = this.#statuses.get(id);
     if (status !== undefined) status.isCurrent = false;
     this.#polls.delete(id);
+    if (this.#otherGroups.delete(id)) this.#updateAlarms();
     if (isUp) {
       const connectedAtMs = wholeMs(this.#context.clock.nowMs());
       const poll: Poll = {
@@ -365,6 +374,13 @@ export class MemberMonitor implements GroupView {
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
   }
 
+  /** Called for a frame from another group. Both sides get one, as each requests a status. */
+  onOtherGroup(from: ReplicaId, group: GroupId): void {
+    if (group === noGroup || this.#otherGroups.has(from)) return;
+    this.#otherGroups.set(from, group);
+    this.#updateAlarms();
+  }
+
   #isMember(id: ReplicaId): boolean {
     return this.#membership.members.some((member) => member.id === id);
   }
@@ -448,11 +464,13 @@ export class MemberMonitor implements GroupView {
       const message = `${problem}; give all members the same layers`;
       alarms.push({ kind: 'layers-differ', member, message });
     }
-    const { statusIntervalMs } = this.#options.timings;
-    const sinceMs = this.#context.clock.nowMs() - unsentReplyIntervals * statusIntervalMs;
-    for (const [member, { unsentReply }] of this.#polls) {
-      if (unsentReply === undefined || unsentReply.atMs < sinceMs) continue;
-      alarms.push({ kind: 'frame-too-large', member, message: unsentReply.problem });
+    for (const [member, group] of this.#otherGroups) {
+      const message =
+        `two groups have the same name: replica ${member} belongs to ${group}, and this replica ` +
+        `to ${this.#membership.group}. They share no data, and clients may reach either. If one ` +
+        'was created by mistake, stop its members, move their data away, and start them with ' +
+        'the members of the other group. If they are unrelated, correct their addresses';
+      alarms.push({ kind: 'other-group', member, message });
     }
     this.#alarms.replace(alarms);
   }
