@@ -6,30 +6,30 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { defaultLimits, silentLogger, startReplica, typed } from '@rsl/core';
+import { defaultLimits, defineMachine, silentLogger, startReplica } from '@rsl/core';
 import { logStoreCases } from '@rsl/core/conformance';
 import { MemoryNetwork, memoryTransport, SeededRandom, SimulatedClock } from '@rsl/core/testing';
 import { sqliteLog } from './sqlite-log.ts';
 
-/** Starts a single-member group. Each command appends a note and returns the number of notes. */
+const notebook = defineMachine({
+  state: () => ({ notes: [] as string[] }),
+  commands: { append: ({ notes }, note: string) => notes.push(note) },
+});
+
+/** Starts a single-member group. `append` returns the number of notes. */
 async function start(directory: string) {
-  const notes: string[] = [];
-  const stateMachine = typed<string, number, readonly string[]>({
-    execute: (note) => notes.push(note),
-    snapshot: () => notes,
-    restore: (saved) => void notes.splice(0, notes.length, ...saved),
-  });
+  const stateMachine = notebook.create();
   const transport = memoryTransport(new MemoryNetwork(), 'replica-1');
   const log = sqliteLog(directory);
   const replica = await startReplica({ group: 'notes', self: 1, stateMachine, log, transport });
   await replica.bootstrap([{ id: 1, addresses: { memory: 'replica-1' } }]);
-  return replica;
+  return { replica, commands: stateMachine.commands(replica) };
 }
 
 /** Runs in the child process, and reports every acknowledged command to the parent. */
 async function writeUntilKilled(directory: string): Promise<never> {
-  const replica = await start(directory);
-  for (;;) process.send?.(await replica.propose('remember me'));
+  const { commands } = await start(directory);
+  for (;;) process.send?.(await commands.append('remember me'));
 }
 
 async function checkConformance(folder: string): Promise<void> {
@@ -59,8 +59,8 @@ async function checkCrashRecovery(directory: string): Promise<number> {
   await once(child, 'exit');
   assert.ok(acknowledged >= 20, 'the child process exited early');
 
-  const replica = await start(directory);
-  const recovered = (await replica.propose('remember me too')) - 1;
+  const { commands, replica } = await start(directory);
+  const recovered = (await commands.append('remember me too')) - 1;
   assert.ok(recovered >= acknowledged, `recovered ${recovered} of ${acknowledged} commands`);
   // While the replica runs, its store is locked.
   await assert.rejects(start(directory), { code: 'RSL_STORAGE_LOCKED' });

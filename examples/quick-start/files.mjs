@@ -1,32 +1,37 @@
-// The same counter with log files and TCP. Run it twice: the second run continues from the first.
-import { startReplica, typed } from '@rsl/core';
+// Composes the parts that `startNode` uses. Each run continues from the previous one.
+import assert from 'node:assert/strict';
+import { configChange } from '@rsl/config-change';
+import { startReplica } from '@rsl/core';
+import { connectClient, machineCalls, machineCodec, serveClients } from '@rsl/core/client';
 import { fileLog } from '@rsl/log-file';
-import { tcp } from '@rsl/transport-tcp';
+import { fileSnapshots, snapshots } from '@rsl/snapshot';
+import { tcpConnector, tcpEndpoint } from '@rsl/transport-tcp';
+import { stock } from './stock.mjs';
 
-const members = [1, 2, 3].map((id) => ({ id, addresses: { tcp: `127.0.0.1:${7100 + id}` } }));
+const group = 'stock';
+const address = '127.0.0.1:7101';
+const { transport, clients } = tcpEndpoint({ listen: address });
+const stateMachine = stock.create();
 
-async function startCounter({ id, addresses }) {
-  const state = { total: 0 };
-  const replica = await startReplica({
-    group: 'counter',
-    self: id,
-    stateMachine: typed({
-      execute: (amount) => (state.total += amount),
-      snapshot: () => state.total,
-      restore: (total) => (state.total = total),
-    }),
-    log: fileLog(`data-quick-start/${id}`),
-    transport: tcp(addresses.tcp),
-  });
-  return { replica, state };
-}
+const replica = await startReplica({
+  group,
+  self: 1,
+  stateMachine,
+  log: fileLog('data-files/log'),
+  transport,
+  layers: [snapshots({ store: fileSnapshots('data-files/snapshots') }), configChange()],
+});
+await replica.bootstrap([{ id: 1, addresses: { tcp: address, client: address } }]);
+const server = await serveClients(replica, { listen: clients, stateMachine });
 
-const nodes = await Promise.all(members.map(startCounter));
-const [first, second, third] = nodes;
-console.log('bootstrap on replica 1:', await first.replica.bootstrap(members));
-console.log('replica 1 adds 5:', await first.replica.propose(5));
-console.log('replica 3 adds 2:', await third.replica.propose(2));
-await second.replica.barrier('linearizable');
-console.log('replica 2 reads its local state:', second.state.total);
+const connector = tcpConnector();
+const client = connectClient({ group, addresses: [address], connector, codec: machineCodec() });
+const { commands, queries } = machineCalls(client);
+const before = await queries.count('apple');
+await commands.add({ item: 'apple', count: 1 });
+assert.equal(await queries.count('apple'), before + 1);
+console.log('apples:', before + 1);
 
-await Promise.all(nodes.map(({ replica }) => replica.close()));
+await client.close();
+await server.close();
+await replica.close();

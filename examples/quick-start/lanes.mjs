@@ -1,5 +1,6 @@
 // Sends votes over RDMA if this machine supports it, and everything else over TCP.
-import { lanes, startReplica, typed } from '@rsl/core';
+import assert from 'node:assert/strict';
+import { defineMachine, lanes, startReplica } from '@rsl/core';
 import { memoryLog } from '@rsl/core/testing';
 import { probeRdma, rdma } from '@rsl/transport-rdma';
 import { tcp } from '@rsl/transport-tcp';
@@ -10,18 +11,17 @@ const bulk = tcp(addresses.tcp);
 const probe = probeRdma({ listen: addresses.rdma });
 if (!probe.ok) console.log('RDMA is unavailable, using only TCP:', probe.code);
 
-let total = 0;
+const counter = defineMachine({
+  state: () => ({ total: 0 }),
+  commands: { add: (state, amount) => (state.total += amount) },
+}).create();
 const replica = await startReplica({
   group: 'counter',
   self: 1,
-  stateMachine: typed({
-    execute: (amount) => (total += amount),
-    snapshot: () => total,
-    restore: (saved) => (total = saved),
-  }),
+  stateMachine: counter,
   log: memoryLog(),
   transport: probe.ok ? lanes({ votes, bulk }) : bulk,
 });
 await replica.bootstrap([{ id: 1, addresses }]);
-console.log('total:', await replica.propose(5));
+assert.equal(await counter.commands(replica).add(5), 5);
 await replica.close();

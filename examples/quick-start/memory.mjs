@@ -1,36 +1,35 @@
 // A counter on three replicas in one process. Everything is in memory, so nothing is durable.
-import { startReplica, typed } from '@rsl/core';
+import assert from 'node:assert/strict';
+import { defineMachine, startReplica } from '@rsl/core';
 import { MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
+
+const counter = defineMachine({
+  state: () => ({ total: 0 }),
+  commands: { add: (state, amount) => (state.total += amount) },
+  queries: { total: (state) => state.total },
+});
 
 const network = new MemoryNetwork();
 const members = [1, 2, 3].map((id) => ({ id, addresses: { memory: `replica-${id}` } }));
 
-async function startCounter({ id, addresses }) {
-  const state = { total: 0 };
+async function start({ id, addresses }) {
+  const machine = counter.create();
   const replica = await startReplica({
     group: 'counter',
     self: id,
-    stateMachine: typed({
-      execute: (amount) => (state.total += amount),
-      snapshot: () => state.total,
-      restore: (total) => (state.total = total),
-    }),
+    stateMachine: machine,
     log: memoryLog(),
     transport: memoryTransport(network, addresses.memory),
   });
-  return { replica, state };
+  return { replica, commands: machine.commands(replica), queries: machine.queries(replica) };
 }
 
-const nodes = await Promise.all(members.map(startCounter));
-const [first, second, third] = nodes;
-console.log('bootstrap on replica 1:', await first.replica.bootstrap(members));
+const [first, second, third] = await Promise.all(members.map(start));
+await first.replica.bootstrap(members);
 
 // Any replica accepts commands and forwards them to the leader.
-console.log('replica 1 adds 5:', await first.replica.propose(5));
-console.log('replica 3 adds 2:', await third.replica.propose(2));
+assert.equal(await first.commands.add(5), 5);
+assert.equal(await third.commands.add(2), 7);
+assert.equal(await second.queries.total(), 7);
 
-// After the barrier, the local state reflects every acknowledged command.
-await second.replica.barrier('linearizable');
-console.log('replica 2 reads its local state:', second.state.total);
-
-await Promise.all(nodes.map(({ replica }) => replica.close()));
+await Promise.all([first, second, third].map(({ replica }) => replica.close()));

@@ -1,22 +1,19 @@
-// A single replica with a log for persistent memory. The log mode shows whether the file is on
-// real persistent memory or falls back to msync.
-import { startReplica, typed } from '@rsl/core';
+// A single node with a log for persistent memory. The log mode shows whether the file is on real
+// persistent memory or falls back to msync.
+import assert from 'node:assert/strict';
 import { nvmLog } from '@rsl/log-nvm';
-import { tcp } from '@rsl/transport-tcp';
+import { startNode } from '@rsl/node';
+import { stock } from './stock.mjs';
 
-let total = 0;
-const replica = await startReplica({
-  group: 'counter',
-  self: 1,
-  stateMachine: typed({
-    execute: (amount) => (total += amount),
-    snapshot: () => total,
-    restore: (saved) => (total = saved),
-  }),
-  log: nvmLog('counter.log', { bytes: 32 * 1024 * 1024 }),
-  transport: tcp('127.0.0.1:7110'),
+const node = await startNode({
+  machine: stock,
+  id: 1,
+  members: { 1: '127.0.0.1:7110' },
+  dataDir: 'data-nvm', // Holds only the snapshots.
+  log: nvmLog('stock.log', { bytes: 32 * 1024 * 1024 }),
 });
-await replica.bootstrap([{ id: 1, addresses: { tcp: '127.0.0.1:7110' } }]);
-console.log('total:', await replica.propose(5));
-console.log('log mode:', replica.status().log.mode);
-await replica.close();
+const before = await node.queries.count('apple');
+await node.commands.add({ item: 'apple', count: 5 });
+assert.equal(await node.queries.count('apple'), before + 5);
+console.log('log mode:', node.status().log.mode);
+await node.close();

@@ -1,10 +1,10 @@
 /**
  * Compiles and runs every example package against the packed tarballs in an empty folder, as a user
- * would. Prints a JSON summary as the last line.
+ * would, and compiles all published type declarations. Prints a JSON summary as the last line.
  */
 import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { withTempDir, packTarballs, root, run, StepTimer } from './tarballs.ts';
+import { withTempDir, packages, packTarballs, root, run, StepTimer } from './tarballs.ts';
 
 const requestedNames = process.argv.slice(2);
 const names = readdirSync(join(root, 'examples'))
@@ -14,9 +14,10 @@ const names = readdirSync(join(root, 'examples'))
 /** Skips the output of local builds. */
 const filter = (path: string): boolean => !/[/\\](node_modules|dist)$/.test(path);
 
-withTempDir('examples', (folder) => {
+await withTempDir('examples', (folder) => {
   const timer = new StepTimer();
   timer.time('install', () => install(folder, packTarballs(folder)));
+  timer.time('types', () => checkTypes(folder));
   for (const name of names) {
     const cwd = join(folder, name);
     cpSync(join(root, 'examples', name), cwd, { recursive: true, filter });
@@ -41,6 +42,21 @@ function install(cwd: string, tarballs: ReadonlyMap<string, string>): void {
   const manifest = { private: true, type: 'module', dependencies, devDependencies };
   writeFileSync(join(cwd, 'package.json'), JSON.stringify(manifest));
   run('npm', ['install', '--no-audit', '--no-fund', '--loglevel=error'], cwd);
+}
+
+/** Compiles an import of every entry point, with `skipLibCheck` off and without the DOM's types. */
+function checkTypes(cwd: string): void {
+  const entryPoints = packages.flatMap((name) => {
+    const text = readFileSync(join(cwd, 'node_modules/@rsl', name, 'package.json'), 'utf8');
+    return Object.keys((JSON.parse(text) as { exports: object }).exports)
+      .filter((path) => path !== './package.json')
+      .map((path) => `@rsl/${name}${path.slice(1)}`);
+  });
+  const lines = entryPoints.map((path, i) => `export * as entry${i} from '${path}';\n`);
+  writeFileSync(join(cwd, 'entry-points.ts'), lines.join(''));
+  const options = '--noEmit --strict --skipLibCheck false --module nodenext --lib es2023';
+  const tsc = join(cwd, 'node_modules/.bin/tsc');
+  run(tsc, [...options.split(' '), '--types', 'node', 'entry-points.ts'], cwd);
 }
 
 type Versions = Readonly<Record<string, string>>;

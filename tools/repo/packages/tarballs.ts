@@ -18,10 +18,13 @@ export const packages = [
 ];
 
 /** Runs `work` in a temporary folder and deletes the folder afterwards. */
-export function withTempDir(name: string, work: (folder: string) => void): void {
+export async function withTempDir(
+  name: string,
+  work: (folder: string) => Promise<void> | void,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), `rsl-${name}-`));
   try {
-    work(folder);
+    await work(folder);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

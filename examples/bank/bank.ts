@@ -1,0 +1,26 @@
+/** The machine. Servers share this file, and clients need only its type. */
+import { ApplicationError, defineMachine } from '@rsl/core';
+
+class Account {
+  balance = 0n;
+  tags = new Set<string>();
+  constructor(readonly openedAt: Date) {}
+}
+
+export const bank = defineMachine({
+  state: () => ({ accounts: new Map<string, Account>() }),
+  classes: { Account },
+  commands: {
+    open(state, id: string, { now }) {
+      state.accounts.set(id, new Account(now));
+    },
+    deposit(state, { id, amount }: { id: string; amount: bigint }) {
+      const account = state.accounts.get(id);
+      if (!account) throw new ApplicationError('no-such-account', `no account ${id}`);
+      return (account.balance += amount);
+    },
+  },
+  queries: {
+    balance: (state, id: string) => state.accounts.get(id)?.balance,
+  },
+});

@@ -1,0 +1,35 @@
+/** The same program on every machine: `node server.js ID ADDRESS_1 ADDRESS_2 ADDRESS_3`. */
+import { once } from 'node:events';
+import { startNode } from '@rsl/node';
+import { bank } from './bank.ts';
+
+const [id = '', first = '', second = '', third = '', fourth] = process.argv.slice(2);
+const terminated = once(process, 'SIGTERM');
+
+await using node = await startNode({
+  machine: bank,
+  id: Number(id),
+  members: { 1: first, 2: second, 3: third, ...(fourth && { 4: fourth }) },
+  dataDir: `data/${id}`,
+});
+node.once('leading', ({ signal }) => runCronJobs(signal));
+
+// Adding a member that the group already has does nothing, so every server may make this call.
+if (fourth) await node.members.add({ 4: fourth });
+
+// Each server deposits into its own account at every start.
+const account = `server-${id}`;
+if ((await node.queries.balance(account)) === undefined) await node.commands.open(account);
+const balance: bigint = await node.commands.deposit({ id: account, amount: 5n });
+const alice = await node.queries.balance('alice', { consistency: 'local' });
+console.log(`${account} has ${balance}, alice has ${alice ?? 'no account'}`);
+
+// `await using` closes the node at the end of the file, so wait here for as long as it should run.
+await terminated;
+await node.snapshots.saveNow();
+
+/** Work that only the leader does. `signal` aborts when this node stops being the leader. */
+function runCronJobs(signal: AbortSignal): void {
+  const timer = setInterval(() => console.log(`${node.members.list().length} members`), 3_600_000);
+  signal.addEventListener('abort', () => clearInterval(timer));
+}

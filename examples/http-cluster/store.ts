@@ -1,0 +1,21 @@
+/** A key-value store. */
+import { ApplicationError, defineMachine, SnapshotMap } from '@rsl/core';
+import { z } from 'zod';
+
+export const store = defineMachine({
+  // A SnapshotMap is saved gradually, so a large state does not block the event loop.
+  state: () => ({ values: new SnapshotMap<string, string>() }),
+  schemas: { put: z.object({ key: z.string().min(1).max(100), value: z.string() }) },
+  commands: {
+    put({ values }, { key, value }) {
+      values.set(key, value);
+    },
+  },
+  queries: {
+    get({ values }, key: string) {
+      const value = values.get(key);
+      if (value === undefined) throw new ApplicationError('not-found', `no key ${key}`);
+      return value;
+    },
+  },
+});

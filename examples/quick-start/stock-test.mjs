@@ -1,0 +1,16 @@
+// stock-test.mjs: runs the machine under simulated crashes, partitions and disk faults.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { simulateMachine } from '@rsl/node/testing';
+import { stock } from './stock.mjs';
+
+test('no count becomes negative', async () => {
+  await simulateMachine(stock, {
+    command: (random) =>
+      random.pick([
+        { name: 'add', args: { item: 'apple', count: 1 } },
+        { name: 'take', args: 'apple' },
+      ]),
+    invariant: ({ counts }) => assert.ok([...counts.values()].every((count) => count >= 0)),
+  });
+});
