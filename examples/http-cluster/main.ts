@@ -70,7 +70,7 @@ assert.equal(await first.stop('SIGTERM'), 0);
 assert.equal(await fourth.call('GET', 'keys/greeting'), 'hello');
 await fourth.call('PUT', 'keys/greeting', 'goodbye');
 assert.equal(await second.call('GET', 'keys/greeting'), 'goodbye');
-console.log(`server 4 replaced server 3, and copied a snapshot of slot ${firstSlot - 1}`);
+console.log(`server 4 replaced server 3, and its log begins at slot ${firstSlot}`);
 
 assert.deepEqual(await Promise.all([second.stop('SIGTERM'), fourth.stop('SIGTERM')]), [0, 0]);
 await rm(folder, { recursive: true });

@@ -5,12 +5,13 @@ import * as source from '../conventions/source-files.ts';
 const codeBlocksOf = (document: string): string[] =>
   [...source.read(document).matchAll(/^```js\n([\s\S]*?)^```$/gm)].map(([, code = '']) => code);
 
-const names = ['memory', 'files', 'fencing-token', 'account', 'client', 'stream', 'blocking'];
-const quoted = names.map((name) => `${name}.mjs`);
+const readScripts = (...names: string[]): string[] =>
+  names.map((name) => source.read(`examples/${name}.mjs`));
 
-test.each(quoted)('packages/core/README.md quotes %s verbatim', (name) => {
-  const code = source.read(`examples/quick-start/${name}`);
-  expect(codeBlocksOf('packages/core/README.md')).toContain(code);
+test('packages/core/README.md quotes its programs verbatim', () => {
+  const names = ['memory', 'files', 'bytes'].map((name) => `quick-start/${name}`);
+  const programs = readScripts(...names, 'many-groups/groups');
+  expect(codeBlocksOf('packages/core/README.md')).toEqual(programs);
 });
 
 test('packages/transport-rdma/README.md quotes lanes.mjs verbatim', () => {
@@ -18,7 +19,7 @@ test('packages/transport-rdma/README.md quotes lanes.mjs verbatim', () => {
   expect(codeBlocksOf('packages/transport-rdma/README.md')).toContain(code);
 });
 
-test('README.md quotes memory.mjs, without its first line', () => {
-  const [, ...lines] = source.read('examples/quick-start/memory.mjs').split('\n');
-  expect(codeBlocksOf('README.md')).toEqual([lines.join('\n')]);
+test('README.md quotes its programs verbatim', () => {
+  const names = ['stock', 'server', 'client', 'stock-test'].map((name) => `quick-start/${name}`);
+  expect(codeBlocksOf('README.md')).toEqual(readScripts(...names));
 });
