@@ -249,6 +249,7 @@ test('rejects an unknown call option with a suggestion', async () => {
   const { commands, queries } = (await startBank()).connect();
   for (const [call, message] of [
     [commands.add(1, { timeout: 1 } as never), 'did you mean timeoutMs?'],
+    [commands.add(1, 2 as never), 'add takes one argument before its options'],
     [queries.account('a', { consistancy: 'local' } as never), 'did you mean consistency?'],
     [queries.account('a', { consistency: 'locl' } as never), 'did you mean local?'],
   ] as const) {

@@ -34,7 +34,14 @@ export function readLevelOf(options: QueryCallOptions): ReadLevel {
 const functionFor =
   (name: string, invoke: Invoke) =>
   (args?: unknown, options?: CallOptions): Promise<unknown> =>
-    invoke({ name, args }, options);
+    options === undefined || typeof options === 'object'
+      ? invoke({ name, args }, options)
+      : Promise.reject(secondArgumentError(name, options));
+
+function secondArgumentError(name: string, options: unknown): InvalidOptionError {
+  const advice = `${name} takes one argument before its options, so pass all values in one object`;
+  return new InvalidOptionError('options', `expected an object, got ${typeof options}; ${advice}`);
+}
 
 export const callsByName = (names: readonly string[], invoke: Invoke): object =>
   Object.freeze(Object.fromEntries(names.map((name) => [name, functionFor(name, invoke)])));
