@@ -71,7 +71,7 @@ async function copyPrograms(cwd: string): Promise<void> {
   }
 }
 
-/** Follows the project README: runs three servers and the client, kills the servers, and repeats. */
+/** Follows the project README: runs the servers and the client, kills the servers, and repeats. */
 async function checkServersAndClient(cwd: string): Promise<void> {
   for (const apples of [2, 4]) {
     const servers = ['1', '2', '3'].map((id) =>
