@@ -68,6 +68,11 @@ export type State<M> = M extends Machine<infer S> ? S : never;
  * Defines a replicated state machine by its state, commands and queries. The library encodes the
  * arguments and results, and saves and restores the state; docs/guide/machines.md lists the values
  * that it supports. Throws RSL_INVALID_OPTION if the definition is invalid.
+ *
+ * @typeParam S - The state. All four type arguments are inferred from the definition.
+ * @typeParam C - The handlers of the commands.
+ * @typeParam Q - The handlers of the queries.
+ * @typeParam V - The schemas.
  */
 export function defineMachine<
   S,

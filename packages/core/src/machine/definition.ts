@@ -31,6 +31,7 @@ export interface CommandContext extends MachineContext {
 /** A validator from any library that implements https://standardschema.dev, such as zod. */
 export interface Schema<Input = unknown, Output = unknown> {
   readonly '~standard': {
+    /** Must return its result synchronously. */
     readonly validate: (value: unknown) => SchemaResult<Output> | Promise<SchemaResult<Output>>;
     readonly types?: { readonly input: Input; readonly output: Output } | undefined;
   };
@@ -48,6 +49,7 @@ export type SchemaResult<Output> =
 
 /** The handlers of commands. A handler that has a schema receives the schema's output. */
 export type CommandHandlers<S, V> = {
+  /** A handler without a schema declares the type of its argument. */
   readonly [name: string]: (state: S, args: never, context: CommandContext) => unknown;
 } & {
   readonly [K in keyof V]: (
