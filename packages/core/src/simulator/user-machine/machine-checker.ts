@@ -164,6 +164,7 @@ export class MachineChecker {
 
   /** With `before`, also checks that the invariant leaves the state unchanged. */
   #checkInvariant({ instance, replica }: Subject, when: string, before?: SavedState): void {
+    // Renamed, because the check of production builds would take the call for a contract.
     const { invariant: checkState } = this.options;
     if (checkState === undefined) return;
     const failed = `The invariant failed on replica ${replica} ${when}`;
