@@ -464,6 +464,12 @@ export class MemberMonitor implements GroupView {
       const message = `${problem}; give all members the same layers`;
       alarms.push({ kind: 'layers-differ', member, message });
     }
+    const { statusIntervalMs } = this.#options.timings;
+    const sinceMs = this.#context.clock.nowMs() - unsentReplyIntervals * statusIntervalMs;
+    for (const [member, { unsentReply }] of this.#polls) {
+      if (unsentReply === undefined || unsentReply.atMs < sinceMs) continue;
+      alarms.push({ kind: 'frame-too-large', member, message: unsentReply.problem });
+    }
     for (const [member, group] of this.#otherGroups) {
       const message =
         `two groups have the same name: replica ${member} belongs to ${group}, and this replica ` +
