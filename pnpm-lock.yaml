@@ -164,6 +164,9 @@ importers:
       '@rsl/log-nvm':
         specifier: workspace:^
         version: link:../../packages/log-nvm
+      '@rsl/node':
+        specifier: workspace:^
+        version: link:../../packages/node
       '@rsl/server':
         specifier: workspace:^
         version: link:../server

@@ -8,6 +8,12 @@ export async function runChild(role: string | undefined, setupJson = '{}'): Prom
       return serveRpc((await import('./processes/replica.ts')).replicaFunctions);
     case 'client':
       return serveRpc((await import('./processes/client.ts')).clientFunctions);
+    case 'bytes-node':
+      return serveRpc((await import('./typed/processes.ts')).bytesNodeFunctions(setup));
+    case 'typed-node':
+      return serveRpc((await import('./typed/processes.ts')).typedNodeFunctions(setup));
+    case 'typed-client':
+      return serveRpc((await import('./typed/processes.ts')).typedClientFunctions(setup));
     case 'baseline-replica':
       return serveRpc((await import('./baseline/replica.ts')).baselineReplicaFunctions);
     case 'baseline-client':

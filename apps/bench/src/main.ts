@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { childCommand } from './child.ts';
 import { runChild } from './child-roles.ts';
 import type { CompareOptions } from './compare.ts';
-import { printBreakdown, printComparison, printSummary } from './print.ts';
+import { printBreakdown, printComparison, printSummary, printTypedSummary } from './print.ts';
 import type { ExplainOutputOptions, OutputOptions } from './program.ts';
 import type { RunOptions } from './run.ts';
 import { buildSpans } from './tracing/spans.ts';
@@ -17,7 +17,13 @@ const [command, role, setupJson] = process.argv.slice(2);
 if (command === childCommand) await runChild(role, setupJson);
 else {
   const { createProgram } = await import('./program.ts');
-  const program = createProgram({ run: measure, explain, compare: compareWith, scenario });
+  const program = createProgram({
+    run: measure,
+    runTyped,
+    explain,
+    compare: compareWith,
+    scenario,
+  });
   await program.parseAsync().catch(reportError);
 }
 
@@ -44,6 +50,14 @@ async function measure(options: RunOptions, output: OutputOptions): Promise<void
   if (verdict.isFast) return;
   const ratio = `${summary.baselineRatio} of the baseline`;
   console.error(`error: throughput was ${ratio}, below --ratio-min ${output.ratioMin}`);
+}
+
+async function runTyped(options: RunOptions, isJson: boolean): Promise<void> {
+  const { measureTypedApi } = await import('./typed/run.ts');
+  const summary = await measureTypedApi(options);
+  printTypedSummary(summary);
+  if (isJson) console.log(JSON.stringify(summary));
+  process.exitCode = exitCodeOf(summary);
 }
 
 async function explain(options: RunOptions, output: ExplainOutputOptions): Promise<void> {

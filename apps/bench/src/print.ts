@@ -3,6 +3,7 @@ import type { Distribution, ReplicaMetrics } from '@rsl/core';
 import type { Comparison } from './compare.ts';
 import type { WorkloadSummary } from './summary.ts';
 import type { LatencyBreakdown } from './tracing/explain.ts';
+import type { TypedSummary } from './typed/summary.ts';
 
 export function printSummary(summary: WorkloadSummary): void {
   const { baseline, commandsPerSecond, errors, firstError, leader, p50Us, p99Us, runs } = summary;
@@ -31,6 +32,18 @@ function printLeaderMetrics(leader: ReplicaMetrics): void {
     'commands per batch': toRow(leader.batchCommands),
     'bytes per batch': toRow(leader.batchBytes),
   });
+}
+
+export function printTypedSummary({ errors, firstError, loads, targets }: TypedSummary): void {
+  console.table({
+    'proposeMany with bytes': loads.bytes,
+    'typed commands': loads.typed,
+    'remote writes': loads.remoteWrites,
+    'remote queries': loads.remoteQueries,
+  });
+  console.table(targets);
+  console.log(`${loads.typed.commandsPerSecond.toLocaleString('en')} commands/s; ${errors} errors`);
+  if (firstError !== undefined) console.log(`first error: ${firstError}`);
 }
 
 export function printBreakdown({ overhead, gauges, longestStage, stages }: LatencyBreakdown): void {

@@ -10,6 +10,7 @@ import { addScenarios, type RunScenario } from './scenarios/subcommands.ts';
 import { type ExternalGroupOptions, readLevels, sessionsFor, type Workload } from './workload.ts';
 
 interface Flags {
+  readonly api?: 'bytes' | 'typed';
   readonly replicas: string;
   readonly payload: number;
   readonly inFlight: number;
@@ -57,16 +58,18 @@ export interface ExplainOutputOptions {
 
 export interface CliActions {
   run(this: void, options: RunOptions, output: OutputOptions): Promise<void>;
+  runTyped(this: void, options: RunOptions, json: boolean): Promise<void>;
   explain(this: void, options: RunOptions, output: ExplainOutputOptions): Promise<void>;
   compare(this: void, options: CompareOptions, json: boolean): Promise<void>;
   readonly scenario: RunScenario;
 }
 
-export function createProgram({ compare, explain, run, scenario }: CliActions): Command {
+export function createProgram({ compare, explain, run, runTyped, scenario }: CliActions): Command {
   const bench = new Command('rsl-bench')
     .description('Measures the throughput and latency of a replicated group against a baseline.')
     .enablePositionalOptions();
   addWorkloadOptions(bench)
+    .addOption(choiceOption('--api <kind>', 'the interface to measure', ['bytes', 'typed']))
     .option('--runs <n>', 'number of runs; the median is reported', integerParser(1, 101), 5)
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
     .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
@@ -74,6 +77,8 @@ export function createProgram({ compare, explain, run, scenario }: CliActions): 
     .option('--html <file>', 'write a report with charts')
     .option('--curve <numbers>', 'extra --in-flight values to plot, such as 1,64,1024', parseCurve)
     .action((parsed: Flags, command: Command) => {
+      if (parsed.api === 'typed')
+        return runTyped(toTypedRunOptions(parsed, command), parsed.json === true);
       const hasInFlight = command.getOptionValueSource('inFlight') !== 'default';
       const preset = hasInFlight || parsed.preset === undefined ? {} : presets[parsed.preset];
       const flags: Flags = { ...parsed, ...preset };
@@ -193,6 +198,37 @@ function toRunOptions(flags: Flags, command: Command): RunOptions {
   const problem = checkTransport(flags) ?? checkWorkload(workload);
   if (problem !== undefined) command.error(`error: ${problem}`);
   return { workload, runs, directory: log ?? directory, profile: flags.profile };
+}
+
+/** `--api typed` refuses all other options, instead of ignoring them. */
+const typedApiOptions = new Set([
+  'api',
+  'replicas',
+  'payload',
+  'inFlight',
+  'store',
+  'isolation',
+  'warmUp',
+  'seconds',
+  'runs',
+  'directory',
+  'profile',
+  'json',
+]);
+
+function toTypedRunOptions(flags: Flags, command: Command): RunOptions {
+  const isGiven = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
+  const reject = (flag: string) => command.error(`error: --api typed does not support ${flag}`);
+  for (const option of command.options) {
+    const name = option.attributeName();
+    if (isGiven(name) && !typedApiOptions.has(name)) reject(`--${option.name()}`);
+  }
+  if (flags.store === 'memory') reject('--store memory');
+  // The remote client has one session.
+  const { sessionWindowMax } = sessionLimits;
+  if (flags.inFlight > sessionWindowMax) reject(`--in-flight above ${sessionWindowMax}`);
+  const inFlight = isGiven('inFlight') ? flags.inFlight : 1_000;
+  return toRunOptions({ ...flags, inFlight, sessions: 1 }, command);
 }
 
 function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | undefined {

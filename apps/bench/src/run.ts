@@ -96,7 +96,7 @@ export async function measureOnce(
 }
 
 /** Calls `use` with a new temporary directory, and then deletes it, even on SIGINT or SIGTERM. */
-async function withTempDir<T>(
+export async function withTempDir<T>(
   parentDir: string | undefined,
   use: (tempDir: string) => Promise<T>,
 ): Promise<T> {

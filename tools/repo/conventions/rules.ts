@@ -29,6 +29,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/core',
     '@rsl/log-file',
     '@rsl/log-nvm',
+    '@rsl/node',
     '@rsl/server',
     '@rsl/snapshot',
     '@rsl/transport-rdma',

@@ -46,13 +46,14 @@ export class LoadStats {
     return (1_000 * (completed - previous.completed)) / (this.#lastSample.atMs - previous.atMs);
   }
 
-  /** `startMs` is when the command was sent or, in an open loop, when it was due. */
-  recordSuccess(startMs: number): void {
+  /** `startMs` is when the command was sent or, in an open loop, when it was due. Returns now. */
+  recordSuccess(startMs: number): number {
     const atMs = performance.now();
     this.#latencies.record(atMs - startMs);
     const bucket = Math.floor((atMs - this.#resetAtMs) / 100);
     while (this.#completedPer100Ms.length <= bucket) this.#completedPer100Ms.push(0);
     this.#completedPer100Ms[bucket] = (this.#completedPer100Ms[bucket] ?? 0) + 1;
+    return atMs;
   }
 
   /** Does nothing if `commandId` is undefined, which means that the command was not sampled. */

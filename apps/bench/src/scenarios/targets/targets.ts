@@ -22,7 +22,7 @@ function toResult(metric: string, value: number, target: string, isMet: boolean)
   return { metric, measured: roundTo(value, 3), target, isMet };
 }
 
-const atLeast = (metric: string, value: number, min: number): TargetResult =>
+export const atLeast = (metric: string, value: number, min: number): TargetResult =>
   toResult(metric, value, `≥ ${min}`, value >= min);
 
 const throughputAtLeast = ({ commandsPerSecond }: WorkloadSummary, min: number): TargetResult =>

@@ -1,0 +1,76 @@
+/** The machine of `--api typed`, and the callers that load it and check each of its results. */
+import { type Commands, defineMachine, type Queries } from '@rsl/core';
+import { LoadStats } from '../load/load-generator.ts';
+import type { Measurement } from '../workload.ts';
+
+export const ledger = defineMachine({
+  state: () => ({ balances: new Map<string, number>() }),
+  commands: {
+    deposit({ balances }, { id, amount }: { id: string; amount: number }) {
+      const balance = (balances.get(id) ?? 0) + amount;
+      balances.set(id, balance);
+      return balance;
+    },
+  },
+  queries: {
+    balance: ({ balances }, id: string) => balances.get(id) ?? 0,
+    balances: ({ balances }) => balances,
+  },
+});
+
+/** A node or a remote client. */
+export interface LedgerCalls {
+  readonly commands: Commands<typeof ledger>;
+  readonly queries: Queries<typeof ledger>;
+}
+
+interface Account {
+  readonly id: string;
+  /** The sum of the deposits that were sent. */
+  balance: number;
+}
+
+/** Each caller has an account of its own, so it knows which result every call must return. */
+export class LedgerCallers {
+  readonly #calls: LedgerCalls;
+  readonly #accounts: readonly Account[];
+
+  constructor(calls: LedgerCalls, idPrefix: string, count: number) {
+    this.#calls = calls;
+    this.#accounts = Array.from({ length: count }, (_, i) => ({ id: idPrefix + i, balance: 0 }));
+  }
+
+  /** The entries that these callers must have left in the machine's `balances`. */
+  get balances(): [string, number][] {
+    return this.#accounts.flatMap(({ id, balance }) => (balance === 0 ? [] : [[id, balance]]));
+  }
+
+  measureDeposits(ms: number): Promise<Measurement> {
+    return this.#measure(ms, (account) => {
+      const amount = 1 + (account.balance % 997);
+      account.balance += amount;
+      return this.#calls.commands.deposit({ id: account.id, amount });
+    });
+  }
+
+  measureQueries(ms: number): Promise<Measurement> {
+    return this.#measure(ms, ({ id }) => this.#calls.queries.balance(id));
+  }
+
+  /** Each caller awaits one call after another for `ms`, and at least one. */
+  async #measure(ms: number, call: (account: Account) => Promise<number>): Promise<Measurement> {
+    const stats = new LoadStats();
+    const endMs = performance.now() + ms;
+    const runCaller = async (account: Account): Promise<void> => {
+      let nowMs = performance.now();
+      do {
+        if ((await call(account)) !== account.balance)
+          throw new Error(`the balance of ${account.id} was not ${account.balance}`);
+        nowMs = stats.recordSuccess(nowMs);
+      } while (nowMs < endMs);
+    };
+    const recordError = (error: unknown): void => stats.recordError(String(error));
+    await Promise.all(this.#accounts.map((account) => runCaller(account).catch(recordError)));
+    return stats.measurement;
+  }
+}

@@ -1,0 +1,56 @@
+/** Summarizes the runs of `--api typed` and checks its targets. `--json` prints the summary. */
+import { median, sum } from '../math.ts';
+import { atLeast, type TargetResult } from '../scenarios/targets/targets.ts';
+import {
+  computeStats,
+  describeMachine,
+  type PerformanceStats,
+  type WorkloadSummary,
+} from '../summary.ts';
+import type { Verdict } from '../verdict.ts';
+import type { Measurement, Workload } from '../workload.ts';
+
+export const loadNames = ['bytes', 'typed', 'remoteWrites', 'remoteQueries'] as const;
+export type LoadName = (typeof loadNames)[number];
+export type ByLoad<T> = Readonly<Record<LoadName, T>>;
+
+export interface TypedSummary extends Verdict, Pick<WorkloadSummary, 'machine'> {
+  readonly workload: Workload;
+  /** For each load, the run with the median throughput. */
+  readonly loads: ByLoad<PerformanceStats>;
+  readonly runs: readonly ByLoad<PerformanceStats>[];
+  readonly targets: readonly TargetResult[];
+  /** The number of failed calls, plus the number of replicas that ended in a wrong state. */
+  readonly errors: number;
+  readonly firstError: string | undefined;
+}
+
+const byLoad = <T>(valueOf: (name: LoadName) => T): ByLoad<T> =>
+  Object.fromEntries(loadNames.map((name) => [name, valueOf(name)])) as ByLoad<T>;
+
+/** The errors of `unmeasured` count, but its speed does not. */
+export function summarizeTypedRuns(
+  workload: Workload,
+  measured: readonly ByLoad<Measurement>[],
+  unmeasured: readonly Pick<Measurement, 'errors' | 'firstError'>[],
+): TypedSummary {
+  const runs = measured.map((run) => byLoad((name) => computeStats(run[name])));
+  const loads = byLoad((name) => {
+    const stats = runs.map((run) => run[name]);
+    const middle = median(stats.map(({ commandsPerSecond }) => commandsPerSecond));
+    return stats.find(({ commandsPerSecond }) => commandsPerSecond === middle) as PerformanceStats;
+  });
+  // The loads of one run are close in time, so other work on the machine affects both alike.
+  const ratioOf = (a: LoadName, b: LoadName): number =>
+    median(runs.map((run) => run[a].commandsPerSecond / run[b].commandsPerSecond));
+  const targets = [
+    atLeast('typed / proposeMany', ratioOf('typed', 'bytes'), 0.5),
+    atLeast('remote queries / writes', ratioOf('remoteQueries', 'remoteWrites'), 2),
+  ];
+  const all = [...measured.flatMap((run) => Object.values(run)), ...unmeasured];
+  const errors = sum(all.map((result) => result.errors));
+  const firstError = all.find((result) => result.errors > 0)?.firstError;
+  const verdict = { isCorrect: errors === 0, isFast: targets.every(({ isMet }) => isMet) };
+  const machine = describeMachine();
+  return { workload, loads, runs, targets, errors, firstError, ...verdict, machine };
+}
