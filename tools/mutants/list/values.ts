@@ -204,4 +204,34 @@ export const valueMutants: readonly Mutant[] = [
       },
     ],
   ),
+  ...inFile(
+    'packages/core/src/values/flat-object.ts',
+    ['packages/core/test/values/flat-object.test.ts'],
+    [
+      {
+        name: 'drops the symbol keys of a flat object',
+        rule: 'P7',
+        find: 'Object.getOwnPropertySymbols(object).length === 0',
+        replace: 'Object.getOwnPropertySymbols(object).length >= 0',
+      },
+      {
+        name: 'accepts an untagged NaN in a flat object',
+        rule: 'P7',
+        find: ' || Number.isNaN(value)',
+        replace: '',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/core/src/machine/handler-table.ts',
+    ['packages/core/test/machine/context.test.ts'],
+    [
+      {
+        name: 'withholds the context from a handler with rest parameters',
+        rule: 'P7',
+        find: 'list === undefined ? Infinity :',
+        replace: 'list === undefined ? run.length :',
+      },
+    ],
+  ),
 ];

@@ -5,6 +5,7 @@
  */
 import { ensures } from '@rsl/contracts';
 import type { ReadLevel } from '../api.ts';
+import { plainViewOf } from '../codec/bytes.ts';
 import { AbortedError, OverloadedError, RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ClientRequest, ClientResponse, RequestDenied } from './client-messages.ts';
@@ -118,12 +119,13 @@ export class PendingQueries {
     const { count, failures, offsets } = readResponse(bytes, batch.queries.length);
     this.seenThrough = Math.max(this.seenThrough, slot);
     this.#requeue(batch, count);
+    const view = plainViewOf(bytes);
     for (let i = 0; i < count; i += 1) {
       const query = batch.queries[i] as PendingQuery;
       const failure = failures.size === 0 ? undefined : failures.get(i);
       if (failure !== undefined) this.#fail(query, failure);
       else if (this.#end(query))
-        query.onResult(bytes, offsets[i] as number, offsets[i + 1] as number);
+        query.onResult(view, offsets[i] as number, offsets[i + 1] as number);
     }
   }
 

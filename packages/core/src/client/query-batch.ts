@@ -4,6 +4,7 @@
  * empty result, and its error is in a second segment that follows the results.
  */
 import { inspect } from 'node:util';
+import { plainViewOf } from '../codec/bytes.ts';
 import {
   checkSegment,
   checkSegments,
@@ -40,9 +41,10 @@ export function executeQueryBatch(
   if (header.count === 0) throw new FrameError('empty query batch');
   const response = new ResponseBuilder();
   const offsets = commandOffsetsOf(queries, header);
+  const view = plainViewOf(queries);
   for (let i = 0; i < header.count && !response.isFull; i += 1) {
     try {
-      response.addResult(query(queries.subarray(offsets[i], offsets[i + 1])));
+      response.addResult(query(view.subarray(offsets[i], offsets[i + 1])));
     } catch (error) {
       response.addFailure(error instanceof RslError ? error : queryFailedError(error));
     }

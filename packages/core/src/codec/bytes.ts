@@ -26,6 +26,10 @@ export function copyBytes(bytes: Uint8Array, start = 0, end = bytes.length): Uin
   return copy;
 }
 
+/** Returns a view that is not a Buffer, whose `subarray` is several times slower. */
+export const plainViewOf = (bytes: Uint8Array): Uint8Array =>
+  new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
+
 export function copyTo(
   target: Uint8Array,
   offset: number,

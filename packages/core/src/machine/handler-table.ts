@@ -17,13 +17,20 @@ export interface Handler {
   readonly schema: Schema | undefined;
   /** True only if the handler certainly cannot read an argument. */
   readonly ignoresArgument: boolean;
+  /** True only if the handler certainly cannot read its context. */
+  readonly ignoresContext: boolean;
 }
 
-/** `length` would not do, because it leaves out rest parameters and those with defaults. */
-function hasOnlyStateParameter(run: Handler['run']): boolean {
+/**
+ * The number of parameters that a function can read, or Infinity if its source does not make that
+ * obvious. `length` would not do, because it leaves out rest parameters and those with defaults.
+ */
+function parameterCountOf(run: Handler['run']): number {
   const source = Function.prototype.toString.call(run);
-  const isListed = /^(?:[\w$\s]*\([\w$\s]*\)|[\w$]+\s*=>)/.test(source);
-  return isListed && !/\barguments\b|\[native code]/.test(source);
+  if (/\b(?:arguments|eval)\b|\[native code]/.test(source)) return Infinity;
+  if (/^[\w$]+\s*=>/.test(source)) return 1;
+  const [, list] = /^[\w$\s]*\(((?:[\w$\s,]|\{[\w$\s,:]*})*)\)/.exec(source) ?? [];
+  return list === undefined ? Infinity : (list.match(/\{.*?}|[\w$]+/gs) ?? []).length;
 }
 
 /** Throws RSL_INVALID_OPTION for options that were passed in place of the argument. */
@@ -46,13 +53,15 @@ export class HandlerTable {
     const versions = new Map(Object.entries(definition.introducedIn ?? {}));
     const schemas = new Map(kind === 'command' ? Object.entries(definition.schemas ?? {}) : []);
     for (const [name, run] of Object.entries<Handler['run']>(handlers)) {
+      const parameterCount = parameterCountOf(run);
       const handler: Handler = {
         name,
         nameBytes: Buffer.from(name),
         run: run.bind(handlers), // So that one handler can call another through `this`.
         version: versions.get(name) ?? 1,
         schema: schemas.get(name),
-        ignoresArgument: !schemas.has(name) && hasOnlyStateParameter(run),
+        ignoresArgument: !schemas.has(name) && parameterCount <= 1,
+        ignoresContext: parameterCount <= 2,
       };
       this.#byName.set(name, handler);
       this.#byLength[handler.nameBytes.length]?.push(handler);

@@ -14,7 +14,7 @@ import {
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { ClassTable, type Classes } from '../values/class-table.ts';
 import { propertyPath } from '../values/contents.ts';
-import { packTokens, unpackTokens } from '../values/tokens.ts';
+import { packTokens, packTokensTemporarily, unpackTokens } from '../values/tokens.ts';
 import { readValue, writeValue } from '../values/value-codec.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
@@ -32,10 +32,6 @@ export const resultKinds = {
   unreadable: 3,
   unsupportedResult: 4, // The reason.
 } as const;
-
-/** Returns a view with the same bytes, on which msgpackr can cache its DataView. */
-export const viewOf = (bytes: Uint8Array): Uint8Array =>
-  new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 
 export class MachineCodec implements CommandCodec<Invocation, unknown> {
   readonly #classes: ClassTable;
@@ -65,11 +61,11 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
-    return this.decodeCall(viewOf(bytes), 0, bytes.length);
+    return this.decodeCall(bytes, 0, bytes.length);
   }
 
-  decodeCall(view: Uint8Array, start: number, end: number): Invocation {
-    const tokens = unpackTokens(view, start, end);
+  decodeCall(bytes: Uint8Array, start: number, end: number): Invocation {
+    const tokens = unpackTokens(bytes, start, end);
     const name = tokens[0];
     if (typeof name !== 'string') throw new Error('the call has no name');
     return { name, args: readValue(tokens, 1, this.#classes, argumentDepthMax) };
@@ -84,11 +80,14 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     return packTokens(writeValue([name], args, 'args', this.#classes, argumentDepthMax));
   }
 
-  /** Never throws: a value that cannot be encoded becomes an error for the caller. */
+  /**
+   * Never throws: a value that cannot be encoded becomes an error for the caller. The bytes are
+   * valid only until the next result is encoded, on any codec.
+   */
   encodeResult(kind: number, value: unknown): Uint8Array {
     try {
       const name = kind === resultKinds.value ? 'result' : 'error';
-      return packTokens(writeValue([kind], value, name, this.#classes));
+      return packTokensTemporarily(writeValue([kind], value, name, this.#classes));
     } catch (error) {
       const reason = error instanceof UnsupportedValueError ? error.message : 'reading it failed';
       return this.encodeResult(resultKinds.unsupportedResult, reason);
@@ -96,26 +95,27 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeResult(bytes: Uint8Array): unknown {
-    const lost = (reason: string, options?: ErrorOptions): Error =>
-      new ResultGoneError(`the command executed, but its result is unusable: ${reason}`, options);
-    return this.#decodeResult(bytes, lost);
+    return this.decodeResultRange(bytes, 0, bytes.length);
+  }
+
+  decodeResultRange(bytes: Uint8Array, start: number, end: number): unknown {
+    return this.#decodeResult(bytes, start, end, lostResultError);
   }
 
   decodeQueryResult(bytes: Uint8Array): unknown {
-    return this.#decodeResult(
-      bytes,
-      (reason, options) => new UnsupportedValueError(reason, options),
-    );
+    return this.#decodeResult(bytes, 0, bytes.length, unsupportedResultError);
   }
 
   #decodeResult(
     bytes: Uint8Array,
+    start: number,
+    end: number,
     unusable: (reason: string, options?: ErrorOptions) => Error,
   ): unknown {
     let kind: unknown;
     let value: unknown;
     try {
-      const tokens = unpackTokens(viewOf(bytes), 0, bytes.length);
+      const tokens = unpackTokens(bytes, start, end);
       kind = tokens[0];
       value = readValue(tokens, 1, this.#classes);
     } catch (cause) {
@@ -129,6 +129,12 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     throw new ApplicationError(code, message, data);
   }
 }
+
+const lostResultError = (reason: string, options?: ErrorOptions): Error =>
+  new ResultGoneError(`the command executed, but its result is unusable: ${reason}`, options);
+
+const unsupportedResultError = (reason: string, options?: ErrorOptions): Error =>
+  new UnsupportedValueError(reason, options);
 
 /** The codec for `connectClient`. `classes` must list the classes in arguments and results. */
 export const machineCodec = (classes?: Classes): CommandCodec<Invocation, unknown> =>

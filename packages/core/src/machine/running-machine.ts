@@ -15,18 +15,12 @@ import { saveVerified } from './checks/verified-save.ts';
 import { pushApplicationError, pushException, pushUnreadable } from './command-errors.ts';
 import { createCommandContext, createHookContext, type HookName } from './context.ts';
 import type { AnyDefinition, MachineContext, QueryCallOptions } from './definition.ts';
-import { checkArgument, HandlerTable } from './handler-table.ts';
+import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import { createPlainState, createState } from './initial-state.ts';
-import {
-  applicationErrorOf,
-  type Invocation,
-  MachineCodec,
-  resultKinds,
-  viewOf,
-} from './machine-codec.ts';
+import { applicationErrorOf, type Invocation, MachineCodec, resultKinds } from './machine-codec.ts';
 import { checkSynchronous } from './synchronous.ts';
 
-type QueryFunction = (state: unknown, args: unknown) => unknown;
+type ContextFreeHandler = (state: unknown, args: unknown) => unknown;
 
 const emptyBytes = new Uint8Array(0);
 
@@ -105,9 +99,8 @@ export class RunningMachine implements StateMachine {
     this.#migrate(batch);
     this.#runHook('beginSlot', batch, 0, this.#definition.beginSlot);
     this.#isChanging = true;
-    const view = viewOf(batch.bytes);
     const { count } = batch;
-    for (let i = 0; i < count; i += 1) this.#executeCommand(batch, view, i, results);
+    for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isChanging = false;
     this.#slot = batch.slot;
     this.#commandCount = count;
@@ -136,10 +129,10 @@ export class RunningMachine implements StateMachine {
     this.#isChanging = false;
   }
 
-  #executeCommand(batch: Batch, view: Uint8Array, i: number, results: BatchResults): void {
+  #executeCommand(batch: Batch, i: number, results: BatchResults): void {
     let call: Invocation;
     try {
-      call = this.codec.decodeCall(view, batch.start(i), batch.end(i));
+      call = this.codec.decodeCall(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
       if (exception instanceof UnknownClassError)
         throw otherCodeError(exception.message, { cause: exception });
@@ -149,11 +142,7 @@ export class RunningMachine implements StateMachine {
     if (handler === undefined) throw otherCodeError(`no command is named ${call.name}`);
     let result: unknown;
     try {
-      const context = createCommandContext(batch, i, batch.session(i));
-      result =
-        this.#checks === undefined
-          ? handler.run(this.#state, call.args, context)
-          : this.#checks.runCommand(handler, this.#state, call.args, context);
+      result = this.#runCommand(handler, call.args, batch, i);
       checkSynchronous(call.name, result);
     } catch (exception) {
       if (pushApplicationError(exception, i, this.codec, results)) return;
@@ -163,6 +152,17 @@ export class RunningMachine implements StateMachine {
     // A result that cannot be encoded is not recorded as an error: other replicas may not try.
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
+  }
+
+  #runCommand(handler: Handler, args: unknown, batch: Batch, i: number): unknown {
+    const checks = this.#checks;
+    // Creating a context takes longer than many handlers do.
+    if (handler.ignoresContext && checks === undefined)
+      return (handler.run as ContextFreeHandler)(this.#state, args);
+    const context = createCommandContext(batch, i, batch.session(i));
+    return checks === undefined
+      ? handler.run(this.#state, args, context)
+      : checks.runCommand(handler, this.#state, args, context);
   }
 
   wakeAtMs(): number | undefined {
@@ -232,7 +232,7 @@ export class RunningMachine implements StateMachine {
       );
     }
     try {
-      const read = (): unknown => (run as QueryFunction)(this.#state, args);
+      const read = (): unknown => (run as ContextFreeHandler)(this.#state, args);
       const result =
         this.#checks === undefined
           ? read()

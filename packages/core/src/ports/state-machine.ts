@@ -122,6 +122,11 @@ export interface CommandCodec<C, R> {
   /** Decodes a result. If it throws, `propose` rejects with that error. */
   decodeResult(bytes: Uint8Array): R;
   /**
+   * If defined, `propose` calls this instead of `decodeResult`, to avoid a copy per command. The
+   * result is `bytes.subarray(start, end)` and is valid only during the call.
+   */
+  decodeResultRange?(bytes: Uint8Array, start: number, end: number): R;
+  /**
    * Decodes a command. Required for `Replica.executed`. It also validates commands from clients: if
    * it throws, the command is rejected with RSL_COMMAND_UNREADABLE, and streams omit it. Limit the
    * depth of nesting, or a command may overflow the stack on some replicas only.

@@ -6,6 +6,7 @@ import { checkCallOptions, checkInteger, proposeManyOptionNames } from '../optio
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
+import { AwaitedResult } from './awaited-result.ts';
 import { commandCountOf } from './command-list.ts';
 import { GuardedResultListener, type LatencySampler } from './guarded-results.ts';
 import type { controlMarker, SessionRef } from './proposal-ring.ts';
@@ -72,14 +73,23 @@ export class ProposalApi<C, R> {
   }
 
   #proposeCommand(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
-    const encode = (): Uint8Array => this.#codec.encodeCommand(command);
-    return this.proposeEncoded(encode, (bytes) => this.#codec.decodeResult(bytes), options, tag);
+    return this.#proposeAwaited(command, this.#codec, options, tag);
   }
 
-  /** Calls `tag()` only once nothing can fail, because it consumes a session sequence number. */
   proposeEncoded<T>(
     encode: () => Uint8Array,
     decode: (result: Uint8Array) => T,
+    options: CallOptions,
+    tag?: () => SessionTag,
+  ): Promise<T> {
+    const codec = { encodeCommand: encode, decodeResult: decode };
+    return this.#proposeAwaited(undefined, codec, options, tag);
+  }
+
+  /** Calls `tag()` only once nothing can fail, because it consumes a session sequence number. */
+  #proposeAwaited<A, T>(
+    command: A,
+    codec: CommandCodec<A, T>,
     options: CallOptions,
     tag?: () => SessionTag,
   ): Promise<T> {
@@ -88,26 +98,10 @@ export class ProposalApi<C, R> {
       const { signal, timeoutMs } = options;
       if (signal?.aborted) throw new AbortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);
-      const bytes = encode();
-      const sample = this.#startSample(1);
-      const listener: ResultListener = {
-        result: (_, result) => {
-          sample?.onResult(0);
-          settle(() => resolve(decode(result)));
-        },
-        error: (_, error) => settle(() => reject(error)),
-      };
+      const bytes = codec.encodeCommand(command);
+      const listener = new AwaitedResult(codec, this.#startSample(1), resolve, reject);
       const sequence = this.#propose([bytes], listener, deadlineMs, tag?.());
-      const onAbort = (): void => this.#target.cancel(sequence, signal?.reason);
-      signal?.addEventListener('abort', onAbort, { once: true });
-      const settle = (run: () => void): void => {
-        signal?.removeEventListener('abort', onAbort);
-        try {
-          run();
-        } catch (error) {
-          reject(error);
-        }
-      };
+      if (signal) listener.cancelOn(signal, this.#target, sequence);
     });
   }
 

@@ -8,8 +8,9 @@
  * appearance. So are the names of properties and classes, and in a state a repeated name is written
  * as its number. Replicas compare these bytes, so the encoding of a value must never change.
  */
-import { Packr } from 'msgpackr/pack';
+import { Packr, REUSE_BUFFER_MODE } from 'msgpackr/pack';
 import { Unpackr } from 'msgpackr/unpack';
+import { copyTo } from '../codec/bytes.ts';
 
 export const tags = {
   null: 0,
@@ -54,19 +55,54 @@ const unpackr = new Unpackr({ useRecords: false });
 const packBufferBytes = 64 * 1024;
 const retainedOutputBytesMax = 1024 * 1024;
 
-/** Returns a view of msgpackr's buffer. msgpackr does not write to that range again. */
-export function packTokens(tokens: readonly unknown[]): Uint8Array {
-  const bytes = packr.pack(tokens);
-  if (bytes.length > retainedOutputBytesMax)
+/** msgpackr's buffer. Its latest output is the range [start, end). */
+type PackBuffer = Buffer & { readonly start: number; readonly end: number };
+
+const pack = (tokens: readonly unknown[]): PackBuffer =>
+  packr.pack(tokens, REUSE_BUFFER_MODE) as PackBuffer;
+
+function viewOfOutput({ buffer, byteOffset, end, start }: PackBuffer): Uint8Array {
+  if (end - start > retainedOutputBytesMax)
     packr.useBuffer(Buffer.allocUnsafeSlow(packBufferBytes));
+  return new Uint8Array(buffer, byteOffset + start, end - start);
+}
+
+/** Returns a view of msgpackr's buffer. msgpackr does not write to that range again. */
+export const packTokens = (tokens: readonly unknown[]): Uint8Array => viewOfOutput(pack(tokens));
+
+/** One array of each length, because creating a view takes as long as packing a number. */
+const smallOutputs = Array.from({ length: 33 }, (_, length) => new Uint8Array(length));
+
+/** Like `packTokens`, but the bytes are valid only until the next call. */
+export function packTokensTemporarily(tokens: readonly unknown[]): Uint8Array {
+  const output = pack(tokens);
+  const { end, start } = output;
+  const bytes = smallOutputs[end - start];
+  if (bytes === undefined) return viewOfOutput(output);
+  for (let i = start; i < end; i += 1) bytes[i - start] = output[i] as number;
   return bytes;
 }
 
-/** Decodes the range [start, end) of untrusted bytes. Binary tokens are views of `bytes`. */
+/**
+ * msgpackr creates a DataView for each new input, and caches it in a property of that input. That
+ * takes longer than decoding a small value, so small inputs are copied here.
+ */
+const smallInput = new Uint8Array(4_096);
+
+/**
+ * Decodes the range [start, end) of untrusted bytes. A binary token is a view that is valid only
+ * until the next call.
+ */
 export function unpackTokens(bytes: Uint8Array, start: number, end: number): unknown[] {
   checkScalarArray(bytes, start, end);
-  // msgpackr caches a DataView in a property of its input, which therefore must not be the user's.
-  return unpackr.unpack(bytes, { start, end }) as unknown[];
+  const length = end - start;
+  if (length > smallInput.length) {
+    // A new view, so that msgpackr does not add its property to the caller's.
+    const view = new Uint8Array(bytes.buffer, bytes.byteOffset + start, length);
+    return unpackr.unpack(view) as unknown[];
+  }
+  copyTo(smallInput, 0, bytes, start, end);
+  return unpackr.unpack(smallInput, length) as unknown[];
 }
 
 /** The position of the first token of the array at `start`. Throws if there is no array. */

@@ -1,6 +1,7 @@
 /** Encodes and decodes arguments and results, each of which is handled in one call. */
 import type { ClassTable } from './class-table.ts';
 import { type Contents, readContents } from './contents.ts';
+import { readFlatObject, writeFlatObject } from './flat-object.ts';
 import { ObjectMarks } from './object-marks.ts';
 import { ValueReader } from './value-reader.ts';
 import { type ObjectSource, ValueWriter, writePrimitive } from './value-writer.ts';
@@ -45,7 +46,7 @@ export function writeValue(
   classes: ClassTable,
   depthMax?: number,
 ): unknown[] {
-  if (writePrimitive(tokens, value)) return tokens;
+  if (writePrimitive(tokens, value) || writeFlatObject(tokens, value)) return tokens;
   const source = new LiveSource(classes);
   const writer = new ValueWriter(tokens, source, name, depthMax);
   try {
@@ -68,6 +69,8 @@ export function readValue(
   const first = tokens[position];
   if (position === tokens.length - 1 && typeof first !== 'object' && !Number.isNaN(first))
     return first;
+  const flatObject = readFlatObject(tokens, position);
+  if (flatObject !== undefined) return flatObject;
   const reader = new ValueReader(classes, depthMax);
   reader.read(tokens, position);
   return reader.end();

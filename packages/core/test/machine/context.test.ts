@@ -1,4 +1,5 @@
 /** Tests the context of handlers, and the hooks for timers, sessions and state on disk. */
+import { runInThisContext } from 'node:vm';
 import { defineMachine, type MachineContext, type StoredPosition } from '@rsl/core';
 import { expect, test } from 'vitest';
 import { clock, until } from '../cluster.ts';
@@ -210,4 +211,23 @@ test.each([
   const storage = { open: () => position as StoredPosition, save() {}, load() {} };
   const machine = defineMachine({ state: () => ({}), commands: {}, ...storage });
   await expect(machine.create().open?.()).rejects.toEqual(errorWith('RSL_INVALID_OPTION', text));
+});
+
+test.each([
+  '(state, args, context) => context.slot',
+  '(state, { a, b: c }, { slot }) => slot',
+  '(state, args = {}, context) => context.slot',
+  '(state, args /* ) */, context) => context.slot',
+  '(state, { a = String(1) }, context) => context.slot',
+  '(state, { inner: { a } }, context) => context.slot',
+  '(...all) => all[2].slot',
+  '(state, ...rest) => rest[1].slot',
+  'function (state) { return arguments[2].slot; }',
+  '((state, args, context) => context.slot).bind(null)',
+  'new Proxy((state) => 0, { apply: (_, __, all) => all[2].slot })',
+])('the handler %s receives its context', (source) => {
+  const slotOf = runInThisContext(`(${source})`) as () => number;
+  const machine = defineMachine({ state: () => ({}), commands: { slotOf } });
+  const solo = new Solo(machine.create({ checks: false }));
+  expect(solo.execute({ name: 'slotOf', args: { inner: {} } })).toEqual([1]);
 });

@@ -1,0 +1,62 @@
+/** Settles the promise of one proposed command. It is one object, so that a call costs little. */
+import type { ResultListener } from '../api.ts';
+import { copyBytes } from '../codec/bytes.ts';
+import type { CommandCodec } from '../ports/state-machine.ts';
+import type { LatencySampler } from './guarded-results.ts';
+
+type ResultDecoder<R> = Pick<CommandCodec<never, R>, 'decodeResult' | 'decodeResultRange'>;
+
+export class AwaitedResult<R> implements ResultListener {
+  readonly #codec: ResultDecoder<R>;
+  readonly #sample: LatencySampler | undefined;
+  readonly #resolve: (result: R) => void;
+  readonly #reject: (error: unknown) => void;
+  #unsubscribe: (() => void) | undefined;
+
+  constructor(
+    codec: ResultDecoder<R>,
+    sample: LatencySampler | undefined,
+    resolve: (result: R) => void,
+    reject: (error: unknown) => void,
+  ) {
+    this.#codec = codec;
+    this.#sample = sample;
+    this.#resolve = resolve;
+    this.#reject = reject;
+  }
+
+  /** Cancels the command numbered `sequence` if `signal` aborts before the command has ended. */
+  cancelOn(
+    signal: AbortSignal,
+    target: { cancel(sequence: number, reason: unknown): void },
+    sequence: number,
+  ): void {
+    const onAbort = (): void => target.cancel(sequence, signal.reason);
+    signal.addEventListener('abort', onAbort, { once: true });
+    this.#unsubscribe = () => signal.removeEventListener('abort', onAbort);
+  }
+
+  result(i: number, result: Uint8Array): void {
+    this.resultRange(i, result, 0, result.length);
+  }
+
+  resultRange(_: number, bytes: Uint8Array, start: number, end: number): void {
+    const codec = this.#codec;
+    this.#sample?.onResult(0);
+    this.#unsubscribe?.();
+    try {
+      this.#resolve(
+        codec.decodeResultRange === undefined
+          ? codec.decodeResult(copyBytes(bytes, start, end))
+          : codec.decodeResultRange(bytes, start, end),
+      );
+    } catch (error) {
+      this.#reject(error);
+    }
+  }
+
+  error(_: number, error: unknown): void {
+    this.#unsubscribe?.();
+    this.#reject(error);
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * Fast paths for the most common argument: a plain object whose properties are all primitives. They
+ * agree with `ValueWriter` and `ValueReader`, to which they leave all other values and all errors.
+ */
+import { tags } from './tokens.ts';
+import { writePrimitive } from './value-writer.ts';
+
+/** Appends the tokens of a flat object. For any other value, appends nothing and returns false. */
+export function writeFlatObject(tokens: unknown[], value: unknown): boolean {
+  const { length } = tokens;
+  try {
+    if (typeof value === 'object' && value !== null && writeProperties(tokens, value)) return true;
+  } catch {
+    // A Proxy has thrown. `ValueWriter` reports that with the path.
+  }
+  tokens.length = length;
+  return false;
+}
+
+function writeProperties(tokens: unknown[], object: object): boolean {
+  if (Object.getPrototypeOf(object) !== Object.prototype) return false;
+  const keys = Object.getOwnPropertyNames(object);
+  tokens.push(null, tags.object, 2 * keys.length);
+  for (const key of keys) {
+    const descriptor = Object.getOwnPropertyDescriptor(object, key) as PropertyDescriptor;
+    if (descriptor.writable === undefined || descriptor.enumerable !== true) return false;
+    writePrimitive(tokens, key);
+    if (!writePrimitive(tokens, descriptor.value)) return false;
+  }
+  return Object.getOwnPropertySymbols(object).length === 0;
+}
+
+/** Reads the tokens from `position` on, if they are an object whose items are one token each. */
+export function readFlatObject(tokens: readonly unknown[], position: number): object | undefined {
+  const first = position + 3;
+  const count = tokens.length - first;
+  if (count < 0 || count % 2 !== 0 || tokens[position] !== null) return undefined;
+  if (tokens[position + 1] !== tags.object || tokens[position + 2] !== count) return undefined;
+  const object: Record<string, unknown> = {};
+  for (let i = first; i < tokens.length; i += 2) {
+    const key = tokens[i];
+    const value = tokens[i + 1];
+    if (typeof key !== 'string' || key === '__proto__') return undefined;
+    if (typeof value === 'object' || Number.isNaN(value)) return undefined;
+    object[recentKeyFor(key, (i - first) >> 1)] = value;
+  }
+  return object;
+}
+
+/** The first keys of the last flat object. Consecutive commands tend to have the same keys. */
+const recentKeys = Array.from({ length: 16 }, () => '');
+
+/** Returns a string equal to `key`. V8 must look up a new string before it can name a property. */
+function recentKeyFor(key: string, index: number): string {
+  if (index >= recentKeys.length) return key;
+  if (recentKeys[index] !== key) recentKeys[index] = key;
+  return recentKeys[index] as string;
+}

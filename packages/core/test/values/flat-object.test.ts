@@ -1,0 +1,60 @@
+/** The fast paths for small values must not differ from the general writer and reader. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { readFlatObject, writeFlatObject } from '../../src/values/flat-object.ts';
+import { tags } from '../../src/values/tokens.ts';
+import { writeValue } from '../../src/values/value-codec.ts';
+import { ValueReader } from '../../src/values/value-reader.ts';
+import { classes, decode, describeValue, encode } from './fixture.ts';
+
+const key = fc.constantFrom('a', 'b', '0', '', '__proto__', 'toString', '\ud800');
+const primitive = fc.constantFrom<unknown>(1, -0, NaN, 'a', '\ud800', 2n ** 70n, true, null);
+
+test('a flat object has the same tokens alone as inside an array', () => {
+  fc.assert(
+    fc.property(fc.array(fc.tuple(key, primitive)), (entries) => {
+      const object = Object.fromEntries(entries);
+      const tokens: unknown[] = [null, tags.array, 1];
+      expect(writeFlatObject(tokens, object)).toBe(true);
+      expect(tokens).toEqual(writeValue([], [object], 'args', classes));
+      expect(describeValue(decode(encode(object)))).toBe(describeValue(object));
+    }),
+  );
+});
+
+test.each([
+  ['a getter', Object.defineProperty({}, 'a', { get: () => 1, enumerable: true })],
+  ['a hidden property', Object.defineProperty({}, 'a', { value: 1 })],
+  ['a symbol as a key', { a: 1, [Symbol('s')]: 1 }],
+  ['a function', { a: 1, b: () => 1 }],
+  ['a nested object', { a: 1, b: {} }],
+  ['no prototype', Object.create(null) as object],
+])('an object with %s is left to the general writer', (_, object) => {
+  const tokens = ['name'];
+  expect(writeFlatObject(tokens, object)).toBe(false);
+  expect(tokens).toEqual(['name']);
+});
+
+test('tokens are read as a flat object only if the general reader gives the same object', () => {
+  const item = fc.oneof(key, fc.constantFrom<unknown>(0, 1, NaN, null, new Uint8Array(1)));
+  let flatCount = 0;
+  fc.assert(
+    fc.property(fc.array(item, { maxLength: 4 }), fc.constantFrom(0, 0, 1, 2), (items, excess) => {
+      const tokens = [null, tags.object, items.length + excess, ...items];
+      const flat = readFlatObject(tokens, 0);
+      if (flat === undefined) return;
+      flatCount += 1;
+      const reader = new ValueReader(classes);
+      reader.read(tokens, 0);
+      expect(describeValue(flat)).toBe(describeValue(reader.end()));
+    }),
+    { numRuns: 2_000 },
+  );
+  expect(flatCount).toBeGreaterThan(0);
+});
+
+test.each([8, 4_000, 5_000])('a decoded array of %i bytes survives the next decoding', (length) => {
+  const first = decode(encode(new Uint8Array(length).fill(1)));
+  decode(encode(new Uint8Array(length).fill(2)));
+  expect(first).toEqual(new Uint8Array(length).fill(1));
+});
