@@ -98,7 +98,8 @@ export interface StateMachine {
   /**
    * Answers a client's query from the current state, without modifying the state. If this method
    * throws, the replica keeps running. The client receives an RslError as it is, and any other
-   * exception as RSL_QUERY_FAILED.
+   * exception as RSL_QUERY_FAILED. The caller copies the result at once,
+   * so its buffer can be reused.
    */
   query?(query: Uint8Array): Uint8Array;
   /**
