@@ -98,7 +98,8 @@ export interface StateMachine {
   /**
    * Answers a client's query from the current state, without modifying the state. If this method
    * throws, the replica keeps running. The client receives an RslError as it is, and any other
-   * exception as RSL_QUERY_FAILED.
+   * exception as RSL_QUERY_FAILED. The caller copies the result at once,
+   * so its buffer can be reused.
    */
   query?(query: Uint8Array): Uint8Array;
   /**
@@ -121,6 +122,11 @@ export interface CommandCodec<C, R> {
   encodeCommand(command: C): Uint8Array;
   /** Decodes a result. If it throws, `propose` rejects with that error. */
   decodeResult(bytes: Uint8Array): R;
+  /**
+   * If defined, `propose` calls this instead of `decodeResult`, to avoid a copy per command. The
+   * result is `bytes.subarray(start, end)` and is valid only during the call.
+   */
+  decodeResultRange?(bytes: Uint8Array, start: number, end: number): R;
   /**
    * Decodes a command. Required for `Replica.executed`. It also validates commands from clients: if
    * it throws, the command is rejected with RSL_COMMAND_UNREADABLE, and streams omit it. Limit the
