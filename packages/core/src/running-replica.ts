@@ -157,7 +157,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       throw new InvalidOptionError('stateMachine.codec', reason);
     }
     const decode = codec.decodeCommand.bind(codec);
-    const options = { clock: this.#clock, decode, from: first, signal };
+    const decodeMany = codec.decodeCommands?.bind(codec);
+    const options = { clock: this.#clock, decode, decodeMany, from: first, signal };
     return streamExecutedSlots(application.progress.executedSlots, options);
   }
 

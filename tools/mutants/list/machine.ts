@@ -170,10 +170,48 @@ const checks = inFile(source('checks/verified-save'), tests('checks'), [
   },
 ]);
 
+const bundles = inFile(source('bundles/call-bundler'), tests('bundles'), [
+  {
+    name: 'lets a single call overtake an open bundle',
+    rule: 'P7',
+    file: source('running-machine'),
+    find: '      this.#bundler.flush();\n',
+    replace: '',
+  },
+  {
+    name: 'bundles a call whose version is not active',
+    rule: 'V2',
+    find: '.version > version) return undefined;',
+    replace: '.version < 0 * version) return undefined;',
+  },
+  {
+    name: 'gives all calls of a bundle the same random numbers',
+    rule: 'P7',
+    file: source('running-machine'),
+    find: 'createCommandContext(batch, offset,',
+    replace: 'createCommandContext(batch, Math.min(i, offset),',
+  },
+  {
+    name: 'does not compare the results of a bundle in which a call failed',
+    rule: 'P7',
+    file: source('bundles/bundle-results'),
+    find: 'recordError(code, exception, this.#offset);',
+    replace: 'recordError(code, exception);',
+  },
+  {
+    name: 'does not compare the errors of bundled calls',
+    rule: 'P7',
+    file: source('bundles/bundle-results'),
+    find: 'recordError(code, exception, this.#offset);',
+    replace: 'recordError(code.slice(0, 0), exception, this.#offset);',
+  },
+]);
+
 export const machineMutants: readonly Mutant[] = [
   ...commands,
   ...queries,
   ...context,
   ...versions,
   ...checks,
+  ...bundles,
 ];

@@ -11,6 +11,8 @@ export interface StreamOptions<C> {
   readonly from: Slot;
   readonly signal: AbortSignal | undefined;
   readonly decode: (command: Uint8Array) => C;
+  /** Used in place of `decode`, if a command can bundle several. */
+  readonly decodeMany?: ((command: Uint8Array) => C[]) | undefined;
   readonly clock: Clock;
 }
 
@@ -19,7 +21,7 @@ const bytesPerYield = 256 * 1024;
 
 export async function* streamExecutedSlots<C>(
   slots: ExecutedSlots,
-  { clock, decode, from, signal }: StreamOptions<C>,
+  { clock, decode, decodeMany = (command) => [decode(command)], from, signal }: StreamOptions<C>,
 ): AsyncGenerator<ExecutedSlot<C>, void, void> {
   const reader = new BatchReader();
   let nextSlot = from;
@@ -36,7 +38,7 @@ export async function* streamExecutedSlots<C>(
       requires(() => retained.slot === nextSlot, 'stream-1 slots are streamed once, in order');
       bytesSinceYield += retainedBytesOf(retained);
       nextSlot += 1;
-      yield decodeSlot(retained, reader, decode);
+      yield decodeSlot(retained, reader, decodeMany);
     }
   }
 }
@@ -45,7 +47,7 @@ export async function* streamExecutedSlots<C>(
 function decodeSlot<C>(
   { positions, slot, timeMs, value }: RetainedSlot,
   reader: BatchReader,
-  decode: (command: Uint8Array) => C,
+  decode: (command: Uint8Array) => C[],
 ): ExecutedSlot<C> {
   if (value === undefined) return { slot, timeMs, commands: [] };
   reader.open(value);
@@ -53,7 +55,8 @@ function decodeSlot<C>(
   for (let i = 0, count = positions?.length ?? reader.count; i < count; i += 1) {
     const position = positions?.[i] ?? i;
     try {
-      commands.push(decode(reader.bytes.subarray(reader.start(position), reader.end(position))));
+      const bytes = reader.bytes.subarray(reader.start(position), reader.end(position));
+      for (const command of decode(bytes)) commands.push(command);
     } catch {
       // The command failed with RSL_COMMAND_UNREADABLE, so it did not execute.
     }

@@ -91,9 +91,10 @@ export class ResultDispatcher implements BatchResults {
     if (error !== undefined) this.#errors.set(this.#plan.positionOf(i), error);
   }
 
-  recordError(code: string, exception?: unknown): void {
-    this.#lastFailed = this.resultCount;
+  recordError(code: string, exception?: unknown, part?: number): void {
     let hash = mixHash(this.outcomesHash, ~this.resultCount);
+    if (part === undefined) this.#lastFailed = this.resultCount;
+    else hash = mixHash(hash, part);
     for (let i = 0; i < code.length; i += 1) hash = mixHash(hash, code.charCodeAt(i));
     this.outcomesHash = hash;
     if (exception !== undefined) this.onException(exception, code);

@@ -1,6 +1,7 @@
 /**
  * Encodes the calls and results of a defined machine. A call is its name followed by the tokens of
- * its argument. A result is one of `resultKinds` followed by the tokens of a value.
+ * its argument. A result is one of `resultKinds` followed by the tokens of a value. A bundle holds
+ * many calls, and its result holds their results; see bundles/call-bundler.ts.
  */
 import {
   ApplicationError,
@@ -14,8 +15,9 @@ import {
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { ClassTable, type Classes, UnknownClassError } from '../values/class-table.ts';
 import { propertyPath } from '../values/contents.ts';
-import { packTokens, packTokensTemporarily, unpackTokens } from '../values/tokens.ts';
+import { firstTokenAt, packTokens, packTokensTemporarily, unpackTokens } from '../values/tokens.ts';
 import { readValue, writeValue } from '../values/value-codec.ts';
+import { readTokenLists } from './bundles/token-lists.ts';
 import type { Invocation } from './definition.ts';
 import { checkArgument, type Handler, type HandlerTable } from './handler-table.ts';
 import { discardIfPromise } from './synchronous.ts';
@@ -33,6 +35,18 @@ export const resultKinds = {
   unsupportedResult: 4, // The reason.
 } as const;
 
+/** The first token of a bundle, in place of a call's name. */
+export const bundleHeader = true;
+const bundleHeaderByte = 0xc3;
+/** Stands for the result of a bundled call that failed. */
+export const failedResult = Symbol('failed');
+
+/** Throws if the bytes at `start` are not an array of tokens. */
+export const isBundle = (bytes: Uint8Array, start: number, end: number): boolean => {
+  const position = firstTokenAt(bytes, start);
+  return position < end && bytes[position] === bundleHeaderByte;
+};
+
 export class MachineCodec implements CommandCodec<Invocation, unknown> {
   readonly #classes: ClassTable;
   /** Undefined in a client, which knows only the machine's type. */
@@ -43,10 +57,15 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
     this.#commands = commands;
   }
 
-  encodeCommand({ name, args }: Invocation): Uint8Array {
+  encodeCommand(call: Invocation): Uint8Array {
+    return packTokens(this.commandTokens(call));
+  }
+
+  /** Validates a call and copies it. Later changes to its argument do not affect the tokens. */
+  commandTokens({ name, args }: Invocation): unknown[] {
     const handler = this.#commands?.get(name);
     if (handler !== undefined) checkArgument(handler, args);
-    return this.#encodeCall(name, handler?.schema === undefined ? args : validate(handler, args));
+    return this.#callTokens(name, handler?.schema === undefined ? args : validate(handler, args));
   }
 
   admitCommand(bytes: Uint8Array): Uint8Array {
@@ -67,7 +86,21 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeCall(bytes: Uint8Array, start: number, end: number): Invocation {
+    return this.#readCall(unpackTokens(bytes, start, end));
+  }
+
+  decodeCommands(bytes: Uint8Array): Invocation[] {
+    const decoded = this.decodeCallOrBundle(bytes, 0, bytes.length);
+    return Array.isArray(decoded) ? decoded : [decoded];
+  }
+
+  decodeCallOrBundle(bytes: Uint8Array, start: number, end: number): Invocation | Invocation[] {
     const tokens = unpackTokens(bytes, start, end);
+    if (tokens[0] !== bundleHeader) return this.#readCall(tokens);
+    return readTokenLists(tokens, (list) => this.#readCall(list));
+  }
+
+  #readCall(tokens: readonly unknown[]): Invocation {
     const name = tokens[0];
     if (typeof name !== 'string') throw new Error('the call has no name');
     return { name, args: readValue(tokens, 1, this.#classes, argumentDepthMax) };
@@ -75,11 +108,24 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
 
   encodeQuery(query: unknown): Uint8Array {
     const { name, args } = query as Invocation;
-    return this.#encodeCall(name, args);
+    return packTokens(this.#callTokens(name, args));
   }
 
-  #encodeCall(name: string, args: unknown): Uint8Array {
-    return packTokens(writeValue([name], args, 'args', this.#classes, argumentDepthMax));
+  #callTokens(name: string, args: unknown): unknown[] {
+    return writeValue([name], args, 'args', this.#classes, argumentDepthMax);
+  }
+
+  /** Throws RSL_UNSUPPORTED_VALUE. */
+  resultTokens(value: unknown): unknown[] {
+    return writeValue([resultKinds.value], value, 'result', this.#classes);
+  }
+
+  decodeBundleResult(bytes: Uint8Array): { firstOffset: number; values: unknown[] } {
+    const tokens = unpackTokens(bytes, 0, bytes.length);
+    const values = readTokenLists(tokens, (list) =>
+      list[0] === resultKinds.value ? readValue(list, 1, this.#classes) : failedResult,
+    );
+    return { firstOffset: tokens[0] as number, values };
   }
 
   /**

@@ -8,6 +8,8 @@ import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
 import { saveState, StateLoader } from '../values/state-codec.ts';
 import { copyValue } from '../values/value-codec.ts';
+import { BundleResults } from './bundles/bundle-results.ts';
+import { type BundleTarget, CallBundler } from './bundles/call-bundler.ts';
 import { callsByName, checkCommandOptions, readLevelOf } from './calls.ts';
 import { runDeterministically } from './checks/determinism.ts';
 import type { MachineChecks } from './checks/machine-checks.ts';
@@ -21,6 +23,7 @@ import {
   applicationErrorOf,
   type ErrorFields,
   type Invocation,
+  isBundle,
   MachineCodec,
   resultKinds,
   withoutData,
@@ -43,6 +46,7 @@ export class RunningMachine implements StateMachine {
   readonly #commands: HandlerTable;
   readonly #queries: HandlerTable;
   readonly #checks: MachineChecks | undefined;
+  readonly #bundler: CallBundler;
   #state: object;
   /** The application version to which the state has been migrated. */
   #stateVersion = 1;
@@ -64,6 +68,7 @@ export class RunningMachine implements StateMachine {
     this.#commands = new HandlerTable(definition, 'command');
     this.#queries = new HandlerTable(definition, 'query');
     this.codec = new MachineCodec(classes, this.#commands);
+    this.#bundler = new CallBundler(this.codec, this.#commands);
     // Opening a database may read the clock without affecting the replicated data.
     const create =
       checks === undefined || definition.open !== undefined
@@ -93,17 +98,26 @@ export class RunningMachine implements StateMachine {
   // ---- commands
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
+    // A session counts and caches each command, so only a replica takes bundles.
+    const target = 'limits' in proposer ? (proposer as unknown as BundleTarget) : undefined;
     return callsByName(this.#commands.names, (call, options) => {
       try {
         if (options !== undefined) checkCommandOptions(options);
+        else if (target !== undefined) {
+          const bundled = this.#bundler.add(call, target, this.#stateVersion);
+          if (bundled !== undefined) return bundled;
+        }
       } catch (error) {
         return Promise.reject(error);
       }
+      this.#bundler.flush();
       return proposer.propose(call, options);
     });
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
+    // The calls of a bundle belong to versions that the group had reached when they were made.
+    if (isBundle(bytes, start, end)) return 1;
     return this.#commands.findEncoded(bytes, start, end)?.version;
   }
 
@@ -114,10 +128,11 @@ export class RunningMachine implements StateMachine {
     this.#runHook('beginSlot', batch, 0, this.#definition.beginSlot);
     this.#isChanging = true;
     const { count } = batch;
+    this.#commandCount = 0;
+    if (this.#bundler.failures.size > 0) this.#bundler.failures.clear();
     for (let i = 0; i < count; i += 1) this.#executeCommand(batch, i, results);
     this.#isChanging = false;
     this.#slot = batch.slot;
-    this.#commandCount = count;
     this.#endedSessionCount = 0;
   }
 
@@ -144,14 +159,23 @@ export class RunningMachine implements StateMachine {
   }
 
   #executeCommand(batch: Batch, i: number, results: BatchResults): void {
-    let call: Invocation;
+    let decoded: Invocation | Invocation[];
     try {
-      call = this.codec.decodeCall(batch.bytes, batch.start(i), batch.end(i));
+      decoded = this.codec.decodeCallOrBundle(batch.bytes, batch.start(i), batch.end(i));
     } catch (exception) {
       if (exception instanceof UnknownClassError)
         throw otherCodeError(exception.message, { cause: exception });
+      this.#commandCount += 1;
       return pushUnreadable(exception, this.codec, results);
     }
+    if (!Array.isArray(decoded)) return this.#executeCall(decoded, batch, i, results);
+    const bundleResults = new BundleResults(this.#bundler, results, i, this.#commandCount);
+    for (const call of decoded) this.#executeCall(call, batch, i, bundleResults);
+    bundleResults.end();
+  }
+
+  /** Executes a call that is command `i` of the batch, or part of it. */
+  #executeCall(call: Invocation, batch: Batch, i: number, results: BatchResults): void {
     const handler = this.#commands.find(call.name);
     if (handler === undefined) throw otherCodeError(`no command is named ${call.name}`);
     let result: unknown;
@@ -164,16 +188,19 @@ export class RunningMachine implements StateMachine {
       return pushException(exception, batch.slot, this.codec, results);
     }
     // A failure to encode is not recorded as an error, because not every replica encodes results.
+    if (results instanceof BundleResults) return results.pushValue(result);
     const isWanted = results.isWanted(i);
     results.push(isWanted ? this.codec.encodeResult(resultKinds.value, result) : emptyBytes);
   }
 
   #runCommand(handler: Handler, args: unknown, batch: Batch, i: number): unknown {
     const checks = this.#checks;
+    const offset = this.#commandCount;
+    this.#commandCount += 1;
     // Creating a context takes longer than many handlers do.
     if (handler.ignoresContext && checks === undefined)
       return (handler.run as ContextFreeHandler)(this.#state, args);
-    const context = createCommandContext(batch, i, batch.session(i));
+    const context = createCommandContext(batch, offset, batch.session(i));
     return checks === undefined
       ? handler.run(this.#state, args, context)
       : checks.runCommand(handler, this.#state, args, context);

@@ -44,8 +44,11 @@ export interface BatchResults {
    * Records that the next command to be pushed has failed. Call it whether or not the result is
    * wanted. Replicas compare `code` instead of the result, so a message may change between
    * versions. Pass `exception` if the failure was unexpected, to have it logged and counted.
+   *
+   * If a command bundles several calls, pass the number of the call that failed as `part`. The
+   * command's result is then compared too, so it must not contain the error's message.
    */
-  recordError(code: string, exception?: unknown): void;
+  recordError(code: string, exception?: unknown, part?: number): void;
 }
 
 /**
@@ -133,6 +136,8 @@ export interface CommandCodec<C, R> {
    * depth of nesting, or a command may overflow the stack on some replicas only.
    */
   decodeCommand?(bytes: Uint8Array): C;
+  /** Used in place of `decodeCommand` by `Replica.executed`, if one command can bundle several. */
+  decodeCommands?(bytes: Uint8Array): C[];
   /**
    * Validates a remote client's command, in place of `decodeCommand`, and returns the bytes to
    * propose. Throws an RslError to reject the command before it enters the log.

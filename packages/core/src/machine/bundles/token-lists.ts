@@ -1,0 +1,67 @@
+/**
+ * Stores many lists of tokens in one, without repeating what consecutive lists share. Calls of the
+ * same command differ in few tokens, so their names and keys are packed and decoded only once.
+ *
+ * Each list starts with an integer. A negative one is followed by that many tokens. Any other is a
+ * bit mask of the positions at which the list differs from the one before, and only those follow.
+ */
+
+/** A mask of this many bits is a small integer in V8. */
+const maskedTokensMax = 30;
+
+export class TokenListWriter {
+  readonly tokens: unknown[];
+  #previous: readonly unknown[] = [];
+
+  /** The output starts with `header`. */
+  constructor(header: unknown) {
+    this.tokens = [header];
+  }
+
+  /** `list` must not be empty, and must not be changed afterwards. */
+  add(list: readonly unknown[]): void {
+    const { tokens } = this;
+    const previous = this.#previous;
+    this.#previous = list;
+    if (list.length !== previous.length || list.length > maskedTokensMax) {
+      tokens.push(-list.length);
+      for (const token of list) tokens.push(token);
+      return;
+    }
+    const maskPosition = tokens.push(0) - 1;
+    let mask = 0;
+    for (let i = 0; i < list.length; i += 1) {
+      if (list[i] === previous[i]) continue;
+      mask |= 1 << i;
+      tokens.push(list[i]);
+    }
+    tokens[maskPosition] = mask;
+  }
+}
+
+/** Returns what `read` makes of each list after the header. `read` must not keep its argument. */
+export function readTokenLists<T>(tokens: readonly unknown[], read: (list: unknown[]) => T): T[] {
+  const values: T[] = [];
+  let list: unknown[] = [];
+  for (let position = 1; position < tokens.length; ) {
+    const start = tokens[position];
+    position += 1;
+    if (typeof start !== 'number' || (start | 0) !== start) throw malformed();
+    if (start < 0) {
+      list = tokens.slice(position, position - start);
+      position -= start;
+    } else {
+      if (list.length > maskedTokensMax || start >>> list.length !== 0) throw malformed();
+      for (let i = 0, mask = start; mask !== 0; i += 1, mask >>>= 1) {
+        if ((mask & 1) === 0) continue;
+        list[i] = tokens[position];
+        position += 1;
+      }
+    }
+    if (position > tokens.length) throw malformed();
+    values.push(read(list));
+  }
+  return values;
+}
+
+const malformed = (): Error => new Error('the bundle of calls is malformed');

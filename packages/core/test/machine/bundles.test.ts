@@ -1,0 +1,185 @@
+/** Tests that a call in a burst, which travels in a bundle, behaves like a call on its own. */
+import { ApplicationError, defineMachine } from '@rsl/core';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { singleCallsPerTick } from '../../src/machine/bundles/call-bundler.ts';
+import { readTokenLists, TokenListWriter } from '../../src/machine/bundles/token-lists.ts';
+import { packTokens } from '../../src/values/tokens.ts';
+import { until } from '../cluster.ts';
+import { errorWith, MachineGroup } from './fixture.ts';
+
+const recorder = defineMachine({
+  state: () => ({ log: [] as unknown[] }),
+  commands: {
+    echo({ log }, value: unknown) {
+      log.push(value);
+      return value;
+    },
+    position: (_state, _args: undefined, { offset, random, slot }) => [slot, offset, random()],
+    fail(_state, kind: 'application' | 'exception' | 'result') {
+      if (kind === 'result') return { f() {} };
+      throw kind === 'application' ? new ApplicationError('no', 'refused', 7n) : new TypeError('a');
+    },
+  },
+});
+
+const times = <T>(count: number, create: (i: number) => T): T[] =>
+  Array.from({ length: count }, (_, i) => create(i));
+
+test('lists of tokens are restored exactly', () => {
+  const token = fc.constantFrom<unknown>(0, 1, 1n, '1', null, true);
+  const list = fc.constantFrom(1, 2, 30, 31).chain((length) => {
+    return fc.array(token, { minLength: length, maxLength: length });
+  });
+  fc.assert(
+    fc.property(fc.array(list), (lists) => {
+      const writer = new TokenListWriter('header');
+      for (const tokens of lists) writer.add(tokens);
+      expect(readTokenLists(writer.tokens, (tokens) => [...tokens])).toEqual(lists);
+    }),
+  );
+});
+
+test.each([1, 2])('a burst on replica %i executes in order, in few commands', async (id) => {
+  const group = await new MachineGroup(recorder).bootstrap();
+  const commands = group.commands(id);
+  const stream = group.replica(3).executed();
+  const shapes = [
+    (i: number) => ({ id: `a${i % 2}`, amount: i }),
+    (i: number) => ({ bytes: Uint8Array.of(i), nested: [new Map([[i, -0]])] }),
+    (i: number) => (i % 100 === 0 ? 'large'.repeat(2_000) : undefined),
+  ];
+  const values = times(600, (i) => shapes[Math.floor(i / 7) % 3]?.(i));
+  // A call with options is not bundled, and must not overtake the calls before it.
+  const calls = values.map((value, i) =>
+    commands.echo(value, i === 333 ? { timeoutMs: 10_000 } : undefined),
+  );
+  expect(group.replica(id).status().pendingCommands).toBeLessThan(50);
+  expect(await Promise.all(calls)).toStrictEqual(values);
+  for (const { log } of await group.states()) expect(log).toStrictEqual(values);
+  const streamed = [];
+  for await (const slot of stream) {
+    streamed.push(...slot.commands.map(({ args }) => args));
+    if (streamed.length >= values.length) break;
+  }
+  expect(streamed).toStrictEqual(values);
+});
+
+test('an argument is copied when the call is made', async () => {
+  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  const reused = { n: 0, bytes: Uint8Array.of(0) };
+  const calls = times(50, (n) => {
+    reused.n = reused.bytes[0] = n;
+    return commands.echo(reused);
+  });
+  expect(await Promise.all(calls)).toEqual(times(50, (n) => ({ n, bytes: Uint8Array.of(n) })));
+});
+
+test('each call has its own offset and random numbers', async () => {
+  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  const results = await Promise.all(times(100, () => commands.position()));
+  expect(new Set(results.map(([slot, offset]) => `${slot}.${offset}`)).size).toBe(100);
+  expect(new Set(results.map(([, , random]) => random)).size).toBe(100);
+});
+
+test('each call fails alone, with the error that it would get on its own', async () => {
+  const commands = (await new MachineGroup(recorder).bootstrap()).commands(2);
+  const calls = [
+    () => commands.fail('application'),
+    () => commands.echo(Uint8Array.of(1)),
+    () => commands.fail('exception'),
+    () => commands.fail('result'),
+    () => commands.echo(() => {}),
+  ];
+  const outcomes = await Promise.all(times(100, (i) => calls[i % 5]?.().catch((e: unknown) => e)));
+  const expected = [
+    expect.objectContaining({ name: 'ApplicationError', code: 'no', data: 7n }),
+    Uint8Array.of(1),
+    expect.objectContaining({ code: 'RSL_COMMAND_EXCEPTION', cause: new TypeError('a') }),
+    errorWith('RSL_RESULT_GONE', 'result.f is a function'),
+    errorWith('RSL_UNSUPPORTED_VALUE', 'args is a function'),
+  ];
+  expect(outcomes).toEqual(times(100, (i) => expected[i % 5]));
+});
+
+test('a call of a version that is not active fails alone', async () => {
+  const next = defineMachine({
+    state: () => ({ log: [] as unknown[] }),
+    version: 2,
+    introducedIn: { clear: 2 },
+    commands: { echo: ({ log }, value: unknown) => (log.push(value), value), clear() {} },
+  });
+  const group = await new MachineGroup(recorder).bootstrap();
+  await group.restart(3, next);
+  const commands = group.commands(3) as unknown as Record<string, (n?: number) => Promise<unknown>>;
+  const codeOf = ({ code }: { code: string }): string => code;
+  const calls = times(40, (i) => commands[i === 30 ? 'clear' : 'echo']?.(i).catch(codeOf));
+  expect(await Promise.all(calls)).toEqual(
+    times(40, (i) => (i === 30 ? 'RSL_VERSION_NOT_ACTIVE' : i)),
+  );
+});
+
+test('bundled calls count towards pendingCommandsMax, until they have ended', async () => {
+  const group = await new MachineGroup(recorder).bootstrap();
+  const replica = group.replica(1);
+  const commands = group.machine(1).commands({
+    limits: { ...replica.limits, pendingCommandsMax: 50 },
+    propose: replica.propose.bind(replica),
+    proposeMany: replica.proposeMany.bind(replica),
+  } as typeof replica);
+  for (let round = 0; round < 2; round += 1) {
+    const calls = times(60, (i) => commands.echo(i).catch(({ code }: { code: string }) => code));
+    expect(await Promise.all(calls)).toEqual(times(60, (i) => (i < 50 ? i : 'RSL_OVERLOADED')));
+  }
+});
+
+test('closing the replica rejects the calls of an open bundle', async () => {
+  const group = await new MachineGroup(recorder).bootstrap();
+  const commands = group.commands();
+  const calls = times(30, (i) => commands.echo(i).catch((error: unknown) => error));
+  void group.replica(1).close();
+  expect(await Promise.all(calls)).toEqual(times(30, () => errorWith('RSL_CLOSED', '')));
+});
+
+test.each([[[true, 5]], [[true, -9, 'echo']], [[true, -2, 'echo', 1, 'x']], [[true, 0]]])(
+  'the malformed bundle %j executes nothing',
+  async (tokens) => {
+    const group = await new MachineGroup(recorder).bootstrap();
+    const error = await new Promise((resolve) => {
+      const listener = { result: resolve, error: (_: number, e: unknown) => resolve(e) };
+      group.replica(1).proposeMany([packTokens(tokens)], listener);
+    });
+    expect(error).toMatchObject({ code: 'RSL_COMMAND_UNREADABLE' });
+    for (const { log } of await group.states()) expect(log).toEqual([]);
+  },
+);
+
+test('a remote client cannot send a bundle, which would bypass the schemas', () => {
+  const bundle = packTokens([true, -2, 'echo', 1]);
+  expect(() => recorder.create().codec.admitCommand?.(bundle)).toThrow('the call has no name');
+});
+
+test.each(['result', 'error'])('a different %s beside a failed call is detected', async (kind) => {
+  const release = (isOdd: boolean) =>
+    defineMachine({
+      state: () => ({}),
+      commands: {
+        run(_state, n: number) {
+          const isLast = n === singleCallsPerTick + 1;
+          if (n === singleCallsPerTick || (isLast && kind === 'error'))
+            throw new ApplicationError(isLast && isOdd ? 'odd' : 'no', 'refused');
+          return isLast && isOdd;
+        },
+      },
+    });
+  const group = await new MachineGroup(release(false)).bootstrap();
+  await group.restart(3, release(true));
+  const replica = group.replica(3);
+  replica.on('error', () => {});
+  const commands = group.commands();
+  // Results are compared in a sample of the slots, which is one in nine for these.
+  for (let round = 0; round < 100; round += 1)
+    await Promise.allSettled(times(singleCallsPerTick + 2, (n) => commands.run(n)));
+  await until('replica 3 to stop', () => replica.status().state === 'stopped');
+  expect(replica.status().reason?.code).toBe('RSL_DIVERGED');
+});
