@@ -7,6 +7,7 @@ const packageNames = [
   'config-change',
   'core',
   'log-file',
+  'node',
   'peering',
   'snapshot',
   'transport-tcp',

@@ -3,7 +3,7 @@ import { inFile, type Mutant } from '../mutant.ts';
 
 export const nodeMutants: readonly Mutant[] = inFile(
   'packages/node/src/group-finder.ts',
-  ['packages/node/test/integration/membership.test.ts'],
+  ['packages/node/src/group-finder.test.ts'],
   [
     {
       name: 'every listed node proposes a group',
