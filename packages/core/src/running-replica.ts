@@ -30,6 +30,7 @@ import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
 import type { Limits } from './limits.ts';
+import type { BundleTarget } from './machine/bundles/call-bundler.ts';
 import {
   callOptionNames,
   checkCallOptions,
@@ -69,7 +70,7 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
   readonly source: DiagnosticSource;
 }
 
-export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R> {
+export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R>, BundleTarget {
   readonly id: number;
   readonly limits: Limits;
   readonly #options: ReplicaOptions<C, R>;
@@ -109,6 +110,20 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     options: { readonly timeoutMs?: number } = noOptions,
   ): void {
     this.#proposalApi.proposeMany(commands, results, options);
+  }
+
+  proposalRoom(): { readonly commands: number; readonly bytes: number } {
+    const { pending, progress } = this.#context.application;
+    const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = this.limits;
+    const groupBytesMax = progress.settings.payloadBytesMax;
+    return {
+      commands: pendingCommandsMax - pending.commands,
+      bytes: Math.min(commandBytesMax, groupBytesMax, pendingBytesMax - pending.bytes),
+    };
+  }
+
+  beforeNextProposal(flush: () => void): void {
+    this.#proposalApi.beforeNextProposal(flush);
   }
 
   async openSession(sessionOptions: SessionOptions = {}): Promise<Session<C, R>> {

@@ -174,9 +174,14 @@ const bundles = inFile(source('bundles/call-bundler'), tests('bundles'), [
   {
     name: 'lets a single call overtake an open bundle',
     rule: 'P7',
-    file: source('running-machine'),
-    find: '      this.#bundler.flush();\n',
+    find: '    target.beforeNextProposal(this.#flush);\n',
     replace: '',
+  },
+  {
+    name: 'proposes a bundle that exceeds a size limit',
+    rule: 'P7',
+    find: 'return bytes >= bundleBytesMax;',
+    replace: 'return bytes >= 0;',
   },
   {
     name: 'bundles a call whose version is not active',

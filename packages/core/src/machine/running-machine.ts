@@ -99,7 +99,7 @@ export class RunningMachine implements StateMachine {
 
   commands(proposer: Pick<Replica<Invocation, unknown>, 'propose'>): object {
     // A session counts and caches each command, so only a replica takes bundles.
-    const target = 'limits' in proposer ? (proposer as unknown as BundleTarget) : undefined;
+    const target = 'proposalRoom' in proposer ? (proposer as unknown as BundleTarget) : undefined;
     return callsByName(this.#commands.names, (call, options) => {
       try {
         if (options !== undefined) checkCommandOptions(options);
@@ -110,7 +110,6 @@ export class RunningMachine implements StateMachine {
       } catch (error) {
         return Promise.reject(error);
       }
-      this.#bundler.flush();
       return proposer.propose(call, options);
     });
   }

@@ -50,6 +50,7 @@ export class ProposalApi<C, R> {
   readonly #logger: Logger;
   readonly #source: DiagnosticSource;
   readonly #startSample: (count: number) => LatencySampler | undefined;
+  #flush: (() => void) | undefined;
 
   constructor({ target, codec, clock, logger, source, startSample }: ProposalApiOptions<C, R>) {
     this.#target = target;
@@ -126,6 +127,14 @@ export class ProposalApi<C, R> {
     return new GuardedResultListener(results, undefined, this.#logger);
   }
 
+  /** `flush` proposes commands that were held back, which later commands must not overtake. */
+  beforeNextProposal(flush: (() => void) | undefined): void {
+    const previous = this.#flush;
+    this.#flush = undefined;
+    previous?.();
+    this.#flush = flush;
+  }
+
   computeDeadline(timeoutMs = defaultTimeoutMs): number {
     checkInteger('timeoutMs', timeoutMs, 1, timeoutMsMax);
     return this.#clock.nowMs() + timeoutMs;
@@ -137,6 +146,7 @@ export class ProposalApi<C, R> {
     deadlineMs: number,
     tag?: SessionTag,
   ): number {
+    if (this.#flush !== undefined) this.beforeNextProposal(undefined);
     const firstSequence = tag?.firstSessionSequence;
     return this.#target.propose(commands, listener, deadlineMs, tag?.session, firstSequence);
   }

@@ -120,17 +120,53 @@ test('a call of a version that is not active fails alone', async () => {
 });
 
 test('bundled calls count towards pendingCommandsMax, until they have ended', async () => {
-  const group = await new MachineGroup(recorder).bootstrap();
-  const replica = group.replica(1);
-  const commands = group.machine(1).commands({
-    limits: { ...replica.limits, pendingCommandsMax: 50 },
-    propose: replica.propose.bind(replica),
-    proposeMany: replica.proposeMany.bind(replica),
-  } as typeof replica);
+  const limits = { pendingCommandsMax: 50 };
+  const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
   for (let round = 0; round < 2; round += 1) {
     const calls = times(60, (i) => commands.echo(i).catch(({ code }: { code: string }) => code));
     expect(await Promise.all(calls)).toEqual(times(60, (i) => (i < 50 ? i : 'RSL_OVERLOADED')));
   }
+});
+
+test('single calls leave less room for bundled calls', async () => {
+  const limits = { pendingCommandsMax: 50 };
+  const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
+  const calls = times(60, (i) =>
+    commands.echo(i, i < 20 ? {} : undefined).catch(({ code }: { code: string }) => code),
+  );
+  expect(await Promise.all(calls)).toEqual(times(60, (i) => (i < 50 ? i : 'RSL_OVERLOADED')));
+});
+
+test('a burst fills pendingBytesMax before a call is refused', async () => {
+  const limits = { pendingBytesMax: 4_000 };
+  const commands = (await new MachineGroup(recorder, { limits }).bootstrap()).commands();
+  const calls = times(60, (i) => commands.echo(String(i).padEnd(92)));
+  const outcomes = (await Promise.allSettled(calls)).map(({ status }) => status);
+  // Each call takes 100 bytes.
+  expect(outcomes).toEqual(times(60, (i) => (i < 40 ? 'fulfilled' : 'rejected')));
+});
+
+test('a burst of small calls succeeds if another member has a low size limit', async () => {
+  const limits = {};
+  const group = await new MachineGroup(recorder, { limits }).bootstrap();
+  Object.assign(limits, {
+    commandBytesMax: 2_048,
+    batchBytesMax: 2_048,
+    replyValueBytesMax: 2_048,
+  });
+  await group.restart(3);
+  await until('the limit', () => group.replica(1).status().settings.payloadBytesMax === 2_048);
+  const commands = group.commands();
+  const values = times(100, (i) => String(i).padEnd(100));
+  expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
+});
+
+test('a command proposed on the replica does not overtake an open bundle', async () => {
+  const group = await new MachineGroup(recorder).bootstrap();
+  const commands = group.commands();
+  const propose = (args: number) => group.replica(1).propose({ name: 'echo', args });
+  await Promise.all(times(40, (i) => (i === 30 ? propose(i) : commands.echo(i))));
+  for (const { log } of await group.states()) expect(log).toEqual(times(40, (i) => i));
 });
 
 test('closing the replica rejects the calls of an open bundle', async () => {

@@ -85,8 +85,12 @@ export class MachineGroup<S, C, Q> {
   readonly releases = new Map<number, Machine>();
   readonly #clients: { close(): Promise<void> }[] = [];
 
-  constructor(definition: Machine<S, C, Q>, { checks }: { checks?: boolean } = {}) {
+  constructor(
+    definition: Machine<S, C, Q>,
+    { checks, limits = {} }: { checks?: boolean; limits?: Partial<Replica['limits']> } = {},
+  ) {
     this.cluster = new Cluster({
+      limits,
       machine: (id) =>
         (this.releases.get(id) ?? definition).create(checks === undefined ? {} : { checks }),
       clientNetwork: new MemoryClientNetwork(),

@@ -20,7 +20,13 @@ const bundleBytesMax = 16 * 1024;
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 
-export type BundleTarget = Pick<Replica, 'limits' | 'proposeMany'>;
+/** What a running replica provides for bundles. It is not part of the public `Replica`. */
+export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
+  /** How many more commands the replica would accept now, and the size of the largest one. */
+  proposalRoom(): { readonly commands: number; readonly bytes: number };
+  /** Calls `flush` once, before the replica accepts any other command. */
+  beforeNextProposal(flush: () => void): void;
+}
 
 interface Bundle {
   readonly target: BundleTarget;
@@ -39,6 +45,10 @@ export class CallBundler {
   #callsInTick = 0;
   /** The number of bundled calls that await their results. */
   #pendingCount = 0;
+  /** The number of proposed bundles that await their results. */
+  #bundleCount = 0;
+  /** The limit on `#pendingCount`. It holds while a bundle is open, as any proposal closes it. */
+  #pendingMax = 0;
 
   constructor(codec: MachineCodec, commands: HandlerTable) {
     this.codec = codec;
@@ -46,8 +56,8 @@ export class CallBundler {
   }
 
   /**
-   * Adds the call to a bundle, or returns undefined if the caller must propose it singly, after
-   * `flush`. Throws if the call is invalid. `version` is one that the group has reached.
+   * Adds the call to a bundle, or returns undefined if the caller must propose it singly. Throws
+   * if the call is invalid. `version` is one that the group has reached.
    */
   add(call: Invocation, target: BundleTarget, version: number): Promise<unknown> | undefined {
     if (this.#callsInTick === 0) queueMicrotask(this.#endTick);
@@ -55,14 +65,14 @@ export class CallBundler {
     if (this.#callsInTick <= singleCallsPerTick || commandChannel.hasSubscribers) return undefined;
     // The group refuses a command as a whole, so a bundle must hold no call that it may refuse.
     if (this.#commands.get(call.name).version > version) return undefined;
-    const { commandBytesMax, pendingCommandsMax } = target.limits;
-    if (commandBytesMax < bundleBytesMax) return undefined;
-    if (this.#pendingCount + singleCallsPerTick >= pendingCommandsMax)
-      throw overloadedError(pendingCommandsMax);
+    if (this.#open?.target !== target && !this.#measureRoom(target)) return undefined;
+    if (this.#pendingCount >= this.#pendingMax)
+      throw overloadedError(target.limits.pendingCommandsMax);
     const tokens = this.codec.commandTokens(call);
     const bytes = bytesMaxOf(tokens);
     if (bytes > bundleBytesMax / 2) return undefined;
     const bundle = this.#bundleFor(target, bytes);
+    if (bundle === undefined) return undefined;
     bundle.lists.add(tokens);
     bundle.bytes += bytes;
     this.#pendingCount += 1;
@@ -72,25 +82,36 @@ export class CallBundler {
     });
   }
 
-  #bundleFor(target: BundleTarget, bytes: number): Bundle {
+  /** Returns false if a full bundle would be refused, although some of its calls might fit. */
+  #measureRoom(target: BundleTarget): boolean {
+    const { bytes, commands } = target.proposalRoom();
+    this.#pendingMax = commands + this.#bundleCount;
+    return bytes >= bundleBytesMax;
+  }
+
+  #bundleFor(target: BundleTarget, bytes: number): Bundle | undefined {
     const open = this.#open;
     if (open?.target === target && open.bytes + bytes <= bundleBytesMax) return open;
-    this.flush();
+    this.#flush();
+    target.beforeNextProposal(this.#flush);
+    if (!this.#measureRoom(target)) return undefined;
     const lists = new TokenListWriter(bundleHeader);
     return (this.#open = { target, lists, resolves: [], rejects: [], bytes: tokenBytesMax });
   }
 
   readonly #endTick = (): void => {
     this.#callsInTick = 0;
-    this.flush();
+    this.#flush();
   };
 
   /** Proposes the open bundle, so that its calls execute before any command proposed later. */
-  flush(): void {
+  readonly #flush = (): void => {
     const bundle = this.#open;
     if (bundle === undefined) return;
     this.#open = undefined;
+    this.#bundleCount += 1;
     const fail = (error: unknown): void => {
+      this.#bundleCount -= 1;
       this.#pendingCount -= bundle.rejects.length;
       for (const reject of bundle.rejects) reject(error);
     };
@@ -110,10 +131,11 @@ export class CallBundler {
     } catch (error) {
       fail(error);
     }
-  }
+  };
 
   #settle({ rejects, resolves }: Bundle, bytes: Uint8Array): void {
     const { firstOffset, values } = this.codec.decodeBundleResult(bytes);
+    this.#bundleCount -= 1;
     this.#pendingCount -= resolves.length;
     for (let i = 0; i < resolves.length; i += 1) {
       const value = values[i];
