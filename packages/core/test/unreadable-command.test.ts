@@ -1,6 +1,9 @@
 /** Tests that a client cannot crash the group with a command that the codec cannot decode. */
 import { defineMachine } from '@rsl/core';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { LocalSessionRelay } from '../src/application/session-relay.ts';
+import type { SessionTag } from '../src/proposals/proposal-api.ts';
+import { sessionIdOf } from '../src/sessions/session-key.ts';
 import { MemoryClientNetwork } from '../src/testing/memory-client-network.ts';
 import { Cluster, until } from './cluster.ts';
 
@@ -29,4 +32,25 @@ test('rejects only the undecodable command of a call, and no replica stops', asy
   await until('all outcomes', () => outcomes.filter(Boolean).length === 3 || hasStopped());
   expect(outcomes).toEqual([2, 'RSL_COMMAND_UNREADABLE not-executed', 4]);
   expect(codec.decodeResult(await client.propose(double(3)))).toBe(6);
+});
+
+test('the relay proposes the commands around an undecodable one, but not that one', () => {
+  const proposed: unknown[] = [];
+  const api = {
+    computeDeadline: () => 0,
+    guard: (results: unknown) => results,
+    proposeMany: (run: Uint8Array[], _results: unknown, _options: unknown, tag: SessionTag) =>
+      void proposed.push([tag.firstSessionSequence, ...run.map(([byte]) => byte)]),
+  };
+  const decodeCommand = ([byte]: Uint8Array): void => expect(byte).not.toBe(0);
+  const relay = new LocalSessionRelay(api as never, { decodeCommand });
+  const range = { session: sessionIdOf({ slot: 1, offset: 0 }), firstSequence: 1, acknowledged: 0 };
+  const commands = [7, 8, 0, 9].map((byte) => Uint8Array.of(byte));
+  const error = vi.fn();
+  relay.propose(range, commands, { result() {}, error });
+  expect(proposed).toEqual([
+    [1, 7, 8],
+    [4, 9],
+  ]);
+  expect(error.mock.calls).toMatchObject([[2, { code: 'RSL_COMMAND_UNREADABLE' }]]);
 });
