@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { simulateMachine } from '@rsl/node/testing';
 import { stock } from './stock.mjs';
 
-test('no count becomes negative', async () => {
+await test('no count becomes negative', async () => {
   await simulateMachine(stock, {
     command: (random) =>
       random.pick([

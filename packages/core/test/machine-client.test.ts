@@ -174,10 +174,8 @@ test('a remote caller gets the same errors as a local one', async () => {
   for (const [code, call] of cases) {
     const [expected, error] = (await Promise.all(call().map(errorOf))) as [RslError, RslError];
     expect(error.constructor).toBe(expected.constructor);
-    expect({ ...error, message: error.message }).toEqual({
-      ...expected,
-      message: expected.message,
-    });
+    expect(error.message).toBe(expected.message);
+    expect(new Map(Object.entries(error))).toEqual(new Map(Object.entries(expected)));
     expect(error.code).toBe(code);
     if (code === 'RSL_VERSION_NOT_ACTIVE') expect(error.message).toContain('did you mean');
   }

@@ -151,7 +151,8 @@ async function saveUnderLoad(folder: string, entries: number, inFlight: number) 
     };
     await sleep(warmUpMs);
     const quiet = await measurePhase(() => sleep(quietMs));
-    const { result, ...saving } = await measurePhase(() => layer.saveNow()).finally(stop);
+    const { result, ...saving } = await measurePhase(() => layer.saveNow());
+    await stop();
     return { quiet, saving, snapshotBytes: result.meta.bytes, ...counts };
   } finally {
     await replica.close();

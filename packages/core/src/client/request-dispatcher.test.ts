@@ -117,7 +117,8 @@ test('never reports a command as not executed once a copy of it may execute', as
     await wait(100);
     replicas.last.acceptConnection();
   };
-  const timeOut = ({ replicas }: Fixture) => sendFailure(replicas.last, 1, 'RSL_OUTCOME_UNKNOWN');
+  const timeOut = async ({ replicas }: Fixture) =>
+    sendFailure(replicas.last, 1, 'RSL_OUTCOME_UNKNOWN');
   const reject = (code: string) => async (fixture: Fixture) => {
     await fixture.wait(100);
     sendFailure(fixture.replicas.last, 1, code, 'not-executed');
@@ -126,8 +127,8 @@ test('never reports a command as not executed once a copy of it may execute', as
     ...['INVALID_ARGUMENT', 'VERSION_NOT_ACTIVE', 'COMMAND_UNREADABLE', 'RETIRED'].map((code) =>
       reject(`RSL_${code}`),
     ),
-    ({ dispatcher }: Fixture) => dispatcher.cancel(1, 'aborted'),
-    ({ dispatcher }: Fixture) => dispatcher.close(),
+    async ({ dispatcher }: Fixture) => dispatcher.cancel(1, 'aborted'),
+    async ({ dispatcher }: Fixture) => dispatcher.close(),
     ({ wait }: Fixture) => wait(5_000),
     async ({ replicas, wait }: Fixture) => {
       replicas.last.on.closed(undefined);

@@ -82,7 +82,8 @@ export class MapView<K extends Key, V> implements FrozenMap<K, V> {
         () => this.#takenCount === this.size || this.#isClosed,
         'snapshot-map-3 a view has as many entries as the map had',
       );
-      return void this.close();
+      this.close();
+      return undefined;
     }
     const [shard, oldValues] = next;
     this.#shards.delete(shard);

@@ -29,7 +29,7 @@ export async function startWorkerEngine<C, R>(
   events: ReplicaEventQueue,
   launchThread: (data: EngineStartupData) => WorkerHandle,
 ): Promise<ReplicaSides> {
-  const { self, limits, clock, logger } = context;
+  const { clock, logger } = context;
   const data = createEngineData(options, resolved, context);
   const handle = launchThread(data);
   let applicationLayers: ApplicationLayers | undefined;
@@ -42,14 +42,10 @@ export async function startWorkerEngine<C, R>(
     const { difference, initialState, group, store, skips, ...logBounds } = await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
-      group: context.group,
-      self,
+      ...context,
       runId: data.runId,
-      limits,
       skip: new Set(skips.slots),
       difference,
-      clock,
-      logger,
       stateMachine: options.stateMachine,
       metrics,
       emit: events.emit,

@@ -91,7 +91,9 @@ test('each call fails alone, with the error that it would get on its own', async
     () => commands.fail('result'),
     () => commands.echo(() => {}),
   ];
-  const outcomes = await Promise.all(times(100, (i) => calls[i % 5]?.().catch((e: unknown) => e)));
+  const outcomes = await Promise.all(
+    times(100, async (i) => calls[i % 5]?.().catch((e: unknown) => e)),
+  );
   const expected = [
     expect.objectContaining({ name: 'ApplicationError', code: 'no', data: 7n }),
     Uint8Array.of(1),
@@ -113,7 +115,7 @@ test('a call of a version that is not active fails alone', async () => {
   await group.restart(3, next);
   const commands = group.commands(3) as unknown as Record<string, (n?: number) => Promise<unknown>>;
   const codeOf = ({ code }: { code: string }): string => code;
-  const calls = times(40, (i) => commands[i === 30 ? 'clear' : 'echo']?.(i).catch(codeOf));
+  const calls = times(40, async (i) => commands[i === 30 ? 'clear' : 'echo']?.(i).catch(codeOf));
   expect(await Promise.all(calls)).toEqual(
     times(40, (i) => (i === 30 ? 'RSL_VERSION_NOT_ACTIVE' : i)),
   );
