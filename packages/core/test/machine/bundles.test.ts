@@ -47,7 +47,7 @@ test.each([1, 2])('a burst on replica %i executes in order, in few commands', as
   const shapes = [
     (i: number) => ({ id: `a${i % 2}`, amount: i }),
     (i: number) => ({ bytes: Uint8Array.of(i), nested: [new Map([[i, -0]])] }),
-    (i: number) => (i % 100 === 0 ? 'large'.repeat(2_000) : undefined),
+    (i: number) => (i % 100 === 0 ? 'large'.repeat(3_000) : undefined),
   ];
   const values = times(600, (i) => shapes[Math.floor(i / 7) % 3]?.(i));
   // A call with options is not bundled, and must not overtake the calls before it.

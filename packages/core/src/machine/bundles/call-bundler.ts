@@ -16,7 +16,7 @@ import { TokenListWriter } from './token-lists.ts';
 /** The first calls of a tick are proposed singly, so bundles arise only under heavy load. */
 export const singleCallsPerTick = 16;
 /** An upper bound on a bundle's size, far below the default size limit of a command. */
-const bundleBytesMax = 16 * 1024;
+const bundleBytesMax = 64 * 1024;
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 
@@ -28,11 +28,13 @@ export interface BundleTarget extends Pick<Replica, 'limits' | 'proposeMany'> {
   beforeNextProposal(flush: () => void): void;
 }
 
+type Settle = (outcome: unknown) => void;
+
 interface Bundle {
   readonly target: BundleTarget;
   readonly lists: TokenListWriter;
-  readonly resolves: ((result: unknown) => void)[];
-  readonly rejects: ((error: unknown) => void)[];
+  readonly resolves: Settle[];
+  readonly rejects: Settle[];
   bytes: number;
 }
 
@@ -76,11 +78,13 @@ export class CallBundler {
     bundle.lists.add(tokens);
     bundle.bytes += bytes;
     this.#pendingCount += 1;
-    return new Promise((resolve, reject) => {
-      bundle.resolves.push(resolve);
-      bundle.rejects.push(reject);
-    });
+    return new Promise(this.#awaitResult);
   }
+
+  readonly #awaitResult = (resolve: Settle, reject: Settle): void => {
+    this.#open?.resolves.push(resolve);
+    this.#open?.rejects.push(reject);
+  };
 
   /** Returns false if a full bundle would be refused, although some of its calls might fit. */
   #measureRoom(target: BundleTarget): boolean {
