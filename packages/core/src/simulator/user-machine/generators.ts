@@ -17,7 +17,7 @@ const attemptsMax = 1_000;
 
 /** The functions that are listed here are never called, so they need no replica. */
 export const namesOf = (instance: MachineInstance, kind: Kind): string[] =>
-  Object.keys(instance[kind === 'command' ? 'commands' : 'queries'](undefined as never) as object);
+  Object.keys(instance[kind === 'command' ? 'commands' : 'queries']({} as never) as object);
 
 function generate(
   kind: Kind,
