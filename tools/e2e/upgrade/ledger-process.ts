@@ -3,7 +3,7 @@
  * options as JSON. It answers every message from its parent with a `LedgerReport`.
  */
 import { join } from 'node:path';
-import { type PeerAddress, type ReplicaStatus, startReplica } from '@rsl/core';
+import { type PeerAddress, type ReplicaStatus, silentLogger, startReplica } from '@rsl/core';
 import { serveClients } from '@rsl/core/client';
 import { fileLog } from '@rsl/log-file';
 import { fileSnapshots, snapshots } from '@rsl/snapshot';
@@ -52,12 +52,13 @@ const replica = await startReplica({
   transport: tcp({ listen, reconnectDelayMsMax: 100 }),
   peers: members.filter((member) => member.id !== id),
   layers: [snapshotLayer],
+  logger: silentLogger, // The test expects only a fatal error on stderr.
   ...hold,
 }).catch(exitWith);
 replica.on('stopped', ({ error }) => (error === undefined ? process.exit(0) : exitWith(error)));
 process.on('SIGTERM', () => void replica.close());
 process.on('disconnect', () => process.exit(1));
-await serveClients(replica, { listen: tcpListener(client), stateMachine });
+await serveClients(replica, { listen: tcpListener(client), stateMachine, logger: silentLogger });
 if (bootstraps) await replica.bootstrap(members, { timeoutMs: 60_000 });
 
 async function report(): Promise<LedgerReport> {

@@ -164,6 +164,7 @@ export class MixedGroup {
       logger: { debug() {}, info: log('end'), warn: log('begin'), error: log('begin') },
       ...options,
     });
+    replica.on('error', () => {}); // Tests read the reason for a stop from the status.
     this.replicas.set(id, replica);
   }
 

@@ -207,8 +207,13 @@ describe('finds a state that does not survive a snapshot', () => {
   test('because a handler compares an object by identity', async () => {
     const open = Object.freeze({ name: 'open' });
     const machine = defineMachine({
-      state: () => ({ status: open, count: 0 }),
-      commands: { add: (state) => void (state.count += state.status === open ? 1 : 0) },
+      state: () => ({ status: undefined as object | undefined, count: 0 }),
+      commands: {
+        add(state) {
+          state.status ??= open;
+          state.count += state.status === open ? 1 : 0;
+        },
+      },
     });
     const { kind, message } = await failureOf(simulateMachine(machine, { command: add }));
     expect(message).toMatch(/state\.count is \d+ on replica/);
