@@ -3,7 +3,7 @@
  * one process, each slot holds one command, and every frame is delayed by 10 ms.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Replica, startReplica } from '@rsl/core';
+import { type Replica, silentLogger, startReplica } from '@rsl/core';
 import { DigestMachine, MemoryNetwork, memoryLog, memoryTransport } from '@rsl/core/testing';
 import { roundTo } from '../math.ts';
 import type { Verdict } from '../verdict.ts';
@@ -24,6 +24,7 @@ async function measureThroughput(window: number, measureMs: number): Promise<num
   const replicas = await Promise.all(
     members.map(({ id }) =>
       startReplica({
+        logger: silentLogger,
         group: `window-${window}`,
         self: id,
         stateMachine: new DigestMachine(),
