@@ -16,7 +16,7 @@ async function restart(id: number, disk: 'kept' | 'lost', ids = first): Promise<
   return startAndBootstrap(id, ids);
 }
 
-test('members, a newcomer and a replica without its log all end up in one group', async () => {
+test('members, a new replica and a replica without its log all end up in one group', async () => {
   group = new Group();
   const outcomes = await Promise.all([1, 2, 3, 4].map((id) => startAndBootstrap(id)));
   expect(outcomes).toContain('bootstrapped');

@@ -453,7 +453,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * Rejects with RSL_ALREADY_BOOTSTRAPPED if `members` contradicts the group's unchanged first
    * configuration, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
    *
-   * A replica with an empty log knows only `members`, `peers` and whoever has connected to it. So
+   * A replica with an empty log knows only `members`, `peers` and the replicas that dial it. So
    * once a group has grown, list a member that would still have its log if this replica lost its
    * own. If every listed replica is empty and no other answers, they create a new group.
    */

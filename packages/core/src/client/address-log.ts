@@ -87,7 +87,7 @@ export class AddressLog {
     return new OutcomeUnknownError(...this.#report(problem, advice));
   }
 
-  /** The cause is the error of the one address that has any, or an AggregateError of several. */
+  /** `cause` is the connection error, or an AggregateError if several addresses have one. */
   #report(problem: string, advice: string): [message: string, options: ErrorOptions] {
     const answers = [...this.#configured, ...this.#redirects];
     const lines = answers.map(([address, { description }]) => `${address}: ${description}`);

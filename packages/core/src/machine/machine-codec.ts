@@ -82,11 +82,7 @@ export class MachineCodec implements CommandCodec<Invocation, unknown> {
   }
 
   decodeCommand(bytes: Uint8Array): Invocation {
-    return this.decodeCall(bytes, 0, bytes.length);
-  }
-
-  decodeCall(bytes: Uint8Array, start: number, end: number): Invocation {
-    return this.#readCall(unpackTokens(bytes, start, end));
+    return this.#readCall(unpackTokens(bytes, 0, bytes.length));
   }
 
   decodeCommands(bytes: Uint8Array): Invocation[] {

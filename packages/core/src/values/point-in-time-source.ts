@@ -64,7 +64,7 @@ export class PointInTimeSource implements ObjectSource, ValueObserver {
     if (this.#failure !== undefined) throw this.#failure.error;
     const mark = this.#marks.get(object) ?? newMark;
     this.#marks.set(object, writtenMark(number));
-    // A constant of the application can be stored anew and also be part of the old state.
+    // A handler may store a constant during the save that the old state also contains.
     if (mark === newMark) return readContents(object, this.#classes, this);
     const index = (mark - 1) / 2;
     const contents = this.#captured[index] as Contents;

@@ -20,9 +20,9 @@ interface Frame {
   isVisited: boolean;
 }
 
-/** What an item adds to `weight`, besides the length of a string or of binary data. */
+/** The weight of an item. A string or binary value also adds its length. */
 const itemWeight = 8;
-/** What an object adds to `weight` besides its items. Reading it takes as long as several items. */
+/** The weight of an object, excluding its items. Reading it takes as long as several items. */
 const objectWeight = 32;
 
 export class ValueWriter {

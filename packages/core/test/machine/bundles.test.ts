@@ -1,11 +1,11 @@
 /** Tests that a call in a burst, which travels in a bundle, behaves like a call on its own. */
 import { ApplicationError, defineMachine } from '@rsl/core';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { singleCallsPerTick } from '../../src/machine/bundles/call-bundler.ts';
 import { readTokenLists, TokenListWriter } from '../../src/machine/bundles/token-lists.ts';
 import { packTokens } from '../../src/values/tokens.ts';
-import { until } from '../cluster.ts';
+import { clusterMode, until } from '../cluster.ts';
 import { errorWith, MachineGroup } from './fixture.ts';
 
 const recorder = defineMachine({
@@ -103,6 +103,27 @@ test('each call fails alone, with the error that it would get on its own', async
   ];
   expect(outcomes).toEqual(times(100, (i) => expected[i % 5]));
 });
+
+test.each([false, true])(
+  'bundles execute once across a leader change and a replay (worker: %s)',
+  async (useWorker) => {
+    clusterMode.useWorker = useWorker;
+    onTestFinished(() => void (clusterMode.useWorker = false));
+    const group = await new MachineGroup(recorder).bootstrap();
+    const { id: leader } = await group.cluster.leader();
+    const commands = group.commands((leader % 3) + 1);
+    // The bundle is forwarded to a leader that never receives it.
+    group.cluster.shouldDeliver = (from, to) => from !== leader && to !== leader;
+    const calls = times(100, (i) => (i === 50 ? commands.fail('application') : commands.echo(i)));
+    const outcomes = await Promise.all(calls.map((call) => call.catch(({ code }) => code)));
+    expect(outcomes).toEqual(times(100, (i) => (i === 50 ? 'no' : i)));
+    group.cluster.shouldDeliver = () => true;
+    await group.states();
+    await group.restart(leader);
+    const executed = times(100, (i) => i).filter((i) => i !== 50);
+    for (const { log } of await group.states()) expect(log).toEqual(executed);
+  },
+);
 
 test('a call of a version that is not active fails alone', async () => {
   const next = defineMachine({

@@ -49,7 +49,7 @@ export class CallBundler {
   #pendingCount = 0;
   /** The number of proposed bundles that await their results. */
   #bundleCount = 0;
-  /** The limit on `#pendingCount`. It holds while a bundle is open, as any proposal closes it. */
+  /** The limit on `#pendingCount`, computed each time that a bundle is opened. */
   #pendingMax = 0;
 
   constructor(codec: MachineCodec, commands: HandlerTable) {

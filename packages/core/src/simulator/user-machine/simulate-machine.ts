@@ -72,7 +72,7 @@ export async function simulateMachineWithLayers(
   };
 }
 
-/** Reports a wrong initial state in the same way as any other bug. */
+/** Throws SimulationFailedError, with the seed, if the machine's initial state is invalid. */
 function createFirstInstance(
   machine: AnyMachine,
   options: AnyOptions,
