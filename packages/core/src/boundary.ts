@@ -87,16 +87,28 @@ export interface Application {
   close(failure: RslError | undefined): void;
 }
 
+/**
+ * The engine's asynchronous operations. Their arguments and results must survive structured
+ * cloning. A timeout is a duration, because the clocks of two threads have different origins.
+ */
+export interface EngineCalls {
+  bootstrap(
+    members: readonly PeerAddress[],
+    timeoutMs: number,
+  ): Promise<'bootstrapped' | 'already-bootstrapped'>;
+}
+
 /** The engine, as seen by the application. */
 export interface Engine {
   /** Signals that a command or read is waiting. */
   wake(): void;
   /** True if this replica is the leader and is low on disk space. */
   readonly refusesCommands: boolean;
-  bootstrap(
-    members: readonly PeerAddress[],
-    deadlineMs: number,
-  ): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  /** Rejects with RSL_CLOSED if the engine stops first. */
+  call<Name extends keyof EngineCalls>(
+    name: Name,
+    ...args: Parameters<EngineCalls[Name]>
+  ): ReturnType<EngineCalls[Name]>;
   /** Passes a response from a layer's part in the application to its part in the engine. */
   handleLayerResponse(channel: number, response: LayerResponse): void;
   /**

@@ -190,7 +190,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     application.throwIfClosed();
     const { signal } = options;
     if (signal?.aborted) throw new AbortedError(signal.reason);
-    const outcome = engine.bootstrap(members, deadlineMs);
+    const outcome = engine.call('bootstrap', members, deadlineMs - this.#clock.nowMs());
     if (signal === undefined) return outcome;
     return new Promise((resolve, reject) => {
       // The members may already have accepted the group, so the attempt runs until its deadline.

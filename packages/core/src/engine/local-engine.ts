@@ -7,7 +7,7 @@
  */
 import { requires } from '@rsl/contracts';
 import type { PeerStatus } from '../api.ts';
-import type { Application, Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
+import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
@@ -247,10 +247,18 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#runOrFail(() => this.#memberMonitor.onLayerDivergence(channel, finding));
   }
 
-  bootstrap(members: readonly PeerAddress[], deadlineMs: number): ReturnType<Engine['bootstrap']> {
+  call<Name extends keyof EngineCalls>(
+    name: Name,
+    ...args: Parameters<EngineCalls[Name]>
+  ): ReturnType<EngineCalls[Name]> {
     this.wake();
-    return this.#bootstrapper.bootstrap(members, deadlineMs);
+    return Reflect.apply(this.#calls[name], undefined, args) as ReturnType<EngineCalls[Name]>;
   }
+
+  readonly #calls: EngineCalls = {
+    bootstrap: (members, timeoutMs) =>
+      this.#bootstrapper.bootstrap(members, this.#clock.nowMs() + timeoutMs),
+  };
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
     if (this.#stopped) return;

@@ -1,7 +1,7 @@
 /** The main thread's proxy for an engine (protocol, log and transport) on a worker thread. */
 import { asRslError } from '../errors/as-rsl-error.ts';
 import type { Counters } from '../metrics/counters.ts';
-import type { Engine, EngineMetrics, EngineStatus } from '../boundary.ts';
+import type { Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { LocalApplication } from '../application/local-application.ts';
 import { ClosedError, type DivergenceFinding, type RslError } from '../errors/errors.ts';
 import { logStop } from '../events.ts';
@@ -12,7 +12,6 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { LayerResponse, LayerRequest } from '../ports/layer.ts';
-import type { PeerAddress } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
 import { emptyMetrics, SharedStatusReader, type StatusUpdate } from './shared-status.ts';
 import { CommandFeed } from './command-feed.ts';
@@ -46,8 +45,9 @@ export interface EngineProxyOptions {
 /** How long the main thread may execute slots before it yields to the event loop. */
 const executeMsMax = 5;
 
-interface PendingBootstrap {
-  readonly resolve: (result: 'bootstrapped' | 'already-bootstrapped') => void;
+interface PendingCall {
+  readonly name: keyof EngineCalls;
+  readonly resolve: (result: unknown) => void;
   readonly reject: (error: Error) => void;
 }
 
@@ -57,7 +57,7 @@ export class EngineProxy implements Engine {
   readonly #slotRing: RingReader;
   readonly #sharedStatus: SharedStatusReader;
   readonly #commandFeed: CommandFeed;
-  readonly #bootstraps = new Map<number, PendingBootstrap>();
+  readonly #calls = new Map<number, PendingCall>();
   readonly #stopTicks: () => void;
   #lastCallId = 0;
   /** Counts requests to reset the metrics, which are stale until the engine has applied them. */
@@ -98,17 +98,17 @@ export class EngineProxy implements Engine {
     return this.#sharedStatus.readLeaderInfo().refusesCommands;
   }
 
-  bootstrap(
-    members: readonly PeerAddress[],
-    deadlineMs: number,
-  ): Promise<'bootstrapped' | 'already-bootstrapped'> {
-    const { clock, send } = this.#options;
+  call<Name extends keyof EngineCalls>(
+    name: Name,
+    ...args: Parameters<EngineCalls[Name]>
+  ): ReturnType<EngineCalls[Name]> {
     this.#lastCallId += 1;
     const callId = this.#lastCallId;
-    return new Promise((resolve, reject) => {
-      this.#bootstraps.set(callId, { resolve, reject });
-      send({ kind: 'bootstrap', callId, members, timeoutMs: deadlineMs - clock.nowMs() });
-    });
+    return new Promise<unknown>((resolve, reject) => {
+      this.#calls.set(callId, { name, resolve, reject });
+      if (this.#stopped === undefined) this.#options.send({ kind: 'call', callId, name, args });
+      else this.#rejectCalls(this.#stopped.failure);
+    }) as ReturnType<EngineCalls[Name]>;
   }
 
   status(): EngineStatus {
@@ -176,8 +176,10 @@ export class EngineProxy implements Engine {
       case 'events':
         for (const event of response.events) this.#onEvent(event);
         return this.#options.send({ kind: 'events-ack' });
-      case 'bootstrapped':
-        return this.#onBootstrapped(response);
+      case 'call-resolved':
+        return this.#takeCall(response.callId)?.resolve(response.result);
+      case 'call-rejected':
+        return this.#takeCall(response.callId)?.reject(deserializeError(response.error));
       case 'stopped':
         return this.end(response.error && asRslError(deserializeError(response.error)));
       case 'running':
@@ -199,11 +201,7 @@ export class EngineProxy implements Engine {
     const { application } = this.#options;
     application.leadership.end();
     application.close(failure);
-    const error = new ClosedError('the replica stopped before bootstrap completed', {
-      cause: failure,
-    });
-    for (const { reject } of this.#bootstraps.values()) reject(error);
-    this.#bootstraps.clear();
+    this.#rejectCalls(failure);
     this.#options.send({ kind: 'close' });
     application.emit('stopped', { error: failure });
   }
@@ -290,11 +288,16 @@ export class EngineProxy implements Engine {
     }
   }
 
-  #onBootstrapped({ callId, result }: Extract<WorkerResponse, { kind: 'bootstrapped' }>): void {
-    const pending = this.#bootstraps.get(callId);
-    this.#bootstraps.delete(callId);
-    if (typeof result === 'string') pending?.resolve(result);
-    else pending?.reject(deserializeError(result));
+  #takeCall(callId: number): PendingCall | undefined {
+    const call = this.#calls.get(callId);
+    this.#calls.delete(callId);
+    return call;
+  }
+
+  #rejectCalls(cause: RslError | undefined): void {
+    for (const { name, reject } of this.#calls.values())
+      reject(new ClosedError(`the replica stopped before ${name} completed`, { cause }));
+    this.#calls.clear();
   }
 
   /** A status is always available once the `running` message has arrived. */

@@ -155,8 +155,8 @@ export class EngineWorker {
         return this.#engine?.onStateRestored(request.through);
       case 'events-ack':
         return this.#events.onAck();
-      case 'bootstrap':
-        return this.#bootstrap(request);
+      case 'call':
+        return this.#call(request);
       case 'reset-metrics':
         this.#metricsResetCount += 1;
         this.#lastMetricsMs = -Infinity;
@@ -216,13 +216,13 @@ export class EngineWorker {
     });
   }
 
-  #bootstrap({ callId, members, timeoutMs }: Extract<WorkerRequest, { kind: 'bootstrap' }>): void {
-    const { clock, send } = this.#options;
-    const respond = (result: Extract<WorkerResponse, { kind: 'bootstrapped' }>['result']): void =>
-      send({ kind: 'bootstrapped', callId, result });
-    this.#engine
-      ?.bootstrap(members, clock.nowMs() + timeoutMs)
-      .then(respond, (error: unknown) => respond(serializeError(error)));
+  #call({ callId, name, args }: Extract<WorkerRequest, { kind: 'call' }>): void {
+    const { send } = this.#options;
+    const outcome: Promise<unknown> | undefined = this.#engine?.call(name, ...args);
+    outcome?.then(
+      (result) => send({ kind: 'call-resolved', callId, result }),
+      (error: unknown) => send({ kind: 'call-rejected', callId, error: serializeError(error) }),
+    );
   }
 
   #tick(): void {

@@ -2,6 +2,7 @@
  * The messages and ring buffer records that the application thread (state machine) and the engine
  * thread (protocol) exchange. A layer is a plug-in that runs on both; `channel` identifies it.
  */
+import type { EngineCalls } from '../boundary.ts';
 import type { MessagePort } from 'node:worker_threads';
 import type { LeaseOptions, ReplicaEvents } from '../api.ts';
 import type { DivergenceFinding } from '../errors/errors.ts';
@@ -99,11 +100,8 @@ export type WorkerResponse =
   /** A layer has loaded the snapshot at `slot`, and the engine continues from the next slot. */
   | { readonly kind: 'installed'; readonly slot: Slot }
   | { readonly kind: 'events'; readonly events: readonly EngineEvent[] }
-  | {
-      readonly kind: 'bootstrapped';
-      readonly callId: number;
-      readonly result: 'bootstrapped' | 'already-bootstrapped' | SerializedError;
-    }
+  | { readonly kind: 'call-resolved'; readonly callId: number; readonly result: unknown }
+  | { readonly kind: 'call-rejected'; readonly callId: number; readonly error: SerializedError }
   /** The engine has stopped. `error` is undefined if the stop was requested. */
   | { readonly kind: 'stopped'; readonly error: SerializedError | undefined }
   /** The log and transport are closed, and the thread is exiting. */
@@ -129,11 +127,10 @@ export type WorkerRequest =
   /** The last `events` message was handled, so the engine may send another. */
   | { readonly kind: 'events-ack' }
   | {
-      readonly kind: 'bootstrap';
+      readonly kind: 'call';
       readonly callId: number;
-      readonly members: readonly PeerAddress[];
-      /** A duration, not a deadline, because the two threads' clocks have different origins. */
-      readonly timeoutMs: number;
+      readonly name: keyof EngineCalls;
+      readonly args: Parameters<EngineCalls[keyof EngineCalls]>;
     }
   | { readonly kind: 'reset-metrics' }
   /** Stop the engine, then close the log and transport. */
