@@ -15,6 +15,7 @@ catalog:
   '@arethetypeswrong/cli': 0.18.5
   '@biomejs/biome': 2.6.8
   '@changesets/cli': 2.31.1
+  '@peculiar/x509': 3.1.0
   '@types/node': 20.19.43
   '@vitest/coverage-v8': 4.1.12
   birpc: 4.2.0
@@ -33,6 +34,7 @@ catalog:
   pino: 10.4.0
   publint: 0.3.25
   redis: 6.3.1
+  reflect-metadata: 0.2.2
   ts-blank-space: 0.10.1
   tsup: 8.5.1
   turbo: 2.11.11

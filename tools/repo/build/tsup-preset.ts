@@ -63,6 +63,7 @@ function configureJavaScript(
     noExternal: [
       '@rsl/addon',
       '@rsl/contracts',
+      '@rsl/certificates',
       '@rsl/storage',
       '@rsl/peering',
       ...bundle.map((dependency) => new RegExp(`^${dependency}(/|$)`)),

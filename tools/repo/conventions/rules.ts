@@ -19,6 +19,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     '@rsl/snapshot',
     '@rsl/transport-tcp',
   ],
+  'packages/certificates': ['@peculiar/x509', 'reflect-metadata'],
   'packages/storage': ['@rsl/core'],
   'packages/snapshot': ['@rsl/contracts', '@rsl/core', '@rsl/storage'],
   'packages/peering': ['@rsl/contracts', '@rsl/core'],
