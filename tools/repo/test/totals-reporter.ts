@@ -3,8 +3,10 @@
  * `N passed, N failed, N skipped`.
  *
  * A test that lacks a prerequisite calls `context.skip(reason)`. With RSL_REQUIRE_ALL=1, as in CI,
- * such a skip is a failure.
+ * such a skip is a failure. If RSL_SKIPPED_LIST names a file, the reporter lists the test files
+ * with such skips there, so that CI can run them again with the prerequisites.
  */
+import { writeFileSync } from 'node:fs';
 import type { Reporter, SerializedError, TestModule, TestRunEndReason } from 'vitest/node';
 
 export class TotalsReporter implements Reporter {
@@ -15,6 +17,7 @@ export class TotalsReporter implements Reporter {
   ): void {
     const counts = { passed: 0, failed: unhandledErrors.length, skipped: 0 };
     const skipCountsByReason = new Map<string, number>();
+    const skippingFiles = new Set<string>();
     for (const module of modules) {
       const results = [...module.children.allTests()].map((test) => test.result());
       for (const result of results) {
@@ -22,11 +25,15 @@ export class TotalsReporter implements Reporter {
         const note = result.state === 'skipped' ? result.note : undefined;
         if (note !== undefined) {
           skipCountsByReason.set(note, (skipCountsByReason.get(note) ?? 0) + 1);
+          skippingFiles.add(module.moduleId);
         }
       }
       // A file that does not load, or whose hook throws, has no failed test.
       if (!module.ok() && !results.some(({ state }) => state === 'failed')) counts.failed += 1;
     }
+
+    const listPath = process.env['RSL_SKIPPED_LIST'];
+    if (listPath !== undefined) writeFileSync(listPath, [...skippingFiles].join('\n'));
 
     const isRequired = process.env['RSL_REQUIRE_ALL'] === '1';
     for (const [note, count] of skipCountsByReason) {
