@@ -41,6 +41,7 @@ export type {
   ClientConnector,
   ClientListener,
   ClientTransportLimits,
+  Role,
 } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
 export { type Logger, silentLogger } from './ports/logger.ts';

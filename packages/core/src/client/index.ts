@@ -3,6 +3,9 @@
  *
  * @module @rsl/core/client
  */
+export { hashPassword } from './access/password-hash.ts';
+export { hasRole, roles } from './access/roles.ts';
+export { type AuthenticateOptions, createUsers, type User, type Users } from './access/users.ts';
 export { type Client, connectClient } from './client.ts';
 export {
   type ClientLimits,
@@ -21,4 +24,5 @@ export type {
   ClientConnector,
   ClientListener,
   ClientTransportLimits,
+  Role,
 } from '../ports/client-transport.ts';

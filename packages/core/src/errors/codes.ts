@@ -29,6 +29,18 @@ export const errorCodes = {
     meaning: "Each of a client's addresses belongs to another group or speaks another protocol.",
     action: 'The message says what each address answered. Correct `group` or `addresses`.',
   },
+  RSL_AUTH_FAILED: {
+    class: 'AuthenticationError',
+    outcome: 'not-executed',
+    meaning: "A client's user name or password is wrong, or it has presented no credentials.",
+    action: "Correct `auth` or the replicas' `users`, or use a certificate that names a role.",
+  },
+  RSL_PERMISSION_DENIED: {
+    class: 'PermissionDeniedError',
+    outcome: 'not-executed',
+    meaning: "A client's role does not allow the call, or the session belongs to another user.",
+    action: 'Connect as a user that has the role named in the message.',
+  },
   RSL_OVERLOADED: {
     class: 'OverloadedError',
     outcome: 'not-executed',

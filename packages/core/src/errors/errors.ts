@@ -45,6 +45,22 @@ export class ClientRefusedError extends RslError {
   }
 }
 
+/** A client's user name or password is wrong, or it has presented no credentials. */
+export class AuthenticationError extends RslError {
+  override readonly name = 'AuthenticationError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_AUTH_FAILED', 'not-executed', message, options);
+  }
+}
+
+/** A client's role does not allow the call, or the session belongs to another user. */
+export class PermissionDeniedError extends RslError {
+  override readonly name = 'PermissionDeniedError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_PERMISSION_DENIED', 'not-executed', message, options);
+  }
+}
+
 /** A bounded queue is full. Retry with backoff. */
 export class OverloadedError extends RslError {
   override readonly name = 'OverloadedError';

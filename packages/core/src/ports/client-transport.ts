@@ -3,6 +3,9 @@
  * replicas, a client connection is reliable: frames (messages) arrive in order, or it is closed.
  */
 
+/** What a client may do. Each role includes the rights of those before it. */
+export type Role = 'read-only' | 'read-write' | 'admin';
+
 /** The events of one client connection. No event follows `closed`. */
 export interface ClientConnectionEvents {
   /** Delivers a frame, whose bytes are valid only during the call. A throw ends the connection. */

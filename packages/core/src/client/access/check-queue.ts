@@ -1,0 +1,78 @@
+/**
+ * Orders the password checks that wait for scrypt, so that a flood of wrong passwords delays mainly
+ * its sender. A check is ranked by the number of waiting and failed checks from its host, and then
+ * by the number of those that are for its user name.
+ */
+
+export interface QueuedCheck {
+  readonly host: string;
+  readonly username: string;
+}
+
+/** Failures are forgotten when the queue becomes idle, or when this many keys have been counted. */
+const failureKeysMax = 4_096;
+
+const keysOf = ({ host, username }: QueuedCheck): readonly [string, string] => [
+  host,
+  `${host} ${username}`,
+];
+
+export class CheckQueue<Check extends QueuedCheck> {
+  readonly #lengthMax: number;
+  /** In order of arrival, each with the keys under which it is counted. */
+  readonly #waiting = new Map<Check, readonly [string, string]>();
+  readonly #waitingCounts = new Map<string, number>();
+  readonly #failureCounts = new Map<string, number>();
+
+  constructor(lengthMax: number) {
+    this.#lengthMax = lengthMax;
+  }
+
+  /** If the queue overflows, removes and returns the worst-ranked check, which may be `check`. */
+  add(check: Check): Check | undefined {
+    const keys = keysOf(check);
+    this.#waiting.set(check, keys);
+    for (const key of keys) increase(this.#waitingCounts, key, 1);
+    return this.#waiting.size > this.#lengthMax ? this.#take('worst') : undefined;
+  }
+
+  /** Removes and returns the best-ranked check. */
+  next(): Check | undefined {
+    if (this.#waiting.size === 0) this.#failureCounts.clear();
+    return this.#take('best');
+  }
+
+  /** Returns false if the check was not waiting. */
+  remove(check: Check): boolean {
+    for (const key of this.#waiting.get(check) ?? []) increase(this.#waitingCounts, key, -1);
+    return this.#waiting.delete(check);
+  }
+
+  onFailed(check: Check): void {
+    if (this.#failureCounts.size >= failureKeysMax) this.#failureCounts.clear();
+    for (const key of keysOf(check)) increase(this.#failureCounts, key, 1);
+  }
+
+  /** Among checks of equal rank, the oldest is the best and the newest is the worst. */
+  #take(end: 'best' | 'worst'): Check | undefined {
+    let found: { check: Check; hostLoad: number; userLoad: number } | undefined;
+    for (const [check, [hostKey, userKey]] of this.#waiting) {
+      const [hostLoad, userLoad] = [this.#loadOf(hostKey), this.#loadOf(userKey)];
+      const order = found && (hostLoad - found.hostLoad || userLoad - found.userLoad);
+      if (order === undefined || (end === 'best' ? order < 0 : order >= 0))
+        found = { check, hostLoad, userLoad };
+    }
+    if (found !== undefined) this.remove(found.check);
+    return found?.check;
+  }
+
+  #loadOf(key: string): number {
+    return (this.#waitingCounts.get(key) ?? 0) + (this.#failureCounts.get(key) ?? 0);
+  }
+}
+
+function increase(counts: Map<string, number>, key: string, by: number): void {
+  const count = (counts.get(key) ?? 0) + by;
+  if (count === 0) counts.delete(key);
+  else counts.set(key, count);
+}

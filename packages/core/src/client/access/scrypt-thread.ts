@@ -1,0 +1,66 @@
+/**
+ * Runs scrypt on one worker thread that the whole process shares. Node's asynchronous `scrypt`
+ * runs on libuv's thread pool, where a flood of passwords would delay file I/O.
+ */
+import { Worker } from 'node:worker_threads';
+
+export interface ScryptJob {
+  readonly password: Uint8Array;
+  readonly salt: Uint8Array;
+  readonly keyBytes: number;
+  readonly options: { N: number; r: number; p: number; maxmem: number };
+}
+
+/** Inline, so that it survives bundling. `getBuiltinModule` works in either module system. */
+const source = `
+const { scryptSync } = process.getBuiltinModule('node:crypto');
+const { parentPort } = process.getBuiltinModule('node:worker_threads');
+parentPort.on('message', ({ password, salt, keyBytes, options }) => {
+  parentPort.postMessage(scryptSync(password, salt, keyBytes, options));
+});`;
+
+const idleMsMax = 10_000;
+
+class ScryptThread {
+  readonly #worker = new Worker(source, { eval: true, execArgv: [], env: {} });
+  /** The worker answers in order. */
+  readonly #waiters: { resolve(key: Uint8Array): void; reject(error: unknown): void }[] = [];
+  #idleTimer: NodeJS.Timeout | undefined;
+  isUsable = true;
+
+  constructor() {
+    this.#worker.on('message', (key: Uint8Array) => this.#onKey(key));
+    this.#worker.on('error', (error) => this.#stop(error));
+    this.#worker.on('exit', () => this.#stop(new Error('the thread that runs scrypt exited')));
+  }
+
+  run(job: ScryptJob): Promise<Uint8Array> {
+    clearTimeout(this.#idleTimer);
+    this.#worker.ref();
+    // Posting a view would copy the whole buffer behind it.
+    const copies = { password: new Uint8Array(job.password), salt: new Uint8Array(job.salt) };
+    this.#worker.postMessage({ ...job, ...copies });
+    return new Promise((resolve, reject) => this.#waiters.push({ resolve, reject }));
+  }
+
+  #onKey(key: Uint8Array): void {
+    this.#waiters.shift()?.resolve(key);
+    if (this.#waiters.length > 0) return;
+    this.#worker.unref();
+    this.#idleTimer = setTimeout(() => this.#stop(undefined), idleMsMax).unref();
+  }
+
+  #stop(error: unknown): void {
+    this.isUsable = false;
+    for (const { reject } of this.#waiters.splice(0)) reject(error);
+    void this.#worker.terminate();
+  }
+}
+
+let thread: ScryptThread | undefined;
+
+/** Derives a key. Jobs run one at a time, and the caller must bound how many it submits. */
+export async function runScrypt(job: ScryptJob): Promise<Uint8Array> {
+  if (thread?.isUsable !== true) thread = new ScryptThread();
+  return thread.run(job);
+}

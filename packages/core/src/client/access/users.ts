@@ -1,0 +1,215 @@
+/** Verifies passwords against a users file, which can be replaced at run time. */
+import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto';
+import { setMaxListeners } from 'node:events';
+import { AbortedError, AuthenticationError, OverloadedError } from '../../errors/errors.ts';
+import type { Role } from '../../ports/client-transport.ts';
+import { CheckQueue, type QueuedCheck } from './check-queue.ts';
+import {
+  defaultCost,
+  isValidPassword,
+  keyBytes,
+  matchesHash,
+  type PasswordHash,
+  saltBytes,
+} from './password-hash.ts';
+import { isValidUsername, parseUsersFile, type UserRecord } from './users-file.ts';
+
+/** A user whose password was verified. */
+export interface User {
+  readonly name: string;
+  readonly role: Role;
+  /**
+   * Aborted during the `reload` that removes this user or changes its role or hash. That may happen
+   * before the caller of `authenticate` resumes, so check `aborted` before adding a listener.
+   */
+  readonly revoked: AbortSignal;
+}
+
+/** Options for `Users.authenticate`. */
+export interface AuthenticateOptions {
+  /** The client's `host:port`. Hosts that send many wrong passwords wait behind the others. */
+  readonly remote?: string;
+  /** Abandons the check, for example when the connection closes. */
+  readonly signal?: AbortSignal;
+}
+
+/** The users of a users file. One instance can serve several listeners. */
+export interface Users {
+  /** The number of users. */
+  readonly size: number;
+  /**
+   * Resolves with the user if the password is correct. A password that was accepted before is
+   * accepted at once; any other waits for scrypt, which runs on a thread of its own. Rejects with
+   * RSL_AUTH_FAILED, in the same way and after the same work for an unknown user as for a wrong
+   * password; with RSL_OVERLOADED if 64 checks are waiting; or with RSL_ABORTED.
+   */
+  authenticate(
+    username: string,
+    password: string | Uint8Array,
+    options?: AuthenticateOptions,
+  ): Promise<User>;
+  /**
+   * Replaces the users with those in `contents`, and revokes the removed and changed ones. Throws
+   * RSL_INVALID_OPTION, and changes nothing, if the file is invalid.
+   */
+  reload(contents: string | Uint8Array): void;
+}
+
+/**
+ * Parses the contents of a users file, which has one `NAME ROLE HASH` per line and comments that
+ * start with `#`. `hashPassword` creates the hashes. Throws RSL_INVALID_OPTION with a line number.
+ */
+export function createUsers(contents: string | Uint8Array): Users {
+  return new UserTable(contents);
+}
+
+interface Entry {
+  readonly user: User;
+  readonly hash: PasswordHash;
+  readonly revocation: AbortController;
+  /** The keyed digest of the credentials that scrypt last accepted. Random until then. */
+  accepted: Uint8Array;
+}
+
+/** One run of scrypt, shared by all concurrent attempts with the same credentials. */
+interface Check extends QueuedCheck {
+  readonly password: Uint8Array;
+  readonly digest: Buffer;
+  readonly waiters: Set<(outcome: User | Error) => void>;
+}
+
+const passwordChecksMax = 64;
+const digestBytes = 32;
+
+class UserTable implements Users {
+  readonly #digestKey = randomBytes(digestBytes);
+  readonly #queue = new CheckQueue<Check>(passwordChecksMax);
+  /** The waiting checks and the running one, by digest. */
+  readonly #checks = new Map<string, Check>();
+  #entries = new Map<string, Entry>();
+  #costs: readonly number[] = [];
+  #isChecking = false;
+
+  constructor(contents: string | Uint8Array) {
+    this.reload(contents);
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  reload(contents: string | Uint8Array): void {
+    const previous = this.#entries;
+    const records = [...parseUsersFile(contents).values()];
+    const entries = records.map((record) => {
+      const entry = previous.get(record.name);
+      return entry !== undefined && isUnchanged(entry, record) ? entry : createEntry(record);
+    });
+    this.#entries = new Map(entries.map((entry) => [entry.user.name, entry]));
+    this.#costs = entries.map(({ hash }) => hash.cost);
+    for (const [name, entry] of previous)
+      if (this.#entries.get(name) !== entry) entry.revocation.abort();
+  }
+
+  async authenticate(
+    username: string,
+    password: string | Uint8Array,
+    { remote = '', signal }: AuthenticateOptions = {},
+  ): Promise<User> {
+    if (signal?.aborted) throw new AbortedError(signal.reason);
+    const bytes = Buffer.from(password);
+    if (!isValidUsername(username) || !isValidPassword(bytes)) throw wrongPasswordError();
+    const digest = this.#digestOf(username, bytes);
+    const entry = this.#entries.get(username);
+    const isAccepted = timingSafeEqual(digest, entry?.accepted ?? this.#digestKey);
+    if (isAccepted && entry !== undefined) return entry.user;
+    const running = this.#checks.get(digest.toString('hex'));
+    const host = remote.replace(/:\d+$/, '');
+    const check = running ?? { host, username, password: bytes, digest, waiters: new Set() };
+    const outcome = this.#waitFor(check, signal);
+    if (running === undefined) this.#enqueue(check);
+    return outcome;
+  }
+
+  #digestOf(username: string, password: Uint8Array): Buffer {
+    return createHmac('sha256', this.#digestKey).update(`${username}\0`).update(password).digest();
+  }
+
+  #waitFor(check: Check, signal: AbortSignal | undefined): Promise<User> {
+    return new Promise((resolve, reject) => {
+      const settle = (outcome: User | Error): void => {
+        check.waiters.delete(settle);
+        signal?.removeEventListener('abort', onAbort);
+        if (outcome instanceof Error) reject(outcome);
+        else resolve(outcome);
+      };
+      const onAbort = (): void => {
+        settle(new AbortedError(signal?.reason));
+        if (check.waiters.size === 0 && this.#queue.remove(check))
+          this.#checks.delete(check.digest.toString('hex'));
+      };
+      check.waiters.add(settle);
+      signal?.addEventListener('abort', onAbort);
+    });
+  }
+
+  #enqueue(check: Check): void {
+    this.#checks.set(check.digest.toString('hex'), check);
+    const evicted = this.#queue.add(check);
+    if (evicted !== undefined) {
+      const message = `too many passwords are waiting to be checked (${passwordChecksMax})`;
+      this.#finish(evicted, new OverloadedError('passwordChecksMax', `${message}; retry later`));
+    }
+    if (!this.#isChecking) void this.#runChecks();
+  }
+
+  async #runChecks(): Promise<void> {
+    this.#isChecking = true;
+    for (let check = this.#queue.next(); check !== undefined; check = this.#queue.next()) {
+      const outcome = await this.#verify(check).catch((error: Error) => error);
+      if (outcome instanceof Error) this.#queue.onFailed(check);
+      this.#finish(check, outcome);
+    }
+    this.#isChecking = false;
+  }
+
+  async #verify(check: Check): Promise<User> {
+    const entry = this.#entries.get(check.username);
+    const decoy = this.#decoyHash(check.username);
+    const isMatch = await matchesHash(check.password, entry?.hash ?? decoy);
+    // A reload changed this user while scrypt was running.
+    if (this.#entries.get(check.username) !== entry) return this.#verify(check);
+    if (!isMatch || entry === undefined) throw wrongPasswordError();
+    entry.accepted = check.digest;
+    return entry.user;
+  }
+
+  /** A hash for an unknown name. Its cost is that of a real user, and the same at each attempt. */
+  #decoyHash(username: string): PasswordHash {
+    const index = this.#digestOf(username, new Uint8Array(0)).readUInt32LE() % this.#costs.length;
+    const cost = this.#costs[index] ?? defaultCost;
+    return { cost, salt: new Uint8Array(saltBytes), key: new Uint8Array(keyBytes) };
+  }
+
+  #finish(check: Check, outcome: User | Error): void {
+    this.#checks.delete(check.digest.toString('hex'));
+    for (const settle of check.waiters) settle(outcome);
+  }
+}
+
+function createEntry({ hash, name, role }: UserRecord): Entry {
+  const revocation = new AbortController();
+  // Each connection of the user adds a listener.
+  setMaxListeners(0, revocation.signal);
+  const user = Object.freeze({ name, role, revoked: revocation.signal });
+  return { user, hash, revocation, accepted: randomBytes(digestBytes) };
+}
+
+const isUnchanged = ({ hash, user }: Entry, record: UserRecord): boolean =>
+  user.role === record.role &&
+  hash.cost === record.hash.cost &&
+  Buffer.compare(hash.salt, record.hash.salt) === 0 &&
+  Buffer.compare(hash.key, record.hash.key) === 0;
+
+const wrongPasswordError = (): AuthenticationError =>
+  new AuthenticationError('wrong user name or password');
