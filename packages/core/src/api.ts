@@ -6,6 +6,7 @@ import type { Limits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
+import type { Role } from './ports/client-transport.ts';
 import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
 import type { Layer } from './ports/layer.ts';
@@ -352,25 +353,37 @@ export interface SessionCommandRange {
 }
 
 /**
+ * The owner of an open session. `ended`: the session is not open and never will be. `unknown`: this
+ * replica has not executed the slot that would have opened it.
+ */
+export type SessionLookup = { readonly owner: string | undefined } | 'ended' | 'unknown';
+
+/**
  * For gateways that serve remote clients, each with its own session. Such a client may resend a
  * command through any replica, and the command still executes only once. A command fails with
  * RSL_SESSION_EXPIRED if its session has ended, or with RSL_RESULT_GONE if the client resends it
  * after acknowledging its result.
  */
 export interface SessionRelay {
-  /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
-  open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
+  /**
+   * Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. `owner`, 1 to 64
+   * visible ASCII characters, is replicated with the session and returned by `lookUp`.
+   */
+  open(ttlMs: number, options?: CallOptions & { readonly owner?: string }): Promise<SessionId>;
+  /** Reads this replica's state. IDs are easy to guess, so check the owner before using one. */
+  lookUp(session: SessionId): SessionLookup;
   /**
    * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
    * the codec's `admitCommand` or `decodeCommand`. Throws only for an invalid range or timeout.
    * `results` receives all other errors, possibly before this method returns, and a rejected
    * command does not affect the others. `not-executed` applies only to this copy of a command.
+   * `role`, `admin` by default, is checked against `StateMachine.commandRole`.
    */
   propose(
     range: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    options?: { readonly timeoutMs?: number },
+    options?: { readonly timeoutMs?: number; readonly role?: Role },
   ): void;
   /** Resets the session's expiry timer. For `acknowledged`, see `SessionCommandRange`. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;

@@ -97,7 +97,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       source: context.source,
       startSample: (count) => application.metrics.sample(count),
     });
-    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
+    const lookUp = (id: string) => application.state.lookUpSession(id);
+    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, lookUp);
   }
 
   propose(command: C, options: CallOptions = noOptions): Promise<R> {

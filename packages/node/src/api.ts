@@ -20,7 +20,7 @@ import type {
   SessionOptions,
   StateMachine,
 } from '@rsl/core';
-import type { ClientServer } from '@rsl/core/client';
+import type { ClientServer, Users } from '@rsl/core/client';
 import type { LogFactory, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';
@@ -103,6 +103,11 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** Options for the connections of `connect`, another listener, or `false` to serve no clients. */
   readonly clients?: Omit<TcpListenerOptions, 'allowPlaintext'> | Factory<ClientListener> | false;
   /**
+   * The contents of a users file, or the result of `createUsers`. Clients then need a password or a
+   * certificate that names a role. Without `users` and `tls`, every client is an admin.
+   */
+  readonly users?: string | Uint8Array | Users;
+  /**
    * Options for snapshots, or the result of `snapshots()`. If the log has a fixed size, the options
    * are reduced so that it does not fill up. The result of `snapshots()` is used as it is.
    */
@@ -147,6 +152,12 @@ export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitt
   readonly clients: ClientServer | undefined;
   /** The underlying replica, for everything else, such as `proposeMany` and `barrier`. */
   readonly replica: Replica<CommandOf<M>, CommandResultOf<M>>;
+  /**
+   * Replaces this node's users with the contents of a users file, and disconnects those that were
+   * removed or changed. Throws RSL_INVALID_OPTION, and changes nothing, if the file is invalid or
+   * the node was started without `users`.
+   */
+  reloadUsers(contents: string | Uint8Array): void;
   /** Opens a session, which lasts until it is closed or this node stops. */
   openSession(options?: SessionOptions): Promise<NodeSession<M>>;
   /** Streams the executed commands in order; see `Replica.executed`. */

@@ -60,6 +60,8 @@ const optionNames: OptionNames<ConnectOptions> = {
   classes: true,
   machine: true,
   transport: true,
+  auth: true,
+  allowPlaintext: true,
   connectTo: true,
   sessionTtlMs: true,
   limits: true,

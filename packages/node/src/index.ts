@@ -4,6 +4,7 @@
  *
  * @module @rsl/node
  */
+export { type Credentials, createUsers, hashPassword, type Users } from '@rsl/core/client';
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';

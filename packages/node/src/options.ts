@@ -43,6 +43,7 @@ const optionNames: OptionNames<NodeOptions> = {
   log: true,
   transport: true,
   clients: true,
+  users: true,
   snapshots: true,
   ...sharedOptionNames,
 };

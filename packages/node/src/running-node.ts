@@ -12,7 +12,8 @@ import type {
   Session,
   SessionOptions,
 } from '@rsl/core';
-import type { ClientServer } from '@rsl/core/client';
+import { InvalidOptionError } from '@rsl/core';
+import type { ClientServer, Users } from '@rsl/core/client';
 import type { Snapshots } from '@rsl/snapshot';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
@@ -26,6 +27,7 @@ export interface NodeParts {
   readonly instance: MachineInstance | undefined;
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
+  readonly users: Users | undefined;
 }
 
 const noCalls = Object.freeze({});
@@ -40,8 +42,9 @@ export class RunningNode extends NodeEventEmitter {
   /** Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
+  readonly #users: Users | undefined;
 
-  constructor({ configChange, instance, replica, snapshots }: NodeParts) {
+  constructor({ configChange, instance, replica, snapshots, users }: NodeParts) {
     super(replica);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noCalls;
@@ -50,10 +53,17 @@ export class RunningNode extends NodeEventEmitter {
     this.snapshots = snapshots;
     this.replica = replica;
     this.#instance = instance;
+    this.#users = users;
   }
 
   onRetired(): void {
     this.begin('retired', []);
+  }
+
+  reloadUsers(contents: string | Uint8Array): void {
+    if (this.#users === undefined)
+      throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
+    this.#users.reload(contents);
   }
 
   async openSession(options?: SessionOptions): Promise<Session<Invocation, unknown>> {

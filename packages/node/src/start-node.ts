@@ -1,7 +1,12 @@
 /** `startNode`: assembles a replica with a log, a transport, snapshots and membership changes. */
 import { configChange } from '@rsl/config-change';
-import { type Invocation, type Logger, RslError, type StateMachine, startReplica } from '@rsl/core';
-import { type ClientServer, serveClients } from '@rsl/core/client';
+import { type Invocation, type Logger, RslError, startReplica } from '@rsl/core';
+import {
+  type ClientServer,
+  resolveUsers,
+  type ServeClientsOptions,
+  serveClients,
+} from '@rsl/core/client';
 import { resolveLogger } from '@rsl/core/protocol';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { GroupFinder } from './group-finder.ts';
@@ -26,6 +31,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const { bootstrap, group = defaultGroup, id } = options;
   const logger = resolveLogger(options.logger, group, id);
   const own = members.find((member) => member.id === id);
+  const users = resolveUsers(options.users);
   const { log, snapshots } = resolveStorage(options);
   const network = resolveNetwork(options, own);
   const { instance, stateMachine } = resolveMachine(options, logger);
@@ -45,13 +51,13 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     peers: members.filter((member) => member !== own),
   });
   // Subscribe before the next await, so that no event of the replica is missed.
-  const node = new RunningNode({ replica, instance, snapshots, configChange: changes });
+  const node = new RunningNode({ replica, instance, snapshots, configChange: changes, users });
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && own !== undefined && members.length === 1;
   logMembershipProblems(replica, { listed: own, bootstrapsAlone }, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
-    node.clients = await serve(replica, network, stateMachine, logger);
+    node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   finder.start();
   return node;
@@ -77,16 +83,15 @@ async function finishStart(node: RunningNode, finish: () => Promise<void>): Prom
 async function serve(
   replica: NodeReplica,
   { clients: listen, mayClientPortBeTaken = false }: Network,
-  stateMachine: StateMachine,
-  logger: Logger,
+  options: Omit<ServeClientsOptions, 'listen'> & { readonly logger: Logger },
 ): Promise<ClientServer | undefined> {
   if (listen === undefined) return undefined;
   try {
-    return await serveClients(replica, { listen, stateMachine, logger });
+    return await serveClients(replica, { ...options, listen });
   } catch (err) {
     if (!mayClientPortBeTaken || !(err instanceof RslError) || err.code !== 'RSL_LISTEN_FAILED')
       throw err;
-    logger.warn(
+    options.logger.warn(
       { event: 'no-clients', error: err.message },
       'serving no clients, because their address is in use, probably by the replaced transport; ' +
         'list each member as { tcp, client } with two ports, or pass clients: false',

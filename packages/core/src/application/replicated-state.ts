@@ -5,6 +5,8 @@
 import { requires } from '@rsl/contracts';
 import { FrameError, LoadFailedError } from '../errors/errors.ts';
 import { compareBallots } from '../paxos/ballot.ts';
+import type { SessionLookup } from '../api.ts';
+import { parseSessionId, type SessionId } from '../sessions/session-key.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ReplicatedState } from '../ports/layer.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
@@ -37,6 +39,13 @@ export class LocalReplicatedState implements ReplicatedState {
 
   get leaderTimeMs(): number {
     return this.#runner.sessions.leaderTimeMs;
+  }
+
+  lookUpSession(id: SessionId): SessionLookup {
+    const session = this.#runner.sessions.find(id);
+    if (session !== undefined) return { owner: session.owner };
+    const openedAt = parseSessionId(id)?.slot ?? 0;
+    return this.isLoading || openedAt > this.executedThrough ? 'unknown' : 'ended';
   }
 
   get canSave(): boolean {

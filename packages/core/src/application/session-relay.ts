@@ -3,14 +3,27 @@ import type {
   CallOptions,
   CommandList,
   ResultListener,
+  SessionLookup,
   SessionRelay,
   SessionCommandRange,
 } from '../api.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
-import { CommandUnreadableError, InvalidOptionError, RslError } from '../errors/errors.ts';
+import {
+  CommandUnreadableError,
+  InvalidOptionError,
+  PermissionDeniedError,
+  RslError,
+} from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
-import type { CommandCodec } from '../ports/state-machine.ts';
-import { type SessionControl, decodeSessionKey, encodeControl } from '../sessions/control.ts';
+import type { Role } from '../ports/client-transport.ts';
+import { checkRole } from '../ports/roles.ts';
+import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
+import {
+  type SessionControl,
+  decodeSessionKey,
+  encodeControl,
+  isValidOwner,
+} from '../sessions/control.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import {
   type SessionId,
@@ -29,6 +42,7 @@ type EncodedApi = Pick<
   'computeDeadline' | 'guard' | 'proposeEncoded' | 'proposeMany'
 >;
 type Decoder = Pick<CommandCodec<unknown, unknown>, 'admitCommand' | 'decodeCommand'>;
+type RelayMachine = Pick<StateMachine, 'commandRole'> & { readonly codec?: Decoder | undefined };
 
 /** One call of `propose`. */
 interface RelayedCall {
@@ -40,24 +54,33 @@ interface RelayedCall {
 
 export class LocalSessionRelay implements SessionRelay {
   readonly #api: EncodedApi;
+  readonly #machine: RelayMachine;
   readonly #codec: Decoder;
+  readonly lookUp: (session: SessionId) => SessionLookup;
 
-  constructor(api: EncodedApi, codec: Decoder = {}) {
+  constructor(api: EncodedApi, machine: RelayMachine, lookUp: SessionRelay['lookUp']) {
     this.#api = api;
-    this.#codec = codec;
+    this.#machine = machine;
+    this.#codec = machine.codec ?? {};
+    this.lookUp = lookUp;
   }
 
-  async open(ttlMs: number, options: CallOptions = {}): Promise<SessionId> {
+  async open(
+    ttlMs: number,
+    { owner, ...options }: CallOptions & { readonly owner?: string } = {},
+  ): Promise<SessionId> {
     checkInteger('ttlMs', ttlMs, sessionTtlMsMin, sessionTtlMsMax);
+    if (owner !== undefined && !isValidOwner(owner))
+      throw new InvalidOptionError('owner', 'expected 1 to 64 visible ASCII characters');
     const decode = (key: Uint8Array): SessionId => sessionIdOf(decodeSessionKey(key));
-    return this.#proposeControl({ kind: 'open', ttlMs }, decode, options);
+    return this.#proposeControl({ kind: 'open', ttlMs, owner }, decode, options);
   }
 
   propose(
     { acknowledged, firstSequence, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    options: { readonly timeoutMs?: number } = {},
+    { role = 'admin', ...options }: { readonly timeoutMs?: number; readonly role?: Role } = {},
   ): void {
     const { slot, offset } = parseKey(session);
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
@@ -67,16 +90,39 @@ export class LocalSessionRelay implements SessionRelay {
     const sessionRef = { slot, offset, acknowledged };
     const call = { session: sessionRef, firstSequence, results: this.#api.guard(results), options };
     const { admitCommand, decodeCommand } = this.#codec;
-    if ((admitCommand ?? decodeCommand) === undefined) this.#proposeRun(call, 0, commands);
-    else this.#proposeAdmitted(call, commands);
+    const isAllowed =
+      role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
+    if (isAllowed && (admitCommand ?? decodeCommand) === undefined)
+      this.#proposeRun(call, 0, commands);
+    else this.#proposeAdmitted(call, commands, isAllowed ? undefined : role);
+  }
+
+  /** Like `admit`, but first checks that `role` allows the command. */
+  #admitAs(role: Role, command: Uint8Array): Uint8Array | RslError {
+    const admitted = this.#refusalOf(role, command) ?? admit(command, this.#codec);
+    if (admitted === command || admitted instanceof RslError) return admitted;
+    // The codec has rewritten the command, and the new bytes are what executes.
+    return this.#refusalOf(role, admitted) ?? admitted;
+  }
+
+  #refusalOf(role: Role, command: Uint8Array): RslError | undefined {
+    try {
+      checkRole(role, 'read-write', 'a command');
+      checkRole(role, this.#machine.commandRole?.(command) ?? 'read-write', 'this command');
+      return undefined;
+    } catch (error) {
+      return error instanceof PermissionDeniedError ? error : new CommandUnreadableError(error);
+    }
   }
 
   /** A rejected command leaves a gap in the session's numbering, which sessions allow. */
-  #proposeAdmitted(call: RelayedCall, commands: CommandList): void {
+  #proposeAdmitted(call: RelayedCall, commands: CommandList, role: Role | undefined): void {
     const count = commandCountOf(commands);
     let run: Uint8Array[] = [];
     for (let i = 0; i < count; i += 1) {
-      const admitted = admit(commandAt(commands, i), this.#codec);
+      const command = commandAt(commands, i);
+      const admitted =
+        role === undefined ? admit(command, this.#codec) : this.#admitAs(role, command);
       if (admitted instanceof RslError) {
         this.#proposeRun(call, i - run.length, run);
         run = [];

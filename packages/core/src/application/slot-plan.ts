@@ -210,6 +210,7 @@ export class SlotPlan implements Batch {
     }
     if (control.kind === 'open') {
       const session = this.#sessions.open({ slot: this.slot, offset: position }, control.ttlMs);
+      if (session !== undefined) session.owner = control.owner;
       return session === undefined ? 'too-many-sessions' : encodeSessionKey(session);
     }
     const session = this.#sessions.touch(control.key);

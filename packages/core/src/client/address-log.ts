@@ -82,6 +82,11 @@ export class AddressLog {
     return new ClientRefusedError(...this.#report(problem, 'Check `group` and `addresses`'));
   }
 
+  /** The error for a call that fails because a replica has refused the login with `denial`. */
+  loginError(mayExecute: boolean, denial: RslError): RslError {
+    return mayExecute ? this.#outcomeUnknownError(denial.message) : denial;
+  }
+
   #outcomeUnknownError(problem: string): RslError {
     const advice = 'It was sent and may still execute; check its effect before sending it again';
     return new OutcomeUnknownError(...this.#report(problem, advice));

@@ -2,7 +2,7 @@
  * The messages between a client and a replica, and their encoding.
  *
  *   client                          replica
- *     │ ── hello (group) ───────────▶ │
+ *     │ ── hello (group, password) ─▶ │
  *     │ ◀─ welcome (leader) / refused │
  *     │ ── request (open session) ──▶ │  replicates the opening of the session
  *     │ ◀─ response (session key) ─── │
@@ -16,6 +16,7 @@ import { FrameWriter, channels, type Frame } from '../codec/frame.ts';
 import { FrameError, type Outcome } from '../errors/errors.ts';
 import { noGroup } from '../paxos/membership.ts';
 import { unreachable } from '../unreachable.ts';
+import type { Credentials } from './access/credentials.ts';
 
 export const clientProtocolVersion = 1;
 
@@ -23,6 +24,7 @@ export interface Hello {
   readonly kind: 'hello';
   readonly version: number;
   readonly group: string;
+  readonly auth?: Credentials;
 }
 
 export interface LeaderHint {
@@ -104,7 +106,7 @@ export interface ClientResponse {
   readonly bytes: Uint8Array;
 }
 
-/** The reply to a request that failed. */
+/** The reply to a request that failed or, with `number` 0, to a hello whose login failed. */
 export interface RequestDenied {
   readonly kind: 'denied';
   readonly number: number;
@@ -167,7 +169,10 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
   switch (message.kind) {
     case 'hello':
       fields.u16(message.version);
-      return writeText(message.group, out);
+      writeText(message.group, out);
+      if (message.auth === undefined) return;
+      writeText(message.auth.username, out);
+      return writeText(message.auth.password, out);
     case 'welcome':
       fields.u16(message.replica);
       fields.u32(message.commandBytesMax);
@@ -222,8 +227,11 @@ export function readClientMessage(frame: Frame): ClientMessage {
 function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientMessage {
   const next = (): Uint8Array => values.nextBytes(fields);
   switch (kind) {
-    case 'hello':
-      return { kind, version: fields.u16(), group: textOf(next()) };
+    case 'hello': {
+      const hello = { kind, version: fields.u16(), group: textOf(next()) };
+      if (fields.remaining === 0) return hello;
+      return { ...hello, auth: { username: textOf(next()), password: textOf(next()) } };
+    }
     case 'welcome': {
       const replica = fields.u16();
       const commandBytesMax = fields.u32();

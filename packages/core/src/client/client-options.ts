@@ -15,6 +15,7 @@ import type { Random } from '../ports/random.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
 import { checkOptionNames, type OptionNames } from '../suggest.ts';
+import { checkCredentials, type Credentials } from './access/credentials.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -77,6 +78,13 @@ export interface ClientOptions<C = Uint8Array, R = Uint8Array> {
   /** The client addresses of 1 to 64 replicas. The leader need not be among them. */
   readonly addresses: readonly string[];
   readonly connector: ClientConnector;
+  /** Logs in as a user of the replicas' `users`. Replicas without `users` ignore the password. */
+  readonly auth?: Credentials;
+  /**
+   * Allows sending the password to a non-loopback address without TLS. Otherwise such an address is
+   * an invalid option, and the client does not follow a redirect to one.
+   */
+  readonly allowPlaintext?: boolean;
   /**
    * With `leader`, the default, the client connects to the current leader. With `any`, it uses the
    * first replica that accepts a connection, and that replica forwards commands to the leader. Use
@@ -113,6 +121,8 @@ const clientOptionNames: OptionNames<ClientOptions> = {
   group: true,
   addresses: true,
   connector: true,
+  auth: true,
+  allowPlaintext: true,
   connectTo: true,
   codec: true,
   sessionTtlMs: true,
@@ -128,6 +138,8 @@ export interface ResolvedClientOptions {
   readonly timings: ClientTimings;
   readonly ttlMs: number;
   readonly connectTo: 'leader' | 'any';
+  readonly auth?: Credentials | undefined;
+  readonly allowPlaintext?: boolean | undefined;
 }
 
 /** Fills in defaults. Throws InvalidOptionError if an option is invalid. */
@@ -144,6 +156,7 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   if (typeof options.connector?.connect !== 'function') {
     throw new InvalidOptionError('connector', 'expected a connector, such as tcpConnector()');
   }
+  checkCredentials(addresses, options);
   if (connectTo !== 'leader' && connectTo !== 'any') {
     throw new InvalidOptionError(
       'connectTo',
@@ -164,5 +177,6 @@ export function validateClientOptions<C, R>(options: ClientOptions<C, R>): Resol
   for (const name of ['responseTimeout', 'cooldown', 'retry'] as const) {
     checkInteger(`timings.${name}MsMin`, timings[`${name}MsMin`], 1, timings[`${name}MsMax`]);
   }
-  return { limits, timings, ttlMs, connectTo };
+  const { allowPlaintext, auth } = options;
+  return { limits, timings, ttlMs, connectTo, auth: auth && { ...auth }, allowPlaintext };
 }

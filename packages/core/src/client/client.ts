@@ -21,6 +21,9 @@ import { checkCallOptions, noOptions } from '../options.ts';
  * A call that times out rejects with RSL_UNREACHABLE if no replica was reached, and otherwise with
  * RSL_NOT_LEADER. If every address belongs to another group or protocol, calls reject with
  * RSL_CLIENT_REFUSED without waiting. These errors say what each address answered.
+ *
+ * If a replica refuses the login, pending calls reject with RSL_AUTH_FAILED, and the next call
+ * tries again. A call that needs a higher role rejects with RSL_PERMISSION_DENIED.
  */
 export interface Client<C = Uint8Array, R = Uint8Array> {
   /**

@@ -12,6 +12,7 @@ import { readFrame } from '../codec/frame.ts';
 import { checkSegment, iterateCommands, encodeSegment } from '../codec/segment.ts';
 import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
 import { silentLogger } from '../ports/logger.ts';
+import { AccessControl } from './access/access-control.ts';
 import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 import { encodeQueries, readResponse } from './query-batch.ts';
@@ -91,7 +92,7 @@ function createFixture(commandsMax = 100) {
     },
     leaderHint: () => hint,
     commandsMax,
-    logger: silentLogger,
+    access: new AccessControl(undefined, silentLogger, { nowMs: () => 0 }),
     defer: (run) => void deferred.push(run),
     onClosed: () => void (state.closeCount += 1),
   });

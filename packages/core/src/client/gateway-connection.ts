@@ -3,12 +3,21 @@ import { setMaxListeners } from 'node:events';
 import type { ReadLevel, Replica } from '../api.ts';
 import { readFrame } from '../codec/frame.ts';
 import { checkSegment, commandOffsetsOf, type SegmentSession } from '../codec/segment.ts';
-import { FrameError, QueryFailedError, ResultGoneError } from '../errors/errors.ts';
-import type { ClientConnection, ClientConnectionEvents } from '../ports/client-transport.ts';
-import type { Logger } from '../ports/logger.ts';
+import { asRslError } from '../errors/as-rsl-error.ts';
+import {
+  FrameError,
+  NotLeaderError,
+  PermissionDeniedError,
+  QueryFailedError,
+  ResultGoneError,
+  SessionExpiredError,
+} from '../errors/errors.ts';
+import type { ClientConnection, ClientConnectionEvents, Role } from '../ports/client-transport.ts';
+import { checkRole } from '../ports/roles.ts';
 import { encodeSessionKey } from '../sessions/control.ts';
 import { type SessionKey, sessionIdOf, parseSessionId } from '../sessions/session-key.ts';
 import { unreachable } from '../unreachable.ts';
+import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
 import {
   type ClientRequest,
   type ClientCommands,
@@ -20,6 +29,7 @@ import {
   type RequestBody,
   readClientMessage,
 } from './client-messages.ts';
+import { relayTimeoutMs } from './client-options.ts';
 import { executeQueryBatch, shortenResponse } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
@@ -39,25 +49,41 @@ export interface GatewayContext {
   readonly connection: ClientConnection;
   /** Runs a query on the state machine. Undefined if the state machine does not support queries. */
   readonly query: Query | undefined;
+  readonly queryRole?: ((query: Uint8Array) => Role | undefined) | undefined;
+  readonly access: AccessControl;
   readonly leaderHint: () => LeaderHint;
   /** Reading from the client pauses while this many commands and requests are pending. */
   readonly commandsMax: number;
-  readonly logger: Logger;
   readonly defer: (run: () => void) => void;
   readonly onClosed: () => void;
 }
 
+/** The interval of `onTick`. */
+export const gatewayTickMs = 500;
+/** Counted in ticks, so that a blocked event loop does not use up a client's time to log in. */
+const loginTicksMax = 5_000 / gatewayTickMs;
 const timeoutMsMax = 2 ** 31 - 1;
 const emptyBytes = new Uint8Array(0);
+const loginEvents: Readonly<Record<string, RefusalEvent>> = {
+  RSL_OVERLOADED: 'auth-overloaded',
+  RSL_PERMISSION_DENIED: 'permission-denied',
+};
 
 export class GatewayConnection implements ClientConnectionEvents {
   readonly #context: GatewayContext;
   readonly #results = new ResultQueue();
-  /** Aborts pending reads when the connection closes. */
+  /** Aborts the login and pending reads when the connection closes. */
   readonly #abort = new AbortController();
   /** Messages that are waiting for space in the send queue. Results wait in `#results` instead. */
   #backlog: OutgoingMessage[] = [];
-  #hasHandshake = false;
+  #hasHello = false;
+  /** Undefined until the client has logged in. Until then it is sent nothing but a refusal. */
+  #principal: Principal | undefined;
+  #loginTicks = 0;
+  /** The messages that wait, in order, for this replica to execute the opening of a session. */
+  #held: ClientMessage[] | undefined;
+  /** The slot for which messages were last held. They are not held for it a second time. */
+  #awaitedSlot = 0;
   #isClosed = false;
   #isReadingPaused = false;
   /** Whether the last flush left results in `#results`, because the send queue was full. */
@@ -71,14 +97,22 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context = context;
     // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
     setMaxListeners(0, this.#abort.signal);
+    context.connection.setAuthenticated?.(false);
   }
 
   frame(bytes: Uint8Array): void {
     const message = readClientMessage(readFrame(bytes));
-    if (message.kind === 'hello') return this.#onHello(message);
-    if (!this.#hasHandshake) throw new FrameError('the client must send hello first');
-    if (message.kind === 'commands') return this.#onCommands(message);
-    if (message.kind === 'request') return void this.#onRequest(message);
+    if (message.kind === 'hello' && !this.#hasHello) return this.#onHello(message);
+    const principal = this.#principal;
+    if (principal === undefined)
+      throw new FrameError('the client must send hello first, and wait for the welcome');
+    this.#onMessage(message, principal);
+  }
+
+  #onMessage(message: ClientMessage, principal: Principal): void {
+    if (this.#held !== undefined) return void this.#held.push(message);
+    if (message.kind === 'commands') return this.#onCommands(message, principal);
+    if (message.kind === 'request') return void this.#onRequest(message, principal);
     throw new FrameError(`unexpected ${message.kind} message from a client`);
   }
 
@@ -89,6 +123,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   closed(): void {
     this.#isClosed = true;
     this.#abort.abort();
+    this.#principal?.revoked?.removeEventListener('abort', this.#onRevoked);
     this.#results.clear();
     this.#backlog = [];
     this.#context.onClosed();
@@ -100,8 +135,16 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context.connection.close();
   }
 
+  onTick(): void {
+    if (this.#principal !== undefined) return;
+    this.#loginTicks += 1;
+    if (this.#loginTicks < loginTicksMax) return;
+    this.#context.access.logRefusal('auth-timeout', this.#context.connection.remote);
+    this.end();
+  }
+
   sendLeaderHint(hint: LeaderHint): void {
-    if (this.#hasHandshake) this.#sendOrQueue(hint);
+    if (this.#principal !== undefined) this.#sendOrQueue(hint);
   }
 
   sendStatus(bytes: Uint8Array): void {
@@ -109,34 +152,115 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (this.#backlog.length === 0) this.#sendOrQueue({ kind: 'status', bytes });
   }
 
-  #onHello({ group, version }: Hello): void {
-    const { group: localGroup, self } = this.#context.replica.status();
-    const { leaderHint, replica } = this.#context;
+  #onHello({ auth, group, version }: Hello): void {
+    this.#hasHello = true;
+    const { access, connection, replica } = this.#context;
+    const { group: localGroup } = replica.status();
     if (group !== localGroup || version !== clientProtocolVersion) {
+      const shown = access.isRequiredFor(connection) ? 'another group' : `group "${localGroup}"`;
       const reason =
         group === localGroup
           ? `a replica with client protocol ${clientProtocolVersion}, not ${version}`
-          : `a replica of group "${localGroup}", not "${group.slice(0, 128)}"`;
+          : `a replica of ${shown}, not "${group.slice(0, 128)}"`;
       this.#sendOrQueue({ kind: 'refused', reason });
       return this.end();
     }
-    this.#hasHandshake = true;
+    let login;
+    try {
+      login = access.logIn(connection, auth, this.#abort.signal);
+    } catch (error) {
+      return this.#onLoginFailed(error);
+    }
+    if (!(login instanceof Promise)) return this.#onLoggedIn(login);
+    login
+      .then((principal) => this.#onLoggedIn(principal))
+      .catch((error: unknown) => this.#onLoginFailed(error));
+  }
+
+  #onLoginFailed(thrown: unknown): void {
+    if (this.#isClosed) return;
+    const { access, connection } = this.#context;
+    const error = asRslError(thrown);
+    const fields = { certificate: connection.identity?.name, error: error.message };
+    access.logRefusal(loginEvents[error.code] ?? 'auth-failed', connection.remote, fields);
+    this.#sendOrQueue({ kind: 'denied', number: 0, error: toWireError(error) });
+    this.end();
+  }
+
+  /** The client reconnects, and logs in against the new users. */
+  readonly #onRevoked = (): void => this.end();
+
+  #onLoggedIn(principal: Principal): void {
+    if (this.#isClosed || principal.revoked?.aborted === true) return this.end();
+    const { connection, leaderHint, replica } = this.#context;
+    this.#principal = principal;
+    principal.revoked?.addEventListener('abort', this.#onRevoked);
+    connection.setAuthenticated?.(true);
+    const { self } = replica.status();
     const { commandBytesMax } = replica.limits;
     const { address: leader, condition } = leaderHint();
     this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, commandBytesMax });
   }
 
+  /** Throws unless the client may write, and `session` is its own or has ended. */
+  #checkSession(session: string, { name, owner, role }: Principal): void {
+    checkRole(role, 'read-write', 'a command');
+    if (name === undefined) return;
+    const { access, connection, replica } = this.#context;
+    const found = replica.relay.lookUp(session);
+    if (found === 'unknown')
+      throw new NotLeaderError('this replica has not yet executed the opening of the session');
+    if (found === 'ended' || found.owner === owner) return;
+    access.logRefusal('foreign-session', connection.remote, { user: name, session });
+    // As for an ended session, so that a client whose certificate was renamed opens a new one.
+    throw new SessionExpiredError('the session belongs to another user; open a new one');
+  }
+
+  /**
+   * The owner of a session is unknown until this replica has executed `slot`. Refusing the commands
+   * would reorder them, and would keep the client on a replica that may never catch up.
+   */
+  async #holdUntil(slot: number, message: ClientCommands, principal: Principal): Promise<void> {
+    const held = [message];
+    this.#held = held;
+    this.#updatePending(0);
+    try {
+      const options = { timeoutMs: relayTimeoutMs, signal: this.#abort.signal };
+      await this.#context.replica.barrier({ atLeast: slot }, options);
+      if (this.#isClosed) return;
+      this.#held = undefined;
+      this.#awaitedSlot = slot;
+      for (const next of held) this.#onMessage(next, principal);
+      this.#updatePending(0);
+    } catch {
+      // The replica is still behind, or a held message is invalid. The client resends elsewhere.
+      this.end();
+    }
+  }
+
+  #logIfDenied(error: unknown): void {
+    if (!(error instanceof PermissionDeniedError)) return;
+    const { access, connection } = this.#context;
+    const fields = { user: this.#principal?.name, error: error.message };
+    access.logRefusal('permission-denied', connection.remote, fields);
+  }
+
   /** `segment` holds a header and a run of consecutively numbered commands from one session. */
-  #onCommands({ segment, timeoutMs }: ClientCommands): void {
+  #onCommands(message: ClientCommands, principal: Principal): void {
+    const { segment, timeoutMs } = message;
     const header = checkSegment(segment);
     const { session } = header;
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
       throw new FrameError('expected one non-empty segment of session commands');
     }
+    const id = sessionIdOf(session);
+    const mayHold = principal.name !== undefined && session.slot > this.#awaitedSlot;
+    if (mayHold && principal.role !== 'read-only' && this.#context.replica.relay.lookUp(id) === 'unknown')
+      return void this.#holdUntil(session.slot, message, principal);
     const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
     this.#updatePending(header.count);
     const { firstSequence, acknowledged } = session;
-    const range = { session: sessionIdOf(session), firstSequence, acknowledged };
+    const range = { session: id, firstSequence, acknowledged };
     const results = {
       result: (i: number, result: Uint8Array) =>
         this.#onResult(session, firstSequence + i, result, 0, result.length),
@@ -145,7 +269,9 @@ export class GatewayConnection implements ClientConnectionEvents {
       error: (i: number, error: unknown) => this.#onFailed(session, firstSequence + i, error),
     };
     try {
-      this.#context.replica.relay.propose(range, commands, results, clampTimeout(timeoutMs));
+      this.#checkSession(range.session, principal);
+      const options = { timeoutMs: clampTimeout(timeoutMs).timeoutMs, role: principal.role };
+      this.#context.replica.relay.propose(range, commands, results, options);
     } catch (error) {
       for (let i = 0; i < header.count; i += 1) results.error(i, error);
     }
@@ -167,16 +293,19 @@ export class GatewayConnection implements ClientConnectionEvents {
   #onFailed({ slot, offset }: SessionKey, sequence: number, error: unknown): void {
     if (this.#isClosed) return;
     this.#updatePending(-1);
+    this.#logIfDenied(error);
     this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
   }
 
-  async #onRequest({ bytes, number, body, timeoutMs }: ClientRequest): Promise<void> {
+  async #onRequest(request: ClientRequest, principal: Principal): Promise<void> {
+    const { bytes, number, body, timeoutMs } = request;
     this.#updatePending(1);
     try {
-      const response = await this.#handleRequest(body, bytes, clampTimeout(timeoutMs));
+      const response = await this.#handleRequest(body, bytes, clampTimeout(timeoutMs), principal);
       const isQueryBatch = body.what === 'queries';
       this.#sendOrQueue({ kind: 'response', number, ...response, isQueryBatch });
     } catch (error) {
+      this.#logIfDenied(error);
       if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
     }
     if (!this.#isClosed) this.#updatePending(-1);
@@ -186,11 +315,16 @@ export class GatewayConnection implements ClientConnectionEvents {
     body: RequestBody,
     bytes: Uint8Array,
     options: { readonly timeoutMs: number },
+    principal: Principal,
   ): Promise<Answer> {
     const { relay } = this.#context.replica;
+    const { owner, role } = principal;
+    if ('session' in body) this.#checkSession(body.session, principal);
     switch (body.what) {
       case 'open': {
-        const key = parseSessionId(await relay.open(body.ttlMs, options));
+        checkRole(role, 'read-write', 'a command');
+        const owned = owner === undefined ? options : { ...options, owner };
+        const key = parseSessionId(await relay.open(body.ttlMs, owned));
         return { slot: 0, bytes: key === undefined ? emptyBytes : encodeSessionKey(key) };
       }
       case 'use':
@@ -202,7 +336,7 @@ export class GatewayConnection implements ClientConnectionEvents {
         this.#flush();
         return { slot: 0, bytes: emptyBytes };
       case 'queries':
-        return this.#query(bytes, body.consistency, options);
+        return this.#query(bytes, body.consistency, options, role);
       case 'status':
         return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
       case 'watch':
@@ -218,12 +352,29 @@ export class GatewayConnection implements ClientConnectionEvents {
     queries: Uint8Array,
     consistency: ReadLevel,
     options: { readonly timeoutMs: number },
+    role: Role,
   ): Promise<Answer> {
     const { query, replica } = this.#context;
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
     await replica.barrier(consistency, { ...options, signal: this.#abort.signal });
+    const run = this.#restrict(query, role);
     // Report the current slot, because more slots may have executed since the barrier resolved.
-    return { slot: replica.executedThrough, bytes: executeQueryBatch(queries, query) };
+    return { slot: replica.executedThrough, bytes: executeQueryBatch(queries, run) };
+  }
+
+  /** Wraps `query` so that it first checks the role that each query needs. */
+  #restrict(query: Query, role: Role): Query {
+    const { queryRole } = this.#context;
+    if (queryRole === undefined || role === 'admin') return query;
+    return (bytes) => {
+      try {
+        checkRole(role, queryRole(bytes) ?? 'read-only', 'this query');
+      } catch (error) {
+        this.#logIfDenied(error);
+        throw error;
+      }
+      return query(bytes);
+    };
   }
 
   /** Adjusts the pending count (`delta` may be 0), then pauses or resumes reading as needed. */
@@ -231,7 +382,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#pendingCount += delta;
     const { connection, commandsMax } = this.#context;
     const isFull =
-      this.#pendingCount >= commandsMax || this.#backlog.length > 0 || this.#hasResultBacklog;
+      this.#pendingCount >= commandsMax || this.#held !== undefined || this.#backlog.length > 0 || this.#hasResultBacklog;
     if (isFull === this.#isReadingPaused) return;
     this.#isReadingPaused = isFull;
     if (isFull) connection.pause();

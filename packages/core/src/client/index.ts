@@ -3,9 +3,15 @@
  *
  * @module @rsl/core/client
  */
+export type { Credentials } from './access/credentials.ts';
 export { hashPassword } from './access/password-hash.ts';
-export { hasRole, roles } from './access/roles.ts';
-export { type AuthenticateOptions, createUsers, type User, type Users } from './access/users.ts';
+export {
+  type AuthenticateOptions,
+  createUsers,
+  resolveUsers,
+  type User,
+  type Users,
+} from './access/users.ts';
 export { type Client, connectClient } from './client.ts';
 export {
   type ClientLimits,
@@ -16,6 +22,7 @@ export {
   type QueryOptions,
 } from './client-options.ts';
 export { machineCodec } from '../machine/machine-codec.ts';
+export { hasRole, roles } from '../ports/roles.ts';
 export { machineCalls } from './machine-client.ts';
 export { type ClientServer, serveClients, type ServeClientsOptions } from './serve-clients.ts';
 export type {

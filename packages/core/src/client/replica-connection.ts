@@ -1,8 +1,9 @@
 /** Keeps a client connected to one replica at a time, preferably the leader. */
 import { readFrame } from '../codec/frame.ts';
 import { ConnectError, FrameError, type RslError } from '../errors/errors.ts';
-import type { ClientConnection, ClientConnector } from '../ports/client-transport.ts';
+import type { ClientConnection } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
 import type { Random } from '../ports/random.ts';
 import {
   encodeClientMessage,
@@ -11,31 +12,34 @@ import {
   readClientMessage,
   type LeaderHint,
   type Welcome,
+  type WireError,
 } from './client-messages.ts';
 import type { ClientTimings } from './client-options.ts';
 import { AddressBackoff } from './address-backoff.ts';
 import { AddressLog } from './address-log.ts';
+import { canDial, type CredentialOptions } from './access/credentials.ts';
+import { fromWireError } from './wire-error.ts';
 
 export interface ReplicaConnectionEvents {
   /** The handshake completed. */
   up(welcome: Welcome): void;
   /** The connection was lost. Outstanding requests will get no response. */
   down(reason: string): void;
-  /** Every configured address belongs to another group or protocol. Dialing continues. */
+  /** A replica refused the login, or every address belongs to another group or protocol. */
   refused(): void;
   message(message: ClientMessage): void;
   /** The send queue has space again. */
   drain(): void;
 }
 
-export interface ReplicaConnectionOptions {
+export interface ReplicaConnectionOptions extends CredentialOptions {
   readonly group: string;
   readonly addresses: readonly string[];
-  readonly connector: ClientConnector;
   readonly connectTo: 'leader' | 'any';
   readonly timings: ClientTimings;
   readonly clock: Clock;
   readonly random: Random;
+  readonly logger?: Logger;
   readonly on: ReplicaConnectionEvents;
 }
 
@@ -64,6 +68,11 @@ export class ReplicaConnection {
   /** The ID of the connected replica, and how it last described itself. */
   #replica = 0;
   #condition = '';
+  /** Why a replica refused the last login. Undefined once a call has caused another attempt. */
+  #denial: RslError | undefined;
+  #hasLoggedDenial = false;
+  /** The last leader that the client did not dial, because that would expose its password. */
+  #exposedLeader = '';
 
   constructor(options: ReplicaConnectionOptions) {
     this.#options = options;
@@ -91,12 +100,14 @@ export class ReplicaConnection {
   }
 
   refusalError(mayExecute: boolean): RslError {
+    if (this.#denial !== undefined) return this.#log.loginError(mayExecute, this.#denial);
     return this.#log.refusalError(mayExecute);
   }
 
-  /** Dials again soon if every address has refused, so that no call fails on an old answer. */
+  /** Dials again soon after a refusal, so that no call fails on an old answer. */
   recheckRefusals(): void {
-    if (this.#isUp || !this.#log.isRefusedEverywhere) return;
+    if (this.#isUp || (this.#denial === undefined && !this.#log.isRefusedEverywhere)) return;
+    this.#denial = undefined;
     this.#log.expireRefusals();
     this.#failureCount = 0;
     const { clock, timings } = this.#options;
@@ -144,10 +155,22 @@ export class ReplicaConnection {
     if (this.#options.connectTo === 'any') return;
     if (leader === '' || leader === this.#address || !this.#backoff.isAvailable(leader, nowMs))
       return;
+    if (!canDial(leader, this.#options)) return this.#onExposedLeader(leader);
     this.#redirect = leader;
     this.disconnect('moving to the leader');
     this.#retryAtMs = nowMs;
     this.#dial(nowMs);
+  }
+
+  /** The connected replica keeps forwarding the client's commands. */
+  #onExposedLeader(leader: string): void {
+    if (leader === this.#exposedLeader) return;
+    this.#exposedLeader = leader;
+    this.#options.logger?.warn(
+      { event: 'plaintext-redirect', leader },
+      'not moving to the leader, because the password would travel unencrypted; ' +
+        'use TLS, or pass allowPlaintext: true',
+    );
   }
 
   close(): void {
@@ -158,13 +181,19 @@ export class ReplicaConnection {
   }
 
   #dial(nowMs: number): void {
-    const { addresses, connector, group, timings } = this.#options;
+    const { addresses, auth, connector, group, timings } = this.#options;
     this.#address = this.#redirect === '' ? (addresses[this.#nextIndex] as string) : this.#redirect;
     if (this.#redirect === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
     this.#redirect = '';
+    this.#denial = undefined;
     this.#log.onDial(this.#address);
     this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
-    const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
+    const hello = {
+      kind: 'hello',
+      group,
+      version: clientProtocolVersion,
+      ...(auth && { auth }),
+    } as const;
     let hasClosed = false;
     const ifCurrent = (run: () => void): void => {
       if (!hasClosed && this.#connection === connection) run();
@@ -192,6 +221,7 @@ export class ReplicaConnection {
   #onFrame(bytes: Uint8Array): void {
     const message = readClientMessage(readFrame(bytes));
     if (message.kind === 'refused') return this.disconnect(message.reason, { isRefusal: true });
+    if (message.kind === 'denied' && !this.#isUp) return this.#onLoginDenied(message.error);
     if (message.kind !== 'welcome') {
       if (!this.#isUp) throw new FrameError(`received ${message.kind} before a welcome`);
       return this.#options.on.message(message);
@@ -200,11 +230,27 @@ export class ReplicaConnection {
     this.#upSinceMs = this.#options.clock.nowMs();
     this.#handshakeDeadlineMs = Infinity;
     this.#failureCount = 0;
+    this.#hasLoggedDenial = false;
     this.#replica = message.replica;
     this.#log.expireRefusals();
     this.#options.on.up(message);
     // Until the client switches to the leader, the connected replica forwards commands for it.
     this.onLeaderHint({ address: message.leader, condition: message.condition });
+  }
+
+  #onLoginDenied(wireError: WireError): void {
+    const { clock, logger, on, timings } = this.#options;
+    const message = `${this.#address} refused the login: ${wireError.message}`;
+    const error = fromWireError({ ...wireError, message });
+    this.disconnect(`refused the login: ${wireError.message}`, { error });
+    if (error.code !== 'RSL_AUTH_FAILED' && error.code !== 'RSL_PERMISSION_DENIED') return;
+    // The same credentials would fail again, so only a new call shortens this delay.
+    this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;
+    this.#denial = error;
+    // A client that only watches the status has no call that could report the error.
+    if (!this.#hasLoggedDenial) logger?.warn({ event: 'login-refused' }, message);
+    this.#hasLoggedDenial = true;
+    on.refused();
   }
 
   /** Closes the connection and schedules the next attempt, with backoff. */

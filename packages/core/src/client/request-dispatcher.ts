@@ -335,6 +335,7 @@ export class RequestDispatcher implements ProposalSink {
       },
       (error: RslError) => {
         this.#isOpeningSession = false;
+        if (error.code === 'RSL_PERMISSION_DENIED') return this.#rejectCommands(error);
         // A timeout already describes the connection.
         const isAnswer = this.#connection.isUp && error.code !== 'RSL_NOT_LEADER';
         if (isAnswer) this.#connection.onRetryableError(error);
@@ -342,6 +343,12 @@ export class RequestDispatcher implements ProposalSink {
         this.#backOff();
       },
     );
+  }
+
+  /** Without a session, no pending command has been sent. */
+  #rejectCommands(error: RslError): void {
+    this.#proposals.rejectAll(() => error);
+    this.#scheduleSend();
   }
 
   #keepAlive(): void {

@@ -11,15 +11,23 @@ import { resolveLogger } from '../ports/stderr-logger.ts';
 import type { Factory } from '../ports/factory.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames } from '../suggest.ts';
+import { AccessControl } from './access/access-control.ts';
+import { resolveUsers, type Users } from './access/users.ts';
 import type { LeaderHint } from './client-messages.ts';
-import { GatewayConnection } from './gateway-connection.ts';
+import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
 
 /** Options for `serveClients`. */
 export interface ServeClientsOptions {
   /** A factory for the listener, such as `tcpListener(address)`. */
   readonly listen: Factory<ClientListener>;
   /** The state machine passed to `startReplica`. Without it, queries fail. */
-  readonly stateMachine?: Pick<StateMachine, 'query'>;
+  readonly stateMachine?: Pick<StateMachine, 'query' | 'queryRole'>;
+  /**
+   * The contents of a users file, or the result of `createUsers`. Clients then need a password or
+   * a certificate that names a role. Without `users`, a TLS client needs such a certificate, and
+   * every plaintext client is an admin.
+   */
+  readonly users?: string | Uint8Array | Users | undefined;
   /** Stops reading from a connection at this many pending commands: 1 to 2^20; default 16,384. */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
@@ -32,6 +40,11 @@ export interface ClientServer {
   readonly address: string;
   /** The number of open connections. */
   readonly connections: number;
+  /**
+   * Replaces the users, and disconnects those that were removed or changed. Throws
+   * RSL_INVALID_OPTION, and changes nothing, if the file is invalid or `users` was not given.
+   */
+  reloadUsers(contents: string | Uint8Array): void;
   /** Closes the listener and all connections; clients fail over to other replicas. Idempotent. */
   close(): Promise<void>;
   /** Calls `close`, for `await using`. */
@@ -41,12 +54,11 @@ export interface ClientServer {
 const optionNames: OptionNames<ServeClientsOptions> = {
   listen: true,
   stateMachine: true,
+  users: true,
   connectionCommandsMax: true,
   logger: true,
   clock: true,
 };
-
-const statusIntervalMs = 500; // How often clients that watch the replica's status are sent it.
 
 /**
  * Serves client sessions, commands and queries through the public API of a local replica, until
@@ -63,31 +75,43 @@ export async function serveClients<C, R>(
   }
   const { clock = systemClock, connectionCommandsMax = 16_384 } = options;
   checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
+  const users = resolveUsers(options.users);
   const { group } = replica.status();
   const { id: self, limits } = replica;
   const logger = resolveLogger(options.logger, group, self);
   const context = { group, self, limits, clock, random: systemRandom, logger };
   const listener = await options.listen.open(context);
-  return new Gateway(replica, listener, { ...options, clock, connectionCommandsMax, logger });
+  return new Gateway(replica, listener, {
+    ...options,
+    clock,
+    connectionCommandsMax,
+    logger,
+    users,
+  });
 }
 
-type GatewayOptions = ServeClientsOptions & Required<Omit<ServeClientsOptions, 'stateMachine'>>;
+type GatewayOptions = ServeClientsOptions &
+  Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
 
 class Gateway<C, R> implements ClientServer {
   readonly #connections = new Set<GatewayConnection>();
   readonly #listener: ClientListener;
   readonly #replica: Replica<C, R>;
+  readonly #users: Users | undefined;
   readonly #unsubscribe: () => void;
   #closing: Promise<void> | undefined;
 
   constructor(replica: Replica<C, R>, listener: ClientListener, options: GatewayOptions) {
     this.#replica = replica;
     this.#listener = listener;
+    this.#users = options.users;
     const { clock, connectionCommandsMax: commandsMax, logger, stateMachine } = options;
     const query = stateMachine?.query?.bind(stateMachine);
+    const queryRole = stateMachine?.queryRole?.bind(stateMachine);
+    const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();
     const defer = (run: () => void): void => clock.defer(run);
-    const sharedOptions = { replica, query, leaderHint, commandsMax, logger, defer };
+    const sharedOptions = { replica, query, queryRole, access, leaderHint, commandsMax, defer };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({ ...sharedOptions, connection, onClosed });
@@ -101,7 +125,10 @@ class Gateway<C, R> implements ClientServer {
     // A listener for `stopped` would count as handling the replica's failure.
     const onEnded = (): void => void this.close();
     replica.ended.addEventListener('abort', onEnded);
-    const stopTicks = clock.everyMs(statusIntervalMs, () => this.#sendStatusToSubscribers());
+    const stopTicks = clock.everyMs(gatewayTickMs, () => {
+      for (const connection of this.#connections) connection.onTick();
+      this.#sendStatusToSubscribers();
+    });
     this.#unsubscribe = () => {
       stopTicks();
       replica.off('leading', onChange);
@@ -118,6 +145,12 @@ class Gateway<C, R> implements ClientServer {
 
   get connections(): number {
     return this.#connections.size;
+  }
+
+  reloadUsers(contents: string | Uint8Array): void {
+    if (this.#users === undefined)
+      throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
+    this.#users.reload(contents);
   }
 
   close(): Promise<void> {

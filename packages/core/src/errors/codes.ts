@@ -38,7 +38,7 @@ export const errorCodes = {
   RSL_PERMISSION_DENIED: {
     class: 'PermissionDeniedError',
     outcome: 'not-executed',
-    meaning: "A client's role does not allow the call, or the session belongs to another user.",
+    meaning: "A client's role does not allow the call, or its certificate names no role.",
     action: 'Connect as a user that has the role named in the message.',
   },
   RSL_OVERLOADED: {

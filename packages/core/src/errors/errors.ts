@@ -53,7 +53,7 @@ export class AuthenticationError extends RslError {
   }
 }
 
-/** A client's role does not allow the call, or the session belongs to another user. */
+/** A client's role does not allow the call, or its certificate names no role. */
 export class PermissionDeniedError extends RslError {
   override readonly name = 'PermissionDeniedError';
   constructor(message: string, options?: ErrorOptions) {

@@ -5,6 +5,7 @@ import type { Replica } from '../api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
+import { isRole, roles as allRoles } from '../ports/roles.ts';
 import type { CommandCodec, StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
 import { type Classes, ClassTable } from '../values/class-table.ts';
@@ -106,6 +107,7 @@ const optionNames: OptionNames<AnyDefinition> = {
   onException: false,
   version: false,
   introducedIn: false,
+  roles: false,
   migrate: false,
   beginSlot: true,
   endSlot: true,
@@ -139,6 +141,7 @@ function checkDefinition(definition: AnyDefinition): void {
     throw new InvalidOptionError('onException', reason);
   }
   checkVersions(definition);
+  checkRoles(definition);
   checkStorage(definition);
 }
 
@@ -198,6 +201,17 @@ function checkVersions(definition: AnyDefinition): void {
   for (const [target, migration] of Object.entries(migrate)) {
     checkVersion(`migrate.${target}`, Number(target), 2);
     checkFunction(`migrate.${target}`, migration);
+  }
+}
+
+function checkRoles({ commands, queries = {}, roles = {} }: AnyDefinition): void {
+  checkTable('roles', roles, 'role');
+  for (const [name, role] of Object.entries(roles)) {
+    checkDefined(`roles.${name}`, name, Object.keys({ ...commands, ...queries }));
+    if (!isRole(role))
+      throw new InvalidOptionError(`roles.${name}`, `expected one of ${allRoles.join(', ')}`);
+    if (role === 'read-only' && Object.hasOwn(commands, name))
+      throw new InvalidOptionError(`roles.${name}`, 'a command needs at least read-write');
   }
 }
 

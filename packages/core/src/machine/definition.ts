@@ -1,6 +1,7 @@
 /** The types of a machine's definition, and of the calls that are derived from it. */
 import type { CallOptions, ReadLevel } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
+import type { Role } from '../ports/client-transport.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Classes } from '../values/class-table.ts';
 
@@ -146,6 +147,13 @@ export interface MachineDefinition<S, C, Q, V> {
    */
   readonly introducedIn?: {
     readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: number;
+  };
+  /**
+   * The role that a remote client needs for a command or query, as in `{ reset: 'admin' }`. By
+   * default a command needs `read-write`, and a query `read-only`. Local calls are not checked.
+   */
+  readonly roles?: {
+    readonly [K in NoInfer<keyof C | (string extends keyof Q ? never : keyof Q)>]?: Role;
   };
   /**
    * `migrate[n]` changes the state from version n − 1 to version n, in place. It runs in the same

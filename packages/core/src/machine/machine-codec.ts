@@ -47,6 +47,13 @@ export const isBundle = (bytes: Uint8Array, start: number, end: number): boolean
   return position < end && bytes[position] === bundleHeaderByte;
 };
 
+/** Decodes the name as execution does: several byte sequences can decode to the same name. */
+export function callNameOf(bytes: Uint8Array): string {
+  const [name] = unpackTokens(bytes, 0, bytes.length);
+  if (typeof name !== 'string') throw new Error('the call has no name');
+  return name;
+}
+
 export class MachineCodec implements CommandCodec<Invocation, unknown> {
   readonly #classes: ClassTable;
   /** Undefined in a client, which knows only the machine's type. */

@@ -3,6 +3,7 @@ import type { Replica } from '../api.ts';
 import { ApplicationError, QueryFailedError, VersionNotActiveError } from '../errors/errors.ts';
 import { checkInteger } from '../options.ts';
 import type { Slot } from '../paxos/slot.ts';
+import type { Role } from '../ports/client-transport.ts';
 import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { type ClassTable, UnknownClassError } from '../values/class-table.ts';
@@ -21,6 +22,7 @@ import { checkArgument, type Handler, HandlerTable } from './handler-table.ts';
 import { createPlainState, createState } from './initial-state.ts';
 import {
   applicationErrorOf,
+  callNameOf,
   type ErrorFields,
   type Invocation,
   isBundle,
@@ -41,6 +43,9 @@ export class RunningMachine implements StateMachine {
   readonly codec: MachineCodec;
   /** Exists only if the definition has `open`: a replica then assumes that the state is on disk. */
   declare readonly open?: () => Promise<Slot>;
+  /** These exist only if the definition has `roles`, because they decode each call once more. */
+  declare readonly commandRole?: (command: Uint8Array) => Role | undefined;
+  declare readonly queryRole?: (query: Uint8Array) => Role | undefined;
   readonly #definition: AnyDefinition;
   readonly #classes: ClassTable;
   readonly #commands: HandlerTable;
@@ -77,6 +82,8 @@ export class RunningMachine implements StateMachine {
     const isPlain = definition.save === undefined;
     this.#state = isPlain ? createPlainState(create, classes) : createState(create);
     if (definition.open !== undefined) this.open = () => this.#open();
+    const roles = new Map(Object.entries(definition.roles ?? {}));
+    if (roles.size > 0) this.commandRole = this.queryRole = (call) => roles.get(callNameOf(call));
   }
 
   get state(): unknown {

@@ -24,6 +24,10 @@ export interface ClientConnectionEvents {
 export interface ClientConnection {
   /** The address of the other end, for logging. */
   readonly remote: string;
+  /** On a listener: the client's verified certificate, if it presented one. */
+  readonly identity?: { readonly name: string; readonly role: Role | undefined } | undefined;
+  /** On a listener: true for TLS, over which a client needs a certificate or a password. */
+  readonly isEncrypted?: boolean;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Returns false and queues nothing if the connection is not open or the queue would exceed
@@ -37,6 +41,12 @@ export interface ClientConnection {
   pause(): void;
   /** Resumes reading, starting with the frames that were held back. */
   resume(): void;
+  /**
+   * On a listener: `serveClients` passes false while it accepts the connection, and true once the
+   * client has logged in. In between, the listener should accept only frames of up to 4 KiB, and
+   * close this connection rather than refuse a new one.
+   */
+  setAuthenticated?(isAuthenticated: boolean): void;
   /** Sends the queued frames if that is possible without waiting, then closes. No event follows. */
   close(): void;
 }
@@ -61,6 +71,11 @@ export interface ClientConnector {
    * synchronously. Frames can be sent only after `open`.
    */
   connect(address: string, events: ClientConnectionEvents & { open(): void }): ClientConnection;
+  /**
+   * True if other machines cannot read what is sent to `address`, as with TLS or loopback.
+   * Otherwise a client sends its password there only with `allowPlaintext`.
+   */
+  isConfidential?(address: string): boolean;
 }
 
 /** The limits of one client connection. */

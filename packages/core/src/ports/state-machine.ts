@@ -2,6 +2,7 @@
 import type { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
+import type { Role } from './client-transport.ts';
 
 /** Describes the slot that is being executed. Only `live` differs between replicas. */
 export interface SlotContext {
@@ -71,6 +72,15 @@ export interface StateMachine {
    * RSL_COMMAND_UNREADABLE if this method throws. The command is the range [start, end) of `bytes`.
    */
   commandVersion?(bytes: Uint8Array, start: number, end: number): number | undefined;
+  /**
+   * Returns the role that a remote client needs for a command; `read-write` if undefined or lower.
+   * Called before the command enters the log, on the replica that serves the client, unless the
+   * client is an admin. The bytes are untrusted: parse them exactly as `execute` does. If this
+   * method throws, the command fails with RSL_COMMAND_UNREADABLE.
+   */
+  commandRole?(command: Uint8Array): Role | undefined;
+  /** Like `commandRole`, for a query; `read-only` if undefined. A throw fails the query. */
+  queryRole?(query: Uint8Array): Role | undefined;
   /** Executes the commands of one slot in order, and pushes exactly `batch.count` results. */
   execute(batch: Batch, results: BatchResults): void;
   /**

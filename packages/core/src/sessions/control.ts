@@ -3,11 +3,13 @@
  * manage client sessions, the group's settings and its time. Fields are little-endian.
  *
  *   open        u8 1; u32 TTL in ms              result: key
+ *   open, owned u8 129; u32 TTL in ms; owner     result: key
  *   close       u8 2; key                        result: empty
  *   keep-alive  u8 3; key; u64 acknowledged      result: empty
  *   settings    u8 4; group settings             result: empty
  *   reset-time  u8 5                             result: empty
- * A key identifies a session, and is encoded as: u64 slot; u32 offset.
+ * A key identifies a session, and is encoded as: u64 slot; u32 offset. An owner identifies the
+ * user who may use the session, and is encoded as: u8 length; ASCII characters.
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import {
@@ -19,7 +21,7 @@ import { FrameError } from '../errors/errors.ts';
 import type { SessionKey } from './session-key.ts';
 
 export type SessionControl =
-  | { readonly kind: 'open'; readonly ttlMs: number }
+  | { readonly kind: 'open'; readonly ttlMs: number; readonly owner?: string | undefined }
   | { readonly kind: 'close'; readonly key: SessionKey }
   /** Restarts the session's TTL and acknowledges results through sequence number `acknowledged`. */
   | { readonly kind: 'keep-alive'; readonly key: SessionKey; readonly acknowledged: number };
@@ -35,8 +37,9 @@ export function encodeControl(control: Control): Uint8Array {
   const out = new ByteWriter();
   switch (control.kind) {
     case 'open':
-      out.u8(1);
+      out.u8(control.owner === undefined ? 1 : 129);
       out.u32(control.ttlMs);
+      if (control.owner !== undefined) writeOwner(control.owner, out);
       break;
     case 'close':
       out.u8(2);
@@ -68,6 +71,7 @@ export function decodeControl(bytes: Uint8Array): Control {
 function readControl(reader: ByteReader): Control {
   const kind = reader.u8();
   if (kind === 1) return { kind: 'open', ttlMs: reader.u32() };
+  if (kind === 129) return { kind: 'open', ttlMs: reader.u32(), owner: readOwner(reader) };
   if (kind === 2) return { kind: 'close', key: readKey(reader) };
   if (kind === 3) return { kind: 'keep-alive', key: readKey(reader), acknowledged: reader.u64() };
   if (kind === 4) return { kind: 'settings', settings: readGroupSettings(reader) };
@@ -83,6 +87,20 @@ export function encodeSessionKey(key: SessionKey): Uint8Array {
 
 export function decodeSessionKey(bytes: Uint8Array): SessionKey {
   return readKey(new ByteReader(bytes));
+}
+
+export const isValidOwner = (owner: unknown): boolean =>
+  typeof owner === 'string' && /^[!-~]{1,64}$/.test(owner);
+
+export function writeOwner(owner: string, out: ByteWriter): void {
+  out.u8(owner.length);
+  out.raw(Uint8Array.from(owner, (character) => character.charCodeAt(0)));
+}
+
+export function readOwner(reader: ByteReader): string {
+  const owner = String.fromCharCode(...reader.raw(reader.u8()));
+  if (!isValidOwner(owner)) throw new FrameError('invalid session owner');
+  return owner;
 }
 
 function writeKey({ slot, offset }: SessionKey, out: ByteWriter): void {

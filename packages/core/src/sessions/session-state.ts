@@ -38,6 +38,8 @@ export class SessionState implements SessionKey {
   readonly offset: number;
   readonly id: SessionId;
   readonly ttlMs: number;
+  /** The remote user who opened the session. It is set at once, and never changes. */
+  owner: string | undefined;
   /** The time of last use, in *leader time*: a clock that runs only while a leader can propose. */
   lastUsedMs: number;
   /** The client has received the results of all sequence numbers up to this one. */

@@ -3,13 +3,15 @@
  * Integers are little-endian. Times are *leader time*, a millisecond clock that runs only while a
  * leader can propose. A session's slot and offset locate the command that opened the session.
  *   table     u8 format (1); u64 current time; u32 count; sessions, in the order they were opened;
- *             u32 count; u32 indexes of the sessions with results, least recently used first
+ *             u32 count; u32 indexes of the sessions with results, least recently used first;
+ *             only if a session has an owner: u32 count; for each such session, u32 index and owner
  *   session   u64 slot; u32 offset; u32 TTL in ms; u64 time of last use;
  *             u64 last sequence number that the client acknowledged; u32 count; executed commands
  *   executed  u64 sequence number; u32 length of the result + 1 (0 if not retained); the result
  */
 import { ByteReader, ByteWriter } from '../codec/bytes.ts';
 import { FrameError } from '../errors/errors.ts';
+import { readOwner, writeOwner } from './control.ts';
 import type { SessionState } from './session-state.ts';
 import { sessionLimits } from './session-limits.ts';
 import { compareSessionKeys } from './session-key.ts';
@@ -36,6 +38,12 @@ export function writeSessions(sessions: SessionTable, out: ByteWriter): void {
   const withResults = [...sessions.sessionsWithResults()];
   out.u32(withResults.length);
   for (const { id } of withResults) out.u32(indexes.get(id) as number);
+  const owned = sessionList.filter(({ owner }) => owner !== undefined);
+  if (owned.length > 0) out.u32(owned.length);
+  for (const { id, owner = '' } of owned) {
+    out.u32(indexes.get(id) as number);
+    writeOwner(owner, out);
+  }
 }
 
 /** Throws FrameError if `bytes` is not a valid session table. */
@@ -57,8 +65,22 @@ export function decodeSessions(bytes: Uint8Array): SessionTable {
     sessions.trackResults(session);
   }
   if (notInLru.size > 0) throw new FrameError(`session LRU list omits ${notInLru.size} sessions`);
+  if (reader.remaining > 0) readOwners(reader, sessionList);
   reader.end();
   return sessions;
+}
+
+function readOwners(reader: ByteReader, sessionList: readonly SessionState[]): void {
+  const count = readCount(reader, 6);
+  if (count === 0) throw new FrameError('the list of session owners is empty');
+  for (let left = count, previous = -1; left > 0; left -= 1) {
+    const index = reader.u32();
+    const session = sessionList[index];
+    if (session === undefined || index <= previous)
+      throw new FrameError(`session owner ${index} is out of range or out of order`);
+    session.owner = readOwner(reader);
+    previous = index;
+  }
 }
 
 function writeSession(session: SessionState, out: ByteWriter): void {

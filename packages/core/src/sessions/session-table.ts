@@ -50,6 +50,10 @@ export class SessionTable {
     return session;
   }
 
+  find(id: SessionId): SessionState | undefined {
+    return this.#byId.get(id);
+  }
+
   isOpen(session: SessionState): boolean {
     return this.#byId.get(session.id) === session;
   }

@@ -57,7 +57,10 @@ export class MemoryClientNetwork {
 
   /** Returns a connector that can reach every listener on this network. */
   connector(clock?: Clock, limits: ClientTransportLimits = defaultLimits): ClientConnector {
-    return { connect: (address, handlers) => this.#connect(address, handlers, { clock, limits }) };
+    return {
+      connect: (address, handlers) => this.#connect(address, handlers, { clock, limits }),
+      isConfidential: () => true,
+    };
   }
 
   /** Resets a listener's connections and drops frames in flight. The listener keeps accepting. */

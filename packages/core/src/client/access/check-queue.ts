@@ -53,13 +53,13 @@ export class CheckQueue<Check extends QueuedCheck> {
     for (const key of keysOf(check)) increase(this.#failureCounts, key, 1);
   }
 
-  /** Among checks of equal rank, the oldest is the best and the newest is the worst. */
+  /** Among checks of equal rank the newest is the best: its client is least likely to give up. */
   #take(end: 'best' | 'worst'): Check | undefined {
     let found: { check: Check; hostLoad: number; userLoad: number } | undefined;
     for (const [check, [hostKey, userKey]] of this.#waiting) {
       const [hostLoad, userLoad] = [this.#loadOf(hostKey), this.#loadOf(userKey)];
       const order = found && (hostLoad - found.hostLoad || userLoad - found.userLoad);
-      if (order === undefined || (end === 'best' ? order < 0 : order >= 0))
+      if (order === undefined || (end === 'best' ? order <= 0 : order > 0))
         found = { check, hostLoad, userLoad };
     }
     if (found !== undefined) this.remove(found.check);

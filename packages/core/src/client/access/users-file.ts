@@ -4,8 +4,8 @@
  */
 import { InvalidOptionError } from '../../errors/errors.ts';
 import type { Role } from '../../ports/client-transport.ts';
+import { isRole, roles } from '../../ports/roles.ts';
 import { hashRule, type PasswordHash, parsePasswordHash } from './password-hash.ts';
-import { isRole, roles } from './roles.ts';
 
 export interface UserRecord {
   readonly name: string;

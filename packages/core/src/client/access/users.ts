@@ -63,6 +63,12 @@ export function createUsers(contents: string | Uint8Array): Users {
   return new UserTable(contents);
 }
 
+/** Parses the option `users`, unless it is absent or the result of `createUsers`. */
+export function resolveUsers(users: string | Uint8Array | Users | undefined): Users | undefined {
+  if (users === undefined || users instanceof UserTable) return users;
+  return new UserTable(users as string | Uint8Array);
+}
+
 interface Entry {
   readonly user: User;
   readonly hash: PasswordHash;

@@ -1,0 +1,109 @@
+/** Decides who the client of a connection is and which role it has, and logs refusals. */
+import { createHash } from 'node:crypto';
+import { AuthenticationError, PermissionDeniedError } from '../../errors/errors.ts';
+import type { ClientConnection, Role } from '../../ports/client-transport.ts';
+import type { Clock } from '../../ports/clock.ts';
+import type { Logger } from '../../ports/logger.ts';
+import type { Credentials } from './credentials.ts';
+import type { Users } from './users.ts';
+
+/** The client of a connection, once it has logged in. */
+export interface Principal {
+  /** The name of the user or certificate. Undefined if the listener authenticates nobody. */
+  readonly name: string | undefined;
+  readonly role: Role;
+  /** Identifies the client in the sessions that it opens. It is the same on every replica. */
+  readonly owner: string | undefined;
+  readonly revoked?: AbortSignal;
+}
+
+const refusalMessages = {
+  'auth-failed': 'refused a client that failed to authenticate',
+  'auth-overloaded': 'refused a client because too many passwords are waiting to be checked',
+  'auth-timeout': 'closed a client connection that did not log in in time',
+  'permission-denied': 'refused a client that lacks a role',
+  'foreign-session': "refused a client's use of another user's session",
+} as const;
+
+export type RefusalEvent = keyof typeof refusalMessages;
+
+const logIntervalMs = 10_000;
+/** Within one interval, each event is logged once per host, and for at most this many hosts. */
+const loggedHostsMax = 16;
+
+interface LogInterval {
+  readonly untilMs: number;
+  readonly hosts: Set<string>;
+  suppressed: number;
+}
+
+export class AccessControl {
+  readonly #users: Users | undefined;
+  readonly #logger: Logger;
+  readonly #clock: Pick<Clock, 'nowMs'>;
+  readonly #logIntervals = new Map<RefusalEvent, LogInterval>();
+
+  constructor(users: Users | undefined, logger: Logger, clock: Pick<Clock, 'nowMs'>) {
+    this.#users = users;
+    this.#logger = logger;
+    this.#clock = clock;
+  }
+
+  /** False if the connection has neither TLS nor users to check, and so anybody is an admin. */
+  isRequiredFor({ identity, isEncrypted }: ClientConnection): boolean {
+    return this.#users !== undefined || identity !== undefined || isEncrypted === true;
+  }
+
+  /**
+   * A password takes precedence over a certificate. Returns a promise only to check a password.
+   * Fails with RSL_AUTH_FAILED, RSL_PERMISSION_DENIED, RSL_OVERLOADED or RSL_ABORTED.
+   */
+  logIn(
+    connection: ClientConnection,
+    auth: Credentials | undefined,
+    signal: AbortSignal,
+  ): Principal | Promise<Principal> {
+    const { identity, remote } = connection;
+    if (!this.isRequiredFor(connection)) {
+      // The name is not verified. It lets the session survive a restart of the group with users.
+      return { name: undefined, role: 'admin', owner: auth && ownerOf('user', auth.username) };
+    }
+    if (auth !== undefined && this.#users !== undefined) {
+      return this.#users
+        .authenticate(auth.username, auth.password, { remote, signal })
+        .then((user) => ({ ...user, owner: ownerOf('user', user.name) }));
+    }
+    if (identity?.role !== undefined) {
+      const { name, role } = identity;
+      return { name, role, owner: ownerOf('certificate', name) };
+    }
+    const certificate = 'a client certificate that names a role';
+    const accepted = this.#users === undefined ? certificate : `\`auth\` or ${certificate}`;
+    if (identity === undefined) throw new AuthenticationError(`the replica requires ${accepted}`);
+    throw new PermissionDeniedError(
+      `the client's certificate has no role in this group; the replica requires ${accepted}`,
+    );
+  }
+
+  /** `fields` must not hold the name of a failed login, which may be a mistyped password. */
+  logRefusal(event: RefusalEvent, remote: string, fields: object = {}): void {
+    const nowMs = this.#clock.nowMs();
+    let interval = this.#logIntervals.get(event);
+    if (interval === undefined || nowMs >= interval.untilMs) {
+      const suppressed = interval?.suppressed ?? 0;
+      interval = { untilMs: nowMs + logIntervalMs, hosts: new Set(), suppressed };
+      this.#logIntervals.set(event, interval);
+    }
+    const { hosts, suppressed } = interval;
+    const host = remote.replace(/:\d+$/, '');
+    interval.suppressed += 1;
+    if (hosts.has(host) || hosts.size >= loggedHostsMax) return;
+    hosts.add(host);
+    interval.suppressed = 0;
+    this.#logger.warn({ event, remote, ...fields, suppressed }, refusalMessages[event]);
+  }
+}
+
+/** A digest, because a certificate's name can have any length. */
+const ownerOf = (kind: 'certificate' | 'user', name: string): string =>
+  createHash('sha256').update(`${kind}:${name}`).digest('base64url').slice(0, 22);

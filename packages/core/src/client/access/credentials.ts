@@ -1,0 +1,50 @@
+/** The user name and password of a client, and the rule for where the client may send them. */
+import { InvalidOptionError } from '../../errors/errors.ts';
+import type { ClientConnector } from '../../ports/client-transport.ts';
+import { isValidPassword, passwordRule } from './password-hash.ts';
+import { isValidUsername, usernameRule } from './users-file.ts';
+
+/** The name and password of a user in the replicas' users file. */
+export interface Credentials {
+  readonly username: string;
+  readonly password: string;
+}
+
+export interface CredentialOptions {
+  readonly auth?: Credentials | undefined;
+  readonly allowPlaintext?: boolean | undefined;
+  readonly connector: ClientConnector;
+}
+
+/** False if dialing `address` would expose the client's password to the network. */
+export function canDial(address: string, options: CredentialOptions): boolean {
+  const { allowPlaintext, auth, connector } = options;
+  if (auth === undefined || allowPlaintext === true) return true;
+  return connector.isConfidential?.(address) === true;
+}
+
+/** Throws InvalidOptionError. No message quotes `auth`, any part of which may be the password. */
+export function checkCredentials(addresses: readonly string[], options: CredentialOptions): void {
+  const { allowPlaintext = false, auth } = options;
+  if (typeof allowPlaintext !== 'boolean')
+    throw new InvalidOptionError('allowPlaintext', 'expected true or false');
+  if (auth === undefined) return;
+  if (
+    typeof auth !== 'object' ||
+    Object.keys(auth ?? {})
+      .sort()
+      .join() !== 'password,username'
+  )
+    throw new InvalidOptionError('auth', 'expected { username, password }');
+  if (typeof auth.username !== 'string' || !isValidUsername(auth.username))
+    throw new InvalidOptionError('auth.username', `expected ${usernameRule}`);
+  if (typeof auth.password !== 'string' || !isValidPassword(Buffer.from(auth.password)))
+    throw new InvalidOptionError('auth.password', `expected a string of ${passwordRule}`);
+  const exposed = addresses.find((address) => !canDial(address, options));
+  if (exposed === undefined) return;
+  throw new InvalidOptionError(
+    'auth',
+    `the password would travel unencrypted to ${exposed}, which is not a loopback address. ` +
+      'Use TLS, or pass allowPlaintext: true if the network is trusted',
+  );
+}
