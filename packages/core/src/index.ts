@@ -39,8 +39,10 @@ export type {
   ClientConnection,
   ClientConnectionEvents,
   ClientConnector,
+  ClientIdentity,
   ClientListener,
   ClientTransportLimits,
+  Role,
 } from './ports/client-transport.ts';
 export type { Clock } from './ports/clock.ts';
 export { type Logger, silentLogger } from './ports/logger.ts';

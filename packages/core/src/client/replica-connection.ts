@@ -39,10 +39,10 @@ export interface ReplicaConnectionOptions {
   readonly on: ReplicaConnectionEvents;
 }
 
-/** True if the error shows that the other side does not speak this client's protocol. */
+/** True if the error shows that the other side does not speak this client's protocol or TLS. */
 const isOtherProtocol = (error: Error): boolean =>
   error instanceof ConnectError
-    ? ['not-rsl', 'incompatible', 'peer-port'].includes(error.reason)
+    ? ['not-rsl', 'incompatible', 'peer-port', 'tls'].includes(error.reason)
     : error instanceof FrameError;
 
 export class ReplicaConnection {
@@ -169,7 +169,7 @@ export class ReplicaConnection {
     const ifCurrent = (run: () => void): void => {
       if (!hasClosed && this.#connection === connection) run();
     };
-    const connection = connector.connect(this.#address, {
+    const events: Parameters<ClientConnector['connect']>[1] = {
       open: () => ifCurrent(() => connection.send(encodeClientMessage(hello))),
       frame: (bytes) => ifCurrent(() => this.#onFrame(bytes)),
       drain: () => ifCurrent(() => this.#options.on.drain()),
@@ -178,7 +178,8 @@ export class ReplicaConnection {
           hasClosed = true;
           this.#onClosed(error);
         }),
-    });
+    };
+    const connection = connector.connect(this.#address, events, group);
     this.#connection = connection;
   }
 

@@ -194,6 +194,7 @@ export class PeerRefusedError extends RslError {
  * - `peer-port`: the port accepts only replicas.
  * - `not-serving`: the replica does not serve clients at the moment.
  * - `too-many-connections`: the replica has reached its limit on client connections.
+ * - `tls`: one end refused the certificate of the other, or only one end uses TLS.
  */
 export type ConnectFailureReason =
   | 'refused'
@@ -205,7 +206,8 @@ export type ConnectFailureReason =
   | 'incompatible'
   | 'peer-port'
   | 'not-serving'
-  | 'too-many-connections';
+  | 'too-many-connections'
+  | 'tls';
 
 /** A client's attempt to connect to one address failed. The message starts with the address. */
 export class ConnectError extends RslError {

@@ -3,6 +3,16 @@
  * replicas, a client connection is reliable: frames (messages) arrive in order, or it is closed.
  */
 
+/** What a client may do: run queries, also run commands, or also administer the group. */
+export type Role = 'read-only' | 'read-write' | 'admin';
+
+/** The holder of a client certificate that the listener has verified for its group. */
+export interface ClientIdentity {
+  readonly name: string;
+  /** Undefined if the certificate identifies the client but grants no role. */
+  readonly role: Role | undefined;
+}
+
 /** The events of one client connection. No event follows `closed`. */
 export interface ClientConnectionEvents {
   /** Delivers a frame, whose bytes are valid only during the call. A throw ends the connection. */
@@ -21,6 +31,8 @@ export interface ClientConnectionEvents {
 export interface ClientConnection {
   /** The address of the other end, for logging. */
   readonly remote: string;
+  /** Set on the replica's end if the client presented a certificate. It never changes. */
+  readonly identity?: ClientIdentity | undefined;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Returns false and queues nothing if the connection is not open or the queue would exceed
@@ -55,9 +67,14 @@ export interface ClientListener {
 export interface ClientConnector {
   /**
    * Starts connecting to `address`. Emits `open` on success or `closed` on failure, never
-   * synchronously. Frames can be sent only after `open`.
+   * synchronously. Frames can be sent only after `open`. A connector that authenticates servers
+   * accepts only a member of `group`, or a member of any group if `group` is omitted.
    */
-  connect(address: string, events: ClientConnectionEvents & { open(): void }): ClientConnection;
+  connect(
+    address: string,
+    events: ClientConnectionEvents & { open(): void },
+    group?: string,
+  ): ClientConnection;
 }
 
 /** The limits of one client connection. */
