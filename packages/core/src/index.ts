@@ -39,6 +39,7 @@ export type {
   ClientConnection,
   ClientConnectionEvents,
   ClientConnector,
+  ClientIdentity,
   ClientListener,
   ClientTransportLimits,
   Role,

@@ -3,8 +3,15 @@
  * replicas, a client connection is reliable: frames (messages) arrive in order, or it is closed.
  */
 
-/** What a client may do. Each role includes the rights of those before it. */
+/** What a client may do: run queries, also run commands, or also administer the group. */
 export type Role = 'read-only' | 'read-write' | 'admin';
+
+/** The holder of a client certificate that the listener has verified for its group. */
+export interface ClientIdentity {
+  readonly name: string;
+  /** Undefined if the certificate identifies the client but grants no role. */
+  readonly role: Role | undefined;
+}
 
 /** The events of one client connection. No event follows `closed`. */
 export interface ClientConnectionEvents {
@@ -24,8 +31,8 @@ export interface ClientConnectionEvents {
 export interface ClientConnection {
   /** The address of the other end, for logging. */
   readonly remote: string;
-  /** On a listener: the client's verified certificate, if it presented one. */
-  readonly identity?: { readonly name: string; readonly role: Role | undefined } | undefined;
+  /** Set on the replica's end if the client presented a certificate. It never changes. */
+  readonly identity?: ClientIdentity | undefined;
   /** On a listener: true for TLS, over which a client needs a certificate or a password. */
   readonly isEncrypted?: boolean;
   /**
@@ -68,9 +75,14 @@ export interface ClientListener {
 export interface ClientConnector {
   /**
    * Starts connecting to `address`. Emits `open` on success or `closed` on failure, never
-   * synchronously. Frames can be sent only after `open`.
+   * synchronously. Frames can be sent only after `open`. A connector that authenticates servers
+   * accepts only a member of `group`, or a member of any group if `group` is omitted.
    */
-  connect(address: string, events: ClientConnectionEvents & { open(): void }): ClientConnection;
+  connect(
+    address: string,
+    events: ClientConnectionEvents & { open(): void },
+    group?: string,
+  ): ClientConnection;
   /**
    * True if other machines cannot read what is sent to `address`, as with TLS or loopback.
    * Otherwise a client sends its password there only with `allowPlaintext`.
