@@ -74,9 +74,10 @@ describe('memoryLog', () => {
 describe('memoryTransport', () => {
   for (const { name, run } of transportCases) {
     test(name, async () => {
-      const network = new MemoryNetwork();
+      let network: MemoryNetwork | undefined;
       let opened = 0;
-      await run(async (limits) => {
+      await run(async (limits, guestTimeoutMs = 5_000) => {
+        network ??= new MemoryNetwork({ guestTimeoutMs });
         opened += 1;
         const address = `memory:${opened}`;
         const transport = await memoryTransport(network, address).open(context(opened, limits));

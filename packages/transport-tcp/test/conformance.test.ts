@@ -8,8 +8,10 @@ import { createPortContext } from './context.ts';
 
 for (const testCase of transportCases) {
   test(testCase.name, () =>
-    testCase.run(async (limits = {}) => {
-      const transport = await tcp('127.0.0.1:0').open(createPortContext({ limits }));
+    testCase.run(async (limits = {}, handshakeTimeoutMs = 5_000) => {
+      const transport = await tcp({ listen: '127.0.0.1:0', handshakeTimeoutMs }).open(
+        createPortContext({ limits }),
+      );
       return { transport, addresses: { tcp: transport.address } };
     }),
   );
@@ -38,8 +40,10 @@ describe('with other groups on the same links', () => {
   for (const testCase of transportCases) {
     const addresses: string[] = [];
     test(testCase.name, () =>
-      testCase.run(async (limits = {}) => {
-        const transport = await tcp('127.0.0.1:0').open(createPortContext({ limits }));
+      testCase.run(async (limits = {}, handshakeTimeoutMs = 5_000) => {
+        const transport = await tcp({ listen: '127.0.0.1:0', handshakeTimeoutMs }).open(
+          createPortContext({ limits }),
+        );
         addBackgroundGroups(transport, addresses.length + 1, addresses);
         addresses.push(transport.address);
         return { transport, addresses: { tcp: transport.address } };

@@ -10,9 +10,10 @@ afterEach(closeEndpoints);
 describe('peers', () => {
   for (const testCase of transportCases) {
     test(testCase.name, () =>
-      testCase.run(async (limits = {}) => {
+      testCase.run(async (limits = {}, handshakeTimeoutMs = 5_000) => {
         const context = createPortContext({ limits });
-        const transport = await tcpEndpoint('127.0.0.1:0').transport.open(context);
+        const endpoint = tcpEndpoint({ listen: '127.0.0.1:0', handshakeTimeoutMs });
+        const transport = await endpoint.transport.open(context);
         return { transport, addresses: { tcp: transport.address } };
       }),
     );

@@ -1,5 +1,5 @@
 /** Runs the transport conformance suite on `lanes`, with a different transport for each lane. */
-import { lanes, type Factory, type ProcessContext } from '@rsl/core';
+import { lanes, type Factory } from '@rsl/core';
 import { transportCases } from '@rsl/core/conformance';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import type { Transport } from '@rsl/core/protocol';
@@ -10,16 +10,18 @@ import { createPortContext } from './context.ts';
 type Ports = Parameters<typeof lanes<Transport, Transport>>[0];
 
 function defineConformanceTests(
-  assignLanes: (memory: Factory<Transport, ProcessContext>) => Ports,
+  assignLanes: (memory: Ports['votes'], sockets: Ports['votes']) => Ports,
 ): void {
   for (const testCase of transportCases) {
-    const network = new MemoryNetwork();
+    let network: MemoryNetwork | undefined;
     let openedCount = 0;
     test(testCase.name, () =>
-      testCase.run(async (limits = {}) => {
+      testCase.run(async (limits = {}, guestTimeoutMs = 5_000) => {
+        network ??= new MemoryNetwork({ guestTimeoutMs });
         openedCount += 1;
         const memory = `m${openedCount}`;
-        const ports = assignLanes(memoryTransport(network, memory));
+        const sockets = tcp({ listen: '127.0.0.1:0', handshakeTimeoutMs: guestTimeoutMs });
+        const ports = assignLanes(memoryTransport(network, memory), sockets);
         const transport = await lanes(ports).open(createPortContext({ limits }));
         const { address } =
           [transport.votes, transport.bulk].find((lane) => lane.address !== memory) ?? transport;
@@ -30,9 +32,9 @@ function defineConformanceTests(
 }
 
 describe('votes in memory, bulk over TCP', () => {
-  defineConformanceTests((memory) => ({ votes: memory, bulk: tcp('127.0.0.1:0') }));
+  defineConformanceTests((memory, sockets) => ({ votes: memory, bulk: sockets }));
 });
 
 describe('votes over TCP, bulk in memory', () => {
-  defineConformanceTests((memory) => ({ votes: tcp('127.0.0.1:0'), bulk: memory }));
+  defineConformanceTests((memory, sockets) => ({ votes: sockets, bulk: memory }));
 });

@@ -4,6 +4,7 @@
  * its `store` (the ID of its durable state) and its `instance` (a random number picked at startup).
  */
 import assert from 'node:assert/strict';
+import { guestFrameBytesMax, guestQueueBytesMax } from '../ports/transport.ts';
 import { type ConformanceCase, KiB } from './case.ts';
 import {
   type TestPeer,
@@ -249,6 +250,84 @@ const connectionCases: readonly TransportCase[] = [
   }),
 ];
 
+const largeFrame = new Uint8Array(guestFrameBytesMax + 1);
+const countEvents = ({ events }: TestPeer, kind: 'up' | 'down' | 'drain'): number =>
+  events.filter((event) => event.kind === kind).length;
+
+/** Connects replica 2 to replica 1, which does not list it. */
+async function connectGuest(
+  fixture: TransportFixture,
+): Promise<readonly [host: TestPeer, guest: TestPeer]> {
+  const [host, guest] = [await fixture.openPeer({ id: 1 }), await fixture.openPeer({ id: 2 })];
+  setPeers(guest, host);
+  await waitUntilConnected(host, guest);
+  return [host, guest];
+}
+
+const guestCases: readonly TransportCase[] = [
+  defineCase('a guest exchanges only frames of up to guestFrameBytesMax', async (fixture) => {
+    const [host, guest] = await connectGuest(fixture);
+    for (const [from, to] of [
+      [host, guest],
+      [guest, host],
+    ] as const) {
+      for (const lane of ['votes', 'bulk'] as const) {
+        assert.equal(from.endpoint.send(to.local.id, lane, [largeFrame]), false);
+        await sendAndWait(from, to, lane.padEnd(guestFrameBytesMax), lane);
+      }
+      assert.equal(framesOf(to).length, 2);
+    }
+  }),
+  defineCase('queues at most guestQueueBytesMax per lane for a guest', async (fixture) => {
+    const [host] = await connectGuest(fixture);
+    assert.ok(fillLane(host, 2, 'bulk', new Uint8Array(KiB)) > 0);
+    assert.ok(host.endpoint.queuedBytes(2) <= guestQueueBytesMax);
+    await waitUntil(() => countEvents(host, 'drain') > 0, 'drain fires');
+  }),
+  defineCase('listing a guest lifts its limits without disconnecting it', async (fixture) => {
+    const [host, guest] = await connectGuest(fixture);
+    assert.equal(host.endpoint.send(2, 'bulk', [largeFrame]), false);
+    assert.equal(guest.endpoint.send(1, 'bulk', [largeFrame]), false);
+    host.endpoint.setPeers([{ id: 2, addresses: {} }]);
+    for (const [from, to] of [
+      [host, guest],
+      [guest, host],
+    ] as const) {
+      await waitUntil(() => countEvents(from, 'drain') > 0, 'drain fires');
+      await sendAndWait(from, to, 'x'.repeat(100 * KiB), 'bulk');
+      assert.equal(countEvents(from, 'down'), 0);
+    }
+  }),
+  defineCase('a dropped peer gets its queued frames and becomes a guest', async (fixture) => {
+    const [one, two] = await fixture.connectPair();
+    for (let i = 0; i < 8; i++)
+      assert.ok(one.endpoint.send(2, 'bulk', [new Uint8Array(256 * KiB)]));
+    setPeers(one);
+    assert.equal(one.endpoint.send(2, 'votes', [largeFrame]), false);
+    two.endpoint.send(1, 'bulk', [largeFrame]); // It may not know yet that it is a guest.
+    await waitUntil(() => framesOf(two).length >= 8, 'the queued frames arrive');
+    await sendAndWait(two, one, 'small', 'bulk');
+    assert.deepEqual(framesOf(one).map(textOf), ['small']);
+  }),
+  defineCase('disconnects a guest, even if another group lists its process', async (fixture) => {
+    const local = await fixture.openTransport({}, 200);
+    const remote = await fixture.openTransport({}, 200);
+    const one = await fixture.openPeer({ id: 1, group: 'listed' }, { opened: local });
+    const two = await fixture.openPeer({ id: 2, group: 'listed' }, { opened: remote });
+    const host = await fixture.openPeer({ id: 1 }, { opened: local });
+    const guest = await fixture.openPeer({ id: 2 }, { opened: remote });
+    connectAll(one, two);
+    await waitUntilConnected(one, two);
+    setPeers(guest, host);
+    await waitUntil(() => {
+      assert.equal(host.endpoint.send(2, 'bulk', [largeFrame]), false);
+      assert.equal(guest.endpoint.send(1, 'bulk', [largeFrame]), false);
+      return countEvents(host, 'up') >= 2;
+    }, 'the guest is disconnected and connects again');
+    assert.equal(countEvents(one, 'down'), 0);
+  }),
+];
+
 const refusalCases: readonly TransportCase[] = [
   defineCase('refuses a peer from another group', async (fixture) => {
     const [one, two] = await fixture.connectPair();
@@ -373,6 +452,7 @@ export const transportCases: readonly TransportCase[] = [
   ...frameCases,
   ...queueCases,
   ...connectionCases,
+  ...guestCases,
   ...refusalCases,
   ...groupCases,
   ...lifecycleCases,

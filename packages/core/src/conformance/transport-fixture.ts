@@ -20,9 +20,13 @@ export interface TransportUnderTest {
 
 /**
  * Opens a transport. All transports of one test case must be able to reach each other. `limits`
- * overrides the defaults. The test case closes every transport that it opens.
+ * overrides the defaults. The test case closes every transport that it opens. A case that waits for
+ * a guest to be disconnected suggests a short `guestTimeoutMs`. Ignoring it only slows the case.
  */
-export type TransportFactory = (limits?: Partial<Limits>) => Promise<TransportUnderTest>;
+export type TransportFactory = (
+  limits?: Partial<Limits>,
+  guestTimeoutMs?: number,
+) => Promise<TransportUnderTest>;
 
 export type RecordedTransportEvent =
   | { readonly kind: 'up' | 'down'; readonly peer: ConnectedPeer }
@@ -70,8 +74,11 @@ export class TransportFixture {
     this.#open = open;
   }
 
-  async openTransport(limits?: Partial<Limits>): Promise<TransportUnderTest> {
-    const opened = await this.#open(limits);
+  async openTransport(
+    limits?: Partial<Limits>,
+    guestTimeoutMs?: number,
+  ): Promise<TransportUnderTest> {
+    const opened = await this.#open(limits, guestTimeoutMs);
     this.#transports.push(opened.transport);
     return opened;
   }

@@ -3,6 +3,12 @@ import type { PeerAddress, ReplicaId, StoreId } from '../paxos/membership.ts';
 
 export type { PeerAddress };
 
+/** The largest frame that a guest (a peer that `Endpoint.setPeers` does not list) can exchange. */
+export const guestFrameBytesMax = 4_096;
+
+/** The most bytes queued on one lane between a guest and its host: two full frames with headers. */
+export const guestQueueBytesMax = 2 * guestFrameBytesMax + 64;
+
 /** One of two independently ordered streams to a peer, so that bulk data cannot delay votes. */
 export type Lane = 'votes' | 'bulk';
 
@@ -48,6 +54,17 @@ export interface TransportEvents {
  * reorder frames, but never corrupts, truncates, merges or invents one. It refuses a peer that does
  * not serve the group or has an unexpected ID. It also refuses a peer if a process with the same
  * `id`, but a different `store` or `instance`, is already connected.
+ *
+ * A peer that the last `Endpoint.setPeers` listed is *admitted*. Any other peer is a *guest* of that
+ * group, whatever it is to other groups. A guest causes `peer` and `frame` events too, but:
+ *
+ * - Frames in either direction have at most `guestFrameBytesMax` bytes, and each lane queues at most
+ *   `guestQueueBytesMax`. On both sides, `send` returns false for a larger frame, and `drain` follows
+ *   once the guest is admitted.
+ * - The transport disconnects a guest after a few seconds, or sooner to make room for another peer.
+ *   The guest may connect again.
+ *
+ * Listing a connected guest lifts these limits without disconnecting it.
  */
 export interface Transport {
   /** Starts serving a group. Throws RSL_INVALID_OPTION if a group of that name is already open. */
@@ -61,14 +78,16 @@ export interface Transport {
 /** One group's handle on a transport. */
 export interface Endpoint {
   /**
-   * Replaces the list of peers to stay connected to. Other peers may still connect to this
-   * endpoint, and existing inbound connections stay open.
+   * Replaces the list of admitted peers, and stays connected to them. A peer is admitted even if it
+   * has no address for this transport. A connected peer that is no longer listed gets the frames
+   * that are queued for it, and becomes a guest (see `Transport`).
    */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
    * Queues one frame, the concatenation of `parts`, which the caller must not modify afterwards.
    * Drops the frame and returns false if the queue is full, the peer is down or the frame exceeds
-   * `frameBytesMax`. In that case, wait for `drain`. A lane may lose frames but keeps their order.
+   * `frameBytesMax` or the limit for guests. In that case, wait for `drain`. A lane may lose frames
+   * but keeps their order.
    */
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean;
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */

@@ -7,13 +7,15 @@ import type { Limits } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Factory, ProcessContext } from '../ports/factory.ts';
-import type {
-  Endpoint,
-  Lane,
-  LocalIdentity,
-  PeerAddress,
-  Transport,
-  TransportEvents,
+import {
+  type Endpoint,
+  guestFrameBytesMax,
+  guestQueueBytesMax,
+  type Lane,
+  type LocalIdentity,
+  type PeerAddress,
+  type Transport,
+  type TransportEvents,
 } from '../ports/transport.ts';
 import { concatBytes } from './concat-bytes.ts';
 
@@ -36,6 +38,8 @@ export interface MemoryNetworkOptions {
   readonly deliveryDelays?: DeliveryPolicy;
   /** Lets a frame sent before a disconnect arrive after the reconnect. Defaults to false. */
   readonly deliverAfterReconnect?: boolean;
+  /** How long a peer that `setPeers` does not list stays connected. Defaults to 5000. */
+  readonly guestTimeoutMs?: number;
 }
 
 /**
@@ -47,12 +51,15 @@ export class MemoryNetwork {
   readonly transports = new Map<string, MemoryTransport>();
   /** See `MemoryNetworkOptions`. */
   readonly deliverAfterReconnect: boolean;
+  /** See `MemoryNetworkOptions`. */
+  readonly guestTimeoutMs: number;
   /** Replace this to simulate a partition, and call `updateConnections` after each change. */
   isReachable: (a: ReplicaId, b: ReplicaId) => boolean = () => true;
 
   constructor(options: MemoryNetworkOptions = {}) {
     this.#options = options;
     this.deliverAfterReconnect = options.deliverAfterReconnect ?? false;
+    this.guestTimeoutMs = options.guestTimeoutMs ?? 5_000;
   }
 
   /** Calls `run` through the `schedule` option, or else through `clock.defer`. */
@@ -185,6 +192,8 @@ export class MemoryEndpoint implements Endpoint {
   readonly #on: TransportEvents;
   readonly #queuedBytesByPeer = new Map<ReplicaId, Record<Lane, number>>();
   readonly #awaitingDrain = new Set<ReplicaId>();
+  /** The connected peers that `knownPeers` does not list. Each value cancels the guest's timeout. */
+  readonly #guests = new Map<ReplicaId, () => void>();
   #isClosed = false;
 
   constructor(transport: MemoryTransport, local: LocalIdentity, on: TransportEvents) {
@@ -195,6 +204,13 @@ export class MemoryEndpoint implements Endpoint {
 
   setPeers(peers: readonly PeerAddress[]): void {
     this.knownPeers = peers;
+    for (const peer of this.links.values()) {
+      const wasGuest = this.#guests.has(peer.local.id);
+      this.#updateGuest(peer);
+      if (!wasGuest || this.#guests.has(peer.local.id)) continue;
+      this.#scheduleDrain(peer.local.id);
+      peer.#scheduleDrain(this.local.id);
+    }
     this.#transport.network.updateConnections();
   }
 
@@ -204,7 +220,17 @@ export class MemoryEndpoint implements Endpoint {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     const queue = this.#queuedBytesByLane(to);
-    const isFull = queue[lane] + bytes > limits.sendQueueBytesMax;
+    const hasGuest =
+      peer !== undefined && (this.#guests.has(to) || peer.#guests.has(this.local.id));
+    if (hasGuest && bytes > guestFrameBytesMax) {
+      this.#awaitingDrain.add(to);
+      return false;
+    }
+    const queueBytesMax = Math.min(
+      limits.sendQueueBytesMax,
+      hasGuest ? guestQueueBytesMax : Infinity,
+    );
+    const isFull = queue[lane] + bytes > queueBytesMax;
     // As on a real connection, a frame must fit the limits of both ends.
     const peerBytesMax = peer === undefined ? 0 : peer.#transport.limits.frameBytesMax;
     if (peer === undefined || isFull || bytes > Math.min(limits.frameBytesMax, peerBytesMax)) {
@@ -256,6 +282,8 @@ export class MemoryEndpoint implements Endpoint {
     peer.#connectionCounts.set(this.local.id, (peer.#connectionCounts.get(this.local.id) ?? 0) + 1);
     this.links.set(id, peer);
     peer.links.set(this.local.id, this);
+    this.#updateGuest(peer);
+    peer.#updateGuest(this);
     this.#emitPeer(peer, true);
     // The `peer` event handler may have sent a frame that broke the connection.
     if (this.links.get(id) === peer) peer.#emitPeer(this, true);
@@ -265,6 +293,8 @@ export class MemoryEndpoint implements Endpoint {
     if (this.links.get(peer.local.id) !== peer) return;
     this.links.delete(peer.local.id);
     peer.links.delete(this.local.id);
+    this.#updateGuest(peer);
+    peer.#updateGuest(this);
     this.#emitPeer(peer, false);
     peer.#emitPeer(this, false);
   }
@@ -272,6 +302,29 @@ export class MemoryEndpoint implements Endpoint {
   receive(from: ReplicaId, frame: Uint8Array): void {
     const sender = this.links.get(from);
     if (sender !== undefined) this.#receive(sender, frame.slice());
+  }
+
+  /** Starts or cancels the peer's timeout, after the connection or `knownPeers` has changed. */
+  #updateGuest(peer: MemoryEndpoint): void {
+    const { id } = peer.local;
+    const isGuest = this.links.has(id) && !this.knownPeers.some((known) => known.id === id);
+    if (!isGuest) {
+      this.#guests.get(id)?.();
+      this.#guests.delete(id);
+    } else if (!this.#guests.has(id)) {
+      const { clock, network } = this.#transport;
+      const cancel = clock.everyMs(network.guestTimeoutMs, () => {
+        this.unlink(peer);
+        network.updateConnections();
+      });
+      this.#guests.set(id, cancel);
+    }
+  }
+
+  #scheduleDrain(to: ReplicaId): void {
+    const { clock, network } = this.#transport;
+    if (this.#awaitingDrain.has(to))
+      network.schedule(0, clock, () => this.#dequeue(to, 'votes', 0));
   }
 
   #emitPeer({ local }: MemoryEndpoint, up: boolean): void {
@@ -284,6 +337,8 @@ export class MemoryEndpoint implements Endpoint {
   #receive(from: MemoryEndpoint, frame: Uint8Array): void {
     const { id, store } = from.local;
     if (this.#isClosed) return;
+    // The sender may have become a guest while the frame was in flight.
+    if (frame.length > guestFrameBytesMax && this.#guests.has(id)) return;
     try {
       this.#on.frame({ id, store }, frame);
     } catch {

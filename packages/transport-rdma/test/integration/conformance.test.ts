@@ -15,9 +15,11 @@ for (const [title, overrides] of [
   describe(title, () => {
     for (const testCase of transportCases) {
       test(testCase.name, () =>
-        testCase.run(async (limits = {}) => {
+        testCase.run(async (limits = {}, handshakeTimeoutMs = 5_000) => {
           const options = { listen: '127.0.0.1:0', ...overrides, libraryFolder: buildFakeVerbs() };
-          const transport = await rdma(options).open(createPortContext({ limits }));
+          const transport = await rdma({ ...options, handshakeTimeoutMs }).open(
+            createPortContext({ limits }),
+          );
           return { transport, addresses: { rdma: transport.address } };
         }),
       );
