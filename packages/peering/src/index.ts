@@ -10,6 +10,7 @@ export { Backoff } from './backoff.ts';
 export type {
   TransportBackend,
   HandshakeHandler,
+  PeerHandler,
   PeerListener,
 } from './connection/transport-backend.ts';
 export {
@@ -37,6 +38,7 @@ export {
   decodeHandshake,
   encodeHandshake,
   type Handshake,
+  processIdOf,
   protocolVersion,
   refusalReasons,
 } from './connection/handshake.ts';
@@ -48,6 +50,7 @@ export {
   encodeJoined,
   encodeRefused,
 } from './link/join-codec.ts';
+export { chooseEvicted } from './connection/eviction.ts';
 export type { LivenessSettings } from './connection/liveness.ts';
 export { PendingHandshakes } from './connection/pending-handshakes.ts';
 export {

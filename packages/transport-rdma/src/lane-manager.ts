@@ -44,6 +44,10 @@ export class LaneManager {
     }
   }
 
+  get openCount(): number {
+    return [...this.#sockets.values()].filter(({ isClosed }) => !isClosed).length;
+  }
+
   /** Routes the lane's events to the socket until the socket closes. */
   register(socket: RdmaSocket, lane: number): void {
     socket.lane = lane;

@@ -7,7 +7,7 @@ import {
   type ConnectionOwner,
   type ConnectionContext,
   formatAddress,
-  type HandshakeHandler,
+  type PeerHandler,
   type Handshake,
   type HostPort,
   type PeerListener,
@@ -29,7 +29,7 @@ export class RdmaBackend implements TransportBackend {
     this.#deps = { addon, settings, authenticator: new Authenticator(settings) };
   }
 
-  createListener(context: TransportContext, handler: HandshakeHandler<Handshake>): PeerListener {
+  createListener(context: TransportContext, handler: PeerHandler): PeerListener {
     this.#listener = new RdmaListener(this.#deps, context, handler);
     return this.#listener;
   }

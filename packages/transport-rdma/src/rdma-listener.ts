@@ -6,7 +6,7 @@ import { FrameError } from '@rsl/core';
 import {
   Backoff,
   formatAddress,
-  type HandshakeHandler,
+  type PeerHandler,
   type Handshake,
   type HostPort,
   PendingHandshakes,
@@ -25,10 +25,14 @@ export interface RdmaDeps {
   readonly authenticator: Authenticator;
 }
 
+/** The lanes that one peer needs. */
+const linkLanes = 2;
+
 export class RdmaListener implements PeerListener {
   readonly #deps: RdmaDeps;
   readonly #context: TransportContext;
   readonly #handshakes: PendingHandshakes<Handshake>;
+  readonly #handler: PeerHandler;
   readonly #backoff: Backoff;
   /** After a device removal, all dials fail until `#listenAgain` replaces this manager. */
   #laneManager: LaneManager | undefined;
@@ -38,10 +42,11 @@ export class RdmaListener implements PeerListener {
   #removedDeviceCounters: Readonly<Record<string, number>> = {};
   #isClosed = false;
 
-  constructor(deps: RdmaDeps, context: TransportContext, handler: HandshakeHandler<Handshake>) {
+  constructor(deps: RdmaDeps, context: TransportContext, handler: PeerHandler) {
     this.#deps = deps;
     this.#context = context;
-    this.#handshakes = new PendingHandshakes(context, handler);
+    this.#handler = handler;
+    this.#handshakes = new PendingHandshakes(context, handler, context.settings.handshakesMax);
     const { reconnectDelayMsMin, reconnectDelayMsMax } = context.settings;
     this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, context.random);
   }
@@ -121,7 +126,7 @@ export class RdmaListener implements PeerListener {
     lanes.register(socket, lane);
     this.#context.counters.increment('accepts');
     const connection = this.#handshakes.admit(socket, remote);
-    if (connection === undefined) return;
+    this.#keepLanesFree();
     socket.reader = connection;
     try {
       this.#deps.authenticator.acceptInbound(socket, network, lane);
@@ -129,6 +134,12 @@ export class RdmaListener implements PeerListener {
       if (!(error instanceof FrameError)) throw error;
       connection.reportViolation(error);
     }
+  }
+
+  /** The addon rejects a request if no lane is free, so connections must be evicted in advance. */
+  #keepLanesFree(): void {
+    if (this.#deps.settings.numericOptions.lanesMax - this.lanes.openCount >= linkLanes) return;
+    if (!this.#handshakes.evict(linkLanes)) this.#handler.evict(linkLanes);
   }
 
   get #addressText(): string {

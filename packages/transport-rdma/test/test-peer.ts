@@ -44,6 +44,9 @@ export class TestPeer {
         drain: (to) => void this.#drained.add(to),
       },
     );
+    // The tests dial from one side only, so list every ID that they use.
+    for (let peer = 1; peer <= 9; peer++) this.#peers.set(peer, { id: peer, addresses: {} });
+    this.#endpoint.setPeers([...this.#peers.values()]);
   }
 
   static async open(

@@ -7,7 +7,7 @@
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';
 import { ForeignProtocolError, type HelloReader } from '@rsl/peering';
-import type { Refusal } from './protocol-detector.ts';
+import { clientHelloBytes, type Refusal } from './protocol-detector.ts';
 
 export interface ClientHello {
   /** The largest frame that the sender accepts. It is 0 in a refusal. */
@@ -30,7 +30,6 @@ export const refusalDescriptions: Readonly<Record<ClientRefusalReason, string>> 
 const magic = Buffer.from('RSLC');
 const version = 1;
 const lineBreak = 0x0a0d;
-export const clientHelloBytes = 16;
 const crcOffset = 12;
 
 export function encodeClientHello({ frameBytesMax, refusal }: ClientHello): Uint8Array {

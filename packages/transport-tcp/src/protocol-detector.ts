@@ -3,7 +3,7 @@
  * client has connected. It works on any duplex stream, not only on a TCP socket.
  */
 import type { Duplex } from 'node:stream';
-import type { HandshakeContext } from '@rsl/peering';
+import { chooseEvicted, type HandshakeContext } from '@rsl/peering';
 
 /** An accepted connection whose bytes are all still unread. */
 export interface Inbound {
@@ -26,6 +26,8 @@ export type Protocol = 'peer' | 'client' | 'unknown';
 export type Router = (protocol: Protocol, inbound: Inbound) => Refusal | undefined;
 
 const magicBytes = 4;
+/** The size of a client's first message. */
+export const clientHelloBytes = 16;
 /** A refused stream is closed once it has sent this much, which is more than any handshake. */
 const discardedBytesMax = 4_096;
 
@@ -33,21 +35,22 @@ const discardedBytesMax = 4_096;
 function detectProtocol(bytes: Buffer): Protocol | undefined {
   const magic = bytes.toString('latin1', 0, magicBytes);
   if (magic === 'RSLT') return 'peer';
-  if (magic === 'RSLC') return 'client';
+  // A client is routed only with its whole hello, so that a stalled one takes no client's place.
+  if (magic === 'RSLC') return bytes.length < clientHelloBytes ? undefined : 'client';
   return 'RSL'.startsWith(magic) ? undefined : 'unknown';
 }
 
 /**
- * Holds at most `streamsMax` streams, and three bytes of each, for at most `handshakeTimeoutMs`. At
- * the limit it closes the oldest stream. A peer sends its first bytes at once, so connections that
- * stay silent cannot keep it out, as they could if the newest stream were closed.
+ * Holds at most `streamsMax` streams, and 15 bytes of each, for at most `handshakeTimeoutMs`. At
+ * the limit it closes the oldest stream of the busiest host. A peer sends its first bytes at once,
+ * so silent connections cannot keep it out, as they could if the newest stream were closed.
  */
 export class ProtocolDetector {
   readonly #context: HandshakeContext;
   readonly #streamsMax: number;
   readonly #route: Router;
   /** When each stream was accepted, oldest first. A refused stream stays until it closes. */
-  readonly #acceptedAtMs = new Map<Duplex, number>();
+  readonly #acceptedAtMs = new Map<Inbound['stream'], number>();
 
   constructor(context: HandshakeContext, streamsMax: number, route: Router) {
     this.#context = context;
@@ -106,13 +109,13 @@ export class ProtocolDetector {
   }
 
   #dropOldest(): void {
-    const [oldest] = this.#acceptedAtMs.keys();
+    const oldest = chooseEvicted(this.#acceptedAtMs.keys());
     if (oldest === undefined) return;
     this.#report(oldest, 'too-many-handshakes');
     this.#drop(oldest);
   }
 
-  #drop(stream: Duplex): void {
+  #drop(stream: Inbound['stream']): void {
     this.#acceptedAtMs.delete(stream);
     stream.destroy();
   }

@@ -51,7 +51,7 @@ function createPeerListener(
   handler: HandshakeHandler<Handshake>,
   clients: ClientRoute | undefined,
 ): PeerListener {
-  const pending = new PendingHandshakes(context, handler);
+  const pending = new PendingHandshakes(context, handler, context.settings.handshakesMax);
   // Even if all clients connect at once, `handshakesMax` places remain for peers.
   const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
   const listener = new SocketListener(context, unidentifiedMax, (protocol, inbound) => {
@@ -84,7 +84,6 @@ export function startHandshake<Hello>(
   { stream, remote, waitedMs }: Inbound,
 ): void {
   const connection = pending.admit(stream, remote, waitedMs);
-  if (connection === undefined) return;
   // Pass a plain Uint8Array: receivers copy frames with `slice`, but `Buffer.slice` never copies.
   stream.on('data', ({ buffer, byteOffset, length }: Buffer) =>
     connection.receive(new Uint8Array(buffer, byteOffset, length)),

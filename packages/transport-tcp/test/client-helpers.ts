@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { ClientConnection, Clock } from '@rsl/core';
 import { envelopeBytes, envelopeTypes, writeEnvelope } from '@rsl/peering';
-import { clientHelloBytes, encodeClientHello } from '../src/client-handshake.ts';
+import { encodeClientHello } from '../src/client-handshake.ts';
+import { clientHelloBytes } from '../src/protocol-detector.ts';
 import {
   type TcpClientConnector,
   type TcpClientListener,

@@ -90,7 +90,10 @@ test('bootstrap, propose and barrier list what answered at each address', async 
   const outcomes = [
     [(await openTestPeer(2)).address, 'connected'],
     [closedPort, 'connection refused'],
-    [(await openTestPeer(4, { group: 'other' })).address, "answered as group 'other'"],
+    [
+      (await openTestPeer(4, { group: 'other' })).address,
+      'answered, but does not serve this group',
+    ],
     [(await openTestPeer(50)).address, 'answered as replica 50'],
     [(await openTestListener()).address, 'an RSL client-only port answered'],
     [await startHttpServer(), 'not an RSL server: it sent "HTTP/1.1 400'],
@@ -134,7 +137,13 @@ test('the status and the errors of a running group show a member that has stoppe
 });
 
 test.each([
-  ['group', 2, 'other', 'no-such-group', "answered as group 'other' (replica 2)"],
+  [
+    'group',
+    2,
+    'other',
+    'no-such-group',
+    "answered, but does not serve this group; that process's log names its group",
+  ],
   ['ID', 3, 'test', 'wrong-id', 'answered as replica 3'],
 ])('both sides warn once about a wrong %s', async (_, id, group, reason, lastError) => {
   const near = await openTestPeer(1, { reconnectDelayMsMin: 1, reconnectDelayMsMax: 1 });

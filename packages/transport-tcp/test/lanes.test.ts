@@ -1,5 +1,5 @@
 /** Runs the transport conformance suite on `lanes`, with a different transport for each lane. */
-import { lanes, type Factory } from '@rsl/core';
+import { lanes } from '@rsl/core';
 import { transportCases } from '@rsl/core/conformance';
 import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import type { Transport } from '@rsl/core/protocol';

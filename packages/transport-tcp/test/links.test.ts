@@ -309,12 +309,12 @@ test('dials a changed address immediately, without waiting for the backoff', asy
 });
 
 test('disconnects a removed peer after sending its queued frames', async () => {
-  const peer1 = await openTestPeer(1);
+  const peer1 = await openTestPeer(1, { handshakeTimeoutMs: 300 });
   const peer2 = await openTestPeer(2);
   peer1.setPeers(peer2);
   await waitUntilConnected(peer1, peer2);
   peer1.send(2, 'you were removed');
-  peer1.setPeers();
+  peer1.listOnly();
   await until(() => !peer1.up.has(2) && !peer2.up.has(1), 'both peers are down');
   expect(peer2.texts).toEqual(['you were removed']);
   // A removed peer may still connect on its own, for example to ask for the current membership.

@@ -58,16 +58,15 @@ test('closes a votes lane if no bulk lane follows within the handshake timeout',
   expect(peer1.peerEvents).toEqual([]);
 });
 
-test('limits pending handshakes, and accepts new ones after one closes', async () => {
+test('at handshakesMax, a new connection evicts a stalled handshake', async () => {
   const peer1 = await openTestPeer(1, { handshakesMax: 2 });
   const [first, second] = [new RawClient(peer1.address), new RawClient(peer1.address)];
   for (const { socket } of [first, second]) socket.write('RSLT');
   await until(() => peer1.counter('bytesIn') === 8, 'two handshakes have begun');
   const third = new RawClient(peer1.address);
   third.socket.write('RSLT');
-  await until(() => third.closed, 'the third socket is closed');
-  expect(first.closed || second.closed).toBe(false);
-  first.socket.destroy();
+  await until(() => first.closed || second.closed || third.closed, 'a socket is closed');
+  expect(third.closed).toBe(false);
   const peer2 = await openTestPeer(2);
   peer2.setPeers(peer1);
   await waitUntilConnected(peer1, peer2);

@@ -35,7 +35,10 @@ export class TestPeer {
   readonly peerEvents: string[] = [];
   readonly up = new Map<number, PeerIdentity>();
   drains = 0;
+  /** The IDs that `setPeers` lists without an address, so that they are admitted if they dial. */
+  admitted: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9];
   onPeerUp: (id: number) => void = () => {};
+  onPeerDown: (id: number) => void = () => {};
   onFrame: (from: PeerIdentity, frame: Uint8Array) => void = (_, frame) => {
     this.frames.push(frame.slice());
   };
@@ -51,11 +54,13 @@ export class TestPeer {
         if (up) this.up.set(peer.id, peer);
         else this.up.delete(peer.id);
         if (up) this.onPeerUp(peer.id);
+        else this.onPeerDown(peer.id);
       },
       drain: () => {
         this.drains += 1;
       },
     });
+    this.setPeers();
   }
 
   get address(): string {
@@ -63,7 +68,17 @@ export class TestPeer {
   }
 
   setPeers(...peers: readonly { id: number; address: string }[]): void {
-    this.endpoint.setPeers(peers.map(({ id, address }) => ({ id, addresses: { tcp: address } })));
+    const undialed = this.admitted.filter((id) => peers.every((peer) => peer.id !== id));
+    this.endpoint.setPeers([
+      ...peers.map(({ id, address }) => ({ id, addresses: { tcp: address } })),
+      ...undialed.map((id) => ({ id, addresses: {} })),
+    ]);
+  }
+
+  /** Lists only `peers`, so that any other peer is a guest. */
+  listOnly(...peers: readonly { id: number; address: string }[]): void {
+    this.admitted = [];
+    this.setPeers(...peers);
   }
 
   get id(): number {
@@ -153,8 +168,9 @@ export class RawClient {
   received = Buffer.alloc(0);
   closed = false;
 
-  constructor(address: string) {
-    this.socket = connect({ host: '127.0.0.1', port: Number(address.split(':').at(-1)) });
+  constructor(address: string, localAddress?: string) {
+    const port = Number(address.split(':').at(-1));
+    this.socket = connect({ host: '127.0.0.1', port, ...(localAddress && { localAddress }) });
     this.socket.on('data', (bytes: Buffer) => {
       this.received = Buffer.concat([this.received, bytes]);
     });
@@ -167,7 +183,11 @@ export class RawClient {
 
   /** Sends `rawPeerHello`, with any overrides. */
   sendHello(overrides: Partial<Handshake> = {}): void {
-    this.socket.write(encodeHandshake({ ...rawPeerHello, ...overrides }));
+    this.socket.write(this.helloBytes(overrides));
+  }
+
+  helloBytes(overrides: Partial<Handshake> = {}): Buffer {
+    return encodeHandshake({ ...rawPeerHello, ...overrides });
   }
 
   async waitForWelcome(): Promise<void> {
@@ -225,6 +245,13 @@ export class RawClient {
 }
 
 const handshakeBytes = 44;
+
+/** Announces a frame of `length` bytes. */
+export function frameHeader(channel: number, length: number): Buffer {
+  const bytes = Buffer.alloc(envelopeBytes);
+  writeEnvelope(bytes, 0, envelopeTypes.frame, channel, length);
+  return bytes;
+}
 
 export function encodeEnvelope(
   type: keyof typeof envelopeTypes,

@@ -20,6 +20,8 @@ import { PeerRoutes } from './peer-routes.ts';
 /** A peer that only one transport reaches is reported as up after four ticks (one second). */
 const tickMs = 250;
 const waitTicksMax = 4;
+/** More peers than any group has. Only a stream of guests with different IDs reaches it. */
+const needDrainMax = 1_024;
 
 export class LanesEndpoint implements Endpoint {
   readonly #events: TransportEvents;
@@ -29,6 +31,7 @@ export class LanesEndpoint implements Endpoint {
   /** Peers for which `send` returned false. `drain` is emitted for each when it next comes up. */
   readonly #needDrain = new Set<ReplicaId>();
   readonly #endpoints: Readonly<Record<Lane, Endpoint>>;
+  #listed: readonly PeerAddress[] = [];
   #stopTicks: (() => void) | undefined;
   #isDetached = false;
 
@@ -56,6 +59,7 @@ export class LanesEndpoint implements Endpoint {
   }
 
   setPeers(peers: readonly PeerAddress[]): void {
+    this.#listed = peers;
     this.#endpoints.votes.setPeers(peers);
     this.#endpoints.bulk.setPeers(peers);
   }
@@ -63,6 +67,10 @@ export class LanesEndpoint implements Endpoint {
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     const transport = this.#routes.get(to)?.transportByLane[lane];
     if (transport !== undefined && this.#endpoints[transport].send(to, lane, parts)) return true;
+    if (this.#needDrain.size >= needDrainMax) {
+      this.#needDrain.clear();
+      for (const { id } of this.#listed) this.#needDrain.add(id);
+    }
     if (!this.#isDetached) this.#needDrain.add(to);
     return false;
   }

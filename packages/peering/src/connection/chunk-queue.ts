@@ -1,11 +1,18 @@
 /** Queues the frames (messages) that a connection will write, in pooled buffers called slabs. */
 import { invariant } from '@rsl/contracts';
-import { envelopeBytes, envelopeTypes, pingBytes, writeEnvelope, writeU32 } from './framing.ts';
+import {
+  envelopeBytes,
+  envelopeTypes,
+  pingBytes,
+  smallMessageBytesMax,
+  writeEnvelope,
+  writeU32,
+} from './framing.ts';
 
 /** Small pieces of frames are copied into slabs of this size, so one write carries many frames. */
 export const slabBytes = 64 * 1024;
 /** Most queues start with a small slab, since a connection may have queues for 1,000 groups. */
-export const firstSlabBytes = 4 * 1024;
+export const firstSlabBytes = smallMessageBytesMax;
 /** Buffers of at least this size are passed to the socket as is, because copying them is slower. */
 export const zeroCopyBytesMin = 16 * 1024;
 const pooledSlabsMax = 64;
@@ -50,6 +57,8 @@ export class ChunkQueue {
   /** The open chunk starts mid-frame, because the frame exceeds a slab or has zero-copy parts. */
   #startsMidFrame = false;
   #bytes = 0;
+  /** Set for a guest's data, which must not occupy a large slab. */
+  usesSmallSlabs = false;
 
   constructor(slabs: SlabPool, firstBytes: number = slabBytes) {
     this.#slabs = slabs;
@@ -161,8 +170,9 @@ export class ChunkQueue {
       this.#closeChunk('retire-slab', position);
     }
     this.#dataEnd = this.#chunkStart = 0;
-    const useSmallSlab = this.#chunks.length === 0 && bytes <= this.#firstSlabBytes;
-    this.#slab = this.#slabs.acquire(useSmallSlab ? this.#firstSlabBytes : slabBytes);
+    let size = this.#chunks.length === 0 ? this.#firstSlabBytes : slabBytes;
+    if (this.usesSmallSlabs) size = firstSlabBytes;
+    this.#slab = this.#slabs.acquire(bytes <= size ? size : slabBytes);
     return this.#slab;
   }
 

@@ -5,7 +5,7 @@
 import { FrameError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
-import { type ControlType, FrameSplitter, WireViolation } from './framing.ts';
+import { type ControlType, FrameSplitter, type SplitterEvents, WireViolation } from './framing.ts';
 import type { Handshake } from './handshake.ts';
 import { LivenessMonitor } from './liveness.ts';
 import {
@@ -47,7 +47,11 @@ export interface ConnectionOwner<Hello = Handshake> {
 /** `Hello` is the type of the peer's handshake, which differs between replicas and clients. */
 export class Connection<Hello = Handshake> {
   readonly remote: string;
+  /** The host, without the port. */
+  readonly remoteAddress: string | undefined;
   owner: ConnectionOwner<Hello>;
+  /** When the socket was accepted or dialed, in the time of the context's clock. */
+  openedAtMs: number;
   readonly #socket: SocketLike;
   readonly #context: ConnectionContext;
   readonly #limits: ClientTransportLimits;
@@ -69,6 +73,9 @@ export class Connection<Hello = Handshake> {
   #unsentBytes = 0;
   #pendingPing: number | undefined;
   #pendingPong: number | undefined;
+  #isAdmitted = false;
+  /** The bytes that may still be sent and received. See `limitUntilAdmitted`. */
+  #allowedBytes = Infinity;
 
   constructor(
     socket: SocketLike,
@@ -79,6 +86,8 @@ export class Connection<Hello = Handshake> {
   ) {
     this.#socket = socket;
     this.remote = remote;
+    this.remoteAddress = socket.remoteAddress;
+    this.openedAtMs = context.time.nowMs;
     this.#limits = protocol.limits;
     this.#helloReader = protocol.createReader();
     this.#context = context;
@@ -96,12 +105,12 @@ export class Connection<Hello = Handshake> {
   }
 
   /**
-   * Ends the handshake and starts framing. With `onControl`, the connection carries control
+   * Ends the handshake and starts framing. With `channels`, the connection carries control
    * messages and one numbered channel per Paxos group. Without it, all frames use channel 0.
    */
   startFrames(
     peerFrameBytesMax: number,
-    onControl?: (type: ControlType, channel: number, body: Uint8Array) => void,
+    channels?: Pick<SplitterEvents, 'control' | 'acceptsLargeFrame'>,
   ): void {
     requires(() => this.#splitter === undefined, 'peering-13 framing starts only once');
     this.#writeLimits.frameBytesMax = Math.min(peerFrameBytesMax, this.#limits.frameBytesMax);
@@ -115,8 +124,35 @@ export class Connection<Hello = Handshake> {
       pong: (number) => {
         if (this.#liveness.completeProbe(number)) this.owner.onAlive();
       },
-      ...(onControl === undefined ? {} : { control: onControl }),
+      ...channels,
     });
+  }
+
+  /** Closes the connection if it carries more than `bytesMax` before it is first admitted. */
+  limitUntilAdmitted(bytesMax: number): void {
+    this.#allowedBytes = bytesMax;
+    this.#scheduler.usesSmallSlabs = true;
+  }
+
+  /** True while the connection serves a peer that some group lists. It is then never evicted. */
+  get isAdmitted(): boolean {
+    return this.#isAdmitted;
+  }
+
+  set isAdmitted(isAdmitted: boolean) {
+    this.#isAdmitted = isAdmitted;
+    this.#scheduler.usesSmallSlabs = !isAdmitted;
+    if (isAdmitted) this.#allowedBytes = Infinity;
+  }
+
+  /** Closes immediately, even during a graceful close, to make room for a new connection. */
+  evict(reason: string): void {
+    const { counters, strangerLog } = this.#context;
+    counters.increment(`evicted.${reason}`);
+    const message = `closed a connection that was not admitted: ${reason}`;
+    strangerLog.writeLimited('warn', `evicted ${reason}`, { remote: this.remote }, message);
+    if (this.#closed) this.close();
+    else this.#abort(reason);
   }
 
   onceClosed(listener: () => void): void {
@@ -228,6 +264,9 @@ export class Connection<Hello = Handshake> {
     } catch (error) {
       this.#onReceiveError(error);
     }
+    // Checked afterwards, because these bytes may have contained the join that admits the peer.
+    this.#allowedBytes -= bytes.length;
+    if (this.#allowedBytes < 0 && !this.#closed) this.evict('too-much-traffic');
   }
 
   /** Counts and logs a protocol violation, then closes the connection. */
@@ -235,7 +274,7 @@ export class Connection<Hello = Handshake> {
     const defaultReason = this.#splitter === undefined ? 'handshake' : 'refused';
     const reason = error instanceof WireViolation ? error.reason : defaultReason;
     this.#context.counters.increment(`invalid.${reason}`);
-    this.#context.log.writeLimited(
+    this.#context.strangerLog.writeLimited(
       'warn',
       `${this.#socket.remoteAddress} ${reason}`,
       { code: error.code, peer: this.remote, reason, error: error.message },
@@ -312,6 +351,7 @@ export class Connection<Hello = Handshake> {
     this.#writesStarted += 1;
     this.#context.counters.bytesOut += batch.bytes;
     this.#context.counters.writes += 1;
+    this.#allowedBytes -= batch.bytes;
     this.#writeChunks(batch, this.#onWritten);
     // An empty socket buffer means that the kernel accepted the whole batch synchronously.
     if (this.#socket.writableLength === 0) this.#completeWrite();

@@ -13,11 +13,15 @@ export interface ConnectionContext {
   readonly settings: LivenessSettings;
   readonly time: PauseTolerantClock;
   readonly log: RateLimitedLog;
+  /** For messages that anyone can cause. A flood of them cannot suppress the messages of `log`. */
+  readonly strangerLog: RateLimitedLog;
   readonly counters: Counters;
   readonly slabs: SlabPool;
   readonly flusher: Flusher;
   readonly sockets: OpenSockets;
 }
+
+const strangerLogKeysMax = 32;
 
 /** Creates a context that flushes writes once per event loop iteration. */
 export function createConnectionContext<Settings extends LivenessSettings>(
@@ -29,6 +33,7 @@ export function createConnectionContext<Settings extends LivenessSettings>(
     settings,
     time: new PauseTolerantClock(clock),
     log: new RateLimitedLog(logger, () => clock.nowMs()),
+    strangerLog: new RateLimitedLog(logger, () => clock.nowMs(), strangerLogKeysMax),
     counters: new Counters(),
     slabs: new SlabPool(),
     flusher: new Flusher(clock),
@@ -58,8 +63,12 @@ export interface HandshakeContext extends ConnectionContext {
 export interface TransportContext extends ConnectionContext {
   readonly settings: PeeringSettings;
   readonly random: Random;
-  /** Returns 16 hex digits that identify this transport until it closes. Chosen when it opens. */
-  readonly processId: () => string;
+  /** 16 random hex digits. Only a hello reveals them, so only the processes that we dial see them. */
+  readonly processSecret: string;
+  /** The hash of `processSecret`, which identifies this transport until it closes. */
+  readonly processId: string;
+  /** Returns the number of groups that the transport serves. */
+  groupCount(): number;
   /** Returns 1, 2, 3 … for successive links (connection pairs) that this process dials. */
   nextLinkNumber(): number;
 }

@@ -1,5 +1,6 @@
 /** Delimits the messages in a byte stream by prefixing each with a header, called the envelope. */
 import { FrameError } from '@rsl/core';
+import { guestFrameBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 
 /** Each reason has a counter, `invalid.<reason>`. `early` means that a message came too soon. */
@@ -25,9 +26,13 @@ export const envelopeTypes = {
   refused: 6,
   opened: 7,
   leave: 8,
+  /** The sender does not list the receiver, which must send only small frames on the channel. */
+  guest: 9,
+  /** The sender now lists the receiver. Cancels `guest`. */
+  admitted: 10,
 } as const;
-/** Messages that open and close a channel, which is one group's stream within a connection. */
-export type ControlType = 'join' | 'joined' | 'refused' | 'opened' | 'leave';
+/** Messages that manage a channel, which is one group's stream within a connection. */
+export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | 'ping' | 'pong'>;
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
 export const joinIdentityBytes = 20;
@@ -42,6 +47,8 @@ const controlFormats = new Map<number, readonly [ControlType, number, number]>([
   [envelopeTypes.refused, ['refused', 2, refusedFixedBytes + groupBytesMax]],
   [envelopeTypes.opened, ['opened', 0, 0]],
   [envelopeTypes.leave, ['leave', 0, 0]],
+  [envelopeTypes.guest, ['guest', 0, 0]],
+  [envelopeTypes.admitted, ['admitted', 0, 0]],
 ]);
 /** The body of a ping or pong is a u32 sequence number. */
 export const pingBytes = 4;
@@ -88,8 +95,15 @@ export interface SplitterEvents {
   pong(number: number): void;
   /** Omitted for client connections, which have no channels. `body` is valid only in the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
+  /**
+   * Called with the header of a frame that is larger than `guestFrameBytesMax`. If it returns false,
+   * the frame is skipped without being buffered. By default, all frames are accepted.
+   */
+  acceptsLargeFrame?(channel: number, length: number): boolean;
 }
 
+/** The size of the largest message that a guest can send or receive, with its header. */
+export const smallMessageBytesMax = envelopeBytes + guestFrameBytesMax;
 const assemblyBytesMin = 64 * 1024;
 /** Larger assembly buffers are freed after use. This size holds a snapshot chunk or a batch. */
 const reusedBufferBytesMax = 1280 * 1024;
@@ -104,6 +118,8 @@ export class FrameSplitter {
   readonly #events: SplitterEvents;
   #assembly = new Uint8Array(0);
   #assembledBytes = 0;
+  /** The bytes of a skipped frame that have not arrived yet. */
+  #bytesToSkip = 0;
   #stopped = false;
 
   constructor(frameBytesMax: number, events: SplitterEvents) {
@@ -114,13 +130,21 @@ export class FrameSplitter {
   /** Throws WireViolation on invalid input, after which the splitter must not be used. */
   push(chunk: Uint8Array): void {
     let offset = this.#assembledBytes === 0 ? 0 : this.#continueFrame(chunk);
+    offset += this.#bytesToSkip;
+    let totalBytes = 0;
     while (!this.#stopped && chunk.length - offset >= envelopeBytes) {
       const end = offset + envelopeBytes + this.#readBodyLength(chunk, offset);
-      if (end > chunk.length) break;
-      this.#deliver(chunk, offset, end);
+      if (!this.#isSkipped(chunk, offset, end - offset)) {
+        if (end > chunk.length) {
+          totalBytes = end - offset;
+          break;
+        }
+        this.#deliver(chunk, offset, end);
+      }
       offset = end;
     }
-    if (!this.#stopped && offset < chunk.length) this.#append(chunk.subarray(offset));
+    this.#bytesToSkip = Math.max(0, offset - chunk.length);
+    if (!this.#stopped && offset < chunk.length) this.#append(chunk.subarray(offset), totalBytes);
   }
 
   /** Stops delivery immediately, even in the middle of a chunk. */
@@ -137,12 +161,18 @@ export class FrameSplitter {
   /** Continues the partially received frame. Returns the number of bytes consumed. */
   #continueFrame(chunk: Uint8Array): number {
     let consumed = 0;
-    if (this.#assembledBytes < envelopeBytes) {
+    const isNewHeader = this.#assembledBytes < envelopeBytes;
+    if (isNewHeader) {
       consumed = Math.min(envelopeBytes - this.#assembledBytes, chunk.length);
-      this.#append(chunk.subarray(0, consumed));
+      this.#append(chunk.subarray(0, consumed), 0);
       if (this.#assembledBytes < envelopeBytes) return consumed;
     }
     const totalBytes = envelopeBytes + this.#readBodyLength(this.#assembly, 0);
+    if (isNewHeader && this.#isSkipped(this.#assembly, 0, totalBytes)) {
+      this.#assembledBytes = 0;
+      this.#bytesToSkip = totalBytes - envelopeBytes;
+      return consumed;
+    }
     const copiedBytes = Math.min(totalBytes - this.#assembledBytes, chunk.length - consumed);
     this.#append(chunk.subarray(consumed, consumed + copiedBytes), totalBytes);
     invariant(
@@ -158,12 +188,20 @@ export class FrameSplitter {
     return consumed + copiedBytes;
   }
 
-  #append(bytes: Uint8Array, totalBytes = 0): void {
+  #isSkipped(bytes: Uint8Array, offset: number, totalBytes: number): boolean {
+    if (totalBytes <= smallMessageBytesMax) return false;
+    const length = totalBytes - envelopeBytes;
+    return this.#events.acceptsLargeFrame?.(readChannel(bytes, offset), length) === false;
+  }
+
+  /** `totalBytes` is the size of the whole message, or 0 while its header is incomplete. */
+  #append(bytes: Uint8Array, totalBytes: number): void {
     const needed = this.#assembledBytes + bytes.length;
     if (needed > this.#assembly.length) {
       // Doubling keeps the total copying linear in the frame size.
-      const doubled = Math.max(assemblyBytesMin, this.#assembly.length * 2);
-      const size = Math.max(needed, totalBytes > 0 ? Math.min(doubled, totalBytes) : doubled);
+      const doubled = Math.min(this.#assembly.length * 2, totalBytes);
+      const isSmall = totalBytes <= smallMessageBytesMax;
+      const size = isSmall ? smallMessageBytesMax : Math.max(needed, assemblyBytesMin, doubled);
       const grown = new Uint8Array(Buffer.allocUnsafeSlow(size).buffer);
       grown.set(this.#assembly.subarray(0, this.#assembledBytes));
       this.#assembly = grown;

@@ -3,6 +3,7 @@
  * welcome or a refusal. All three share one layout, whose first 12 bytes have the same format in
  * every version (see docs/reference/wire-format.md). The handshake is not specific to a group.
  */
+import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';
 import type { Lane } from '@rsl/core/protocol';
@@ -24,7 +25,10 @@ export interface Handshake {
   readonly link: number;
   /** In a refusal, a code from `refusalReasons`. Otherwise 0. */
   readonly reason: number;
-  /** 16 hex digits that identify the sender's transport. They change when it restarts. */
+  /**
+   * 16 hex digits that identify the sender's transport. They change when it restarts. A hello
+   * carries the secret from which `processIdOf` derives the ID, and a reply carries the ID itself.
+   */
   readonly processId: string;
 }
 
@@ -66,6 +70,11 @@ export const handshakeBytesMax = 512;
 const kinds: readonly HandshakeKind[] = ['hello', 'welcome', 'refusal'];
 const lanes: readonly Lane[] = ['votes', 'bulk'];
 const processPattern = /^[0-9a-f]{16}$/;
+
+/** Anyone can ask a process for its ID. Hashing stops them from using that ID in a hello. */
+export function processIdOf(secret: string): string {
+  return createHash('sha256').update(secret, 'hex').digest('hex').slice(0, 16);
+}
 
 /** Encodes a handshake, including its checksum. */
 export function encodeHandshake(handshake: Handshake): Buffer {

@@ -11,7 +11,9 @@ export class LivenessMonitor {
   #lastActivityMs: number;
   #lastPingMs: number;
   #pingNumber = 0;
-  #probe: { readonly number: number; readonly deadlineMs: number } | undefined;
+  #probe:
+    | { readonly number: number; readonly startMs: number; readonly timeoutMs: number }
+    | undefined;
 
   constructor(settings: LivenessSettings, nowMs: number) {
     this.#settings = settings;
@@ -26,7 +28,9 @@ export class LivenessMonitor {
   /** Returns `{ dead: reason }` if the peer timed out, 'ping' if a ping is due, or else 'alive'. */
   check(nowMs: number): 'alive' | 'ping' | { readonly dead: string } {
     const { deadAfterMs } = this.#settings;
-    if (this.#probe !== undefined && nowMs >= this.#probe.deadlineMs) {
+    const probe = this.#probe;
+    // Anyone can cause a probe, so it must not close a busy connection whose pong is merely late.
+    if (probe && nowMs - Math.max(probe.startMs, this.#lastActivityMs) >= probe.timeoutMs) {
       return { dead: 'liveness probe timed out while another connection was waiting' };
     }
     if (nowMs - this.#lastActivityMs >= deadAfterMs)
@@ -57,7 +61,7 @@ export class LivenessMonitor {
   startProbe(nowMs: number, timeoutMs: number): number | undefined {
     if (this.#probe !== undefined) return undefined;
     const number = this.startPing(nowMs);
-    this.#probe = { number, deadlineMs: nowMs + timeoutMs };
+    this.#probe = { number, startMs: nowMs, timeoutMs };
     return number;
   }
 

@@ -2,38 +2,44 @@
 import { FrameError } from '@rsl/core';
 import { Connection, type ConnectionOwner } from './connection.ts';
 import type { HandshakeContext } from './context.ts';
+import { chooseEvicted } from './eviction.ts';
 import type { HandshakeHandler } from './transport-backend.ts';
 import type { SocketLike } from './socket-like.ts';
 
-/** Closes a connection that sends no hello within `handshakeTimeoutMs`. */
+/**
+ * Closes a connection that sends no hello within `handshakeTimeoutMs`. With `pendingMax` connections
+ * waiting, a new one evicts an old one, so that stalled handshakes cannot keep a peer out.
+ */
 export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {
   readonly #context: HandshakeContext;
   readonly #handler: HandshakeHandler<Hello>;
+  readonly #pendingMax: number;
   /** The handshake deadline of each pending connection. */
   readonly #deadlines = new Map<Connection<Hello>, number>();
 
-  constructor(context: HandshakeContext, handler: HandshakeHandler<Hello>) {
+  constructor(context: HandshakeContext, handler: HandshakeHandler<Hello>, pendingMax = Infinity) {
+    this.#pendingMax = pendingMax;
     this.#context = context;
     this.#handler = handler;
   }
 
-  /**
-   * Wraps an accepted socket, or destroys it and returns undefined if the handler refuses it.
-   * `waitedMs` is the time since the socket was accepted.
-   */
-  admit(socket: SocketLike, remote: string, waitedMs = 0): Connection<Hello> | undefined {
-    const { settings, counters, time, log } = this.#context;
-    const reason = this.#handler.refusalReason(this.#deadlines.size);
-    if (reason !== undefined) {
-      counters.increment(`refused.${reason}`);
-      const { remoteAddress: host = 'unknown' } = socket;
-      log.writeLimited('warn', reason, { remote: host }, `refused a connection: ${reason}`);
-      socket.destroy();
-      return undefined;
-    }
+  /** Wraps an accepted socket. `waitedMs` is the time since the socket was accepted. */
+  admit(socket: SocketLike, remote: string, waitedMs = 0): Connection<Hello> {
+    this.evict(this.#pendingMax - 1);
     const connection = new Connection<Hello>(socket, remote, this.#handler, this.#context, this);
-    this.#deadlines.set(connection, time.nowMs - waitedMs + settings.handshakeTimeoutMs);
+    connection.openedAtMs -= waitedMs;
+    this.#deadlines.set(
+      connection,
+      connection.openedAtMs + this.#context.settings.handshakeTimeoutMs,
+    );
     return connection;
+  }
+
+  /** Closes a pending connection, if there are more than `spared`. Otherwise returns false. */
+  evict(spared: number): boolean {
+    if (this.#deadlines.size <= spared) return false;
+    chooseEvicted(this.#deadlines.keys())?.evict('too-many-handshakes');
+    return true;
   }
 
   tick(): void {

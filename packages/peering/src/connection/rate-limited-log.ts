@@ -2,14 +2,16 @@
 import type { Logger } from '@rsl/core';
 
 const intervalMs = 10_000;
-const keysMax = 1_024;
 
 export class RateLimitedLog {
   readonly #logger: Logger;
   readonly #nowMs: () => number;
+  readonly #keysMax: number;
   readonly #recent = new Map<string, { untilMs: number; suppressed: number }>();
 
-  constructor(logger: Logger, nowMs: () => number) {
+  /** At most `keysMax` messages are logged in any ten seconds. */
+  constructor(logger: Logger, nowMs: () => number, keysMax = 1_024) {
+    this.#keysMax = keysMax;
     this.#logger = logger;
     this.#nowMs = nowMs;
   }
@@ -28,8 +30,8 @@ export class RateLimitedLog {
     const previous = this.#recent.get(key);
     // A peer can create any number of keys by varying its address or group name. Once the table
     // is full, drop messages: evicting live entries would defeat the rate limit.
-    if (this.#recent.size >= keysMax) this.#evictExpired();
-    if (this.#recent.size >= keysMax) return;
+    if (this.#recent.size >= this.#keysMax) this.#evictExpired();
+    if (this.#recent.size >= this.#keysMax) return;
     this.#recent.set(key, { untilMs: this.#nowMs() + intervalMs, suppressed: 0 });
     this.#logger[level]({ ...fields, suppressed: previous?.suppressed ?? 0 }, message);
   }

@@ -6,9 +6,13 @@ import type { ConnectionContext, TransportContext } from './context.ts';
 
 /** Takes over inbound connections once their first message, the hello, has arrived. */
 export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
-  /** Returns a reason to refuse a new connection, if any, given how many still await a hello. */
-  refusalReason(pendingCount: number): string | undefined;
   onHandshake(connection: Connection<Hello>, hello: Hello): void;
+}
+
+/** The `HandshakeHandler` of a transport between replicas. */
+export interface PeerHandler extends HandshakeHandler<Handshake> {
+  /** Closes a connection that is not admitted, if there are more than `spared`. Else returns false. */
+  evict(spared: number): boolean;
 }
 
 /** Accepts connections and passes each to a `HandshakeHandler`. */
@@ -26,7 +30,7 @@ export interface TransportBackend {
   readonly name: string;
   /** Counters specific to this backend. */
   counters?(): Readonly<Record<string, number>>;
-  createListener(context: TransportContext, handler: HandshakeHandler<Handshake>): PeerListener;
+  createListener(context: TransportContext, handler: PeerHandler): PeerListener;
   /** Opens a connection. The caller sends its hello from `onConnect`. */
   dial(
     address: HostPort,

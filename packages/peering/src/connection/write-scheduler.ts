@@ -1,4 +1,5 @@
 /** Gives each channel (one group's traffic) a send queue, and merges the queues into writes. */
+import { guestFrameBytesMax, guestQueueBytesMax } from '@rsl/core/protocol';
 import { invariant, requires } from '@rsl/contracts';
 import { type ControlType, envelopeBytes, envelopeTypes } from './framing.ts';
 import type { Counters } from './counters.ts';
@@ -33,6 +34,9 @@ export class SendQueue {
   #writingBytes = 0;
   /** The size of the largest rejected frame, which must fit before `onDrain` is called, or 0. */
   #neededBytes = 0;
+  #hasGuestLimits = false;
+  /** A frame was rejected as too large for a guest, so `onDrain` is due when the limits end. */
+  #isAwaitingAdmission = false;
 
   constructor(channel: number, scheduler: WriteScheduler, slabs: SlabPool, onDrain: () => void) {
     this.channel = channel;
@@ -45,6 +49,22 @@ export class SendQueue {
     return this.#waitingBytes + this.#writingBytes;
   }
 
+  /** Applies or lifts the limits for a channel with a guest at either end. Queued frames stay. */
+  setGuestLimits(hasGuestLimits: boolean): void {
+    this.#hasGuestLimits = this.#chunks.usesSmallSlabs = hasGuestLimits;
+    if (hasGuestLimits || !this.#isAwaitingAdmission) return;
+    this.#isAwaitingAdmission = false;
+    this.#neededBytes = Math.max(this.#neededBytes, 1);
+    this.#scheduler.markNeedsDrain(this);
+  }
+
+  get #queueBytesMax(): number {
+    const { sendQueueBytesMax } = this.#scheduler.limits;
+    return this.#hasGuestLimits
+      ? Math.min(sendQueueBytesMax, guestQueueBytesMax)
+      : sendQueueBytesMax;
+  }
+
   /** True if nothing is waiting in the queue. Frames already moved into a write do not count. */
   get isEmpty(): boolean {
     return this.#chunks.bytes === 0;
@@ -55,8 +75,13 @@ export class SendQueue {
     let bytes = 0;
     for (const part of parts) bytes += part.length;
     requires(() => bytes > 0, 'peering-14 a frame is not empty');
+    if (this.#hasGuestLimits && bytes > guestFrameBytesMax) {
+      this.#isAwaitingAdmission = true;
+      return false;
+    }
     const scheduler = this.#scheduler;
-    const { frameBytesMax, sendQueueBytesMax } = scheduler.limits;
+    const { frameBytesMax } = scheduler.limits;
+    const sendQueueBytesMax = this.#queueBytesMax;
     const totalBytes = bytes + envelopeBytes;
     const fits = bytes <= frameBytesMax && totalBytes <= sendQueueBytesMax - this.queuedBytes;
     if (scheduler.isClosed || bytes === 0 || !fits) {
@@ -120,10 +145,10 @@ export class SendQueue {
   tryEmitDrain(): boolean {
     if (this.#neededBytes === 0) return true;
     // Wait until the rejected frame fits. Also wait for a half-empty queue, to keep drains rare.
-    const { sendQueueBytesMax } = this.#scheduler.limits;
+    const sendQueueBytesMax = this.#queueBytesMax;
     const { queuedBytes } = this;
     if (queuedBytes * 2 > sendQueueBytesMax) return false;
-    if (queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;
+    if (queuedBytes > 0 && queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;
     this.#neededBytes = 0;
     this.#onDrain();
     return true;
@@ -169,6 +194,10 @@ export class WriteScheduler {
 
   createQueue(channel: number, onDrain: () => void): SendQueue {
     return new SendQueue(channel, this, this.#slabs, onDrain);
+  }
+
+  set usesSmallSlabs(usesSmallSlabs: boolean) {
+    this.nextWrite.usesSmallSlabs = this.#controlQueue.usesSmallSlabs = usesSmallSlabs;
   }
 
   get hasPending(): boolean {

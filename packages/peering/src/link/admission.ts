@@ -25,7 +25,7 @@ export interface LinkDeps {
 }
 
 export function createHandshake(
-  { processId }: TransportContext,
+  { processId, processSecret }: TransportContext,
   { frameBytesMax }: Limits,
   fields: Pick<Handshake, 'kind' | 'lane' | 'link'>,
 ): Handshake {
@@ -36,7 +36,7 @@ export function createHandshake(
     flags: 0,
     frameBytesMax,
     reason: 0,
-    processId: processId(),
+    processId: fields.kind === 'hello' ? processSecret : processId,
   };
 }
 
@@ -83,7 +83,8 @@ export function refuseConnection(
   const error = new PeerRefusedError(`refused ${remote}: ${reason} (${description})`);
   const fields = { code: error.code, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.writeLimited('warn', `${hostOf(remote)} ${reason}`, fields, error.message);
+  else
+    context.strangerLog.writeLimited('warn', `${hostOf(remote)} ${reason}`, fields, error.message);
   const reply = createHandshake(context, limits, { kind: 'refusal', lane, link });
   connection.closeGracefully(encodeHandshake({ ...reply, reason: refusalReasons[reason].code }));
 }
@@ -97,6 +98,8 @@ export function describeRefusal(reason: string, responder?: Responder): string {
   if (reason === 'no-such-group') {
     if (responder === undefined) return 'answered, but its replica is starting or stopping';
     const { group, groupCount, id } = responder;
+    if (group === '')
+      return "answered, but does not serve this group; that process's log names its group";
     const others = groupCount > 1 ? `, one of ${groupCount} groups in that process` : '';
     return `answered as group '${escapeText(group)}' (replica ${id})${others}`;
   }
@@ -108,7 +111,7 @@ export function describeRefusal(reason: string, responder?: Responder): string {
 const levelOf = (reason: string, responder: Responder | undefined): 'info' | 'warn' =>
   reason === 'no-such-group' && responder === undefined ? 'info' : 'warn';
 
-/** Counts and logs a join that we refused. `responder` is what we sent with the refusal. */
+/** Counts and logs a join that we refused. `responder` is what this process serves. */
 export function reportJoinRefused(
   { group, id, store, targetId }: JoinRequest,
   remote: string,
@@ -120,7 +123,7 @@ export function reportJoinRefused(
   const level = levelOf(reason, responder);
   const key = `${group} ${id} ${reason} ${level}`;
   // Return early so that a flood of bad joins does not build an error for each.
-  if (context.log.shouldSuppress(key)) return;
+  if (context.strangerLog.shouldSuppress(key)) return;
   const { description } = refusalReasons[reason];
   const peer = `replica ${id} of group '${escapeText(group)}' at ${remote}`;
   const reached = responder && `replica ${responder.id} of group '${responder.group}'`;
@@ -128,7 +131,7 @@ export function reportJoinRefused(
   const error = new PeerRefusedError(`refused ${peer}: ${reason} (${description})${detail}`);
   const fields = { code: error.code, group, peer: id, store, remote, reason };
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.writeLimited(level, key, fields, error.message);
+  else context.strangerLog.writeLimited(level, key, fields, error.message);
 }
 
 /** Counts and logs a peer's refusal of, or invalid reply to, our hello or (if given) `join`. */
@@ -139,14 +142,16 @@ export function reportRefusedByPeer(
   join?: { readonly group: string; readonly peer: number },
   responder?: Responder,
 ): void {
-  context.counters.increment(`refusedBy.${reason}`);
+  // The peer chooses the code of an unknown reason, so the code must not name a counter or a key.
+  const name = reason.startsWith('reason ') ? 'unknown' : reason;
+  context.counters.increment(`refusedBy.${name}`);
   const source = join ? `replica ${join.peer} of group '${join.group}' at ${remote}` : remote;
   const description = describeRefusal(reason, responder);
   const error = new PeerRefusedError(`refused by ${source}: ${reason} (${description})`);
   const fields = { code: error.code, ...join, remote, reason };
   const level = levelOf(reason, responder);
   if (benignReasons.has(reason)) context.log.debug(fields, error.message);
-  else context.log.writeLimited(level, `${source} ${reason} ${level}`, fields, error.message);
+  else context.log.writeLimited(level, `${source} ${name} ${level}`, fields, error.message);
 }
 
 /** Strips the port, which differs for every inbound connection. */

@@ -1,6 +1,7 @@
 /**
  * A channel carries one group's frames over a link: a pair of connections ("lanes") to a process.
  * The handshake `join`, `joined`, `opened` opens a channel, and the message `leave` closes it.
+ * A side that does not list the other sends `guest`, and `admitted` once it does.
  */
 import type { Lane, LocalIdentity, ReplicaId } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
@@ -16,6 +17,8 @@ export interface ChannelLink {
   /** The lane for large transfers. Valid only once the link is up. */
   readonly bulkLane: Connection;
   readonly isUp: boolean;
+  /** True while the link carries a channel to a peer that the channel's group lists. */
+  readonly isAdmitted: boolean;
   /** Requests a channel to replica `targetId`. Returns undefined if the link has closed. */
   join(local: LocalIdentity, targetId: ReplicaId, owner: ChannelOwner): Channel | undefined;
   /** Accepts a join. The channel comes up when the peer confirms it. */
@@ -24,6 +27,10 @@ export interface ChannelLink {
   /** Postpones the answer to a join. `owner` is notified if the peer cancels it meanwhile. */
   defer(join: IncomingJoin, owner: ChannelOwner): void;
   removeChannel(channel: Channel): void;
+  /** Called when the channel's `isAdmitted` has changed. */
+  updateAdmission(channel: Channel): void;
+  /** Counts a guest's join. Returns false if guests have joined too often on this link. */
+  allowGuestJoin(): boolean;
   /** Checks that the peer is alive. If so, calls `owner.onAlive`; if not, the link closes. */
   probe(owner: ProbeOwner): void;
   cancelProbe(owner: ProbeOwner): void;
@@ -48,6 +55,9 @@ export class Channel {
   #peer: JoinIdentity | undefined;
   #phase: 'joining' | 'accepted' | 'up' | 'closed';
   #upSinceMs: number | undefined;
+  /** When our peer, a guest, must be disconnected. Undefined while we list the peer. */
+  #guestDeadlineMs: number | undefined;
+  #isGuestOfPeer = false;
 
   constructor(
     link: ChannelLink,
@@ -76,6 +86,40 @@ export class Channel {
 
   get phase(): 'joining' | 'accepted' | 'up' | 'closed' {
     return this.#phase;
+  }
+
+  /** True if we list the peer. */
+  get isAdmitted(): boolean {
+    return this.#guestDeadlineMs === undefined;
+  }
+
+  get guestDeadlineMs(): number | undefined {
+    return this.#guestDeadlineMs;
+  }
+
+  /** Makes the peer a guest until `deadlineMs`, or admits it if that is undefined. */
+  setGuestDeadline(deadlineMs: number | undefined): void {
+    this.#guestDeadlineMs = deadlineMs;
+    const type = this.isAdmitted ? 'admitted' : 'guest';
+    this.link.votes.sendControl(type, this.number, new Uint8Array(0));
+    this.link.updateAdmission(this);
+    this.#updateLimits();
+  }
+
+  /** True if the peer has said that it does not list us. */
+  get isGuestOfPeer(): boolean {
+    return this.#isGuestOfPeer;
+  }
+
+  set isGuestOfPeer(isGuestOfPeer: boolean) {
+    this.#isGuestOfPeer = isGuestOfPeer;
+    this.#updateLimits();
+  }
+
+  #updateLimits(): void {
+    const hasGuest = this.#isGuestOfPeer || !this.isAdmitted;
+    this.#votes.setGuestLimits(hasGuest);
+    this.#bulk.setGuestLimits(hasGuest);
   }
 
   isConnectedTo({ id, store, instance }: JoinIdentity): boolean {
@@ -128,6 +172,8 @@ export class Channel {
 }
 
 export interface ChannelOwner extends ProbeOwner {
+  /** True if the group lists the peer. */
+  readonly isAdmitted: boolean;
   onJoinAccepted(channel: Channel, peer: JoinIdentity): void;
   /** The peer refused our join. The channel is already closed. */
   onJoinRefused(channel: Channel, code: number, responder: Responder | undefined): void;

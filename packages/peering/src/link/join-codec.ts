@@ -79,6 +79,9 @@ export interface Responder {
   readonly id: ReplicaId;
 }
 
+/** Tells a stranger only that the process serves some other group. */
+export const undisclosedResponder: Responder = { groupCount: 0, group: '', id: 0 };
+
 /** The `refused` reply is the reason code (u16), optionally followed by a `Responder`. */
 export function encodeRefused(code: number, responder?: Responder): Uint8Array {
   const reason = Uint8Array.of(code, code >>> 8);
@@ -91,7 +94,7 @@ export function encodeRefused(code: number, responder?: Responder): Uint8Array {
 
 /** The result is used only in messages, so a malformed one is ignored. */
 export function decodeResponder(body: Uint8Array): Responder | undefined {
-  if (body.length <= refusedFixedBytes) return undefined;
+  if (body.length < refusedFixedBytes) return undefined;
   const bytes = Buffer.from(body.buffer, body.byteOffset, body.length);
   const group = bytes.toString('utf8', refusedFixedBytes);
   return { groupCount: bytes.readUInt16LE(2), id: bytes.readUInt16LE(4), group };

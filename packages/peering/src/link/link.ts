@@ -4,9 +4,12 @@
  * `join`, the other answers `joined` or `refused`, and the first side confirms with `opened`.
  * The side that dialed assigns odd numbers and the other side even ones. Numbers are never reused,
  * so a late message for a closed channel can be recognized and dropped.
+ *
+ * A link is *admitted* while it has a channel to a peer that the channel's group lists. Otherwise
+ * it closes after `handshakeTimeoutMs`, whatever it carries.
  */
 import { FrameError } from '@rsl/core';
-import type { LocalIdentity, ReplicaId } from '@rsl/core/protocol';
+import { guestFrameBytesMax, type LocalIdentity, type ReplicaId } from '@rsl/core/protocol';
 import { invariant } from '@rsl/contracts';
 import {
   Channel,
@@ -34,6 +37,11 @@ import type { TransportContext } from '../connection/context.ts';
 /** Limits the replies that are queued for a peer that keeps sending joins but does not read. */
 export const controlBytesMax = 1024 * 1024;
 
+/** What each lane may carry before the link is first admitted, given the number of local groups. */
+const unadmittedBytesMax = (groupCount: number): number => (64 + 16 * groupCount) * 1024;
+/** The guests' joins that a link accepts per `handshakeTimeoutMs`. A guest needs one per group. */
+const guestJoinsMax = (groupCount: number): number => 8 + 2 * groupCount;
+
 export interface LinkOwner {
   readonly context: TransportContext;
   onLinkUp(link: Link): void;
@@ -51,7 +59,6 @@ export class Link implements ConnectionOwner, ChannelLink {
   readonly isOutbound: boolean;
   readonly votes: Connection;
   readonly #owner: LinkOwner;
-  readonly #bulkHandshakeDeadlineMs: number;
   #bulk: Connection | undefined;
   #upSinceMs: number | undefined;
   #closed = false;
@@ -62,35 +69,45 @@ export class Link implements ConnectionOwner, ChannelLink {
   #nextChannelNumber: number;
   #highestInboundChannel = 0;
   readonly #probeOwners = new Set<ProbeOwner>();
-  #idleSinceMs = 0;
+  readonly #admittedChannels = new Set<Channel>();
+  #wasAdmitted = false;
+  #unadmittedSinceMs: number;
+  #guestJoins = 0;
+  #guestJoinsSinceMs = 0;
 
   constructor(
     direction: 'outbound' | 'inbound',
     votes: Connection,
     number: number,
     owner: LinkOwner,
-    deadlineMs: number,
   ) {
     this.number = number;
     this.isOutbound = direction === 'outbound';
     this.votes = votes;
     this.#owner = owner;
-    this.#bulkHandshakeDeadlineMs = deadlineMs;
     this.#nextChannelNumber = this.isOutbound ? 1 : 2;
-    votes.owner = this;
+    this.#unadmittedSinceMs = this.isOutbound ? owner.context.time.nowMs : votes.openedAtMs;
+    this.#adopt(votes);
   }
 
-  readonly onControl = (type: ControlType, number: number, body: Uint8Array): void => {
+  readonly channelEvents = {
+    control: (type: ControlType, number: number, body: Uint8Array) =>
+      this.#onControl(type, number, body),
+    acceptsLargeFrame: (number: number, length: number) => this.#acceptsLargeFrame(number, length),
+  };
+
+  #onControl(type: ControlType, number: number, body: Uint8Array): void {
     if (!this.isUp) throw new WireViolation('early', `'${type}' before both lanes are up`);
     if (type === 'join') this.#onJoin(number, body);
     else if (type === 'leave') this.#onLeave(number);
+    else if (type === 'guest' || type === 'admitted') this.#onAdmission(type, number);
     else this.#onJoinReply(type, number, body);
-  };
+  }
 
   set bulk(bulk: Connection) {
     invariant(() => this.#bulk === undefined, 'peering-3 a link has one connection for each lane');
     this.#bulk = bulk;
-    bulk.owner = this;
+    this.#adopt(bulk);
   }
 
   get bulkLane(): Connection {
@@ -99,6 +116,10 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   get isUp(): boolean {
     return this.#upSinceMs !== undefined && !this.#closed;
+  }
+
+  get isAdmitted(): boolean {
+    return this.#admittedChannels.size > 0;
   }
 
   get wasUp(): boolean {
@@ -119,7 +140,7 @@ export class Link implements ConnectionOwner, ChannelLink {
       () => this.#bulk !== undefined && this.#upSinceMs === undefined,
       'peering-18 a link comes up only once, and with both lanes',
     );
-    this.#upSinceMs = this.#idleSinceMs = this.#owner.context.time.nowMs;
+    this.#upSinceMs = this.#owner.context.time.nowMs;
     this.#owner.onLinkUp(this);
   }
 
@@ -135,15 +156,19 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.votes.sendControl('join', number, encodeJoin(local, targetId));
     const channel = new Channel(this, { number, group: local.group }, owner, this.#replyDeadline());
     this.#channels.set(number, channel);
+    this.updateAdmission(channel);
     return channel;
   }
 
   accept(join: IncomingJoin, local: LocalIdentity, owner: ChannelOwner): Channel {
     this.#pendingJoins.delete(join.number);
-    this.votes.sendControl('joined', join.number, encodeJoined(local, join.peer.id));
     const channel = new Channel(this, join, owner, this.#replyDeadline());
     this.#channels.set(join.number, channel);
     this.#inboundByGroup.set(join.group, channel);
+    // `guest` precedes `joined`, so that the peer knows its limits before it can send a frame.
+    if (owner.isAdmitted) this.updateAdmission(channel);
+    else channel.setGuestDeadline(this.#replyDeadline());
+    this.votes.sendControl('joined', join.number, encodeJoined(local, join.peer.id));
     return channel;
   }
 
@@ -164,7 +189,29 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.#channels.delete(channel.number);
     if (this.#inboundByGroup.get(channel.group) === channel)
       this.#inboundByGroup.delete(channel.group);
-    if (this.#channels.size === 0) this.#idleSinceMs = this.#owner.context.time.nowMs;
+    this.updateAdmission(channel);
+  }
+
+  updateAdmission(channel: Channel): void {
+    const wasAdmitted = this.isAdmitted;
+    if (channel.isAdmitted && channel.phase !== 'closed') this.#admittedChannels.add(channel);
+    else this.#admittedChannels.delete(channel);
+    if (this.isAdmitted === wasAdmitted) return;
+    this.#wasAdmitted = true;
+    this.#unadmittedSinceMs = this.#owner.context.time.nowMs;
+    this.votes.isAdmitted = this.bulkLane.isAdmitted = this.isAdmitted;
+  }
+
+  allowGuestJoin(): boolean {
+    const { time, settings, groupCount } = this.#owner.context;
+    // A closed channel's queue is freed only once it is written, so unread replies stop the count.
+    const isPeriodOver = time.nowMs - this.#guestJoinsSinceMs >= settings.handshakeTimeoutMs;
+    if (this.#guestJoins === 0 || (isPeriodOver && this.votes.controlBytes === 0)) {
+      this.#guestJoins = 0;
+      this.#guestJoinsSinceMs = time.nowMs;
+    }
+    this.#guestJoins += 1;
+    return this.#guestJoins <= guestJoinsMax(groupCount());
   }
 
   probe(owner: ProbeOwner): void {
@@ -184,7 +231,7 @@ export class Link implements ConnectionOwner, ChannelLink {
       this.abort(problem);
       return;
     }
-    bulk.startFrames(reply.frameBytesMax, this.onControl);
+    bulk.startFrames(reply.frameBytesMax, this.channelEvents);
     this.markUp();
     this.votes.resume();
   }
@@ -197,6 +244,8 @@ export class Link implements ConnectionOwner, ChannelLink {
       return;
     }
     if (channel.phase === 'joining') throw new WireViolation('early', 'frame before join reply');
+    // The peer may have become a guest while this frame was arriving.
+    if (frame.length > guestFrameBytesMax && !channel.isAdmitted) return;
     // A frame on the bulk lane can overtake `opened`, so the frame also counts as confirmation.
     if (channel.phase === 'accepted') channel.owner.onChannelOpened(channel);
     try {
@@ -218,15 +267,16 @@ export class Link implements ConnectionOwner, ChannelLink {
   }
 
   tick(nowMs: number): void {
-    if (!this.isUp) {
-      if (nowMs >= this.#bulkHandshakeDeadlineMs) this.abort('timed out waiting for the bulk lane');
-      return;
+    const { settings, counters } = this.#owner.context;
+    if (!this.isAdmitted && nowMs - this.#unadmittedSinceMs >= settings.handshakeTimeoutMs) {
+      counters.increment('linksTimedOut');
+      this.abort(
+        this.isUp ? 'no listed peer uses the link' : 'timed out waiting for the bulk lane',
+      );
     }
+    if (!this.isUp) return;
     this.votes.tick();
     this.#bulk?.tick();
-    const isIdle = this.#channels.size === 0 && this.#pendingJoins.size === 0;
-    const { handshakeTimeoutMs } = this.#owner.context.settings;
-    if (isIdle && nowMs - this.#idleSinceMs >= handshakeTimeoutMs) this.abort('idle timeout');
   }
 
   /** Closes both lanes and discards queued data. Notifies the link owner, then channel owners. */
@@ -252,6 +302,32 @@ export class Link implements ConnectionOwner, ChannelLink {
     this.#closed = true;
     this.votes.closeGracefully();
     this.#bulk?.closeGracefully();
+  }
+
+  #adopt(connection: Connection): void {
+    connection.owner = this;
+    connection.limitUntilAdmitted(unadmittedBytesMax(this.#owner.context.groupCount()));
+  }
+
+  #acceptsLargeFrame(number: number, length: number): boolean {
+    const channel = this.#channels.get(number);
+    if (channel?.isAdmitted === true) return true;
+    if (!this.#wasAdmitted) {
+      throw new WireViolation(
+        'length',
+        `a frame of ${length} bytes from a peer that is not listed`,
+      );
+    }
+    // The peer may have sent the frame before it learned that it is a guest or the channel closed.
+    if (channel === undefined) this.#checkChannelExisted(number);
+    this.#owner.context.counters.increment('framesSkipped');
+    return false;
+  }
+
+  #onAdmission(type: 'guest' | 'admitted', number: number): void {
+    const channel = this.#channels.get(number);
+    if (channel === undefined) this.#checkChannelExisted(number);
+    else channel.isGuestOfPeer = type === 'guest';
   }
 
   #onJoin(number: number, body: Uint8Array): void {
@@ -325,10 +401,10 @@ export class Link implements ConnectionOwner, ChannelLink {
 
   /** Closes only this channel, so that other groups on the link are unaffected. */
   #onInvalidFrame(channel: Channel, error: FrameError): void {
-    const { counters, log } = this.#owner.context;
+    const { counters, log, strangerLog } = this.#owner.context;
     counters.increment('invalid.refused');
     const { group, peer } = channel;
-    log.writeLimited(
+    (channel.isAdmitted ? log : strangerLog).writeLimited(
       'warn',
       `${group} ${peer?.id} frame`,
       { code: error.code, group, peer: peer?.id, remote: this.votes.remote, error: error.message },

@@ -1,18 +1,22 @@
 /**
  * Validates each inbound connection's hello (first message), then passes the connection to the
- * `LinkManager`. At most `handshakesMax` connections may be waiting for a hello at the same time.
+ * `LinkManager`. At `connectionsMax`, a new connection evicts one that serves no listed peer.
  */
 import { FrameError, type Limits } from '@rsl/core';
 import type { Connection } from '../connection/connection.ts';
-import { type Handshake, HandshakeReader } from '../connection/handshake.ts';
+import { chooseEvicted } from '../connection/eviction.ts';
+import { type Handshake, HandshakeReader, processIdOf } from '../connection/handshake.ts';
 import { checkHello, refuseConnection } from './admission.ts';
 import type { LinkManager } from './link-manager.ts';
-import type { HandshakeHandler } from '../connection/transport-backend.ts';
+import type { PeerHandler } from '../connection/transport-backend.ts';
 
-export class PeerHandshakeHandler implements HandshakeHandler<Handshake> {
+const isEvictable = ({ isAdmitted }: Connection): boolean => !isAdmitted;
+
+export class PeerHandshakeHandler implements PeerHandler {
   readonly limits: Limits;
   readonly #linkManager: LinkManager;
-  #connectionCount = 0;
+  /** Oldest first. A refused connection stays until its socket has closed. */
+  readonly #connections = new Set<Connection>();
 
   constructor(linkManager: LinkManager) {
     this.limits = linkManager.linkDeps.limits;
@@ -23,25 +27,29 @@ export class PeerHandshakeHandler implements HandshakeHandler<Handshake> {
     return new HandshakeReader();
   }
 
-  refusalReason(pendingCount: number): string | undefined {
-    const { handshakesMax } = this.#linkManager.linkDeps.context.settings;
-    return pendingCount >= handshakesMax ? 'too-many-handshakes' : undefined;
-  }
-
-  onHandshake(connection: Connection, hello: Handshake): void {
-    if (hello.kind !== 'hello') throw new FrameError(`expected a hello, got a ${hello.kind}`);
+  onHandshake(connection: Connection, received: Handshake): void {
+    if (received.kind !== 'hello') throw new FrameError(`expected a hello, got a ${received.kind}`);
+    const hello = { ...received, processId: processIdOf(received.processId) };
     const { linkDeps } = this.#linkManager;
     const { settings, processId } = linkDeps.context;
-    const isFull = this.#connectionCount >= settings.connectionsMax;
-    const reason = isFull ? 'too-many-connections' : checkHello(hello, processId());
-    if (reason !== undefined) {
-      refuseConnection(connection, hello, reason, linkDeps);
-      return;
-    }
-    this.#connectionCount += 1;
-    connection.onceClosed(() => {
-      this.#connectionCount -= 1;
-    });
-    this.#linkManager.onHello(connection, hello);
+    const isFull = (): boolean => this.#connections.size >= settings.connectionsMax;
+    while (isFull() && this.#evictOne());
+    const reason = isFull() ? 'too-many-connections' : checkHello(hello, processId);
+    this.#connections.add(connection);
+    connection.onceClosed(() => this.#connections.delete(connection));
+    if (reason === undefined) this.#linkManager.onHello(connection, hello);
+    else refuseConnection(connection, hello, reason, linkDeps);
+  }
+
+  evict(spared: number): boolean {
+    return [...this.#connections].filter(isEvictable).length > spared && this.#evictOne();
+  }
+
+  #evictOne(): boolean {
+    const evicted = chooseEvicted(this.#connections, isEvictable);
+    if (evicted === undefined) return false;
+    this.#connections.delete(evicted);
+    evicted.evict('too-many-connections');
+    return true;
   }
 }

@@ -71,7 +71,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
   /** Called when the peer welcomes our hello. Returns the link to keep, new or existing. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link {
     const existing = this.#link;
-    if (existing?.isOutbound === false && this.context.processId() < this.processId) {
+    if (existing?.isOutbound === false && this.context.processId < this.processId) {
       votes.close();
       if (existing.isUp) existing.probe(this);
       return existing;
@@ -82,7 +82,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     existing?.abort('replaced by a new link');
     this.#heldHello = held;
     const link = this.#createLink('outbound', votes, welcome.link);
-    votes.startFrames(welcome.frameBytesMax, link.onControl);
+    votes.startFrames(welcome.frameBytesMax, link.channelEvents);
     // The peer may send frames before it welcomes our bulk lane, so do not read them until then.
     votes.pause();
     link.bulk = dialLane(address, 'bulk', link.number, this.#owner.linkDeps, link);
@@ -170,8 +170,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
 
   #holdHello(connection: Connection, hello: Handshake): void {
     this.#heldHello?.connection.close();
-    const { time, settings } = this.context;
-    const deadlineMs = time.nowMs + settings.handshakeTimeoutMs;
+    const deadlineMs = connection.openedAtMs + this.context.settings.handshakeTimeoutMs;
     this.#heldHello = { connection, hello, deadlineMs };
     if (this.#link?.isUp === true) this.#link.probe(this);
   }
@@ -182,8 +181,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
 
   #createLink(direction: 'outbound' | 'inbound', votes: Connection, number: number): Link {
     invariant(() => this.#link === undefined, 'peering-6 there is at most one link to a process');
-    const { time, settings } = this.context;
-    const link = new Link(direction, votes, number, this, time.nowMs + settings.handshakeTimeoutMs);
+    const link = new Link(direction, votes, number, this);
     this.#link = link;
     return link;
   }
@@ -193,7 +191,7 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
     const { limits } = this.#owner.linkDeps;
     const reply = createHandshake(this.context, limits, { kind: 'welcome', lane, link: number });
     connection.sendHandshake(encodeHandshake(reply));
-    connection.startFrames(frameBytesMax, link.onControl);
+    connection.startFrames(frameBytesMax, link.channelEvents);
   }
 
   #dropHeldHello(): Connection | undefined {

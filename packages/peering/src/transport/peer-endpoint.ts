@@ -16,6 +16,9 @@ import type { LinkManager, Tickable } from '../link/link-manager.ts';
 import { Peer, type PeerOwner } from './peer.ts';
 import type { TransportContext } from '../connection/context.ts';
 
+/** More peers than any group has. Only a stream of guests with different IDs reaches it. */
+const peersAwaitingDrainMax = 1_024;
+
 export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
   readonly local: LocalIdentity;
   readonly limits: Limits;
@@ -50,20 +53,24 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     if (this.#closed) return;
     const { name } = this.linkManager.linkDeps.backend;
     const ids = new Set(peers.map(({ id }) => id));
-    for (const peer of this.#peers.values()) if (!ids.has(peer.id)) peer.clearAddress();
+    for (const peer of this.#peers.values()) if (!ids.has(peer.id)) peer.unlist();
     this.#addressErrors.clear();
     for (const { id, addresses } of peers) {
       if (id === this.local.id) continue;
+      const peer = this.#getOrCreatePeer(id);
+      peer.admit();
       const addressText = addresses[name];
       const address = addressText === undefined ? undefined : parseAddress(addressText);
       if (address !== undefined && address.port !== 0) {
-        this.#getOrCreatePeer(id).setAddress(address);
+        peer.setAddress(address);
         continue;
       }
       // Do not throw: the address comes from the membership, and the peer can still dial us.
-      this.#peers.get(id)?.clearAddress();
+      peer.clearAddress();
       const problem = addressText === undefined ? 'is missing' : 'is not a valid host:port';
       this.#addressErrors.set(id, `its ${name} address ${problem}`);
+      // A peer without any address is listed only so that it is admitted.
+      if (Object.keys(addresses).length === 0) continue;
       this.context.log.writeLimited(
         'warn',
         `${this.local.group} ${id} address`,
@@ -75,7 +82,12 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
 
   send(to: ReplicaId, lane: Lane, parts: readonly Uint8Array[]): boolean {
     if (this.#peers.get(to)?.send(lane, parts) === true) return true;
-    if (!this.#closed) this.#peersAwaitingDrain.add(to);
+    if (this.#closed) return false;
+    const awaiting = this.#peersAwaitingDrain;
+    if (awaiting.size >= peersAwaitingDrainMax) {
+      for (const id of awaiting) if (!this.#peers.has(id)) awaiting.delete(id);
+    }
+    awaiting.add(to);
     return false;
   }
 

@@ -2,7 +2,7 @@
  * A transport between replicas over TCP or RDMA. It has one listener, one link (a pair of
  * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
-import { createHash } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { InvalidOptionError, type Limits, type ProcessContext } from '@rsl/core';
 import type { LocalIdentity, Transport, TransportEvents } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '../address.ts';
@@ -11,7 +11,8 @@ import type { IncomingJoin } from '../link/channel.ts';
 import { PeerEndpoint } from './peer-endpoint.ts';
 import { groupBytesMax } from '../connection/framing.ts';
 import { checkJoin, reportJoinRefused } from '../link/admission.ts';
-import { isStoreId } from '../link/join-codec.ts';
+import { processIdOf } from '../connection/handshake.ts';
+import { isStoreId, undisclosedResponder } from '../link/join-codec.ts';
 import { LinkManager } from '../link/link-manager.ts';
 import type { PeeringSettings } from '../options.ts';
 import { PeerHandshakeHandler } from '../link/peer-handshake-handler.ts';
@@ -32,8 +33,6 @@ export class PeerTransport implements Transport {
   readonly #listener: PeerListener;
   readonly #endpoints = new Map<string, PeerEndpoint>();
   readonly #stopTicking: () => void;
-  readonly #nonce: number;
-  #processId = '';
   #address = '';
   #closing: Promise<void> | undefined;
 
@@ -41,11 +40,14 @@ export class PeerTransport implements Transport {
     const { clock, random, logger, limits } = processContext;
     let linkCount = 0;
     this.#limits = limits;
-    this.#nonce = random.nextInt(2 ** 48);
+    // Not from `random`, which may be seeded and therefore predictable.
+    const processSecret = randomBytes(8).toString('hex');
     const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
       random,
-      processId: () => this.#processId,
+      processSecret,
+      processId: processIdOf(processSecret),
+      groupCount: () => this.#endpoints.size,
       nextLinkNumber: () => (linkCount += 1),
     };
     this.#context = context;
@@ -61,9 +63,7 @@ export class PeerTransport implements Transport {
   ): Promise<PeerTransport> {
     const transport = new PeerTransport(options, context);
     try {
-      const address = formatAddress(await transport.#listener.listen(options.listen));
-      transport.#address = address;
-      transport.#processId = deriveProcessId(address, transport.#nonce);
+      transport.#address = formatAddress(await transport.#listener.listen(options.listen));
       return transport;
     } catch (error) {
       transport.#stopTicking();
@@ -124,7 +124,10 @@ export class PeerTransport implements Transport {
       id: local.id,
     };
     reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context, responder);
-    link.refuse(join, reason, responder);
+    // A group's name lets anyone try to join it, so a stranger learns no name that it did not send.
+    const disclosed =
+      endpoint && responder ? { ...responder, groupCount: 1 } : undisclosedResponder;
+    link.refuse(join, reason, link.isAdmitted ? responder : responder && disclosed);
   }
 
   #tick(): void {
@@ -134,11 +137,6 @@ export class PeerTransport implements Transport {
     this.#links.tick();
     sockets.tick(time.nowMs);
   }
-}
-
-/** Includes the address, so that two transports with the same random seed get different IDs. */
-function deriveProcessId(address: string, nonce: number): string {
-  return createHash('sha256').update(`${address} ${nonce}`).digest('hex').slice(0, 16);
 }
 
 function validateIdentity({ group, id, store, instance }: LocalIdentity): void {

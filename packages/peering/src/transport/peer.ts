@@ -47,6 +47,10 @@ export interface PeerOwner {
  * 4. A join on a different link comes from a different process: either the replica restarted before
  *    we noticed, or two replicas use the same ID. We hold the join and probe the existing link. We
  *    refuse the join if that link responds, and accept if the link closes or the probe times out.
+ * 5. If the process that sent such a join is the one at the peer's listed address, it replaces the
+ *    existing channel. A process that claimed the ID while the peer was down cannot keep it out.
+ *
+ * A peer that the group does not list is a *guest*. Its channel closes after `handshakeTimeoutMs`.
  */
 export class Peer implements ChannelOwner, DialerSubscriber {
   readonly id: ReplicaId;
@@ -62,6 +66,9 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #identity: ConnectedPeer | undefined;
   /** An incoming join that we have neither accepted nor refused yet. */
   #heldJoin: { readonly join: IncomingJoin; readonly deadlineMs: number } | undefined;
+  /** The links on which another process has claimed this peer's ID. See rule 5. */
+  #claimants: WeakSet<ChannelLink> | undefined;
+  #isAdmitted = false;
   #nextJoinMs = 0;
   /** Why the last join failed or the last channel closed. */
   #lastError: string | undefined;
@@ -74,6 +81,25 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const { settings, random } = owner.context;
     const { reconnectDelayMsMin, reconnectDelayMsMax } = settings;
     this.#backoff = new Backoff(reconnectDelayMsMin, reconnectDelayMsMax, random);
+  }
+
+  get isAdmitted(): boolean {
+    return this.#isAdmitted;
+  }
+
+  /** Called when the group lists the peer. */
+  admit(): void {
+    if (this.#isAdmitted) return;
+    this.#isAdmitted = true;
+    this.#channel?.setGuestDeadline(undefined);
+  }
+
+  /** Stops dialing, and makes the peer a guest. Frames that are already queued are still sent. */
+  unlist(): void {
+    if (!this.#isAdmitted) return;
+    this.#isAdmitted = false;
+    this.#channel?.setGuestDeadline(this.#nowMs + this.#owner.context.settings.handshakeTimeoutMs);
+    this.clearAddress();
   }
 
   /** Starts maintaining a channel to the peer at this address. */
@@ -92,7 +118,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#joinIfDue();
   }
 
-  /** Stops dialing. If we opened the channel, it closes once drained; otherwise it stays open. */
+  /** Stops dialing. An existing channel stays open. */
   clearAddress(): void {
     this.#dialer?.unsubscribe(this);
     this.#dialer = undefined;
@@ -103,7 +129,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   }
 
   get isUnused(): boolean {
-    return (this.#dialer ?? this.#outboundJoin ?? this.#channel ?? this.#heldJoin) === undefined;
+    return !this.#isAdmitted && (this.#channel ?? this.#heldJoin) === undefined;
   }
 
   get isUp(): boolean {
@@ -117,11 +143,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   get needsTick(): boolean {
     if (this.#outboundJoin !== undefined || this.#heldJoin !== undefined) return true;
-    if (this.#channel !== undefined) {
-      return (
-        this.#channel.phase !== 'up' || (this.#channel.isOutbound && this.#dialer === undefined)
-      );
-    }
+    if (this.#channel !== undefined) return this.#channel.phase !== 'up' || !this.#isAdmitted;
     return this.#dialer !== undefined && !this.#awaitingLink;
   }
 
@@ -140,8 +162,10 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       const ourJoinWins = this.#outboundJoin !== undefined && this.#owner.local.id > this.id;
       if (ourJoinWins) this.#holdJoin(join);
       else this.#accept(join);
-    } else if (channel.link !== join.link) this.#holdJoin(join);
-    else if (channel.isOutbound && channel.isConnectedTo(join.peer))
+    } else if (channel.link !== join.link) {
+      this.#holdJoin(join);
+      this.#checkListedAddress(join.link);
+    } else if (channel.isOutbound && channel.isConnectedTo(join.peer))
       this.#refuse(join, 'connected');
     else {
       this.#channel = undefined;
@@ -161,10 +185,9 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const channel = this.#channel;
     if (channel !== undefined) {
       const isExpired = channel.phase === 'accepted' && nowMs >= channel.deadlineMs;
-      const isDrained =
-        channel.isOutbound && this.#dialer === undefined && channel.queuedBytes === 0;
-      if (isExpired || isDrained)
-        this.#closeChannel(channel, isDrained ? 'peer was removed' : 'join was not confirmed');
+      if (isExpired) this.#closeChannel(channel, 'join was not confirmed');
+      else if (nowMs >= (channel.guestDeadlineMs ?? Infinity))
+        this.#closeChannel(channel, 'the peer is not listed');
     }
     const held = this.#heldJoin;
     if (held !== undefined && nowMs >= held.deadlineMs) {
@@ -189,6 +212,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
 
   onLinkReady(link: ChannelLink): void {
     this.#awaitingLink = false;
+    if (this.#claimants?.delete(link) === true) this.#yieldTo(link);
     if (this.#closed || this.#dialer === undefined) return;
     if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
     invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
@@ -274,6 +298,28 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#dialer.requestLink(this);
   }
 
+  /** Finds out, through `onLinkReady`, whether the listed address leads to `claimant`. */
+  #checkListedAddress(claimant: ChannelLink): void {
+    if (this.#dialer === undefined) return;
+    (this.#claimants ??= new WeakSet()).add(claimant);
+    this.#awaitingLink = true;
+    this.#dialer.requestLink(this);
+  }
+
+  /** Closes a channel on any other link than `link`, and accepts the join held for `link`, if any. */
+  #yieldTo(link: ChannelLink): void {
+    const channel = this.#channel;
+    if (channel === undefined || channel.link === link) return;
+    const held = this.#heldJoin?.join;
+    channel.link.cancelProbe(this);
+    if (held !== undefined && held.link !== link) {
+      this.#heldJoin = undefined;
+      this.#refuse(held, 'duplicate-id');
+    }
+    this.#owner.context.counters.increment('peersReplaced');
+    this.#closeChannel(channel, 'replaced by the process at the listed address');
+  }
+
   #withdrawJoin(): void {
     this.#outboundJoin?.leave();
     this.#outboundJoin = undefined;
@@ -319,6 +365,11 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       this.#refuse(join, 'no-such-group');
       return;
     }
+    if (!this.#isAdmitted && !join.link.allowGuestJoin()) {
+      this.#refuse(join, 'busy');
+      this.#owner.scheduleTicks(this);
+      return;
+    }
     this.#withdrawJoin();
     this.#channel = join.link.accept(join, this.#owner.local, this);
     this.#owner.scheduleTicks(this);
@@ -349,7 +400,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const { context, local } = this.#owner;
     const { remote } = channel.link.votes;
     const fields = { group: local.group, peer: this.id, remote, joined: channel.isOutbound };
-    context.log.info(fields, 'peer is up');
+    context.log[this.#isAdmitted ? 'info' : 'debug'](fields, 'peer is up');
     const held = this.#heldJoin?.join;
     this.#owner.onPeerUp(identity);
     if (held === undefined || held !== this.#heldJoin?.join) return;
@@ -371,10 +422,13 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #onChannelClosed(channel: Channel, reason: string, mode?: 'keep-held-join'): void {
     const identity = this.#identity;
     this.#identity = undefined;
-    this.#lastError = `the connection was lost (${reason})`;
+    this.#lastError = channel.isGuestOfPeer
+      ? 'closed the connection because it does not list this replica; it may be lagging, or this replica is not a member'
+      : `the connection was lost (${reason})`;
     if (channel.wasUp && identity !== undefined) {
       const { context, local } = this.#owner;
-      context.log.info({ group: local.group, peer: this.id, reason }, 'peer is down');
+      const fields = { group: local.group, peer: this.id, reason };
+      context.log[this.#isAdmitted ? 'info' : 'debug'](fields, 'peer is down');
       this.#owner.onPeerDown(identity);
     }
     this.#owner.scheduleTicks(this);

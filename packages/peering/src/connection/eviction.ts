@@ -1,0 +1,27 @@
+/** Chooses the connection to close when there is no room for a new one. */
+
+/** Keeps the cost of a choice independent of the configured limits. */
+const candidatesMax = 256;
+
+/**
+ * Returns the oldest connection of the host that has the most. A flood from some hosts thus evicts
+ * its own connections, and not a slower handshake from another host. `connections` is oldest first.
+ */
+export function chooseEvicted<T extends { readonly remoteAddress?: string | undefined }>(
+  connections: Iterable<T>,
+  isEvictable: (connection: T) => boolean = () => true,
+): T | undefined {
+  const hosts = new Map<string | undefined, { readonly oldest: T; count: number }>();
+  let candidates = 0;
+  for (const connection of connections) {
+    if (!isEvictable(connection)) continue;
+    const host = hosts.get(connection.remoteAddress);
+    if (host === undefined) hosts.set(connection.remoteAddress, { oldest: connection, count: 1 });
+    else host.count += 1;
+    candidates += 1;
+    if (candidates === candidatesMax) break;
+  }
+  let busiest: { readonly oldest: T; readonly count: number } | undefined;
+  for (const host of hosts.values()) if (host.count > (busiest?.count ?? 0)) busiest = host;
+  return busiest?.oldest;
+}
