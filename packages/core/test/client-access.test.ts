@@ -82,7 +82,7 @@ async function startGroup(options: GroupOptions = { users: usersFile() }) {
       listener.serve = (accept) =>
         serve((connection) => {
           state.accepts += 1;
-          return accept(Object.assign(connection, tls));
+          return accept(Object.assign(connection, tls, { remote: `host:${state.accepts}` }));
         });
       return listener;
     };
@@ -165,7 +165,7 @@ describe('logging in', () => {
     expect(state.accepts).toBe(1);
     await expect(user.commands.add(1)).rejects.toMatchObject(authFailed);
     expect(state.accepts).toBe(2);
-    expect(events().filter((event) => event === 'auth-failed')).toHaveLength(1);
+    expect(events()).toEqual(['auth-failed', 'login-refused']);
     expect(cluster.replica(1).executedThrough).toBe(executedThrough);
     const shown = inspect([errors, lines, user.client], { showHidden: true, depth: 9 });
     expect(shown).not.toMatch(/hunter2|horse|scrypt/);
@@ -243,6 +243,16 @@ describe('logging in', () => {
     expect([ann.client.connectedTo, events()]).toEqual([follower, ['plaintext-redirect']]);
     const bob = connect('bob', { connector, addresses: [follower], allowPlaintext: true });
     await until('the redirect', () => bob.client.connectedTo === leader);
+  });
+
+  test('does not send a password once its connector has stopped encrypting', async () => {
+    const { connect, lines, network } = await startGroup();
+    let isConfidential = true;
+    const connector = { ...network.connector(clock), isConfidential: () => isConfidential };
+    const ann = connect('ann', { connector });
+    isConfidential = false;
+    await expect(ann.queries.total()).rejects.toMatchObject({ option: 'auth' });
+    expect(lines).toMatchObject([{ event: 'login-refused' }]);
   });
 
   test('rejects invalid credentials without quoting them', async () => {

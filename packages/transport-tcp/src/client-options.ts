@@ -29,7 +29,7 @@ export interface TcpClientOptions {
 export interface TcpListenerOptions extends TcpClientOptions {
   /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Maximum open connections, counted from their first bytes. Defaults to 1024. */
+  /** Maximum open connections. A new one replaces one that has not logged in. Default: 1024. */
   readonly connectionsMax?: number;
 }
 

@@ -30,8 +30,10 @@ const word = {
   lastNumber: 2,
   /** The length of the bound address, or 0 while no transport listens. */
   addressBytes: 3,
+  /** How many of the client listener's connections have not logged in. */
+  evictable: 4,
 } as const;
-const wordsBytes = 16;
+const wordsBytes = 20;
 /** Holds any host name that can be resolved, and a port. */
 const addressBytesMax = 1_024;
 
@@ -70,6 +72,10 @@ export class SharedPort {
     return Atomics.load(this.#words, word.isServing) === 1;
   }
 
+  get evictableCount(): number {
+    return Atomics.load(this.#words, word.evictable);
+  }
+
   nextNumber(): number {
     return Atomics.add(this.#words, word.lastNumber, 1) + 1;
   }
@@ -90,7 +96,7 @@ export class SharedPort {
     }
     const number = this.nextNumber();
     const relay = new StreamRelay(this.relayName(number), (stream, remote) => {
-      // The transport checks first, so this listener refuses only if it has just begun to close.
+      // The transport checks first, so this listener refuses only if it has just closed or filled.
       if (listener.admit({ stream, remote, waitedMs: 0 }) !== undefined) stream.destroy();
       else listener.context.counters.increment('accepts');
     });
@@ -99,6 +105,7 @@ export class SharedPort {
     return {
       address,
       onServing: () => void Atomics.store(this.#words, word.isServing, 1),
+      onEvictable: (count) => void Atomics.store(this.#words, word.evictable, count),
       tick: () => {},
       close: async (connectionsClosed) => {
         Atomics.store(this.#words, word.isServing, 0);
@@ -173,7 +180,7 @@ export class SharedPortRoute implements ClientRoute {
       this.#relay = { listenerNumber, streams: new StreamRelay(port.relayName(listenerNumber)) };
     }
     const { streams } = this.#relay;
-    if (streams.size >= this.clientsMax) return 'too-many-connections';
+    if (streams.size - port.evictableCount >= this.clientsMax) return 'too-many-connections';
     streams.forward(port.nextNumber(), stream, remote);
     return undefined;
   }

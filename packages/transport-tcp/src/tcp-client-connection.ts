@@ -23,9 +23,14 @@ export interface ClientConnectionOwner {
   readonly limits: ClientTransportLimits;
   /** Called when an outbound connection completes its handshake. */
   onClientConnected(client: TcpClientConnection): void;
+  /** Called when the replica starts to wait for an inbound client's login, and after the login. */
+  onAuthenticating?(connection: Connection<ClientHello>, isAuthenticated: boolean): void;
   /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
 }
+
+/** The traffic, in both directions, that a client may cause before it has logged in. */
+const loginBytesMax = 8 * 1024;
 
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
@@ -35,6 +40,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   #queue: SendQueue | undefined;
   #phase: 'dialing' | 'open' | 'closed' = 'dialing';
   #frameBytesMax: number;
+  #isAwaitingLogin = false;
 
   constructor(remote: string, owner: ClientConnectionOwner) {
     this.remote = remote;
@@ -57,7 +63,21 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#frameBytesMax = Math.min(frameBytesMax, this.#frameBytesMax);
     connection.owner = this;
     this.#queue = connection.createQueue(0, () => this.#events?.drain());
-    connection.startFrames(frameBytesMax);
+    connection.startFrames(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
+  }
+
+  #checkLargeFrame(): true {
+    if (this.#isAwaitingLogin) throw new FrameError('a client sent a large frame before its login');
+    return true;
+  }
+
+  setAuthenticated(isAuthenticated: boolean): void {
+    const connection = this.#connection;
+    if (this.#phase !== 'open' || connection === undefined) return;
+    this.#isAwaitingLogin = !isAuthenticated;
+    if (isAuthenticated) connection.isAdmitted = true;
+    else connection.limitUntilAdmitted(loginBytesMax);
+    this.#owner.onAuthenticating?.(connection, isAuthenticated);
   }
 
   send(parts: readonly Uint8Array[]): boolean {

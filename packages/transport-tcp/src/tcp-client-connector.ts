@@ -11,6 +11,7 @@ import {
 import {
   type HostPort,
   type HandshakeContext,
+  isLoopback,
   parseAddress,
   createClientConnectionContext,
   tickMs,
@@ -59,6 +60,10 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     if (target === undefined || target.port === 0) this.#rejectAddress(client, address);
     else this.#dial(client, target, events);
     return client;
+  }
+
+  isConfidential(address: string): boolean {
+    return isLoopback(parseAddress(address)?.host ?? '');
   }
 
   counters(): Readonly<Record<string, number>> {

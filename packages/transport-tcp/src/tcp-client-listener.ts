@@ -8,6 +8,7 @@ import type {
 } from '@rsl/core';
 import { FrameError, InvalidOptionError } from '@rsl/core';
 import {
+  chooseEvicted,
   type Connection,
   encodeHandshake,
   formatAddress,
@@ -38,6 +39,8 @@ type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 export interface ClientSource {
   readonly address: string;
   onServing(): void;
+  /** Reports how many of the listener's connections it would close to make room for new ones. */
+  onEvictable?(count: number): void;
   tick(): void;
   /** `connectionsClosed` resolves once the listener has no connections left. */
   close(connectionsClosed: Promise<void>): Promise<void>;
@@ -84,6 +87,10 @@ export class TcpClientListener
   readonly connectionsMax: number;
   readonly #pending: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
+  /** The connections that have not logged in, oldest first, until their sockets have closed. */
+  readonly #unauthenticated = new Set<Connection<ClientHello>>();
+  /** The connections that were closed to make room, until their sockets have closed. */
+  readonly #evicted = new Set<Connection<ClientHello>>();
   readonly #stopTicking: () => void;
   #source: ClientSource | undefined;
   #accept: AcceptHandler | undefined;
@@ -154,8 +161,18 @@ export class TcpClientListener
 
   refusalReason(): ClientRefusalReason | undefined {
     if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
-    const isFull = this.context.sockets.size >= this.connectionsMax;
-    return isFull ? 'too-many-connections' : undefined;
+    const isFull = this.context.sockets.size - this.#evicted.size >= this.connectionsMax;
+    return isFull && !this.#evictOne() ? 'too-many-connections' : undefined;
+  }
+
+  /** Closes a connection that has not logged in. Returns false if there is none. */
+  #evictOne(): boolean {
+    const connection = chooseEvicted(this.#unauthenticated);
+    if (connection === undefined) return false;
+    this.#unauthenticated.delete(connection);
+    this.#evicted.add(connection);
+    connection.evict('too-many-connections');
+    return true;
   }
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
@@ -171,6 +188,18 @@ export class TcpClientListener
   // The methods below implement `ClientConnectionOwner`.
 
   onClientConnected(): void {}
+
+  onAuthenticating(connection: Connection<ClientHello>, isAuthenticated: boolean): void {
+    const forget = (): void => {
+      this.#unauthenticated.delete(connection);
+      this.#evicted.delete(connection);
+      this.#source?.onEvictable?.(this.#unauthenticated.size + this.#evicted.size);
+    };
+    if (isAuthenticated) return forget();
+    connection.onceClosed(forget);
+    this.#unauthenticated.add(connection);
+    this.#source?.onEvictable?.(this.#unauthenticated.size + this.#evicted.size);
+  }
 
   onClientClosed(client: TcpClientConnection): void {
     this.#clients.delete(client);

@@ -255,7 +255,11 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
     const id = sessionIdOf(session);
     const mayHold = principal.name !== undefined && session.slot > this.#awaitedSlot;
-    if (mayHold && principal.role !== 'read-only' && this.#context.replica.relay.lookUp(id) === 'unknown')
+    if (
+      mayHold &&
+      principal.role !== 'read-only' &&
+      this.#context.replica.relay.lookUp(id) === 'unknown'
+    )
       return void this.#holdUntil(session.slot, message, principal);
     const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
     this.#updatePending(header.count);
@@ -382,7 +386,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#pendingCount += delta;
     const { connection, commandsMax } = this.#context;
     const isFull =
-      this.#pendingCount >= commandsMax || this.#held !== undefined || this.#backlog.length > 0 || this.#hasResultBacklog;
+      this.#pendingCount >= commandsMax ||
+      this.#held !== undefined ||
+      this.#backlog.length > 0 ||
+      this.#hasResultBacklog;
     if (isFull === this.#isReadingPaused) return;
     this.#isReadingPaused = isFull;
     if (isFull) connection.pause();

@@ -17,7 +17,7 @@ import {
 import type { ClientTimings } from './client-options.ts';
 import { AddressBackoff } from './address-backoff.ts';
 import { AddressLog } from './address-log.ts';
-import { canDial, type CredentialOptions } from './access/credentials.ts';
+import { canDial, type CredentialOptions, exposedPasswordError } from './access/credentials.ts';
 import { fromWireError } from './wire-error.ts';
 
 export interface ReplicaConnectionEvents {
@@ -181,25 +181,20 @@ export class ReplicaConnection {
   }
 
   #dial(nowMs: number): void {
-    const { addresses, auth, connector, group, timings } = this.#options;
+    const { addresses, connector, group, timings } = this.#options;
     this.#address = this.#redirect === '' ? (addresses[this.#nextIndex] as string) : this.#redirect;
     if (this.#redirect === '') this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
     this.#redirect = '';
     this.#denial = undefined;
     this.#log.onDial(this.#address);
     this.#handshakeDeadlineMs = nowMs + timings.connectTimeoutMs;
-    const hello = {
-      kind: 'hello',
-      group,
-      version: clientProtocolVersion,
-      ...(auth && { auth }),
-    } as const;
+    const isSafe = canDial(this.#address, this.#options);
     let hasClosed = false;
     const ifCurrent = (run: () => void): void => {
       if (!hasClosed && this.#connection === connection) run();
     };
     const events: Parameters<ClientConnector['connect']>[1] = {
-      open: () => ifCurrent(() => connection.send(encodeClientMessage(hello))),
+      open: () => ifCurrent(() => this.#sendHello(isSafe)),
       frame: (bytes) => ifCurrent(() => this.#onFrame(bytes)),
       drain: () => ifCurrent(() => this.#options.on.drain()),
       closed: (error) =>
@@ -210,6 +205,15 @@ export class ReplicaConnection {
     };
     const connection = connector.connect(this.#address, events, group);
     this.#connection = connection;
+  }
+
+  /** A connector's TLS settings can change at any time, so they are checked again here. */
+  #sendHello(wasSafe: boolean): void {
+    const { auth, group } = this.#options;
+    if (!wasSafe || !canDial(this.#address, this.#options))
+      return this.#failLogin(exposedPasswordError(this.#address));
+    const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
+    this.#connection?.send(encodeClientMessage(auth === undefined ? hello : { ...hello, auth }));
   }
 
   #onClosed(error: Error | undefined): void {
@@ -240,16 +244,21 @@ export class ReplicaConnection {
   }
 
   #onLoginDenied(wireError: WireError): void {
-    const { clock, logger, on, timings } = this.#options;
     const message = `${this.#address} refused the login: ${wireError.message}`;
     const error = fromWireError({ ...wireError, message });
-    this.disconnect(`refused the login: ${wireError.message}`, { error });
-    if (error.code !== 'RSL_AUTH_FAILED' && error.code !== 'RSL_PERMISSION_DENIED') return;
+    const isFinal = error.code === 'RSL_AUTH_FAILED' || error.code === 'RSL_PERMISSION_DENIED';
+    if (isFinal) this.#failLogin(error);
+    else this.disconnect(wireError.message, { error });
+  }
+
+  #failLogin(error: RslError): void {
+    const { clock, logger, on, timings } = this.#options;
+    this.disconnect(error.message, { error });
     // The same credentials would fail again, so only a new call shortens this delay.
     this.#retryAtMs = clock.nowMs() + timings.cooldownMsMax;
     this.#denial = error;
     // A client that only watches the status has no call that could report the error.
-    if (!this.#hasLoggedDenial) logger?.warn({ event: 'login-refused' }, message);
+    if (!this.#hasLoggedDenial) logger?.warn({ event: 'login-refused' }, error.message);
     this.#hasLoggedDenial = true;
     on.refused();
   }

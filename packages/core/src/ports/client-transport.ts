@@ -50,7 +50,7 @@ export interface ClientConnection {
   resume(): void;
   /**
    * On a listener: `serveClients` passes false while it accepts the connection, and true once the
-   * client has logged in. In between, the listener should accept only frames of up to 4 KiB, and
+   * client has logged in. In between, the listener should accept only a few KiB, and should
    * close this connection rather than refuse a new one.
    */
   setAuthenticated?(isAuthenticated: boolean): void;

@@ -41,10 +41,13 @@ export function checkCredentials(addresses: readonly string[], options: Credenti
   if (typeof auth.password !== 'string' || !isValidPassword(Buffer.from(auth.password)))
     throw new InvalidOptionError('auth.password', `expected a string of ${passwordRule}`);
   const exposed = addresses.find((address) => !canDial(address, options));
-  if (exposed === undefined) return;
-  throw new InvalidOptionError(
+  if (exposed !== undefined) throw exposedPasswordError(exposed);
+}
+
+export function exposedPasswordError(address: string): InvalidOptionError {
+  return new InvalidOptionError(
     'auth',
-    `the password would travel unencrypted to ${exposed}, which is not a loopback address. ` +
+    `the password would travel unencrypted to ${address}, which is not a loopback address. ` +
       'Use TLS, or pass allowPlaintext: true if the network is trusted',
   );
 }
