@@ -5,7 +5,7 @@ import { measureOnce } from './run.ts';
 import { computeStats, type PerformanceStats } from './summary.ts';
 import type { Workload } from './workload.ts';
 
-type ComparisonStats = Pick<PerformanceStats, 'commandsPerSecond' | 'p50Us' | 'p99Us'>;
+export type ComparisonStats = Pick<PerformanceStats, 'commandsPerSecond' | 'p50Us' | 'p99Us'>;
 
 export interface CompareOptions {
   readonly workload: Workload;
@@ -44,7 +44,7 @@ export async function compare(options: CompareOptions): Promise<Comparison> {
   return { workload, program, rounds, ...ratios, errors };
 }
 
-function interpolatedMedian(values: readonly number[]): number {
+export function interpolatedMedian(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   return mean(sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1));
 }

@@ -20,6 +20,7 @@ else {
   const program = createProgram({
     run: measure,
     runTyped,
+    runTls,
     explain,
     compare: compareWith,
     scenario,
@@ -58,6 +59,15 @@ async function runTyped(options: RunOptions, isJson: boolean): Promise<void> {
   printTypedSummary(summary);
   if (isJson) console.log(JSON.stringify(summary));
   process.exitCode = exitCodeOf(summary);
+}
+
+async function runTls(options: RunOptions, isJson: boolean, ratioMin: number): Promise<void> {
+  const { compareTls, printTlsComparison } = await import('./compare-tls.ts');
+  const comparison = await compareTls(options);
+  printTlsComparison(comparison);
+  if (isJson) console.log(JSON.stringify(comparison));
+  const { errors, throughputRatio } = comparison;
+  process.exitCode = exitCodeOf({ isCorrect: errors === 0, isFast: throughputRatio >= ratioMin });
 }
 
 async function explain(options: RunOptions, output: ExplainOutputOptions): Promise<void> {

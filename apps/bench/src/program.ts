@@ -33,6 +33,7 @@ interface Flags {
   readonly directory?: string;
   readonly profile?: string;
   readonly json?: true;
+  readonly tls?: true;
   readonly curve?: readonly number[];
   readonly html?: string;
   readonly ratioMin?: number;
@@ -59,12 +60,14 @@ export interface ExplainOutputOptions {
 export interface CliActions {
   run(this: void, options: RunOptions, output: OutputOptions): Promise<void>;
   runTyped(this: void, options: RunOptions, json: boolean): Promise<void>;
+  runTls(this: void, options: RunOptions, json: boolean, ratioMin: number): Promise<void>;
   explain(this: void, options: RunOptions, output: ExplainOutputOptions): Promise<void>;
   compare(this: void, options: CompareOptions, json: boolean): Promise<void>;
   readonly scenario: RunScenario;
 }
 
-export function createProgram({ compare, explain, run, runTyped, scenario }: CliActions): Command {
+export function createProgram(actions: CliActions): Command {
+  const { compare, explain, run, runTls, runTyped, scenario } = actions;
   const bench = new Command('rsl-bench')
     .description('Measures the throughput and latency of a replicated group against a baseline.')
     .enablePositionalOptions();
@@ -74,6 +77,7 @@ export function createProgram({ compare, explain, run, runTyped, scenario }: Cli
     .option('--profile <path>', 'after the runs, write CPU profiles to this directory')
     .addOption(new Option('--preset <name>', 'predefined workload').choices(Object.keys(presets)))
     .option('--ratio-min <n>', 'exit with code 3 if throughput / baseline < n', parseRatio)
+    .addOption(tlsOption())
     .option('--html <file>', 'write a report with charts')
     .option('--curve <numbers>', 'extra --in-flight values to plot, such as 1,64,1024', parseCurve)
     .action((parsed: Flags, command: Command) => {
@@ -84,6 +88,7 @@ export function createProgram({ compare, explain, run, runTyped, scenario }: Cli
       const flags: Flags = { ...parsed, ...preset };
       const { curve = [], html, json = false, ratioMin = 0 } = flags;
       if (curve.length > 0 && html === undefined) command.error('error: --curve requires --html');
+      if (flags.tls) return runTls(toRunOptions(flags, command), json, ratioMin);
       return run(toRunOptions(flags, command), { curve, html, json, ratioMin });
     });
   addWorkloadOptions(bench.command('explain'))
@@ -118,6 +123,12 @@ export function createProgram({ compare, explain, run, runTyped, scenario }: Cli
   addScenarios(bench, scenario);
   return bench;
 }
+
+const tlsOption = (): Option =>
+  new Option(
+    '--tls',
+    'measure TLS against plaintext as the baseline, in alternating runs',
+  ).conflicts(['group', 'html', 'profile']);
 
 /** An explicit `--in-flight` overrides the preset. */
 const presets = {
@@ -240,6 +251,7 @@ function externalGroupOf(flags: Flags, runs: number): ExternalGroupOptions | und
 
 function checkTransport(flags: Flags): string | undefined {
   const { isolation, processes, rdmaAddress, replicas, transport } = flags;
+  if (flags.tls && transport !== 'tcp') return '--tls requires --transport tcp';
   if ((transport === 'rdma') !== (rdmaAddress !== undefined)) {
     return '--transport rdma and --rdma-address must be used together';
   }

@@ -1,5 +1,6 @@
 /** Types shared by all benchmark processes: a workload and the result of measuring it. */
 import { sessionLimits } from '@rsl/core';
+import type { Credentials } from '@rsl/certificates';
 
 /** With `at-least`, any replica may reply, but never with data older than the client last read. */
 export const readLevels = ['linearizable', 'at-least', 'local'] as const;
@@ -42,6 +43,8 @@ export interface Workload {
   readonly isTraced?: boolean;
   /** A running group to test. If set, the fields that configure local replicas are ignored. */
   readonly server?: ExternalGroupOptions;
+  /** If set, replicas and clients use TLS. `members` is in order of replica ID. */
+  readonly tls?: { readonly members: readonly Credentials[]; readonly client: Credentials };
   readonly warmUpMs: number;
   readonly measureMs: number;
 }

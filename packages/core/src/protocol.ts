@@ -28,6 +28,8 @@ export * from './paxos/log-record.ts';
 export * from './paxos/membership.ts';
 export * from './paxos/messages.ts';
 export * from './paxos/protocol.ts';
+// The role of a client has the same name, and is exported by the main entry point.
+export type { Role } from './paxos/protocol.ts';
 export * from './paxos/quorum.ts';
 export * from './paxos/slot.ts';
 export * from './paxos/value.ts';

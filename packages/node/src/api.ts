@@ -24,7 +24,13 @@ import type { ClientServer } from '@rsl/core/client';
 import type { LogFactory, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';
-import type { TcpListenerOptions, TcpOptions } from '@rsl/transport-tcp';
+import type {
+  AddressResolver,
+  TcpListenerOptions,
+  TcpOptions,
+  TlsControl,
+  TlsOptions,
+} from '@rsl/transport-tcp';
 import type { MemberAddresses } from './addresses.ts';
 import type { Members } from './members.ts';
 
@@ -78,7 +84,15 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   readonly group?: string;
   /** The address to bind, such as `0.0.0.0:7001`. Defaults to this node's entry in `members`. */
   readonly listen?: string;
-  /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
+  /**
+   * Encrypts and authenticates the connections of peers and clients, as in `{ key, cert, ca }`. It
+   * cannot apply to a replaced `transport` or `clients`, and is rejected together with them. Then
+   * secure the remaining side with `clients: { tls }` or `transport: { tls }`.
+   */
+  readonly tls?: TlsOptions | undefined;
+  /** Maps the address of a peer to the address to connect to. Defaults to DNS alone. */
+  readonly resolve?: AddressResolver | undefined;
+  /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
   /**
    * Whether this node creates the group if none exists. By default, only the node with the lowest
@@ -99,7 +113,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */
   readonly log?: FileLogOptions | LogFactory;
   /** Options for TCP between the nodes, or another transport, such as `rdma(options)`. */
-  readonly transport?: Omit<TcpOptions, 'allowPlaintext' | 'listen'> | Factory<Transport>;
+  readonly transport?:
+    | Omit<TcpOptions, 'allowPlaintext' | 'listen' | 'resolve'>
+    | Factory<Transport>;
   /** Options for the connections of `connect`, another listener, or `false` to serve no clients. */
   readonly clients?: Omit<TcpListenerOptions, 'allowPlaintext'> | Factory<ClientListener> | false;
   /**
@@ -130,7 +146,9 @@ export type CommandsOf<M> = M extends Machine ? Commands<M> : Record<never, neve
 export type QueriesOf<M> = M extends Machine ? Queries<M> : Record<never, never>;
 
 /** A running member of a group, as in `RslNode<typeof bank>`. */
-export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitter<NodeEvents> {
+export interface RslNode<M extends NodeMachine = NodeMachine>
+  extends EventEmitter<NodeEvents>,
+    TlsControl {
   readonly id: ReplicaId;
   /**
    * One function for each command of the machine. A call works on any node, and waits for a leader

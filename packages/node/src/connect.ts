@@ -18,8 +18,15 @@ import {
   machineCodec,
 } from '@rsl/core/client';
 import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
-import { type TcpClientOptions, tcpConnector } from '@rsl/transport-tcp';
+import {
+  type AddressResolver,
+  type TcpClientOptions,
+  type TlsControl,
+  type TlsOptions,
+  tcpConnector,
+} from '@rsl/transport-tcp';
 import { describe, isRecord, parseHostPort } from './addresses.ts';
+import { controlTls } from './network.ts';
 import { defaultGroup, hasMethod, withOptionPrefix } from './options.ts';
 
 /** Options for `connect`. Only `addresses` is required. */
@@ -31,12 +38,19 @@ export interface ConnectOptions<M extends Machine = Machine>
   readonly classes?: Classes;
   /** Supplies both the type and the classes. The client never creates the machine's state. */
   readonly machine?: M;
+  /**
+   * Connects over TLS, and only to members of `group`, as in `{ key, cert, ca }`. With a password,
+   * `{ ca }` is enough.
+   */
+  readonly tls?: TlsOptions | undefined;
+  /** Maps the address of a node to the address to connect to. Defaults to DNS alone. */
+  readonly resolve?: AddressResolver | undefined;
   /** Options for the TCP connection, or another connector. */
   readonly transport?: TcpClientOptions | ClientConnector;
 }
 
 /** A connection to a group, as in `RslClient<typeof bank>`. */
-export interface RslClient<M extends Machine = Machine> {
+export interface RslClient<M extends Machine = Machine> extends TlsControl {
   /**
    * One function for each command of the machine. The client resends a command across leader
    * changes and reconnects for up to `timeoutMs`, and the command executes at most once.
@@ -59,6 +73,8 @@ const optionNames: OptionNames<ConnectOptions> = {
   group: true,
   classes: true,
   machine: true,
+  tls: true,
+  resolve: true,
   transport: true,
   connectTo: true,
   sessionTtlMs: true,
@@ -76,14 +92,16 @@ const optionNames: OptionNames<ConnectOptions> = {
  */
 export function connect<M extends Machine = Machine>(options: ConnectOptions<M>): RslClient<M> {
   checkOptionNames(options, optionNames);
-  const { classes, group = defaultGroup, machine, transport: _, ...rest } = options;
+  const { classes, group = defaultGroup, machine, resolve, tls, transport, ...rest } = options;
   if (machine !== undefined && !hasMethod(machine, 'create'))
     throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
   if (machine !== undefined && classes !== undefined)
     throw new InvalidOptionError('classes', 'cannot be combined with `machine`, which lists them');
   const codec = machineCodec(classes ?? machine?.classes);
-  const client = connectClient({ ...rest, group, codec, connector: resolveConnector(options) });
+  const { connector, tlsPorts } = resolveConnector({ ...rest, resolve, tls }, transport);
+  const client = connectClient({ ...rest, group, codec, connector });
   return {
+    ...controlTls(tlsPorts),
     ...machineCalls<M>(client),
     client,
     status: (callOptions) => client.status(callOptions),
@@ -92,11 +110,22 @@ export function connect<M extends Machine = Machine>(options: ConnectOptions<M>)
   };
 }
 
-function resolveConnector({ addresses, logger, transport = {} }: ConnectOptions): ClientConnector {
-  if (hasMethod(transport, 'connect')) return transport as ClientConnector;
+function resolveConnector(
+  { addresses, logger, resolve, tls }: ConnectOptions,
+  transport: ConnectOptions['transport'] = {},
+): { readonly connector: ClientConnector; readonly tlsPorts: readonly TlsControl[] } {
+  const isReplaced = hasMethod(transport, 'connect');
+  for (const [name, value] of Object.entries({ resolve, tls })) {
+    if (isReplaced && value !== undefined)
+      throw new InvalidOptionError(name, 'cannot apply to a replaced `transport`; pass it there');
+    if (!isReplaced && isRecord(transport) && Object.hasOwn(transport, name))
+      throw new InvalidOptionError(`transport.${name}`, `pass ${name} directly to connect`);
+  }
+  if (isReplaced) return { connector: transport as ClientConnector, tlsPorts: [] };
   if (!isRecord(transport))
     throw new InvalidOptionError('transport', `expected an object, got ${describe(transport)}`);
   if (Array.isArray(addresses)) for (const text of addresses) parseHostPort('addresses', text);
-  const options = { ...(transport as TcpClientOptions), ...(logger && { logger }) };
-  return withOptionPrefix('transport', () => tcpConnector(options));
+  const options = { ...(transport as TcpClientOptions), ...(logger && { logger }), resolve, tls };
+  const connector = withOptionPrefix('transport', () => tcpConnector(options));
+  return { connector, tlsPorts: tls === undefined ? [] : [connector] };
 }

@@ -4,6 +4,15 @@
  *
  * @module @rsl/node
  */
+export type {
+  AddressResolver,
+  AuthorizeRequest,
+  AuthorizeResult,
+  TlsIdentity,
+  TlsMode,
+  TlsOptions,
+  TlsStatus,
+} from '@rsl/transport-tcp';
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';

@@ -5,6 +5,8 @@ import {
   isLoopback,
   type TcpListenerOptions,
   type TcpOptions,
+  type TlsControl,
+  type TlsOptions,
   tcp,
   tcpEndpoint,
   tcpListener,
@@ -19,6 +21,8 @@ export interface Network {
   readonly clients: Factory<ClientListener> | undefined;
   /** The clients' address is also that of a replaced transport, which may bind it first. */
   readonly mayClientPortBeTaken?: boolean;
+  /** The ports that have TLS. They all have the same options. */
+  readonly tlsPorts: readonly TlsControl[];
 }
 
 /** `own` is this node's entry in `members`. Opens nothing. Throws RSL_INVALID_OPTION. */
@@ -26,12 +30,16 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = own?.addresses ?? {};
   const hasOwnClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
+  const tls = resolveTls(options);
+  const tlsPorts: TlsControl[] = [];
   const listenerAt = (address: string | undefined): Factory<ClientListener> | undefined => {
     if (clients === false) return undefined;
     if (hasMethod(clients, 'open')) return clients as Factory<ClientListener>;
     if (address === undefined) return undefined;
-    const settings = { ...(clients as TcpListenerOptions), ...checkPlaintext(options, address) };
-    return withOptionPrefix('clients', () => tcpListener(address, settings));
+    const settings = { ...(clients as TcpListenerOptions), ...secure(options, tls, address) };
+    const listener = withOptionPrefix('clients', () => tcpListener(address, settings));
+    if (tls !== undefined) tlsPorts.push(listener);
+    return listener;
   };
   const needsDefaultListener = clients !== false && !hasMethod(clients, 'open');
   if (hasMethod(options.transport, 'open')) {
@@ -39,40 +47,98 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
       transport: options.transport as Factory<Transport>,
       clients: listenerAt(hasOwnClientPort ? clientAddress : (listen ?? clientAddress)),
       mayClientPortBeTaken: needsDefaultListener && !hasOwnClientPort,
+      tlsPorts,
     };
   }
-  const settings = resolveTcpOptions(options, listen ?? peerAddress);
+  const settings = resolveTcpOptions(options, tls, listen ?? peerAddress);
   const transport = withOptionPrefix('transport', () => tcp(settings));
+  if (tls !== undefined) tlsPorts.push(transport);
   // Even if the port is shared, this call checks the options for clients under their own name.
   const listener = listenerAt(hasOwnClientPort ? clientAddress : settings.listen);
-  if (!needsDefaultListener || hasOwnClientPort) return { transport, clients: listener };
-  return tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
+  if (!needsDefaultListener || hasOwnClientPort) return { transport, clients: listener, tlsPorts };
+  const endpoint = tcpEndpoint({ ...settings, clients: clients as TcpListenerOptions });
+  return { ...endpoint, tlsPorts: tls === undefined ? [] : [endpoint] };
 }
 
-function resolveTcpOptions(options: NodeOptions, listen: string | undefined): TcpOptions {
+/**
+ * Returns the TLS options of the sides (peers and clients) that are not replaced. The top-level
+ * `tls` promises that all traffic is encrypted, so it is refused if a side is replaced.
+ */
+function resolveTls(options: NodeOptions): TlsOptions | undefined {
+  const sides = ['transport', 'clients'] as const;
+  const replaced = sides.find((side) => hasMethod(options[side], 'open'));
+  const other = replaced === 'transport' ? 'clients' : 'transport';
+  if (replaced !== undefined && options.tls !== undefined) {
+    throw new InvalidOptionError(
+      'tls',
+      `cannot encrypt the traffic of a replaced \`${replaced}\`. Pass tls to its factory if that ` +
+        `supports it (RDMA does not), and secure the other side with ${other}: { tls }`,
+    );
+  }
+  if (replaced === 'transport' && options.resolve !== undefined)
+    throw new InvalidOptionError('resolve', 'cannot apply to a replaced `transport`');
+  const tlsOf = (side: (typeof sides)[number]): TlsOptions | undefined =>
+    hasMethod(options[side], 'open')
+      ? undefined
+      : (options[side] as TcpListenerOptions | undefined)?.tls;
+  if (replaced !== undefined) return tlsOf(other);
+  for (const side of sides) {
+    if (tlsOf(side) !== undefined)
+      throw new InvalidOptionError(`${side}.tls`, 'pass tls directly to startNode');
+  }
+  return options.tls;
+}
+
+/** Combines the ports of a node, or the connector of a client. */
+export function controlTls(ports: readonly TlsControl[]): TlsControl {
+  return {
+    async reloadTls(changes) {
+      const problem = 'was not set at the start, so it cannot be reloaded; restart with it';
+      if (ports.length === 0) throw new InvalidOptionError('tls', problem);
+      // The ports have the same options, so either all of them accept the changes or none does.
+      await Promise.all(ports.map((port) => port.reloadTls(changes)));
+    },
+    tlsStatus: () => ports[0]?.tlsStatus(),
+  };
+}
+
+function resolveTcpOptions(
+  options: NodeOptions,
+  tls: TlsOptions | undefined,
+  listen: string | undefined,
+): TcpOptions {
   if (listen === undefined) {
     const problem = `has no TCP address for this node (ID ${options.id})`;
     throw new InvalidOptionError('members', `${problem}; list the node there, or pass \`listen\``);
   }
   const given = (options.transport ?? {}) as Partial<TcpOptions>;
-  for (const name of ['listen', 'allowPlaintext']) {
+  for (const name of ['listen', 'allowPlaintext', 'resolve']) {
     if (Object.hasOwn(given, name))
       throw new InvalidOptionError(`transport.${name}`, `pass ${name} directly to startNode`);
   }
   const delayMsMax = Math.max(reconnectDelayMsMax, Number(given.reconnectDelayMsMin) || 0);
-  return { reconnectDelayMsMax: delayMsMax, ...given, listen, ...checkPlaintext(options, listen) };
+  return {
+    reconnectDelayMsMax: delayMsMax,
+    ...given,
+    listen,
+    resolve: options.resolve,
+    ...secure(options, tls, listen),
+  };
 }
 
-function checkPlaintext(
+/** Returns the options that make it safe to listen on `address`. */
+function secure(
   { allowPlaintext = false }: NodeOptions,
+  tls: TlsOptions | undefined,
   address: string,
-): { readonly allowPlaintext: boolean } {
+): Pick<TcpOptions, 'allowPlaintext' | 'tls'> {
+  if (tls !== undefined) return { tls };
   if (allowPlaintext || isLoopback(parseHostPort('members', address).host))
     return { allowPlaintext };
   throw new InvalidOptionError(
     'allowPlaintext',
     `${address} can be reached from other machines, but traffic is neither encrypted nor ` +
-      'authenticated. If the network is trusted, pass allowPlaintext: true; otherwise listen on ' +
-      'loopback behind a tunnel (WireGuard or a TLS proxy)',
+      'authenticated. Pass tls: { key, cert, ca }, or, if the network is trusted, pass ' +
+      'allowPlaintext: true',
   );
 }

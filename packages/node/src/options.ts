@@ -36,6 +36,8 @@ const optionNames: OptionNames<NodeOptions> = {
   dataDir: true,
   group: true,
   listen: true,
+  tls: true,
+  resolve: true,
   allowPlaintext: true,
   bootstrap: true,
   renewsLostStores: true,
@@ -120,12 +122,16 @@ export function resolveMachine({ checks, machine }: NodeOptions, logger: Logger)
   return { stateMachine: instance, instance };
 }
 
-/** Runs `create`. If it rejects one of its own options, the error names it as part of `option`. */
+/**
+ * Runs `create`. If it rejects one of its own options, the error names it as part of `option`,
+ * except for `tls` and `resolve`, which the user passes at the top level.
+ */
 export function withOptionPrefix<T>(option: string, create: () => T): T {
   try {
     return create();
   } catch (error) {
-    if (!(error instanceof InvalidOptionError)) throw error;
+    if (!(error instanceof InvalidOptionError) || /^(tls|resolve)\b/.test(error.option))
+      throw error;
     const reason = error.message.slice(`${error.option}: `.length);
     throw new InvalidOptionError(`${option}.${error.option}`, reason);
   }

@@ -14,6 +14,7 @@ import type {
 } from '@rsl/core';
 import type { ClientServer } from '@rsl/core/client';
 import type { Snapshots } from '@rsl/snapshot';
+import type { TlsControl } from '@rsl/transport-tcp';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
@@ -26,6 +27,7 @@ export interface NodeParts {
   readonly instance: MachineInstance | undefined;
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
+  readonly tls: TlsControl;
 }
 
 const noCalls = Object.freeze({});
@@ -37,11 +39,13 @@ export class RunningNode extends NodeEventEmitter {
   readonly members: Members;
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
+  readonly reloadTls: TlsControl['reloadTls'];
+  readonly tlsStatus: TlsControl['tlsStatus'];
   /** Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
 
-  constructor({ configChange, instance, replica, snapshots }: NodeParts) {
+  constructor({ configChange, instance, replica, snapshots, tls }: NodeParts) {
     super(replica);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noCalls;
@@ -49,6 +53,8 @@ export class RunningNode extends NodeEventEmitter {
     this.members = createMembers(replica, configChange);
     this.snapshots = snapshots;
     this.replica = replica;
+    this.reloadTls = tls.reloadTls;
+    this.tlsStatus = tls.tlsStatus;
     this.#instance = instance;
   }
 

@@ -6,7 +6,7 @@ import { resolveLogger } from '@rsl/core/protocol';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { GroupFinder } from './group-finder.ts';
 import { logMembershipProblems } from './membership-warnings.ts';
-import { type Network, resolveNetwork } from './network.ts';
+import { controlTls, type Network, resolveNetwork } from './network.ts';
 import { checkNodeOptions, defaultGroup, resolveMachine, sharedOptionsOf } from './options.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
 import { resolveStorage } from './storage.ts';
@@ -44,8 +44,9 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     layers: [snapshots, changes],
     peers: members.filter((member) => member !== own),
   });
+  const tls = controlTls(network.tlsPorts);
   // Subscribe before the next await, so that no event of the replica is missed.
-  const node = new RunningNode({ replica, instance, snapshots, configChange: changes });
+  const node = new RunningNode({ replica, instance, snapshots, configChange: changes, tls });
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && own !== undefined && members.length === 1;
   logMembershipProblems(replica, { listed: own, bootstrapsAlone }, logger);

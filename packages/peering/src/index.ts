@@ -5,7 +5,8 @@
  * @module @rsl/peering
  */
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
-export { tickMs } from './connection/pause-tolerant-clock.ts';
+export { PauseTolerantClock, tickMs } from './connection/pause-tolerant-clock.ts';
+export { RateLimitedLog } from './connection/rate-limited-log.ts';
 export { Backoff } from './backoff.ts';
 export type {
   TransportBackend,
@@ -22,7 +23,9 @@ export {
 export {
   describeDialError,
   describeDialTimeout,
+  DialError,
   type DialFailure,
+  type DialPhase,
   ForeignProtocolError,
 } from './connection/dial-failure.ts';
 export {
@@ -67,4 +70,4 @@ export {
   createClientConnectionContext,
   createConnectionContext,
 } from './connection/context.ts';
-export type { SocketLike } from './connection/socket-like.ts';
+export type { SocketLike, SocketSecurity } from './connection/socket-like.ts';

@@ -6,8 +6,9 @@
  */
 import { crc32 } from 'node:zlib';
 import { FrameError } from '@rsl/core';
-import { ForeignProtocolError, type HelloReader } from '@rsl/peering';
+import { ForeignProtocolError, type DialFailure, type HelloReader } from '@rsl/peering';
 import type { Refusal } from './protocol-detector.ts';
+import { describeTlsRefusal, tlsRefusalReasons } from './tls/refusals.ts';
 
 export interface ClientHello {
   /** The largest frame that the sender accepts. It is 0 in a refusal. */
@@ -17,15 +18,28 @@ export interface ClientHello {
 }
 
 /** A refusal's code is its index in this list plus 1. */
-const refusalReasons = ['peer-port', 'not-serving', 'too-many-connections'] as const;
+const refusalReasons = [
+  'peer-port',
+  'not-serving',
+  'too-many-connections',
+  ...tlsRefusalReasons,
+] as const;
 export type ClientRefusalReason = (typeof refusalReasons)[number];
 
-export const refusalDescriptions: Readonly<Record<ClientRefusalReason, string>> = {
+const refusalDescriptions = {
   'peer-port': "an RSL peer-only port answered; use the replica's client address",
   'not-serving':
     'the replica is not serving clients; it is starting or stopping, or never called serveClients',
   'too-many-connections': 'the replica has reached its connectionsMax for clients',
 };
+
+export function describeClientRefusal(reason: ClientRefusalReason): DialFailure {
+  if (reason === 'peer-port' || reason === 'not-serving' || reason === 'too-many-connections')
+    return { reason, description: refusalDescriptions[reason] };
+  // A failure of the hook may be temporary, so the client keeps trying.
+  const description = `refused this client: ${describeTlsRefusal(reason)}`;
+  return { reason: reason === 'authorize-failed' ? 'closed' : 'tls', description };
+}
 
 const magic = Buffer.from('RSLC');
 const version = 1;

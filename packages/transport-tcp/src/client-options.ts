@@ -7,6 +7,7 @@ import {
   type Logger,
 } from '@rsl/core';
 import { envelopeBytes, parseNumericOptions, validateNotGreater } from '@rsl/peering';
+import type { AddressResolver, TlsOptions } from './tls/api.ts';
 
 /** Options shared by {@link tcpListener} and {@link tcpConnector}. */
 export interface TcpClientOptions {
@@ -27,7 +28,9 @@ export interface TcpClientOptions {
 
 /** Options for {@link tcpListener}. */
 export interface TcpListenerOptions extends TcpClientOptions {
-  /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
+  /** Accepts clients over TLS. `key` and `cert` must be those of a member. */
+  readonly tls?: TlsOptions | undefined;
+  /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
   /** Maximum open connections, counted from their first bytes. Defaults to 1024. */
   readonly connectionsMax?: number;
@@ -35,6 +38,10 @@ export interface TcpListenerOptions extends TcpClientOptions {
 
 /** Options for {@link tcpConnector}. */
 export interface TcpConnectorOptions extends TcpClientOptions {
+  /** Connects over TLS, and only to members of the client's group. */
+  readonly tls?: TlsOptions | undefined;
+  /** Maps the address of a replica to the address to connect to. Defaults to DNS alone. */
+  readonly resolve?: AddressResolver | undefined;
   /** Defaults to the system clock. */
   readonly clock?: Clock;
   /** Defaults to a logger that discards everything. */
@@ -72,7 +79,7 @@ export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): 
   const { connectionsMax } = parseNumericOptions(
     listenerRanges,
     options,
-    ['allowPlaintext'],
+    ['allowPlaintext', 'tls'],
     prefix,
   );
   const resolve = (limits: ClientTransportLimits): ResolvedListenerSettings => {
@@ -84,7 +91,7 @@ export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): 
       frameBytesMax: { ...listenerRanges.frameBytesMax, default: frameBytesMax },
       sendQueueBytesMax: { ...listenerRanges.sendQueueBytesMax, default: sendQueueBytesMax },
     };
-    return validateSettings(parseNumericOptions(ranges, options, ['allowPlaintext']));
+    return validateSettings(parseNumericOptions(ranges, options, ['allowPlaintext', 'tls']));
   };
   // Fail early on options that are invalid regardless of the replica's limits.
   resolve({ frameBytesMax: 1, sendQueueBytesMax: 1 });
@@ -93,7 +100,9 @@ export function parseListenerOptions(options: TcpListenerOptions, prefix = ''): 
 
 /** Throws RSL_INVALID_OPTION. */
 export function parseConnectorOptions(options: TcpConnectorOptions): ConnectorSettings {
-  return validateSettings(parseNumericOptions(connectorRanges, options, ['clock', 'logger']));
+  return validateSettings(
+    parseNumericOptions(connectorRanges, options, ['clock', 'logger', 'resolve', 'tls']),
+  );
 }
 
 function validateSettings<Numbers extends ConnectorSettings>(numbers: Numbers): Numbers {

@@ -10,6 +10,7 @@ import type {
   Factory,
   ProcessContext,
 } from '@rsl/core';
+import { InvalidOptionError } from '@rsl/core';
 import type { Transport } from '@rsl/core/protocol';
 import { PeerTransport } from '@rsl/peering';
 import {
@@ -24,10 +25,18 @@ import {
   type TcpOptions,
   type TcpSettings,
 } from './options.ts';
+import {
+  remoteSecurity,
+  type Security,
+  SecurityOptions,
+  type SecuritySource,
+  type SecuritySpec,
+} from './security-options.ts';
 import { SharedPort, type SharedPortData, SharedPortRoute } from './shared-port.ts';
 import * as connector from './tcp-client-connector.ts';
 import * as listener from './tcp-client-listener.ts';
 import { createTcpBackend } from './tcp-backend.ts';
+import type { TlsControl } from './tls/api.ts';
 
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
 export type {
@@ -36,6 +45,15 @@ export type {
   TcpListenerOptions,
 } from './client-options.ts';
 export type { TcpEndpointOptions, TcpOptions } from './options.ts';
+export type * from './tls/api.ts';
+export {
+  type AcceptedConnection,
+  type DialTlsOptions,
+  dialTls,
+  type TlsAcceptor,
+  type TlsAcceptorOptions,
+  tlsAcceptor,
+} from './tls/standalone.ts';
 
 /** Provides cumulative event counters. The package README lists their names. */
 export interface CounterSource {
@@ -51,17 +69,22 @@ export interface TcpClientListener extends ClientListener, CounterSource {
   readonly limits: ClientTransportLimits;
 }
 /** The client's end of its connections, returned by {@link tcpConnector}. */
-export interface TcpClientConnector extends ClientConnector, CounterSource {}
+export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {}
 
 /**
  * Returns a factory for a TCP transport between replicas. Throws RSL_INVALID_OPTION if `listen` is
  * invalid. The factory's `open` starts listening, or rejects with RSL_LISTEN_FAILED.
  */
-export function tcp(listen: string | TcpOptions): Factory<TcpTransport, ProcessContext> {
+export function tcp(
+  listen: string | TcpOptions,
+): Factory<TcpTransport, ProcessContext> & TlsControl {
   const settings = parseTcpOptions(listen);
+  const security = new SecurityOptions(typeof listen === 'string' ? {} : listen, 'member');
+  const options: RemoteOptions = { options: settings.rawOptions, security: security.spec };
   return {
-    open: (context) => PeerTransport.open({ ...settings, backend: createTcpBackend() }, context),
-    remote: { module: import.meta.url, name: 'tcp', options: settings.rawOptions },
+    ...transportFactory(settings, security),
+    ...security.control,
+    remote: { module: import.meta.url, name: 'remoteTcp', options },
   };
 }
 
@@ -72,20 +95,24 @@ export function tcp(listen: string | TcpOptions): Factory<TcpTransport, ProcessC
 export function tcpListener(
   address: string,
   options: TcpListenerOptions = {},
-): Factory<TcpClientListener> {
+): Factory<TcpClientListener> & TlsControl {
   const settings = parseListenerOptions(options);
-  const { allowPlaintext = false } = options;
-  const listen = parseListenAddress({ listen: address, allowPlaintext }, 'tcpListener');
+  const { allowPlaintext = false, tls } = options;
+  const listen = parseListenAddress({ listen: address, allowPlaintext, tls }, 'tcpListener');
+  const source = new SecurityOptions({ tls }, 'member');
   return {
+    ...source.control,
     open: (context) =>
       listener.TcpClientListener.open(settings, context, (clients) =>
-        listener.openClientPort(clients, listen),
+        openWithSecurity(source, context, (security) =>
+          listener.openClientPort(clients, listen, security),
+        ),
       ),
   };
 }
 
 /** The two factories that share the port of a {@link tcpEndpoint}. */
-export interface TcpEndpoint {
+export interface TcpEndpoint extends TlsControl {
   /** Listens on the port. Pass it to `startReplica`, `openRuntime` or `lanes`. */
   readonly transport: Factory<TcpTransport, ProcessContext>;
   /**
@@ -104,12 +131,16 @@ export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
   const settings = parseTcpOptions(options, 'tcpEndpoint');
   const { clients = {}, ...peerOptions }: TcpEndpointOptions = settings.rawOptions;
   const clientSettings = parseListenerOptions(clients, 'clients.');
+  if ((clients as TcpListenerOptions).tls !== undefined)
+    throw new InvalidOptionError('clients.tls', 'the port is shared; set `tls` for all of it');
+  const security = new SecurityOptions(typeof options === 'string' ? {} : options, 'member');
   const port = SharedPort.create(clientSettings.connectionsMax);
-  const remoteOptions = { options: peerOptions, port: port.data };
+  const remote: RemoteOptions = { options: peerOptions, security: security.spec, port: port.data };
   return {
+    ...security.control,
     transport: {
-      ...sharedTransport(settings, port),
-      remote: { module: import.meta.url, name: 'remoteTcpEndpoint', options: remoteOptions },
+      ...transportFactory(settings, security, port),
+      remote: { module: import.meta.url, name: 'remoteTcp', options: remote },
     },
     clients: {
       open: (context) =>
@@ -120,18 +151,48 @@ export function tcpEndpoint(options: string | TcpEndpointOptions): TcpEndpoint {
   };
 }
 
-/** Recreates the transport of a {@link tcpEndpoint} on a worker; see `Factory.remote`. */
-export function remoteTcpEndpoint(data: unknown): Factory<TcpTransport, ProcessContext> {
-  const { options, port } = data as { readonly options: TcpOptions; readonly port: SharedPortData };
-  return sharedTransport(parseTcpOptions(options), new SharedPort(port));
+interface RemoteOptions {
+  readonly options: TcpOptions;
+  readonly security: SecuritySpec | undefined;
+  readonly port?: SharedPortData;
 }
 
-function sharedTransport(
+/** Recreates a transport of {@link tcp} or {@link tcpEndpoint} on a worker; see `Factory.remote`. */
+export function remoteTcp(data: unknown): Factory<TcpTransport, ProcessContext> {
+  const { options, port, security } = data as RemoteOptions;
+  const sharedPort = port && new SharedPort(port);
+  return transportFactory(parseTcpOptions(options), remoteSecurity(security), sharedPort);
+}
+
+function transportFactory(
   settings: TcpSettings,
-  port: SharedPort,
+  source: SecuritySource,
+  port?: SharedPort,
 ): Factory<TcpTransport, ProcessContext> {
-  const backend = createTcpBackend((context) => new SharedPortRoute(port, context));
-  return { open: (context) => PeerTransport.open({ ...settings, backend }, context) };
+  return {
+    open: (context) =>
+      openWithSecurity(source, context, async (security) => {
+        const backend = createTcpBackend(security, port && ((c) => new SharedPortRoute(port, c)));
+        const transport = await PeerTransport.open({ ...settings, backend }, context);
+        if (security.tls) security.tls.renewConnections = () => transport.renewLinks();
+        return transport;
+      }),
+  };
+}
+
+/** Whatever `open` returns must close `security` when it closes. */
+async function openWithSecurity<T>(
+  source: SecuritySource,
+  context: ProcessContext,
+  open: (security: Security) => Promise<T>,
+): Promise<T> {
+  const security = await source.open(context);
+  try {
+    return await open(security);
+  } catch (error) {
+    security.close();
+    throw error;
+  }
 }
 
 /**

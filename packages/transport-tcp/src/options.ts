@@ -11,12 +11,17 @@ import {
   peeringRanges,
 } from '@rsl/peering';
 import type { TcpListenerOptions } from './client-options.ts';
+import type { AddressResolver, TlsOptions } from './tls/api.ts';
 
-/** Options for {@link tcp}. They are plain data, so they can be passed to a worker thread. */
+/** Options for {@link tcp}. */
 export interface TcpOptions {
   /** `127.0.0.1:7001`, `[::1]:7001` or `db1.example:7001`. Port 0 picks a free port. */
   readonly listen: string;
-  /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
+  /** Encrypts and authenticates all connections, as in `{ key, cert, ca }`. */
+  readonly tls?: TlsOptions | undefined;
+  /** Maps the address of a peer to the address to connect to. Defaults to DNS alone. */
+  readonly resolve?: AddressResolver | undefined;
+  /** Allows a non-loopback address without `tls`. */
   readonly allowPlaintext?: boolean;
   /** Maximum inbound connections across all groups. A peer process uses two. Defaults to 256. */
   readonly connectionsMax?: number;
@@ -36,16 +41,17 @@ export interface TcpOptions {
   readonly reconnectDelayMsMax?: number;
 }
 
-/** Options for {@link tcpEndpoint}. Those of {@link TcpOptions} apply to peers. */
+/** Options for {@link tcpEndpoint}. Except for `tls`, those of {@link TcpOptions} apply to peers. */
 export interface TcpEndpointOptions extends TcpOptions {
   /** The limits and timeouts of client connections. */
-  readonly clients?: TcpListenerOptions;
+  readonly clients?: Omit<TcpListenerOptions, 'tls'>;
 }
 
-/** Validated options, with defaults applied. `rawOptions` recreates the transport on a worker. */
+/** Validated options, with defaults applied. */
 export interface TcpSettings {
   readonly listen: HostPort;
   readonly settings: PeeringSettings;
+  /** Recreates the transport on a worker. It lacks `tls` and `resolve`, which get there later. */
   readonly rawOptions: TcpOptions;
 }
 
@@ -58,16 +64,18 @@ export function parseTcpOptions(
   if (typeof options !== 'object' || options === null) {
     throw new InvalidOptionError('listen', "expected an address such as '127.0.0.1:7001'");
   }
-  const otherNames = ['listen', 'allowPlaintext', ...(factoryName === 'tcp' ? [] : ['clients'])];
+  const otherNames = ['listen', 'allowPlaintext', 'resolve', 'tls'];
+  if (factoryName === 'tcpEndpoint') otherNames.push('clients');
   const settings = parseNumericOptions(peeringRanges, options, otherNames);
   const listen = parseListenAddress(options, factoryName);
   validatePeeringSettings(settings);
-  return { settings, listen, rawOptions: { ...options } };
+  const { resolve: _, tls, ...rest } = options;
+  return { settings, listen, rawOptions: { ...rest, ...(tls && { allowPlaintext: true }) } };
 }
 
-/** Requires loopback unless `allowPlaintext` is set. `factoryName` is for the error's advice. */
+/** Requires loopback without `tls` or `allowPlaintext`. `factoryName` is for the advice. */
 export function parseListenAddress(
-  { listen, allowPlaintext }: TcpOptions,
+  { listen, allowPlaintext, tls }: TcpOptions,
   factoryName: string,
 ): HostPort {
   const address = typeof listen === 'string' ? parseAddress(listen) : undefined;
@@ -77,13 +85,12 @@ export function parseListenAddress(
       `must be host:port or [IPv6]:port with a port from 0 to 65535, got ${JSON.stringify(listen)}`,
     );
   }
-  if (!isLoopback(address.host) && allowPlaintext !== true) {
+  if (!isLoopback(address.host) && allowPlaintext !== true && tls === undefined) {
     throw new InvalidOptionError(
       'listen',
       `${formatAddress(address)} can be reached from other machines, but traffic is neither ` +
-        'encrypted nor authenticated. If the network is trusted, use ' +
-        `${formatPlaintextCall(factoryName, formatAddress(address))}; otherwise listen on ` +
-        'loopback behind a tunnel (WireGuard or a TLS proxy)',
+        'encrypted nor authenticated. Pass tls: { key, cert, ca }, or, if the network is ' +
+        `trusted, use ${formatPlaintextCall(factoryName, formatAddress(address))}`,
     );
   }
   return address;

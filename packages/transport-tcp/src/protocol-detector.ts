@@ -3,21 +3,36 @@
  * client has connected. It works on any duplex stream, not only on a TCP socket.
  */
 import type { Duplex } from 'node:stream';
+import type { ClientIdentity } from '@rsl/core';
 import type { HandshakeContext } from '@rsl/peering';
+import type { TlsSession } from './tls/session.ts';
+
+/** The group for which a port with TLS has checked a client, and who the client is. */
+export interface CheckedClient {
+  readonly group: string;
+  readonly identity: ClientIdentity | undefined;
+}
 
 /** An accepted connection whose bytes are all still unread. */
 export interface Inbound {
-  readonly stream: Duplex & { readonly remoteAddress?: string | undefined };
+  readonly stream: Duplex & {
+    readonly remoteAddress?: string | undefined;
+    readonly security?: TlsSession;
+  };
   /** The other end, as `host:port`. */
   readonly remote: string;
   /** How much of the handshake timeout the connection has used. */
   readonly waitedMs: number;
+  readonly client?: CheckedClient | undefined;
 }
 
 /** A reason to refuse a connection, and the reply that explains it in the sender's protocol. */
 export interface Refusal {
   readonly reason: string;
   readonly reply: Uint8Array;
+  /** What to log instead of `reason`. */
+  readonly detail?: string;
+  readonly isLogged?: true;
 }
 
 export type Protocol = 'peer' | 'client' | 'unknown';
@@ -55,11 +70,11 @@ export class ProtocolDetector {
     this.#route = route;
   }
 
-  add(stream: Inbound['stream'], remote: string): void {
+  add(stream: Inbound['stream'], remote: string, waitedMs = 0): void {
     const { counters, time } = this.#context;
     counters.increment('accepts');
     if (this.#acceptedAtMs.size >= this.#streamsMax) this.#dropOldest();
-    const acceptedAtMs = time.nowMs;
+    const acceptedAtMs = time.nowMs - waitedMs;
     this.#acceptedAtMs.set(stream, acceptedAtMs);
     stream.on('error', () => {}); // A `close` event follows.
     stream.once('close', () => this.#acceptedAtMs.delete(stream));
@@ -84,7 +99,7 @@ export class ProtocolDetector {
   tick(): void {
     const { counters, settings, time } = this.#context;
     for (const [stream, acceptedAtMs] of this.#acceptedAtMs) {
-      if (time.nowMs - acceptedAtMs < settings.handshakeTimeoutMs) return;
+      if (time.nowMs - acceptedAtMs < settings.handshakeTimeoutMs) continue;
       counters.increment('handshakesTimedOut');
       this.#drop(stream);
     }
@@ -94,8 +109,9 @@ export class ProtocolDetector {
     for (const stream of this.#acceptedAtMs.keys()) this.#drop(stream);
   }
 
-  #refuse(stream: Inbound['stream'], { reason, reply }: Refusal): void {
-    this.#report(stream, reason);
+  #refuse(stream: Inbound['stream'], { detail, isLogged, reason, reply }: Refusal): void {
+    if (isLogged) this.#context.counters.increment(`refused.${reason}`);
+    else this.#report(stream, reason, detail);
     // Closing with unread data would reset the connection and could discard the reply.
     let discardedBytes = 0;
     stream.on('data', ({ length }: Buffer) => {
@@ -117,11 +133,15 @@ export class ProtocolDetector {
     stream.destroy();
   }
 
-  #report({ remoteAddress: remote = 'unknown' }: Inbound['stream'], reason: string): void {
+  #report(
+    { remoteAddress: remote = 'unknown' }: Inbound['stream'],
+    reason: string,
+    detail = reason,
+  ): void {
     const { counters, log } = this.#context;
     counters.increment(`refused.${reason}`);
     // Clients are refused as a matter of course while a replica starts or stops.
     const level = reason === 'not-serving' ? 'info' : 'warn';
-    log.writeLimited(level, reason, { remote }, `refused a connection: ${reason}`);
+    log.writeLimited(level, reason, { remote }, `refused a connection: ${detail}`);
   }
 }

@@ -5,7 +5,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { ListenError } from '@rsl/core';
-import { type HandshakeContext, lingerMs } from '@rsl/peering';
+import { groupBytesMax, type HandshakeContext, lingerMs } from '@rsl/peering';
 import { type ClientRefusalReason, refuseClient } from './client-handshake.ts';
 import type { Inbound, Refusal } from './protocol-detector.ts';
 import { StreamRelay } from './stream-relay.ts';
@@ -20,7 +20,7 @@ export interface SharedPortData {
   readonly clientsMax: number;
 }
 
-/** The index of each 32-bit word of the shared memory. The address follows these words. */
+/** The index of each 32-bit word of the shared memory. The address and group follow them. */
 const word = {
   /** The number of the open client listener, or 0. Each listener has a relay of its own. */
   listener: 0,
@@ -30,8 +30,10 @@ const word = {
   lastNumber: 2,
   /** The length of the bound address, or 0 while no transport listens. */
   addressBytes: 3,
+  /** The length of the name of the listener's group, or 0 while there is no listener. */
+  groupBytes: 4,
 } as const;
-const wordsBytes = 16;
+const wordsBytes = 20;
 /** Holds any host name that can be resolved, and a port. */
 const addressBytesMax = 1_024;
 
@@ -41,15 +43,17 @@ export class SharedPort {
   localListener: TcpClientListener | undefined;
   readonly #words: Int32Array;
   readonly #address: Buffer;
+  readonly #group: Buffer;
 
   constructor(data: SharedPortData) {
     this.data = data;
     this.#words = new Int32Array(data.memory, 0, wordsBytes / 4);
-    this.#address = Buffer.from(data.memory, wordsBytes);
+    this.#address = Buffer.from(data.memory, wordsBytes, addressBytesMax);
+    this.#group = Buffer.from(data.memory, wordsBytes + addressBytesMax);
   }
 
   static create(clientsMax: number): SharedPort {
-    const memory = new SharedArrayBuffer(wordsBytes + addressBytesMax);
+    const memory = new SharedArrayBuffer(wordsBytes + addressBytesMax + groupBytesMax);
     return new SharedPort({ name: `rsl-tcp-${randomUUID()}`, memory, clientsMax });
   }
 
@@ -60,6 +64,11 @@ export class SharedPort {
 
   set address(address: string) {
     Atomics.store(this.#words, word.addressBytes, this.#address.write(address));
+  }
+
+  /** The group of the open client listener, or ''. */
+  get group(): string {
+    return this.#group.toString('utf8', 0, Atomics.load(this.#words, word.groupBytes));
   }
 
   get listenerNumber(): number {
@@ -89,12 +98,13 @@ export class SharedPort {
       throw new ListenError(address, new Error('the endpoint already has an open client listener'));
     }
     const number = this.nextNumber();
-    const relay = new StreamRelay(this.relayName(number), (stream, remote) => {
+    const relay = new StreamRelay(this.relayName(number), (stream, remote, client) => {
       // The transport checks first, so this listener refuses only if it has just begun to close.
-      if (listener.admit({ stream, remote, waitedMs: 0 }) !== undefined) stream.destroy();
+      if (listener.admit({ stream, remote, waitedMs: 0, client }) !== undefined) stream.destroy();
       else listener.context.counters.increment('accepts');
     });
     this.localListener = listener;
+    Atomics.store(this.#words, word.groupBytes, this.#group.write(listener.group));
     Atomics.store(this.#words, word.listener, number);
     return {
       address,
@@ -104,6 +114,7 @@ export class SharedPort {
         Atomics.store(this.#words, word.isServing, 0);
         await connectionsClosed;
         Atomics.store(this.#words, word.listener, 0);
+        Atomics.store(this.#words, word.groupBytes, 0);
         this.localListener = undefined;
         relay.close();
       },
@@ -126,6 +137,10 @@ export class SharedPortRoute implements ClientRoute {
 
   get clientsMax(): number {
     return this.#port.data.clientsMax;
+  }
+
+  get group(): string {
+    return this.#port.group;
   }
 
   onListening(address: string): void {
@@ -164,7 +179,7 @@ export class SharedPortRoute implements ClientRoute {
     this.#relay?.streams.close();
   }
 
-  #forward({ stream, remote }: Inbound): ClientRefusalReason | undefined {
+  #forward({ client, stream, remote }: Inbound): ClientRefusalReason | undefined {
     const port = this.#port;
     const { listenerNumber } = port;
     if (listenerNumber === 0 || !port.isServing) return 'not-serving';
@@ -174,7 +189,7 @@ export class SharedPortRoute implements ClientRoute {
     }
     const { streams } = this.#relay;
     if (streams.size >= this.clientsMax) return 'too-many-connections';
-    streams.forward(port.nextNumber(), stream, remote);
+    streams.forward(port.nextNumber(), stream, remote, client);
     return undefined;
   }
 }

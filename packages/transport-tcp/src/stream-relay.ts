@@ -4,9 +4,15 @@
  */
 import { Duplex } from 'node:stream';
 import { BroadcastChannel } from 'node:worker_threads';
+import type { CheckedClient } from './protocol-detector.ts';
 
 type RelayMessage = { readonly id: number } & (
-  | { readonly kind: 'open'; readonly remote: string; readonly host: string | undefined }
+  | {
+      readonly kind: 'open';
+      readonly remote: string;
+      readonly host: string | undefined;
+      readonly client: CheckedClient | undefined;
+    }
   | { readonly kind: 'data'; readonly bytes: Uint8Array }
   /** The reader has consumed this many more bytes. */
   | { readonly kind: 'consumed'; readonly count: number }
@@ -103,13 +109,16 @@ export class StreamRelay {
   readonly #streams = new Map<number, RelayedStream>();
   #isClosed = false;
 
-  constructor(name: string, onStream?: (stream: RelayedStream, remote: string) => void) {
+  constructor(
+    name: string,
+    onStream?: (stream: RelayedStream, remote: string, client?: CheckedClient) => void,
+  ) {
     this.#channel = new BroadcastChannel(name);
     this.#channel.onmessage = (event) => {
       const message = (event as { readonly data: RelayMessage }).data;
       if (this.#isClosed) return;
       if (message.kind === 'open') {
-        onStream?.(this.#addStream(message.id, message.host), message.remote);
+        onStream?.(this.#addStream(message.id, message.host), message.remote, message.client);
         return;
       }
       this.#streams.get(message.id)?.receive(message);
@@ -130,9 +139,10 @@ export class StreamRelay {
     id: number,
     socket: Duplex & Partial<Pick<RelayedStream, 'remoteAddress'>>,
     remote: string,
+    client?: CheckedClient,
   ): void {
     const host = socket.remoteAddress;
-    this.#post({ kind: 'open', id, remote, host });
+    this.#post({ kind: 'open', id, remote, host, client });
     const stream = this.#addStream(id, host);
     socket.on('error', (error) => stream.destroy(error));
     socket.once('close', () => {

@@ -1,5 +1,5 @@
 /** Dials and accepts TCP sockets, both between replicas and between clients and replicas. */
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { ListenError } from '@rsl/core';
 import {
   Connection,
@@ -17,16 +17,20 @@ import {
   type TransportBackend,
 } from '@rsl/peering';
 import { refuseClient } from './client-handshake.ts';
+import { DialedSocket, type DialTarget, keepAliveDelayMs } from './dialed-socket.ts';
 import { type Inbound, ProtocolDetector, type Refusal, type Router } from './protocol-detector.ts';
+import type { Security } from './security-options.ts';
+import { TlsHandshakes } from './tls/handshakes.ts';
+import { screenPlaintextPort, screenTlsPort } from './tls/screening.ts';
 
-/** An outbound connection reuses one receive buffer, which halves the cost of a read. */
-const receiveBufferBytes = 64 * 1024;
-const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 };
+const socketOptions = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveDelayMs };
 
 /** Takes the clients that connect to a transport's port. */
 export interface ClientRoute {
   /** The most clients that can be connected at once. */
   readonly clientsMax: number;
+  /** The group whose clients are served, or '' if there is none at the moment. */
+  readonly group: string;
   onListening(address: string): void;
   admit(inbound: Inbound): Refusal | undefined;
   tick(): void;
@@ -36,25 +40,30 @@ export interface ClientRoute {
 
 /** Without `createClientRoute`, the port refuses clients. */
 export function createTcpBackend(
+  security: Security,
   createClientRoute?: (context: HandshakeContext) => ClientRoute,
 ): TransportBackend {
   return {
     name: 'tcp',
     createListener: (context, handler) =>
-      createPeerListener(context, handler, createClientRoute?.(context)),
-    dial,
+      createPeerListener(context, handler, security, createClientRoute?.(context)),
+    // A link serves many groups, so each join checks the group and ID in the certificate.
+    dial: (address, ...rest) => dial({ address, security, group: undefined }, ...rest),
+    onGroupOpened: (group, id) => security.tls?.checkOwnIdentity(group, id),
   };
 }
 
 function createPeerListener(
   context: TransportContext,
   handler: HandshakeHandler<Handshake>,
+  security: Security,
   clients: ClientRoute | undefined,
 ): PeerListener {
   const pending = new PendingHandshakes(context, handler);
   // Even if all clients connect at once, `handshakesMax` places remain for peers.
   const unidentifiedMax = context.settings.handshakesMax + (clients?.clientsMax ?? 0);
-  const listener = new SocketListener(context, unidentifiedMax, (protocol, inbound) => {
+  const port = { security, clientGroup: () => clients?.group ?? '' };
+  const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
     if (protocol === 'client') return clients ? clients.admit(inbound) : refuseClient('peer-port');
     startHandshake(pending, inbound);
     return undefined;
@@ -82,50 +91,74 @@ function createPeerListener(
 export function startHandshake<Hello>(
   pending: PendingHandshakes<Hello>,
   { stream, remote, waitedMs }: Inbound,
-): void {
+): Connection<Hello> | undefined {
   const connection = pending.admit(stream, remote, waitedMs);
-  if (connection === undefined) return;
+  if (connection === undefined) return undefined;
   // Pass a plain Uint8Array: receivers copy frames with `slice`, but `Buffer.slice` never copies.
   stream.on('data', ({ buffer, byteOffset, length }: Buffer) =>
     connection.receive(new Uint8Array(buffer, byteOffset, length)),
   );
   stream.resume();
+  return connection;
 }
 
 /** Resolves the host name on every call, so that a replica can move to another machine. */
 export function dial<Hello>(
-  address: HostPort,
+  target: DialTarget,
   protocol: ConnectionProtocol<Hello>,
   context: ConnectionContext,
   owner: ConnectionOwner<Hello>,
   onConnect: (connection: Connection<Hello>) => void,
 ): Connection<Hello> {
-  const socket = connect({
-    host: address.host,
-    port: address.port,
-    ...socketOptions,
-    onread: {
-      buffer: new Uint8Array(receiveBufferBytes),
-      callback(length, buffer) {
-        connection.receive(length === buffer.length ? buffer : buffer.subarray(0, length));
-        return true;
-      },
-    },
-  });
-  const connection = new Connection(socket, formatAddress(address), protocol, context, owner);
+  const socket = new DialedSocket(target, (bytes) => connection.receive(bytes));
+  const remote = formatAddress(target.address);
+  const connection: Connection<Hello> = new Connection(socket, remote, protocol, context, owner);
   socket.once('connect', () => onConnect(connection));
   return connection;
 }
 
-/** Listens on a port, and routes each connection by its first bytes. */
+/** How a port treats TLS. */
+export interface PortSecurity {
+  readonly security: Security;
+  /** Returns the group whose clients the port serves, or '' if there is none at the moment. */
+  clientGroup(): string;
+}
+
+/** Listens on a port, and routes each connection by its first bytes. Closes `port.security`. */
 export class SocketListener {
   readonly #server: Server;
   readonly #context: HandshakeContext;
   readonly #detector: ProtocolDetector;
+  readonly #security: Security;
+  readonly #tlsHandshakes: TlsHandshakes | undefined;
 
-  constructor(context: HandshakeContext, unidentifiedMax: number, route: Router) {
+  constructor(
+    context: HandshakeContext,
+    unidentifiedMax: number,
+    port: PortSecurity,
+    route: Router,
+  ) {
+    const { counters, settings, time } = context;
+    const { tls } = port.security;
     this.#context = context;
-    this.#detector = new ProtocolDetector(context, unidentifiedMax, route);
+    this.#security = port.security;
+    this.#detector = new ProtocolDetector(context, unidentifiedMax, (protocol, inbound) => {
+      if (tls === undefined)
+        return screenPlaintextPort(protocol, inbound) ?? route(protocol, inbound);
+      const group = port.clientGroup();
+      const client = { group, identity: inbound.stream.security?.clientOf(group) };
+      return (
+        screenTlsPort(tls, protocol, inbound, group) ?? route(protocol, { ...inbound, client })
+      );
+    });
+    this.#tlsHandshakes =
+      tls &&
+      new TlsHandshakes(tls, {
+        handshakesMax: unidentifiedMax,
+        handshakeTimeoutMs: settings.handshakeTimeoutMs,
+        time,
+        count: (event) => counters.increment(event),
+      });
     this.#server = createServer({ ...socketOptions }, (socket) => this.#onSocket(socket));
   }
 
@@ -144,11 +177,15 @@ export class SocketListener {
   }
 
   tick(): void {
+    this.#security.tls?.tick();
+    this.#tlsHandshakes?.tick();
     this.#detector.tick();
   }
 
   /** Resolves once the connections that were routed have closed too. */
   close(): Promise<void> {
+    this.#tlsHandshakes?.close();
+    this.#security.close();
     this.#detector.close();
     return new Promise((resolve) => {
       this.#server.close(() => resolve());
@@ -157,7 +194,11 @@ export class SocketListener {
 
   #onSocket(socket: Socket): void {
     const { remoteAddress: host = 'unknown', remotePort: port = 0 } = socket;
-    this.#detector.add(socket, formatAddress({ host, port }));
+    const remote = formatAddress({ host, port });
+    if (this.#tlsHandshakes === undefined) return this.#detector.add(socket, remote);
+    this.#tlsHandshakes.add(socket, remote, (stream, waitedMs) =>
+      this.#detector.add(stream, remote, waitedMs),
+    );
   }
 
   #onAcceptError(error: Error): void {

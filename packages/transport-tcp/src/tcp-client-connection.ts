@@ -2,6 +2,7 @@
 import {
   type ClientConnection,
   type ClientConnectionEvents,
+  type ClientIdentity,
   type ClientTransportLimits,
   ConnectError,
   FrameError,
@@ -15,7 +16,7 @@ import {
   type DialFailure,
   type SendQueue,
 } from '@rsl/peering';
-import { type ClientHello, refusalDescriptions } from './client-handshake.ts';
+import { type ClientHello, describeClientRefusal } from './client-handshake.ts';
 
 /** The listener or connector that a connection belongs to. */
 export interface ClientConnectionOwner {
@@ -29,6 +30,7 @@ export interface ClientConnectionOwner {
 
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
+  readonly identity: ClientIdentity | undefined;
   readonly #owner: ClientConnectionOwner;
   #events: ClientConnectionEvents | undefined;
   #connection: Connection<ClientHello> | undefined;
@@ -36,8 +38,9 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   #phase: 'dialing' | 'open' | 'closed' = 'dialing';
   #frameBytesMax: number;
 
-  constructor(remote: string, owner: ClientConnectionOwner) {
+  constructor(remote: string, owner: ClientConnectionOwner, identity?: ClientIdentity) {
     this.remote = remote;
+    this.identity = identity;
     this.#owner = owner;
     this.#frameBytesMax = owner.limits.frameBytesMax;
   }
@@ -97,8 +100,12 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
 
   /** Ends an attempt to connect that has lasted `timeoutMs`. */
   timeOut(timeoutMs: number): void {
-    const phase = this.#connection?.hasSentHandshake === true ? 'connected' : 'connecting';
+    const phase = this.#connection?.dialPhase ?? 'connecting';
     this.#failDial(describeDialTimeout(phase, timeoutMs));
+  }
+
+  get isOutdated(): boolean {
+    return this.#connection?.security?.isOutdated === true;
   }
 
   tick(): void {
@@ -108,7 +115,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     if (hello.refusal !== undefined) {
       this.#owner.context.counters.increment(`refusedBy.${hello.refusal}`);
-      this.#failDial({ reason: hello.refusal, description: refusalDescriptions[hello.refusal] });
+      this.#failDial(describeClientRefusal(hello.refusal));
       return;
     }
     this.markOpen(connection, hello);

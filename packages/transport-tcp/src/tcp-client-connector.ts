@@ -9,7 +9,6 @@ import {
   stderrLogger,
 } from '@rsl/core';
 import {
-  type HostPort,
   type HandshakeContext,
   parseAddress,
   createClientConnectionContext,
@@ -18,17 +17,11 @@ import {
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
 import { ClientHelloReader, encodeClientHello } from './client-handshake.ts';
 import { parseConnectorOptions, type TcpConnectorOptions } from './client-options.ts';
+import type { DialTarget } from './dialed-socket.ts';
+import { type Security, SecurityOptions } from './security-options.ts';
+import { systemClock } from './system-clock.ts';
 import { dial } from './tcp-backend.ts';
-
-const systemClock: Clock = {
-  nowMs: () => performance.now(),
-  wallMs: () => Date.now(),
-  everyMs(periodMs, tick) {
-    const timer = setInterval(tick, periodMs);
-    return () => clearInterval(timer);
-  },
-  defer: (run) => void setImmediate(run),
-};
+import type { TlsControl } from './tls/api.ts';
 
 interface DialEvents extends ClientConnectionEvents {
   open(): void;
@@ -37,6 +30,9 @@ interface DialEvents extends ClientConnectionEvents {
 export class TcpClientConnector implements ClientConnector, ClientConnectionOwner {
   readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
+  readonly reloadTls: TlsControl['reloadTls'];
+  readonly tlsStatus: TlsControl['tlsStatus'];
+  readonly #security: Security;
   readonly #clock: Clock;
   readonly #connections = new Set<TcpClientConnection>();
   /** Connections that have not completed their handshake. */
@@ -49,15 +45,21 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     this.#clock = options.clock ?? systemClock;
     const { logger = stderrLogger } = options;
     this.context = createClientConnectionContext(settings, this.#clock, logger);
+    const securityOptions = new SecurityOptions(options, 'client');
+    this.reloadTls = securityOptions.control.reloadTls;
+    this.tlsStatus = securityOptions.control.tlsStatus;
+    this.#security = securityOptions.open({ clock: this.#clock, logger });
+    const { tls } = this.#security;
+    if (tls !== undefined) tls.renewConnections = async () => this.#closeOutdated();
   }
 
-  connect(address: string, events: DialEvents): ClientConnection {
+  connect(address: string, events: DialEvents, group?: string): ClientConnection {
     const client = new TcpClientConnection(address, this);
     client.setEventHandlers(events);
     this.#connections.add(client);
     const target = parseAddress(address);
     if (target === undefined || target.port === 0) this.#rejectAddress(client, address);
-    else this.#dial(client, target, events);
+    else this.#dial(client, { address: target, security: this.#security, group }, events);
     return client;
   }
 
@@ -65,12 +67,18 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     return this.context.counters.read();
   }
 
+  /** The client reconnects and resends its requests, so the new certificate applies at once. */
+  #closeOutdated(): void {
+    for (const client of this.#connections)
+      if (client.isOutdated) client.fail(new Error('reconnecting with new TLS settings'));
+  }
+
   #rejectAddress(client: TcpClientConnection, address: string): void {
     const message = `must be host:port or [IPv6]:port (port 1 to 65535), got '${address}'`;
     this.#clock.defer(() => client.fail(new InvalidOptionError('address', message)));
   }
 
-  #dial(client: TcpClientConnection, target: HostPort, events: DialEvents): void {
+  #dial(client: TcpClientConnection, target: DialTarget, events: DialEvents): void {
     const { context, limits } = this;
     const { time, counters, settings } = context;
     this.#stopTicking ??= this.#clock.everyMs(tickMs, () => this.#tick());
@@ -97,6 +105,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   #tick(): void {
     const { time, sockets, counters, settings } = this.context;
     time.tick();
+    this.#security.tls?.tick();
     for (const [client, { deadlineMs }] of this.#dialing) {
       if (time.nowMs < deadlineMs) continue;
       counters.increment('handshakesTimedOut');

@@ -2,6 +2,7 @@
 import type {
   ClientConnection,
   ClientConnectionEvents,
+  ClientIdentity,
   ClientListener,
   ClientTransportLimits,
   OpenContext,
@@ -9,15 +10,12 @@ import type {
 import { FrameError, InvalidOptionError } from '@rsl/core';
 import {
   type Connection,
-  encodeHandshake,
   formatAddress,
   type HandshakeHandler,
   type HandshakeContext,
   type HostPort,
   createClientConnectionContext,
   PendingHandshakes,
-  protocolVersion,
-  refusalReasons,
   tickMs,
 } from '@rsl/peering';
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
@@ -29,7 +27,9 @@ import {
   refuseClient,
 } from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
-import type { Inbound, Refusal } from './protocol-detector.ts';
+import type { Inbound } from './protocol-detector.ts';
+import { refusePeer } from './refuse-peer.ts';
+import type { Security } from './security-options.ts';
 import { SocketListener, startHandshake } from './tcp-backend.ts';
 
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
@@ -47,9 +47,12 @@ export interface ClientSource {
 export async function openClientPort(
   clients: TcpClientListener,
   address: HostPort,
+  security: Security,
 ): Promise<ClientSource> {
-  const port = new SocketListener(clients.context, clients.connectionsMax, (protocol, inbound) => {
-    if (protocol === 'peer') return refusePeer();
+  const { connectionsMax, context, group } = clients;
+  const portSecurity = { security, clientGroup: () => group };
+  const port = new SocketListener(context, connectionsMax, portSecurity, (protocol, inbound) => {
+    if (protocol === 'peer') return refusePeer('client-port');
     const reason = clients.admit(inbound);
     return reason === undefined ? undefined : refuseClient(reason);
   });
@@ -61,27 +64,14 @@ export async function openClientPort(
   };
 }
 
-function refusePeer(): Refusal {
-  const reply = encodeHandshake({
-    kind: 'refusal',
-    reason: refusalReasons['client-port'].code,
-    versionMin: protocolVersion,
-    versionMax: protocolVersion,
-    lane: 'votes',
-    flags: 0,
-    frameBytesMax: 0,
-    link: 0,
-    processId: '0'.repeat(16),
-  });
-  return { reason: 'client-port', reply };
-}
-
 export class TcpClientListener
   implements ClientListener, HandshakeHandler<ClientHello>, ClientConnectionOwner
 {
   readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
   readonly connectionsMax: number;
+  readonly group: string;
+  readonly #identities = new WeakMap<Connection<ClientHello>, ClientIdentity>();
   readonly #pending: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
   readonly #stopTicking: () => void;
@@ -89,7 +79,8 @@ export class TcpClientListener
   #accept: AcceptHandler | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(settings: ResolvedListenerSettings, { clock, logger }: OpenContext) {
+  private constructor(settings: ResolvedListenerSettings, { clock, group, logger }: OpenContext) {
+    this.group = group;
     this.limits = settings;
     this.context = createClientConnectionContext(settings, clock, logger);
     this.connectionsMax = settings.connectionsMax;
@@ -125,9 +116,13 @@ export class TcpClientListener
 
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
   admit(inbound: Inbound): ClientRefusalReason | undefined {
-    const reason = this.refusalReason();
-    if (reason === undefined) startHandshake(this.#pending, inbound);
-    return reason;
+    const { group = this.group, identity } = inbound.client ?? {};
+    // A shared port may have checked the certificate just before this listener was opened.
+    const reason = group === this.group ? this.refusalReason() : 'not-serving';
+    if (reason !== undefined) return reason;
+    const connection = startHandshake(this.#pending, inbound);
+    if (connection && identity) this.#identities.set(connection, identity);
+    return undefined;
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -160,7 +155,11 @@ export class TcpClientListener
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     if (hello.refusal !== undefined) throw new FrameError('expected a hello, got a refusal');
-    const client = new TcpClientConnection(connection.remote, this);
+    const client = new TcpClientConnection(
+      connection.remote,
+      this,
+      this.#identities.get(connection),
+    );
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));
     client.markOpen(connection, hello);

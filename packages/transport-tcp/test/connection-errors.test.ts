@@ -6,7 +6,7 @@ import { silentLogger, startReplica } from '@rsl/core';
 import { DigestMachine, memoryLog } from '@rsl/core/testing';
 import { describeDialError } from '@rsl/peering';
 import { afterEach, expect, test } from 'vitest';
-import { tcp, tcpEndpoint } from '../src/index.ts';
+import { type TcpEndpoint, tcp, tcpEndpoint } from '../src/index.ts';
 import {
   closeAllClients,
   createTestConnector,
@@ -70,7 +70,7 @@ test('tells a DNS failure from other network errors', () => {
   expect(reasonOf({ code: 'ETIMEDOUT', syscall: 'connect' })).toBe('timeout');
 });
 
-async function start(self: number, transport = tcp('127.0.0.1:0')) {
+async function start(self: number, transport: TcpEndpoint['transport'] = tcp('127.0.0.1:0')) {
   const opened = await transport.open(createPortContext({ seed: self }));
   const replica = await startReplica({
     group: 'test',

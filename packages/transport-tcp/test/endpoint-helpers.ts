@@ -1,5 +1,5 @@
 /** Opens the transport of a `tcpEndpoint` the way that a replica does. */
-import { remoteTcpEndpoint, type TcpEndpoint, type TcpTransport } from '../src/index.ts';
+import { remoteTcp, type TcpEndpoint, type TcpTransport } from '../src/index.ts';
 import { createPortContext } from './context.ts';
 
 /** A `relayed` transport is recreated from cloned options, as it is on a worker thread. */
@@ -19,7 +19,7 @@ export async function openTransport(
   context = createPortContext(),
 ): Promise<TcpTransport> {
   const factory =
-    mode === 'direct' ? transport : remoteTcpEndpoint(structuredClone(transport.remote?.options));
+    mode === 'direct' ? transport : remoteTcp(structuredClone(transport.remote?.options));
   return closeAfterTest(await factory.open(context));
 }
 

@@ -59,9 +59,9 @@ test('validates options immediately, and states the allowed range', () => {
 test('describes itself in a form that can be cloned to another thread', async () => {
   const port = tcp({ listen: '127.0.0.1:0', connectionsMax: 10 });
   const { module, name, options } = structuredClone(port.remote) ?? expect.unreachable();
-  expect(name).toBe('tcp');
+  expect(name).toBe('remoteTcp');
   expect(module).toMatch(/^file:/);
-  expect(tcp(options as TcpOptions).remote).toEqual(port.remote);
+  expect(options).toEqual({ options: { listen: '127.0.0.1:0', connectionsMax: 10 } });
 });
 
 test('port 0 picks a free port, which the address reports', async (context) => {

@@ -15,7 +15,7 @@ import {
   type Handshake,
   writeEnvelope,
 } from '@rsl/peering';
-import { type TcpOptions, type TcpTransport, tcp } from '../src/index.ts';
+import { type TcpOptions, type TcpTransport, type TlsControl, tcp } from '../src/index.ts';
 import { createPortContext, type LogLine, realClock } from './context.ts';
 
 /** The deadline only detects a hang. */
@@ -101,7 +101,7 @@ export const storeOf = (id: number): string => id.toString(16).padStart(16, '0')
 export async function openTestPeer(
   id: number,
   peerOptions: TestPeerOptions = {},
-): Promise<TestPeer> {
+): Promise<TestPeer & TlsControl> {
   const {
     listen = '127.0.0.1:0',
     group = 'test',
@@ -125,7 +125,8 @@ export async function openTestPeer(
   opened.push(transport);
   lastInstance += 1;
   const local = { group, id, store: store ?? storeOf(id), instance: instance ?? lastInstance };
-  return new TestPeer(transport, local, logLines);
+  const { reloadTls, tlsStatus } = port;
+  return Object.assign(new TestPeer(transport, local, logLines), { reloadTls, tlsStatus });
 }
 
 export async function waitUntilConnected(first: TestPeer, second: TestPeer): Promise<void> {

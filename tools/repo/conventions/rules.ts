@@ -27,6 +27,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
   'packages/transport-tcp': ['@rsl/core', '@rsl/peering'],
   'apps/bench': [
     '@rsl/addon',
+    '@rsl/certificates',
     '@rsl/core',
     '@rsl/log-file',
     '@rsl/log-nvm',

@@ -81,7 +81,7 @@ export async function startBenchReplica(options: BenchReplicaOptions): Promise<B
     ],
     logger: { ...silentLogger, error: (...args) => console.error(`replica ${id}`, ...args) },
   });
-  const listen = tcpListener('127.0.0.1:0');
+  const listen = tcpListener('127.0.0.1:0', { tls: workload.tls?.members[id - 1] });
   const { address } = await serveClients(replica, { listen, stateMachine: machine });
   return {
     id,
@@ -103,7 +103,8 @@ function createLog({ assumesPmem: assumePmem, store }: Workload, path: string): 
 }
 
 function createTransport(options: BenchReplicaOptions): Factory<Transport, ProcessContext> {
-  const { listen, sharedKey, workload } = options;
+  const { id, listen, sharedKey, workload } = options;
   if (workload.transport === 'rdma') return rdma({ listen, sharedKey });
-  return workload.transport === 'memory' ? memoryTransport(network, listen) : tcp(listen);
+  if (workload.transport === 'memory') return memoryTransport(network, listen);
+  return tcp({ listen, tls: workload.tls?.members[id - 1] });
 }

@@ -105,7 +105,7 @@ function connectSessions(addresses: readonly string[], workload: Workload): read
       group: server?.name ?? defaultGroupName,
       addresses: usesAnyReplica ? [addresses[i % addresses.length] as string] : addresses,
       connectTo: usesAnyReplica ? 'any' : 'leader',
-      connector: tcpConnector(),
+      connector: tcpConnector({ tls: workload.tls?.client }),
     }),
   );
 }

@@ -15,7 +15,8 @@ import {
   WriteScheduler,
 } from './write-scheduler.ts';
 import type { ConnectionContext } from './context.ts';
-import type { SocketLike } from './socket-like.ts';
+import type { DialPhase } from './dial-failure.ts';
+import type { SocketLike, SocketSecurity } from './socket-like.ts';
 
 /** Once this many bytes are queued, they are written immediately instead of at the next flush. */
 const flushBytes = 64 * 1024;
@@ -63,6 +64,8 @@ export class Connection<Hello = Handshake> {
   #writing: WriteBatch | undefined;
   #writesStarted = 0;
   #writesFinished = 0;
+  /** The number of ticks since the last write began. */
+  #writeTicks = 0;
   #flushScheduled = false;
   readonly #liveness: LivenessMonitor;
   /** The socket's `writableLength` at the last tick. */
@@ -123,9 +126,21 @@ export class Connection<Hello = Handshake> {
     this.#socket.once('close', listener);
   }
 
-  /** A dialer sends its handshake once it is connected, so this also shows that it got that far. */
-  get hasSentHandshake(): boolean {
-    return this.#hasSentHandshake;
+  get dialPhase(): DialPhase {
+    // A dialer sends its handshake once it is connected.
+    return this.#hasSentHandshake ? 'connected' : (this.#socket.dialPhase ?? 'connecting');
+  }
+
+  get security(): SocketSecurity | undefined {
+    return this.#socket.security;
+  }
+
+  /**
+   * Whether the kernel's buffer was full during the last write. A TLS write always completes in the
+   * next iteration of the event loop or later, so it must have outlasted two ticks to show that.
+   */
+  get #wasWriteBlocked(): boolean {
+    return this.security?.isEncrypted !== true || this.#writeTicks >= 2;
   }
 
   sendHandshake(bytes: Uint8Array): void {
@@ -176,7 +191,9 @@ export class Connection<Hello = Handshake> {
     const { nowMs } = this.#context.time;
     // Our ping may be stuck behind a slow write, so write progress also shows that the peer is up.
     const unsentBytes = this.#socket.writableLength;
-    if (unsentBytes < this.#unsentBytes) this.#liveness.recordActivity(nowMs);
+    const isProgress = unsentBytes < this.#unsentBytes && this.security?.isEncrypted !== true;
+    if (isProgress) this.#liveness.recordActivity(nowMs);
+    this.#writeTicks += 1;
     this.#unsentBytes = unsentBytes;
     if (this.#paused) {
       // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
@@ -310,6 +327,7 @@ export class Connection<Hello = Handshake> {
     if (batch === undefined) return;
     this.#writing = batch;
     this.#writesStarted += 1;
+    this.#writeTicks = 0;
     this.#context.counters.bytesOut += batch.bytes;
     this.#context.counters.writes += 1;
     this.#writeChunks(batch, this.#onWritten);
@@ -339,7 +357,7 @@ export class Connection<Hello = Handshake> {
     if (this.#closed || this.#writesFinished !== this.#writesStarted || this.#writing === undefined)
       return;
     // The kernel's buffer was full and has drained, so the peer must be reading.
-    this.#liveness.recordActivity(this.#context.time.nowMs);
+    if (this.#wasWriteBlocked) this.#liveness.recordActivity(this.#context.time.nowMs);
     this.#completeWrite();
     this.#write();
     if (!this.#closed) this.#scheduler.emitDrains();

@@ -7,6 +7,19 @@ export interface DialFailure {
   readonly description: string;
 }
 
+/** `connected` means that the other end accepted the connection and only its hello is missing. */
+export type DialPhase = 'resolving' | 'connecting' | 'tls' | 'connected';
+
+/** A failure that the network has already classified. Its message is the description. */
+export class DialError extends Error {
+  readonly reason: ConnectFailureReason;
+
+  constructor(reason: ConnectFailureReason, description: string, options?: ErrorOptions) {
+    super(description, options);
+    this.reason = reason;
+  }
+}
+
 const shownBytesMax = 48;
 
 /** The first bytes of a connection belong to none of the RSL protocols. */
@@ -38,6 +51,7 @@ export function escapeText(text: string, unsafe = /\p{C}/gu): string {
 export function describeDialError(error: NodeJS.ErrnoException | undefined): DialFailure {
   const closed = 'closed the connection during the handshake';
   if (error === undefined) return { reason: 'closed', description: closed };
+  if (error instanceof DialError) return { reason: error.reason, description: error.message };
   if (error instanceof ForeignProtocolError) {
     return { reason: 'not-rsl', description: `not an RSL server: it sent ${error.firstBytes}` };
   }
@@ -59,11 +73,13 @@ export function describeDialError(error: NodeJS.ErrnoException | undefined): Dia
   return { reason: code === 'ETIMEDOUT' ? 'timeout' : 'unreachable', description };
 }
 
-/** `phase` is `connected` if the other end accepted the connection but sent no handshake. */
-export function describeDialTimeout(phase: 'connecting' | 'connected', ms: number): DialFailure {
-  const description =
-    phase === 'connecting'
-      ? `timed out: no connection within ${ms} ms`
-      : `timed out: accepted the connection but did not answer within ${ms} ms`;
-  return { reason: 'timeout', description };
+const stalledPhases: Readonly<Record<DialPhase, string>> = {
+  resolving: 'the resolve hook did not answer',
+  connecting: 'no connection',
+  tls: 'accepted the connection but did not complete the TLS handshake',
+  connected: 'accepted the connection but did not answer',
+};
+
+export function describeDialTimeout(phase: DialPhase, ms: number): DialFailure {
+  return { reason: 'timeout', description: `timed out: ${stalledPhases[phase]} within ${ms} ms` };
 }

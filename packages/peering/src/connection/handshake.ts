@@ -48,6 +48,23 @@ export const refusalReasons = {
   'own-process': { code: 11, description: 'the process dialed its own address' },
   'group-already-joined': { code: 12, description: 'another replica of the group uses this link' },
   'client-port': { code: 13, description: 'this port accepts only clients' },
+  'tls-required': { code: 32, description: 'the port accepts only TLS; set the tls option' },
+  'tls-version': { code: 33, description: 'peers must use TLS 1.3' },
+  'no-certificate': { code: 34, description: 'a TLS certificate is required; set tls.cert' },
+  'certificate-expired': {
+    code: 35,
+    description: 'the TLS certificate or its CA has expired, or is not valid yet',
+  },
+  'certificate-untrusted': {
+    code: 36,
+    description: 'the TLS certificate is neither signed by a trusted CA nor pinned',
+  },
+  'wrong-certificate': {
+    code: 37,
+    description: 'the TLS certificate belongs to another member, client or group',
+  },
+  'not-authorized': { code: 38, description: 'the authorize hook refused the TLS certificate' },
+  'authorize-failed': { code: 39, description: 'the authorize hook failed' },
 } as const;
 
 export type RefusalReason = keyof typeof refusalReasons;

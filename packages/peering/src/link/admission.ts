@@ -131,6 +131,26 @@ export function reportJoinRefused(
   else context.log.writeLimited(level, key, fields, error.message);
 }
 
+/**
+ * Checks that the certificate on `connection` belongs to replica `id` of `group`. Otherwise counts,
+ * logs and returns the problem.
+ */
+export function checkCertificate(
+  { remote, security }: Connection,
+  group: string,
+  id: number,
+  { counters, log }: TransportContext,
+): { readonly reason: RefusalReason; readonly detail: string } | undefined {
+  const problem = security?.checkMember(group, id);
+  if (problem === undefined) return undefined;
+  const { detail, reason } = problem;
+  counters.increment(`refused.${reason}`);
+  const fields = { code: 'RSL_PEER_REFUSED', group, peer: id, remote, reason };
+  const message = `refused ${remote}: ${escapeText(detail)}`;
+  log.writeLimited('warn', `${security?.fingerprint} ${reason}`, fields, message);
+  return problem;
+}
+
 /** Counts and logs a peer's refusal of, or invalid reply to, our hello or (if given) `join`. */
 export function reportRefusedByPeer(
   remote: string,

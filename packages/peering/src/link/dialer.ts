@@ -35,7 +35,8 @@ export interface DialerOwner {
   readonly linkDeps: LinkDeps;
   /** The peer accepted our hello on `votes`, a link's first connection. Returns the link to use. */
   onWelcome(votes: Connection, welcome: Handshake, address: HostPort): Link | undefined;
-  linkTo(processId: string): Link | undefined;
+  /** Returns the link to the process that answered on `connection`, if there is one. */
+  linkTo(processId: string, connection: Connection): Link | undefined;
 }
 
 /** Dials only while a subscriber is waiting for a link, with backoff between attempts. */
@@ -90,7 +91,7 @@ export class Dialer implements ConnectionOwner {
     const attempt = this.#attempt;
     if (attempt !== undefined && this.#nowMs >= attempt.deadlineMs) {
       const { handshakeTimeoutMs } = this.#owner.linkDeps.context.settings;
-      const phase = attempt.connection.hasSentHandshake ? 'connected' : 'connecting';
+      const phase = attempt.connection.dialPhase;
       this.#failAttempt(describeDialTimeout(phase, handshakeTimeoutMs).description);
     }
     this.#dialIfDue();
@@ -159,7 +160,7 @@ export class Dialer implements ConnectionOwner {
     const reasonName = refusalReasonOf(reason) ?? `reason ${reason}`;
     const { context } = this.#owner.linkDeps;
     reportRefusedByPeer(connection.remote, reasonName, context);
-    const link = reasonName === 'connected' ? this.#owner.linkTo(processId) : undefined;
+    const link = reasonName === 'connected' ? this.#owner.linkTo(processId, connection) : undefined;
     if (link === undefined) {
       this.#failAttempt(describeRefusal(reasonName));
       return;

@@ -8,6 +8,7 @@ import type { Connection } from '../connection/connection.ts';
 import type { Handshake } from '../connection/handshake.ts';
 import type { LinkDeps } from './admission.ts';
 import type { Link } from './link.ts';
+import { LinkRenewal } from './link-renewal.ts';
 import { RemoteProcess, type RemoteProcessOwner } from './remote-process.ts';
 import { Dialer, type DialerOwner, type DialerSubscriber } from './dialer.ts';
 
@@ -18,9 +19,14 @@ export interface Tickable {
 /** A link (or a group's use of it) that lasts this long resets the reconnect backoff. */
 export const stableAfterMs = 1_000;
 
+/** A process ID is only a claim, so it must not affect a link with another certificate. */
+const processKeyOf = (processId: string, { security }: Connection): string =>
+  `${processId} ${security?.fingerprint}`;
+
 export class LinkManager implements RemoteProcessOwner, DialerOwner {
   readonly linkDeps: LinkDeps;
   readonly onIncomingJoin: (join: IncomingJoin) => void;
+  readonly renewal: LinkRenewal;
   readonly #processes = new Map<string, RemoteProcess>();
   readonly #dialers = new Map<string, Dialer>();
   readonly #ticking = new Set<Tickable>(); // The targets of `scheduleTicks`.
@@ -28,6 +34,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
   constructor(linkDeps: LinkDeps, onIncomingJoin: (join: IncomingJoin) => void) {
     this.linkDeps = linkDeps;
     this.onIncomingJoin = onIncomingJoin;
+    this.renewal = new LinkRenewal(linkDeps.context, this.#processes);
   }
 
   /** Returns the shared dialer for an address. The subscriber must later `release` the dialer. */
@@ -41,7 +48,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
 
   /** Takes over an inbound connection whose first handshake message (`hello`) is valid. */
   onHello(connection: Connection, hello: Handshake): void {
-    this.#getOrAddProcess(hello.processId).onHello(connection, hello);
+    this.#getOrAddProcess(hello.processId, connection).onHello(connection, hello);
   }
 
   /** Calls `target.tick()` on every tick, until it returns 'idle'. */
@@ -54,10 +61,11 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
       if (dialer.isInUse) dialer.tick();
       else this.#dialers.delete(key);
     }
-    for (const [processId, remote] of this.#processes) {
+    for (const [key, remote] of this.#processes) {
       remote.tick();
-      if (remote.isUnused) this.#processes.delete(processId);
+      if (remote.isUnused) this.#processes.delete(key);
     }
+    this.renewal.tick();
     for (const target of this.#ticking) if (target.tick() === 'idle') this.#ticking.delete(target);
   }
 
@@ -65,6 +73,7 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
   close(): void {
     for (const dialer of this.#dialers.values()) dialer.close();
     for (const remote of this.#processes.values()) remote.close();
+    this.renewal.stop();
     this.#dialers.clear();
     this.#processes.clear();
   }
@@ -73,11 +82,11 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
 
   /** Takes over an outbound connection whose `hello` was answered with a valid `welcome`. */
   onWelcome(voteLane: Connection, welcome: Handshake, address: HostPort): Link {
-    return this.#getOrAddProcess(welcome.processId).onWelcome(voteLane, welcome, address);
+    return this.#getOrAddProcess(welcome.processId, voteLane).onWelcome(voteLane, welcome, address);
   }
 
-  linkTo(processId: string): Link | undefined {
-    return this.#processes.get(processId)?.link;
+  linkTo(processId: string, connection: Connection): Link | undefined {
+    return this.#processes.get(processKeyOf(processId, connection))?.link;
   }
 
   onLinkUp(link: Link): void {
@@ -90,11 +99,12 @@ export class LinkManager implements RemoteProcessOwner, DialerOwner {
     for (const dialer of this.#dialers.values()) dialer.onLinkClosed(link, outcome, reason);
   }
 
-  #getOrAddProcess(processId: string): RemoteProcess {
-    const existing = this.#processes.get(processId);
+  #getOrAddProcess(processId: string, connection: Connection): RemoteProcess {
+    const key = processKeyOf(processId, connection);
+    const existing = this.#processes.get(key);
     if (existing !== undefined) return existing;
     const remote = new RemoteProcess(processId, this);
-    this.#processes.set(processId, remote);
+    this.#processes.set(key, remote);
     return remote;
   }
 }

@@ -109,6 +109,10 @@ export class Link implements ConnectionOwner, ChannelLink {
     return this.#bulk === undefined;
   }
 
+  get upChannelCount(): number {
+    return [...this.#channels.values()].filter(({ phase }) => phase === 'up').length;
+  }
+
   uptimeMs(nowMs: number): number {
     return this.#upSinceMs === undefined ? 0 : nowMs - this.#upSinceMs;
   }

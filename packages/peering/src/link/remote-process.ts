@@ -147,6 +147,8 @@ export class RemoteProcess implements ConnectionOwner, LinkOwner, ProbeOwner {
       return `refused by ${bulk.remote}: ${refusalReasonOf(reply.reason) ?? reply.reason}`;
     }
     if (reply.processId !== this.processId) return 'the bulk lane reached a different process';
+    if (bulk.security?.fingerprint !== link.votes.security?.fingerprint)
+      return 'the two lanes have different certificates';
     return checkWelcome(reply, { lane: 'bulk', number: link.number });
   }
 

@@ -10,7 +10,7 @@ import { tickMs } from '../connection/pause-tolerant-clock.ts';
 import type { IncomingJoin } from '../link/channel.ts';
 import { PeerEndpoint } from './peer-endpoint.ts';
 import { groupBytesMax } from '../connection/framing.ts';
-import { checkJoin, reportJoinRefused } from '../link/admission.ts';
+import { checkCertificate, checkJoin, reportJoinRefused } from '../link/admission.ts';
 import { isStoreId } from '../link/join-codec.ts';
 import { LinkManager } from '../link/link-manager.ts';
 import type { PeeringSettings } from '../options.ts';
@@ -86,12 +86,18 @@ export class PeerTransport implements Transport {
       this.#endpoints.delete(group);
     });
     this.#endpoints.set(group, endpoint);
+    this.#links.linkDeps.backend.onGroupOpened?.(group, local.id);
     return endpoint;
   }
 
   /** Cumulative counters, listed in the README of @rsl/transport-tcp. */
   counters(): Readonly<Record<string, number>> {
     return { ...this.#context.counters.read(), ...this.#links.linkDeps.backend.counters?.() };
+  }
+
+  /** Reopens the links whose security is outdated, one at a time. */
+  renewLinks(): Promise<void> {
+    return this.#links.renewal.start();
   }
 
   close(): Promise<void> {
@@ -110,6 +116,9 @@ export class PeerTransport implements Transport {
   /** A join is a peer's request to use a link for one group. Routes it to the group's endpoint. */
   #routeJoin(join: IncomingJoin): void {
     const { group, link, peer } = join;
+    // This comes first, so that a false claim learns nothing and cannot disturb the real replica.
+    const problem = checkCertificate(link.votes, group, peer.id, this.#context);
+    if (problem !== undefined) return link.refuse(join, problem.reason);
     const endpoint = this.#endpoints.get(group);
     const refusal = endpoint === undefined ? 'no-such-group' : checkJoin(peer, endpoint.local);
     if (refusal === undefined && endpoint !== undefined) {

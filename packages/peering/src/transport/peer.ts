@@ -12,7 +12,12 @@ import type { HostPort } from '../address.ts';
 import { Backoff } from '../backoff.ts';
 import type { Channel, ChannelLink, ChannelOwner, IncomingJoin } from '../link/channel.ts';
 import { type RefusalReason, refusalReasonOf } from '../connection/handshake.ts';
-import { describeRefusal, reportRefusedByPeer, reportJoinRefused } from '../link/admission.ts';
+import {
+  checkCertificate,
+  describeRefusal,
+  reportRefusedByPeer,
+  reportJoinRefused,
+} from '../link/admission.ts';
 import type { JoinIdentity, Responder } from '../link/join-codec.ts';
 import { stableAfterMs, type LinkManager } from '../link/link-manager.ts';
 import type { TransportContext } from '../connection/context.ts';
@@ -192,6 +197,11 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     if (this.#closed || this.#dialer === undefined) return;
     if (this.#channel !== undefined || this.#outboundJoin !== undefined) return;
     invariant(() => link.isUp, 'peering-19 a join is sent only on a link that is up');
+    const { context, local } = this.#owner;
+    // Check before joining: a pending join would make us hold back that of the real replica.
+    const problem = checkCertificate(link.votes, local.group, this.id, context);
+    if (problem !== undefined)
+      return this.#scheduleRetry(`TLS verification failed: ${problem.detail}`);
     this.#outboundJoin = link.join(this.#owner.local, this.id, this);
     this.#owner.scheduleTicks(this);
   }

@@ -1,0 +1,72 @@
+/**
+ * Reopens the links whose security is outdated, such as those that were made with our previous
+ * certificate. Otherwise they would all close at once when its CA is no longer trusted. It closes
+ * one link at a time and waits for its groups to reconnect, so the other peers stay reachable.
+ */
+import type { TransportContext } from '../connection/context.ts';
+import type { Link } from './link.ts';
+import type { RemoteProcess } from './remote-process.ts';
+
+interface Renewal {
+  readonly processId: string;
+  readonly remote: string;
+  /** The number of channels to the process that were up before its link was closed. */
+  readonly channelCount: number;
+  readonly deadlineMs: number;
+}
+
+export class LinkRenewal {
+  readonly #context: TransportContext;
+  readonly #processes: ReadonlyMap<string, RemoteProcess>;
+  /** Only links that existed at the request, so that a peer cannot keep the renewal going. */
+  readonly #remaining = new Set<Link>();
+  #current: Renewal | undefined;
+  #onDone: (() => void)[] = [];
+
+  constructor(context: TransportContext, processes: ReadonlyMap<string, RemoteProcess>) {
+    this.#context = context;
+    this.#processes = processes;
+  }
+
+  /** Resolves when the links have been reopened, or when one of them has failed to come back. */
+  start(): Promise<void> {
+    for (const { link } of this.#processes.values())
+      if (link?.votes.security?.isOutdated === true) this.#remaining.add(link);
+    if (this.#remaining.size === 0 && this.#current === undefined) return Promise.resolve();
+    return new Promise((resolve) => void this.#onDone.push(resolve));
+  }
+
+  tick(): void {
+    if (this.#onDone.length === 0) return;
+    const { log, settings, time } = this.#context;
+    const current = this.#current;
+    if (current !== undefined && this.#countChannels(current.processId) < current.channelCount) {
+      if (time.nowMs < current.deadlineMs) return;
+      // The peers may refuse the new settings. The remaining links then keep this replica going.
+      const message = 'a peer did not reconnect after TLS was reloaded; keeping the other links';
+      log.writeLimited('warn', 'renewal', { remote: current.remote }, message);
+      return this.stop();
+    }
+    for (const { link, processId } of this.#processes.values()) {
+      if (link === undefined || !this.#remaining.delete(link)) continue;
+      const channelCount = this.#countChannels(processId);
+      const deadlineMs = time.nowMs + settings.handshakeTimeoutMs;
+      this.#current = { processId, remote: link.votes.remote, channelCount, deadlineMs };
+      return link.abort('reconnecting with new TLS settings');
+    }
+    this.stop();
+  }
+
+  stop(): void {
+    this.#current = undefined;
+    this.#remaining.clear();
+    for (const resolve of this.#onDone.splice(0)) resolve();
+  }
+
+  #countChannels(processId: string): number {
+    let count = 0;
+    for (const remote of this.#processes.values())
+      if (remote.processId === processId) count += remote.link?.upChannelCount ?? 0;
+    return count;
+  }
+}

@@ -1,0 +1,156 @@
+/**
+ * An outbound socket that takes several steps to open: the `resolve` hook, TCP, and TLS. It exists
+ * from the first step on, so that the timeout and the closing of its connection cover them all.
+ */
+import { EventEmitter } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import {
+  DialError,
+  type DialPhase,
+  formatAddress,
+  type HostPort,
+  type SocketLike,
+} from '@rsl/peering';
+import type { Security } from './security-options.ts';
+import { dialMember, explainTlsError } from './tls/dial.ts';
+import type { TlsSession } from './tls/session.ts';
+
+/** An outbound connection reuses one receive buffer, which halves the cost of a read. */
+const receiveBufferBytes = 64 * 1024;
+export const keepAliveDelayMs = 10_000;
+
+export interface DialTarget {
+  readonly address: HostPort;
+  readonly security: Security;
+  /** With TLS, the group that the other end must be a member of. Undefined allows any group. */
+  readonly group: string | undefined;
+}
+
+/** Emits `connect` once it can be written to. */
+export class DialedSocket extends EventEmitter implements SocketLike {
+  security: TlsSession | undefined;
+  dialPhase: DialPhase = 'connecting';
+  readonly #onBytes: (bytes: Uint8Array) => void;
+  #socket: Socket | undefined;
+  #isClosed = false;
+
+  /** The bytes passed to `onBytes` are valid only during the call. */
+  constructor(target: DialTarget, onBytes: (bytes: Uint8Array) => void) {
+    super();
+    this.#onBytes = onBytes;
+    const { resolve } = target.security;
+    if (resolve === undefined) {
+      this.#connect(target.address, target);
+      return;
+    }
+    this.dialPhase = 'resolving';
+    resolve(formatAddress(target.address)).then(
+      (resolved) => this.#connect(resolved, target),
+      (cause: Error) =>
+        this.#fail(new DialError('dns', `the resolve hook failed: ${cause.message}`, { cause })),
+    );
+  }
+
+  get remoteAddress(): string | undefined {
+    return this.#socket?.remoteAddress;
+  }
+
+  get writableLength(): number {
+    return this.#socket?.writableLength ?? 0;
+  }
+
+  write(bytes: Uint8Array, callback?: () => void): void {
+    if (this.dialPhase === 'connected') this.#socket?.write(bytes, callback);
+  }
+
+  cork(): void {
+    this.#socket?.cork();
+  }
+
+  uncork(): void {
+    this.#socket?.uncork();
+  }
+
+  pause(): void {
+    this.#socket?.pause();
+  }
+
+  resume(): void {
+    this.#socket?.resume();
+  }
+
+  end(): void {
+    if (this.dialPhase === 'connected') this.#socket?.end();
+    else this.destroy();
+  }
+
+  destroy(): void {
+    if (this.#socket === undefined) process.nextTick(() => this.#onClose());
+    else this.#socket.destroy();
+    this.#isClosed = true;
+  }
+
+  #connect(target: HostPort, { address, group, security: { tls } }: DialTarget): void {
+    if (this.#isClosed) return;
+    this.dialPhase = 'connecting';
+    const remote = formatAddress(address);
+    const onread = {
+      buffer: new Uint8Array(receiveBufferBytes),
+      callback: (length: number, buffer: Uint8Array) => {
+        // Nothing counts before the certificate is verified, and no replica speaks first.
+        if (this.dialPhase !== 'connected') this.#fail(new DialError('not-rsl', spokeFirst));
+        else this.#onBytes(length === buffer.length ? buffer : buffer.subarray(0, length));
+        return true;
+      },
+    };
+    const isTls = tls !== undefined && tls.settings.mode !== 'dial-plaintext';
+    const socket = isTls
+      ? dialMember(tls, {
+          target,
+          remote,
+          group,
+          onread,
+          sendsNotice: true,
+          onSecured: (session) => this.#onOpen(session),
+          onRefused: (error) => this.#onRefused(error),
+        })
+      : connect({ ...target, onread });
+    this.#socket = socket.setNoDelay(true).setKeepAlive(true, keepAliveDelayMs);
+    socket.once('connect', () => {
+      if (isTls) this.dialPhase = 'tls';
+      else this.#onOpen(tls?.trackPlaintext(socket, remote));
+    });
+    socket.on('error', (error) => this.#fail(explainTlsError(error)));
+    socket.on('end', () => this.emit('end'));
+    socket.once('close', () => this.#onClose());
+  }
+
+  #onOpen(session: TlsSession | undefined): void {
+    // The mode may have changed since a plaintext dial began.
+    const problem = session?.checkAnyone();
+    if (problem !== undefined) return this.#fail(new DialError('closed', problem.detail));
+    this.security = session;
+    this.dialPhase = 'connected';
+    this.emit('connect');
+  }
+
+  /** Lets go of the socket, which still has to send the reason before it closes. */
+  #onRefused(error: Error): void {
+    this.#socket = undefined;
+    this.#fail(error);
+  }
+
+  #fail(error: Error): void {
+    if (this.#isClosed) return;
+    this.emit('error', error);
+    this.destroy();
+  }
+
+  #onClose(): void {
+    this.#isClosed = true;
+    this.emit('close');
+    this.removeAllListeners();
+  }
+}
+
+const spokeFirst = 'not an RSL server: it sent data before the handshake';

@@ -1,0 +1,214 @@
+/**
+ * Holds the options `tls` and `resolve` of one factory, on the thread that created it. Everything
+ * that the factory opens, on any thread, gets its TLS settings from here and runs the hooks here.
+ */
+import { randomUUID } from 'node:crypto';
+import { InvalidOptionError } from '@rsl/core';
+import { type HostPort, parseAddress } from '@rsl/peering';
+import { ThreadCalls } from './thread-calls.ts';
+import type {
+  AddressResolver,
+  AuthorizeRequest,
+  TlsControl,
+  TlsIdentity,
+  TlsOptions,
+} from './tls/api.ts';
+import { type Authorize, TlsContext, type TlsEnvironment } from './tls/context.ts';
+import { isIdentity } from './tls/identity.ts';
+import {
+  checkRotation,
+  checkTlsOptionNames,
+  parseTlsOptions,
+  statusOf,
+  type TlsSettings,
+  type TlsUser,
+} from './tls/settings.ts';
+
+/** The TLS state and resolver of one open transport, listener or connector. */
+export interface Security {
+  readonly tls: TlsContext | undefined;
+  readonly resolve: ((address: string) => Promise<HostPort>) | undefined;
+  close(): void;
+}
+
+export interface SecuritySource {
+  open(environment: TlsEnvironment): Security | Promise<Security>;
+}
+
+/** How a worker thread reaches a `SecurityOptions`. It contains no key. */
+export interface SecuritySpec {
+  readonly channel: string;
+}
+
+interface OwnerMethods {
+  attach(argument: undefined): { tls: TlsSettings | undefined; hasResolver: boolean };
+  detach(argument: undefined): void;
+  authorize: Authorize;
+  resolve(address: string): Promise<HostPort>;
+}
+
+interface WorkerMethods {
+  reload(settings: TlsSettings): Promise<void>;
+}
+
+/** Less than the default handshake timeout, so that the error names the hook. */
+const hookTimeoutMs = 3_000;
+/** A worker answers a reload after it has renewed its connections, unless it has crashed. */
+const workerTimeoutMs = 300_000;
+
+export class SecurityOptions implements SecuritySource {
+  readonly control: TlsControl = {
+    reloadTls: (changes) => this.#reload(changes),
+    tlsStatus: () => this.#tls && statusOf(this.#tls.settings),
+  };
+  readonly #user: TlsUser;
+  readonly #resolver: AddressResolver | undefined;
+  readonly #subscribers = new Set<WorkerMethods>();
+  #tls: { readonly options: TlsOptions; readonly settings: TlsSettings } | undefined;
+
+  /** Throws RSL_INVALID_OPTION. */
+  constructor(
+    { resolve, tls }: { tls?: TlsOptions | undefined; resolve?: AddressResolver | undefined },
+    user: TlsUser,
+  ) {
+    if (resolve !== undefined && typeof resolve !== 'function')
+      throw new InvalidOptionError('resolve', `expected a function, got ${typeof resolve}`);
+    this.#user = user;
+    this.#resolver = resolve;
+    if (tls !== undefined) this.#store(tls, parseTlsOptions(tls, user, Date.now()));
+  }
+
+  open(environment: TlsEnvironment): Security {
+    const tls = this.#tls && this.openTls(environment);
+    return {
+      tls,
+      resolve: this.#resolver && ((address) => this.#resolve(address)),
+      close: () => void (tls && this.#subscribers.delete(tls)),
+    };
+  }
+
+  /** Throws RSL_INVALID_OPTION if `tls` is not set. */
+  openTls(environment: TlsEnvironment): TlsContext {
+    if (this.#tls === undefined) throw new InvalidOptionError('tls', 'is required');
+    const authorize: Authorize = (request) => this.#authorize(request);
+    const context = new TlsContext(this.#tls.settings, authorize, environment);
+    this.#subscribers.add(context);
+    return context;
+  }
+
+  /** Cloning the result for a worker reads `channel`, which starts listening for that worker. */
+  get spec(): SecuritySpec | undefined {
+    if (this.#tls === undefined && this.#resolver === undefined) return undefined;
+    const listen = (): string => this.#listenForWorker();
+    return {
+      get channel() {
+        return listen();
+      },
+    };
+  }
+
+  #listenForWorker(): string {
+    const name = `rsl-tcp-${randomUUID()}`;
+    const worker: WorkerMethods = {
+      reload: (settings) =>
+        withTimeout(calls.call('reload', settings), workerTimeoutMs).catch((error: Error) => {
+          if (this.#subscribers.has(worker)) throw error;
+        }),
+    };
+    const methods: OwnerMethods = {
+      attach: () => {
+        this.#subscribers.add(worker);
+        return { tls: this.#tls?.settings, hasResolver: this.#resolver !== undefined };
+      },
+      detach: () => {
+        this.#subscribers.delete(worker);
+        calls.close();
+      },
+      authorize: (request) => this.#authorize(request),
+      resolve: (address) => this.#resolve(address),
+    };
+    const calls = new ThreadCalls<WorkerMethods>(name, methods);
+    calls.unref();
+    return name;
+  }
+
+  async #reload(changes: TlsOptions): Promise<void> {
+    if (this.#tls === undefined) {
+      const problem = 'was not set at the start, so it cannot be reloaded; restart with it';
+      throw new InvalidOptionError('tls', problem);
+    }
+    checkTlsOptionNames(changes);
+    const options = { ...this.#tls.options, ...changes };
+    const settings = parseTlsOptions(options, this.#user, Date.now());
+    if (this.#user === 'member') checkRotation(this.#tls.settings, settings, Date.now());
+    this.#store(options, settings);
+    await Promise.all([...this.#subscribers].map((subscriber) => subscriber.reload(settings)));
+  }
+
+  /** Keeps copies, because the caller may erase or reuse its buffers. */
+  #store(given: TlsOptions, settings: TlsSettings): void {
+    const { authorities, chain, key } = settings;
+    const copies = { key, cert: key && chain.join(''), ca: authorities.map(String) };
+    this.#tls = { options: { ...given, ...copies }, settings };
+  }
+
+  async #authorize(request: AuthorizeRequest): Promise<readonly TlsIdentity[] | undefined> {
+    const hook = this.#tls?.options.authorize;
+    const identities = structuredClone(request.identities);
+    const result: unknown = await runHook(() => hook?.({ ...request, identities }));
+    if (result === true) return request.identities;
+    if (result === false) return undefined;
+    if (Array.isArray(result) && result.every(isIdentity)) return structuredClone(result);
+    throw new Error('it returned neither true, false nor a list of identities');
+  }
+
+  async #resolve(address: string): Promise<HostPort> {
+    const result: unknown = await runHook(() => this.#resolver?.(address));
+    const target = typeof result === 'string' ? parseAddress(result) : undefined;
+    if (target !== undefined && target.port !== 0) return target;
+    const shown = typeof result === 'string' ? `'${result}'` : typeof result;
+    throw new Error(`it returned ${shown} instead of host:port`);
+  }
+}
+
+/** Rejects only with an Error, whatever the hook throws. */
+async function runHook(hook: () => unknown): Promise<unknown> {
+  try {
+    return await withTimeout(Promise.resolve().then(hook), hookTimeoutMs);
+  } catch (cause) {
+    throw cause instanceof Error ? cause : new Error(String(cause));
+  }
+}
+
+function withTimeout<T>(promise: Promise<T>, timeoutMs: number): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const fail = (): void => reject(new Error(`no answer within ${timeoutMs} ms`));
+    const timer = setTimeout(fail, timeoutMs);
+    void promise.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/** The worker's side of `SecurityOptions.spec`. */
+export function remoteSecurity(spec: SecuritySpec | undefined): SecuritySource {
+  if (spec === undefined) return new SecurityOptions({}, 'member');
+  return {
+    async open(environment) {
+      const methods: WorkerMethods = {
+        reload: async (settings) => (await opening).tls?.reload(settings),
+      };
+      const owner = new ThreadCalls<OwnerMethods>(spec.channel, methods);
+      const authorize: Authorize = (request) => owner.call('authorize', request);
+      const opening = owner.call('attach', undefined).then(
+        ({ hasResolver, tls }): Security => ({
+          tls: tls && new TlsContext(tls, authorize, environment),
+          resolve: hasResolver ? (address) => owner.call('resolve', address) : undefined,
+          close() {
+            owner.call('detach', undefined).catch(() => {}); // The owner does not answer.
+            owner.close();
+          },
+        }),
+      );
+      return opening;
+    },
+  };
+}

@@ -1,0 +1,78 @@
+/**
+ * Asynchronous calls in both directions between two threads. It uses a BroadcastChannel: unlike a
+ * MessagePort, its name can be part of a factory's options.
+ */
+import { BroadcastChannel } from 'node:worker_threads';
+
+type Methods<T> = { readonly [Name in keyof T]: (argument: never) => unknown };
+
+type CallMessage = { readonly id: number } & (
+  | { readonly kind: 'call'; readonly name: string; readonly argument: unknown }
+  | { readonly kind: 'result'; readonly value: unknown }
+  | { readonly kind: 'error'; readonly message: string }
+);
+
+/** Bounds the messages that wait for a blocked thread. */
+const pendingCallsMax = 2_048;
+
+/** `Remote` lists the methods of the other end. Their arguments and results must be cloneable. */
+export class ThreadCalls<Remote extends Methods<Remote>> {
+  readonly #channel: BroadcastChannel;
+  readonly #pending = new Map<number, { resolve(value: never): void; reject(e: Error): void }>();
+  #lastId = 0;
+  #isClosed = false;
+
+  constructor(name: string, methods: object) {
+    this.#channel = new BroadcastChannel(name);
+    this.#channel.onmessage = (event) => {
+      const message = (event as { readonly data: CallMessage }).data;
+      if (message.kind === 'call') return void this.#serve(methods, message);
+      const call = this.#pending.get(message.id);
+      this.#pending.delete(message.id);
+      if (message.kind === 'result') call?.resolve(message.value as never);
+      else call?.reject(new Error(message.message));
+    };
+  }
+
+  /** Lets this thread exit while the channel is open. */
+  unref(): void {
+    this.#channel.unref();
+  }
+
+  call<Name extends keyof Remote & string>(
+    name: Name,
+    argument: Parameters<Remote[Name]>[0],
+  ): Promise<Awaited<ReturnType<Remote[Name]>>> {
+    return new Promise((resolve, reject) => {
+      if (this.#isClosed) throw new Error('the transport has closed');
+      if (this.#pending.size >= pendingCallsMax)
+        throw new Error(`${pendingCallsMax} calls are already waiting for a blocked thread`);
+      const id = (this.#lastId += 1);
+      this.#post({ kind: 'call', id, name, argument });
+      this.#pending.set(id, { resolve, reject });
+    });
+  }
+
+  /** Rejects the pending calls. */
+  close(): void {
+    if (this.#isClosed) return;
+    this.#isClosed = true;
+    this.#channel.close();
+    for (const call of this.#pending.values()) call.reject(new Error('the transport has closed'));
+    this.#pending.clear();
+  }
+
+  async #serve(methods: object, call: Extract<CallMessage, { kind: 'call' }>): Promise<void> {
+    const { argument, id, name } = call;
+    try {
+      const method = (methods as Record<string, (argument: unknown) => unknown>)[name];
+      this.#post({ kind: 'result', id, value: await method?.(argument) });
+    } catch (error) {
+      this.#post({ kind: 'error', id, message: (error as Error).message });
+    }
+  }
+
+  #post(message: CallMessage): void {
+    if (!this.#isClosed) this.#channel.postMessage(message);
+  }
+}

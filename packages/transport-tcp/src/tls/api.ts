@@ -1,0 +1,126 @@
+/** The public types of TLS and of the address resolver. */
+import type { KeyObject, X509Certificate } from 'node:crypto';
+import type { Role } from '@rsl/core';
+
+/** Text in PEM format, or the bytes of a file that contains it. */
+export type Pem = string | Uint8Array;
+
+/**
+ * Which connections use TLS. A running group moves from plaintext to TLS through these modes, and
+ * every member completes one step before any member takes the next:
+ *
+ * 1. `dial-plaintext`: accepts both TLS and plaintext, and dials plaintext.
+ * 2. `dial-tls`: accepts both, and dials TLS. It never falls back to plaintext.
+ * 3. `tls-only`: refuses plaintext. Only this mode keeps strangers out.
+ */
+export type TlsMode = 'dial-plaintext' | 'dial-tls' | 'tls-only';
+
+/** Selects certificates. A certificate matches if it has any of the subjects or fingerprints. */
+export interface CertificateMatch {
+  /**
+   * Attributes of the subject, as in `CN=db1.example, O=Example`. Attributes of other types are
+   * ignored. The certificate must also be signed by `ca`.
+   */
+  readonly subject?: string | readonly string[];
+  /** The SHA-256 fingerprint in hex, with or without colons. The certificate needs no CA. */
+  readonly fingerprint?: string | readonly string[];
+}
+
+/** Selects the certificates of one client. */
+export interface ClientCertificateMatch extends CertificateMatch {
+  /** If omitted, the certificate only lets the client connect, and grants no role. */
+  readonly role?: Role;
+}
+
+/** Who the holder of a certificate is. An identity without `group` is valid in every group. */
+export type TlsIdentity = { readonly group?: string | undefined } & (
+  | { readonly kind: 'member'; readonly id: number }
+  | { readonly kind: 'client'; readonly name: string; readonly role?: Role | undefined }
+);
+
+/** The argument of `TlsOptions.authorize`. */
+export interface AuthorizeRequest {
+  /** The certificate of the other end. It is pinned or signed by `ca`, and has not expired. */
+  readonly certificate: X509Certificate;
+  /** The identities that the certificate has without the hook. May be empty. */
+  readonly identities: readonly TlsIdentity[];
+  /** The address of the other end, as `host:port`. */
+  readonly remote: string;
+}
+
+/** `true` keeps the certificate's identities, a list replaces them, and `false` refuses it. */
+export type AuthorizeResult = boolean | readonly TlsIdentity[];
+
+/** The `tls` option. `key`, `cert` and `ca` are enough for mutual TLS. */
+export interface TlsOptions {
+  /** The private key. Only a client that uses a password may omit `key` and `cert`. */
+  readonly key?: Pem | KeyObject | undefined;
+  /** The certificate for `key`, followed by the certificates of any intermediate CAs. */
+  readonly cert?: Pem | undefined;
+  /** Decrypts `key`. */
+  readonly passphrase?: string | undefined;
+  /**
+   * The trusted CAs, which may be intermediate ones. Required unless fingerprints are pinned. The
+   * system's root CAs are never trusted.
+   */
+  readonly ca?: Pem | readonly Pem[] | undefined;
+  /**
+   * The certificates of each member, by ID, in every group. If this option is set, the names
+   * `rsl:member/GROUP/ID` in certificates are ignored.
+   */
+  readonly members?: Readonly<Record<number, CertificateMatch>> | undefined;
+  /**
+   * The certificates of each client, by name, in every group. If this option is set, the names
+   * `rsl:client/GROUP/ROLE/NAME` in certificates are ignored.
+   */
+  readonly clients?: Readonly<Record<string, ClientCertificateMatch>> | undefined;
+  /**
+   * Decides who holds a trusted certificate. It is called for each new connection in either
+   * direction, and again for each open connection after `reloadTls`, always on the thread that
+   * passed it. The connection is refused if the hook throws, rejects, returns anything else than
+   * `true` or a list of identities, or takes more than 3 s.
+   */
+  readonly authorize?:
+    | ((request: AuthorizeRequest) => AuthorizeResult | Promise<AuthorizeResult>)
+    | undefined;
+  /** Defaults to `tls-only`. */
+  readonly mode?: TlsMode | undefined;
+  /** Whether a listener refuses clients that present no certificate. Defaults to true. */
+  readonly requiresClientCertificate?: boolean | undefined;
+  /** How long before `cert` or a CA expires the hourly warnings start. Defaults to 30 days. */
+  readonly expiryWarningMs?: number | undefined;
+}
+
+/** The TLS settings in use. It contains no secrets. */
+export interface TlsStatus {
+  readonly mode: TlsMode;
+  /** The SHA-256 fingerprint of `cert`, in hex with colons. Undefined without `cert`. */
+  readonly fingerprint: string | undefined;
+  /** When `cert`, or an intermediate certificate in it, expires. */
+  readonly expiresAt: Date | undefined;
+  /** When the first of the trusted CAs expires. Undefined without `ca`. */
+  readonly caExpiresAt: Date | undefined;
+}
+
+/** Inspects and changes TLS at run time. */
+export interface TlsControl {
+  /**
+   * Replaces the given TLS options and keeps the others. To remove an option, pass `undefined`.
+   * Connections whose certificate is no longer accepted are closed. Connections to peers that use
+   * the previous `cert`, or plaintext where the mode now dials TLS, are reopened one peer at a
+   * time, and the promise resolves after that.
+   *
+   * Rejects with RSL_INVALID_OPTION, and changes nothing, if `tls` was not set at the start, if an
+   * option is invalid, or if the new options would refuse this member's own certificate.
+   */
+  reloadTls(changes: TlsOptions): Promise<void>;
+  /** Returns undefined if `tls` is not set. */
+  tlsStatus(): TlsStatus | undefined;
+}
+
+/**
+ * Maps the address of a member, as `host:port`, to the address to connect to, in the same format.
+ * It is called for every new connection, on the thread that passed it. If it throws, rejects or
+ * takes more than 3 s, the attempt fails and is retried.
+ */
+export type AddressResolver = (address: string) => string | Promise<string>;

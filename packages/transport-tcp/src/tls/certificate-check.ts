@@ -1,0 +1,84 @@
+/**
+ * Decides whether a certificate chain is trusted. OpenSSL verifies a chain only during a handshake,
+ * so this check repeats the part that can change while a connection is open: the CAs and the time.
+ */
+import type { X509Certificate } from 'node:crypto';
+import type { TlsIdentity } from './api.ts';
+import { findIdentities, type IdentityRules } from './identity.ts';
+import type { TlsProblem } from './refusals.ts';
+
+export interface PresentedChain {
+  readonly certificate: X509Certificate;
+  readonly intermediates: readonly X509Certificate[];
+  /** The code with which OpenSSL rejected the chain, such as `INVALID_PURPOSE`. */
+  readonly opensslError: string | undefined;
+}
+
+export interface Trust {
+  readonly authorities: readonly X509Certificate[];
+  readonly rules: IdentityRules;
+}
+
+export interface Verified {
+  readonly identities: readonly TlsIdentity[];
+  /** The wall time at which the certificate, or a CA that it depends on, expires. */
+  readonly expiresAtMs: number;
+}
+
+export const expiryOf = ({ validTo }: X509Certificate): number => Date.parse(validTo);
+
+export const nameOf = ({ subject }: X509Certificate): string =>
+  JSON.stringify((subject ?? '').replaceAll('\n', ', ').slice(0, 200));
+
+/** Returns a phrase such as `expired at …` if the certificate is not valid at `nowMs`. */
+export function describeInvalidity(
+  certificate: X509Certificate,
+  nowMs: number,
+): string | undefined {
+  const { validFrom, validTo } = certificate;
+  if (!(nowMs < expiryOf(certificate))) return `expired at ${validTo}`;
+  return nowMs >= Date.parse(validFrom) ? undefined : `is not valid before ${validFrom}`;
+}
+
+export function checkChain(
+  { certificate, intermediates, opensslError }: PresentedChain,
+  { authorities, rules }: Trust,
+  nowMs: number,
+): Verified | TlsProblem {
+  const name = `its certificate ${nameOf(certificate)}`;
+  const invalidity = describeInvalidity(certificate, nowMs);
+  if (invalidity !== undefined)
+    return { reason: 'certificate-expired', detail: `${name} ${invalidity}` };
+  const expiresAtMs = findChainExpiry(certificate, intermediates, authorities);
+  if (opensslError === undefined && nowMs < expiresAtMs)
+    return { identities: findIdentities(certificate, rules, 'signed'), expiresAtMs };
+  const pinned = findIdentities(certificate, rules, 'unsigned');
+  if (pinned.length > 0) return { identities: pinned, expiresAtMs: expiryOf(certificate) };
+  if (Number.isFinite(expiresAtMs) && expiresAtMs <= nowMs) {
+    const detail = `a CA of ${name} expired at ${new Date(expiresAtMs).toISOString()}`;
+    return { reason: 'certificate-expired', detail };
+  }
+  const code = opensslError === undefined ? '' : `${opensslError}, `;
+  const details = `(${code}SHA-256 fingerprint ${certificate.fingerprint256})`;
+  const detail = `${name} is neither signed by a trusted CA nor pinned ${details}`;
+  return { reason: 'certificate-untrusted', detail };
+}
+
+const isIssuedBy = (certificate: X509Certificate, issuer: X509Certificate): boolean =>
+  issuer.ca && certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+
+/** Returns when the longest-lived path to one of `authorities` expires, or -Infinity if none. */
+function findChainExpiry(
+  certificate: X509Certificate,
+  intermediates: readonly X509Certificate[],
+  authorities: readonly X509Certificate[],
+): number {
+  const anchors = authorities.filter(
+    (authority) => authority.raw.equals(certificate.raw) || isIssuedBy(certificate, authority),
+  );
+  // Following one issuer, and each at most once, bounds the work for a crafted chain.
+  const issuer = intermediates.find((candidate) => isIssuedBy(certificate, candidate));
+  const remaining = intermediates.filter((candidate) => candidate !== issuer);
+  const viaIssuerMs = issuer ? findChainExpiry(issuer, remaining, authorities) : -Infinity;
+  return Math.min(expiryOf(certificate), Math.max(viaIssuerMs, ...anchors.map(expiryOf)));
+}

@@ -1,0 +1,235 @@
+/**
+ * The TLS state of one open transport, listener or connector. It verifies new connections, closes
+ * open ones that a rotation or the passage of time has made invalid, and warns before an expiry.
+ */
+import { X509Certificate } from 'node:crypto';
+import type { Duplex } from 'node:stream';
+import type { DetailedPeerCertificate, SecureContext, TLSSocket } from 'node:tls';
+import type { Clock, Logger } from '@rsl/core';
+import { RateLimitedLog } from '@rsl/peering';
+import type { AuthorizeRequest, TlsIdentity } from './api.ts';
+import { checkChain, expiryOf, nameOf, type PresentedChain } from './certificate-check.ts';
+import { describeIdentities, describeIdentity, hasMember } from './identity.ts';
+import type { TlsProblem } from './refusals.ts';
+import { TlsSession } from './session.ts';
+import { checkOwnChain, createSecureContextFor, type TlsSettings } from './settings.ts';
+
+/** Runs the user's hook. Resolves with undefined if the hook refuses the certificate. */
+export type Authorize = (request: AuthorizeRequest) => Promise<readonly TlsIdentity[] | undefined>;
+
+export interface TlsEnvironment {
+  readonly clock: Pick<Clock, 'nowMs' | 'wallMs'>;
+  readonly logger: Logger;
+}
+
+const warningIntervalMs = 3_600_000;
+const intermediatesMax = 6;
+/** How many open connections are checked at once, so that a reload does not flood the hook. */
+const recheckedAtOnceMax = 64;
+
+export class TlsContext {
+  /** Called after a reload, to reopen the connections whose session is outdated. */
+  renewConnections: () => Promise<void> = () => Promise.resolve();
+  readonly #authorize: Authorize;
+  readonly #environment: TlsEnvironment;
+  readonly #log: RateLimitedLog;
+  readonly #streams = new Map<TlsSession, Duplex>();
+  #settings: TlsSettings;
+  #secureContext: SecureContext;
+  /** No session expires before this wall time. */
+  #nextExpiryMs = Infinity;
+  #nextWarningMs = 0;
+
+  constructor(settings: TlsSettings, authorize: Authorize, environment: TlsEnvironment) {
+    this.#settings = settings;
+    this.#secureContext = createSecureContextFor(settings);
+    this.#authorize = authorize;
+    this.#environment = environment;
+    this.#log = new RateLimitedLog(environment.logger, () => environment.clock.nowMs());
+    this.tick();
+  }
+
+  get settings(): TlsSettings {
+    return this.#settings;
+  }
+
+  /** The options of a TLS socket. `verify` replaces Node's checks, so that it can say why. */
+  get socketOptions(): { secureContext: SecureContext; rejectUnauthorized: false } {
+    return { secureContext: this.#secureContext, rejectUnauthorized: false };
+  }
+
+  trackPlaintext(stream: Duplex, remote: string): TlsSession {
+    return this.#track(new TlsSession(this, remote, undefined), stream);
+  }
+
+  /**
+   * Examines the certificate once the handshake has completed. `used` is the settings with which
+   * the handshake began. Never rejects: the caller must call a `check` method of the session.
+   */
+  async verify(socket: TLSSocket, remote: string, used: TlsSettings): Promise<TlsSession> {
+    const ownFingerprint = used.chain[0]?.fingerprint256;
+    const handshake = { version: socket.getProtocol(), ownFingerprint, chain: readChain(socket) };
+    const session = new TlsSession(this, remote, handshake);
+    await this.#evaluate(session);
+    return this.#track(session, socket);
+  }
+
+  async reload(settings: TlsSettings): Promise<void> {
+    this.#secureContext = createSecureContextFor(settings);
+    this.#settings = settings;
+    this.#nextWarningMs = 0;
+    this.tick();
+    const sessions = [...this.#streams.keys()];
+    while (sessions.length > 0) {
+      const some = sessions.splice(0, recheckedAtOnceMax);
+      await Promise.all(some.map((session) => this.#recheck(session)));
+    }
+    await this.renewConnections();
+  }
+
+  /** Logs an error if peers with our settings would not accept us as member `id` of `group`. */
+  checkOwnIdentity(group: string, id: number): void {
+    const { hasAuthorizeHook, rules } = this.#settings;
+    const own = checkOwnChain(this.#settings, this.#environment.clock.wallMs());
+    const isUnlisted = rules.member?.every(({ identity }) => !hasMember([identity], group, id));
+    if (own === undefined || isUnlisted === true) return;
+    if (!('reason' in own) && (hasAuthorizeHook || hasMember(own.identities, group, id))) return;
+    const problem =
+      'reason' in own
+        ? own.detail
+        : `its certificate identifies ${describeIdentities(own.identities)}`;
+    const member = describeIdentity({ kind: 'member', group, id });
+    const message = `peers will refuse this replica as ${member}: ${problem}`;
+    this.#environment.logger.error({ event: 'tls-own-certificate', group }, message);
+  }
+
+  /** Logs a problem of a connection, at most once in ten seconds for each host and reason. */
+  report(action: string, remote: string, { detail, reason }: Report): void {
+    const key = `${action} ${remote.slice(0, remote.lastIndexOf(':'))} ${reason}`;
+    const fields = { code: 'RSL_PEER_REFUSED', remote, reason };
+    this.#log.writeLimited('warn', key, fields, `${action} ${remote}: ${detail}`);
+  }
+
+  tick(): void {
+    const nowMs = this.#environment.clock.wallMs();
+    if (nowMs >= this.#nextWarningMs) this.#warn(nowMs);
+    if (nowMs < this.#nextExpiryMs) return;
+    this.#nextExpiryMs = Infinity;
+    for (const session of this.#streams.keys()) {
+      if (nowMs >= session.expiresAtMs) this.#close(session, expired);
+      else this.#nextExpiryMs = Math.min(this.#nextExpiryMs, session.expiresAtMs);
+    }
+  }
+
+  #track(session: TlsSession, stream: Duplex): TlsSession {
+    if (stream.destroyed) return session;
+    this.#streams.set(session, stream);
+    stream.once('close', () => this.#streams.delete(session));
+    this.#nextExpiryMs = Math.min(this.#nextExpiryMs, session.expiresAtMs);
+    return session;
+  }
+
+  /** Updates the session from the current settings, even if they change while the hook runs. */
+  async #evaluate(session: TlsSession): Promise<void> {
+    const chain = session.handshake?.chain;
+    if (chain === undefined) return;
+    const settings = this.#settings;
+    let result = checkChain(chain, settings, this.#environment.clock.wallMs());
+    if (!('reason' in result) && settings.hasAuthorizeHook) {
+      const { certificate } = chain;
+      const request = { certificate, identities: result.identities, remote: session.remote };
+      const identities = await this.#runHook(request);
+      if (settings !== this.#settings) return this.#evaluate(session);
+      result = 'reason' in identities ? identities : { ...result, identities };
+    }
+    if ('reason' in result) session.problem = result;
+    else {
+      session.identities = result.identities;
+      session.expiresAtMs = result.expiresAtMs;
+      this.#nextExpiryMs = Math.min(this.#nextExpiryMs, result.expiresAtMs);
+    }
+  }
+
+  async #runHook(request: AuthorizeRequest): Promise<readonly TlsIdentity[] | TlsProblem> {
+    const name = `its certificate ${nameOf(request.certificate)}`;
+    try {
+      const detail = `the authorize hook refused ${name}`;
+      return (await this.#authorize(request)) ?? { reason: 'not-authorized', detail };
+    } catch (error) {
+      const detail = `the authorize hook failed for ${name}: ${(error as Error).message}`;
+      return { reason: 'authorize-failed', detail };
+    }
+  }
+
+  async #recheck(session: TlsSession): Promise<void> {
+    // A connection that was refused is closing already.
+    if (session.problem !== undefined) return;
+    const before = session.identities.map(describeIdentity);
+    await this.#evaluate(session);
+    const after = new Set(session.identities.map(describeIdentity));
+    const lost = before.find((identity) => !after.has(identity));
+    const problem = session.isClient ? session.checkAnonymousClient() : session.checkAnyone();
+    if (problem !== undefined) this.#close(session, problem);
+    else if (lost !== undefined) {
+      const detail = `its certificate no longer identifies ${lost}`;
+      this.#close(session, { reason: 'wrong-certificate', detail });
+    }
+  }
+
+  #close(session: TlsSession, problem: TlsProblem): void {
+    const stream = this.#streams.get(session);
+    if (stream === undefined) return;
+    this.#streams.delete(session);
+    session.problem = problem;
+    this.report('closed the connection with', session.remote, problem);
+    stream.destroy(new Error(problem.detail));
+  }
+
+  #warn(nowMs: number): void {
+    const { authorities, chain, expiryWarningMs, mode } = this.#settings;
+    const { logger } = this.#environment;
+    this.#nextWarningMs = nowMs + warningIntervalMs;
+    if (mode !== 'tls-only') {
+      const message = `the TLS mode ${mode} still allows plaintext; finish the move to tls-only`;
+      logger.warn({ event: 'tls-plaintext', mode }, message);
+    }
+    for (const certificate of [...chain, ...authorities]) {
+      const expiresAtMs = expiryOf(certificate);
+      if (expiresAtMs - nowMs > expiryWarningMs) continue;
+      const expiresAt = new Date(expiresAtMs).toISOString();
+      const kind = certificate === chain[0] ? 'TLS certificate' : 'CA certificate';
+      const verb = nowMs < expiresAtMs ? 'expires' : 'expired';
+      const message = `the ${kind} ${nameOf(certificate)} ${verb} at ${expiresAt}; replace it`;
+      logger.warn({ event: 'tls-expiry', expiresAt }, message);
+    }
+  }
+}
+
+interface Report {
+  readonly reason: string;
+  readonly detail: string;
+}
+
+const expired: TlsProblem = {
+  reason: 'certificate-expired',
+  detail: 'its certificate, or a CA of it, has expired',
+};
+
+/** Node sets `authorized` only on sockets that `tls.connect` or a `tls.Server` has created. */
+interface SocketWithHandle {
+  readonly ssl?: { verifyError?(): { readonly code?: string } | null };
+}
+
+function readChain(socket: TLSSocket): PresentedChain | undefined {
+  const certificates: X509Certificate[] = [];
+  let entry: Partial<DetailedPeerCertificate> | null | undefined = socket.getPeerCertificate(true);
+  while (entry?.raw !== undefined && certificates.length <= intermediatesMax) {
+    certificates.push(new X509Certificate(entry.raw));
+    entry = entry.issuerCertificate === entry ? undefined : entry.issuerCertificate;
+  }
+  const [certificate, ...intermediates] = certificates;
+  if (certificate === undefined) return undefined;
+  const error = (socket as SocketWithHandle).ssl?.verifyError?.();
+  const opensslError = error === null ? undefined : (error?.code ?? 'UNVERIFIED');
+  return { certificate, intermediates, opensslError };
+}

@@ -1,0 +1,64 @@
+/** Opens a TLS connection, and checks that a member answered. */
+import { isIP, type OnReadOpts, type Socket } from 'node:net';
+import { connect } from 'node:tls';
+import { DialError, type HostPort, lingerMs } from '@rsl/peering';
+import type { TlsContext } from './context.ts';
+import { encodeNotice, type TlsProblem } from './refusals.ts';
+import type { TlsSession } from './session.ts';
+
+export interface TlsDial {
+  readonly target: HostPort;
+  /** The address as the user knows it, for messages. */
+  readonly remote: string;
+  /** The group that the other end must be a member of. Undefined allows any group. */
+  readonly group: string | undefined;
+  readonly onread?: OnReadOpts;
+  /** Whether to tell an RSL listener why its certificate is refused. */
+  readonly sendsNotice: boolean;
+  onSecured(session: TlsSession): void;
+  /** The socket closes by itself afterwards. Other failures are `error` events of the socket. */
+  onRefused(error: DialError): void;
+}
+
+export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
+  const { group, onread, remote, target } = dial;
+  const { settings, socketOptions } = tls;
+  const socket = connect({
+    ...target,
+    ...socketOptions,
+    ...(onread && { onread }),
+    ...(isIP(target.host) === 0 && { servername: target.host }),
+    // A certificate is bound to a member, not to a host name.
+    checkServerIdentity: () => undefined,
+  });
+  const refuse = (problem: TlsProblem): void => {
+    tls.report('refused', remote, problem);
+    socket.end(dial.sendsNotice ? encodeNotice(problem.reason) : '').resume();
+    setTimeout(() => socket.destroy(), lingerMs).unref();
+    // A failure of the hook may be temporary, so a client keeps trying.
+    const reason = problem.reason === 'authorize-failed' ? 'closed' : 'tls';
+    dial.onRefused(new DialError(reason, `TLS verification failed: ${problem.detail}`));
+  };
+  const onVerified = (session: TlsSession): void => {
+    if (socket.destroyed) return;
+    const problem = session.checkMember(group);
+    if (problem === undefined) dial.onSecured(session);
+    else refuse(problem);
+  };
+  socket.once('secureConnect', () => {
+    tls.verify(socket, remote, settings).then(onVerified, (error: Error) => socket.destroy(error));
+  });
+  return socket;
+}
+
+const plaintextReplyCodes = /^ERR_SSL_(WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG)$/;
+
+/** Replaces an error of OpenSSL with a readable one. Returns other errors as they are. */
+export function explainTlsError(error: NodeJS.ErrnoException): Error {
+  const { code = '' } = error;
+  if (!code.startsWith('ERR_SSL_')) return error;
+  const description = plaintextReplyCodes.test(code)
+    ? 'it answered the TLS handshake in plaintext; set the tls option there too'
+    : `TLS failed (${code})`;
+  return new DialError('tls', description, { cause: error });
+}

@@ -1,0 +1,169 @@
+/** Runs the TLS handshakes of inbound connections, within limits on their number, size and time. */
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import type { TlsContext } from './context.ts';
+import type { TlsSession } from './session.ts';
+
+/** A socket whose unread bytes are those of the application. It is not flowing. */
+export type SecuredSocket = Socket & { readonly security: TlsSession };
+
+export interface HandshakeLimits {
+  readonly handshakesMax: number;
+  readonly handshakeTimeoutMs: number;
+  readonly time: { readonly nowMs: number };
+  count(event: string): void;
+}
+
+interface Pending {
+  readonly socket: Socket;
+  readonly host: string;
+  readonly remote: string;
+  readonly acceptedAtMs: number;
+  readonly onSecured: (socket: SecuredSocket, waitedMs: number) => void;
+  stage: 'silent' | 'handshake' | 'verifying';
+  /** The TLS socket, once there is one. */
+  stream: Socket;
+}
+
+/** The type of the record that opens every TLS connection. */
+export const tlsFirstByte = 0x16;
+/** Enough for a long chain of RSA certificates. */
+const handshakeBytesMax = 32 * 1024;
+
+/**
+ * A connection costs no TLS state until it sends its first byte. At `handshakesMax`, the host with
+ * the most pending handshakes loses its oldest, so a flood from one host displaces only itself.
+ */
+export class TlsHandshakes {
+  readonly #tls: TlsContext;
+  readonly #limits: HandshakeLimits;
+  readonly #pending = new Set<Pending>();
+  readonly #pendingByHost = new Map<string, Set<Pending>>();
+
+  constructor(tls: TlsContext, limits: HandshakeLimits) {
+    this.#tls = tls;
+    this.#limits = limits;
+  }
+
+  /**
+   * Calls `onSecured` unless the handshake fails. It also passes on plaintext connections and
+   * refused certificates, so that the caller can check `security` and reply in its own protocol.
+   */
+  add(socket: Socket, remote: string, onSecured: Pending['onSecured']): void {
+    const host = socket.remoteAddress ?? 'unknown';
+    const acceptedAtMs = this.#limits.time.nowMs;
+    const stream = socket;
+    const entry: Pending = {
+      socket,
+      stream,
+      host,
+      remote,
+      acceptedAtMs,
+      onSecured,
+      stage: 'silent',
+    };
+    this.#pending.add(entry);
+    this.#pendingByHost.set(host, (this.#pendingByHost.get(host) ?? new Set()).add(entry));
+    socket.on('error', () => {}); // A `close` event follows.
+    socket.once('close', () => this.#remove(entry));
+    socket.once('readable', () => this.#onReadable(entry));
+    if (this.#pending.size > this.#limits.handshakesMax) this.#evict();
+  }
+
+  tick(): void {
+    const { handshakeTimeoutMs, time } = this.#limits;
+    for (const entry of this.#pending) {
+      if (entry.stage === 'handshake' && entry.socket.bytesRead > handshakeBytesMax) {
+        const detail = `its TLS handshake exceeds ${handshakeBytesMax} bytes`;
+        this.#fail(entry, 'tls-handshake', detail);
+      } else if (time.nowMs - entry.acceptedAtMs >= handshakeTimeoutMs) this.#onTimeout(entry);
+    }
+  }
+
+  close(): void {
+    for (const entry of this.#pending) if (this.#remove(entry)) entry.stream.destroy();
+  }
+
+  #onReadable(entry: Pending): void {
+    if (!this.#pending.has(entry)) return;
+    const { socket } = entry;
+    const bytes = socket.read() as Buffer | null;
+    if (bytes === null) return void socket.destroy(); // The other end has closed.
+    socket.unshift(bytes);
+    if (bytes[0] === tlsFirstByte) this.#startTls(entry);
+    // The stream can flow again only after Node has noticed that the listener is gone.
+    else process.nextTick(() => this.#passPlaintext(entry));
+  }
+
+  #onTimeout(entry: Pending): void {
+    // Some plaintext clients connect long before they send anything.
+    if (entry.stage === 'silent' && this.#tls.settings.mode !== 'tls-only') {
+      entry.socket.removeAllListeners('readable');
+      process.nextTick(() => this.#passPlaintext(entry));
+      return;
+    }
+    const { handshakeTimeoutMs } = this.#limits;
+    const detail = `it did not complete the TLS handshake within ${handshakeTimeoutMs} ms`;
+    this.#fail(entry, 'tls-timeout', detail);
+  }
+
+  #passPlaintext(entry: Pending): void {
+    if (this.#pending.has(entry))
+      this.#pass(entry, this.#tls.trackPlaintext(entry.socket, entry.remote));
+  }
+
+  #startTls(entry: Pending): void {
+    const tls = this.#tls;
+    const { settings, socketOptions } = tls;
+    const stream = new TLSSocket(entry.socket, {
+      ...socketOptions,
+      isServer: true,
+      requestCert: true,
+    });
+    entry.stream = stream;
+    entry.stage = 'handshake';
+    const onError = ({ code, message }: NodeJS.ErrnoException): void =>
+      this.#fail(entry, 'tls-handshake', `the TLS handshake failed (${code ?? message})`);
+    stream.on('error', onError);
+    // Without a `tls.Server`, Node reports an invalid record only through this event.
+    stream.on('_tlsError', (error: Error) => stream.destroy(error));
+    stream.once('secure', () => {
+      entry.stage = 'verifying';
+      tls.verify(stream, entry.remote, settings).then((session) => {
+        // Log now, because the other end may close without sending anything.
+        if (session.problem !== undefined) tls.report('refused', entry.remote, session.problem);
+        this.#pass(entry, session);
+      }, onError);
+    });
+  }
+
+  #pass(entry: Pending, security: TlsSession): void {
+    if (!this.#remove(entry) || entry.stream.destroyed) return;
+    const waitedMs = this.#limits.time.nowMs - entry.acceptedAtMs;
+    entry.onSecured(Object.assign(entry.stream, { security }), waitedMs);
+  }
+
+  #evict(): void {
+    let busiest = new Set<Pending>();
+    for (const entries of this.#pendingByHost.values())
+      if (entries.size > busiest.size) busiest = entries;
+    const [oldest] = busiest;
+    const detail = `more than ${this.#limits.handshakesMax} TLS handshakes are pending`;
+    if (oldest !== undefined) this.#fail(oldest, 'too-many-handshakes', detail);
+  }
+
+  #fail(entry: Pending, reason: string, detail: string): void {
+    if (!this.#remove(entry)) return;
+    this.#limits.count(`refused.${reason}`);
+    this.#tls.report('refused', entry.remote, { reason, detail });
+    entry.stream.destroy();
+  }
+
+  /** Returns false if the entry was no longer pending. */
+  #remove(entry: Pending): boolean {
+    const entries = this.#pendingByHost.get(entry.host);
+    entries?.delete(entry);
+    if (entries?.size === 0) this.#pendingByHost.delete(entry.host);
+    return this.#pending.delete(entry);
+  }
+}

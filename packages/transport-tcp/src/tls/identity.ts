@@ -1,0 +1,148 @@
+/** Finds the identities in a certificate: from its URI names, or from the user's lists. */
+import type { X509Certificate } from 'node:crypto';
+import type { ClientIdentity, Role } from '@rsl/core';
+import type { TlsIdentity } from './api.ts';
+
+/** The values of each attribute type of a subject, such as `CN`. */
+export type SubjectAttributes = ReadonlyMap<string, readonly string[]>;
+
+/** One entry of the option `members` or `clients`. */
+export interface IdentityRule {
+  readonly identity: TlsIdentity;
+  readonly subjects: readonly SubjectAttributes[];
+  /** In upper case with colons, like `X509Certificate.fingerprint256`. */
+  readonly fingerprints: readonly string[];
+}
+
+/** A list that is present, even if empty, replaces the URI names of its kind. */
+export type IdentityRules = Readonly<
+  Record<TlsIdentity['kind'], readonly IdentityRule[] | undefined>
+>;
+
+export const isRole = (value: unknown): value is Role =>
+  value === 'read-only' || value === 'read-write' || value === 'admin';
+
+export const isMemberId = (value: unknown): value is number =>
+  typeof value === 'number' && Number.isInteger(value) && value >= 1 && value <= 65_535;
+
+/** Names in a certificate count only if a trusted CA has signed them. */
+export function findIdentities(
+  certificate: X509Certificate,
+  rules: IdentityRules,
+  trust: 'signed' | 'unsigned',
+): TlsIdentity[] {
+  const isSigned = trust === 'signed';
+  const subject = isSigned ? parseSubject(certificate.subject ?? '', '\n') : undefined;
+  const listed = [...(rules.member ?? []), ...(rules.client ?? [])].filter(
+    ({ fingerprints, subjects }) =>
+      fingerprints.includes(certificate.fingerprint256) ||
+      (subject !== undefined && subjects.some((wanted) => hasAttributes(subject, wanted))),
+  );
+  const named = isSigned ? parseUriIdentities(certificate.subjectAltName ?? '') : [];
+  return [
+    ...listed.map(({ identity }) => identity),
+    ...named.filter(({ kind }) => rules[kind] === undefined),
+  ];
+}
+
+/**
+ * Node separates alternative names with `, `, and writes a name that contains a comma or a quote as
+ * a JSON string. Matching whole entries keeps the text inside one name from passing as another.
+ */
+const alternativeName = /([^:,"]+):("(?:[^"\\]|\\.)*"|[^,"]*)(?:, |$)/gy;
+
+export function parseUriIdentities(subjectAltName: string): TlsIdentity[] {
+  return [...subjectAltName.matchAll(alternativeName)].flatMap(([, type, text = '']) => {
+    if (type !== 'URI') return [];
+    try {
+      return parseUri(text.startsWith('"') ? (JSON.parse(text) as string) : text) ?? [];
+    } catch {
+      return []; // The name has an invalid escape sequence.
+    }
+  });
+}
+
+function parseUri(uri: string): TlsIdentity | undefined {
+  const [kind, encodedGroup = '', ...rest] = uri.split('/');
+  const group = encodedGroup === '*' ? undefined : decodeURIComponent(encodedGroup);
+  const [first = '', name = ''] = rest;
+  if (kind === 'rsl:member' && rest.length === 1 && /^[1-9]\d*$/.test(first))
+    return { kind: 'member', group, id: Number(first) };
+  if (kind === 'rsl:client' && rest.length === 2 && isRole(first) && name !== '')
+    return { kind: 'client', group, name: decodeURIComponent(name), role: first };
+  return undefined;
+}
+
+/** Returns undefined unless every part is `TYPE=value`. A backslash escapes the next character. */
+export function parseSubject(text: string, separator: '\n' | ','): SubjectAttributes | undefined {
+  const attributes = new Map<string, string[]>();
+  const parts = text.match(new RegExp(String.raw`(?:\\.|[^\\+${separator}])+`, 'g')) ?? [];
+  for (const part of parts) {
+    const [, type, value] = /^ *([\w.]+) *= *((?:\\.|[^\\])*?) *$/.exec(part) ?? [];
+    if (type === undefined || value === undefined) return undefined;
+    const key = type.toUpperCase();
+    const unescaped = value.replaceAll(/\\([ "#+,;<=>])|(\\.)/g, '$1$2');
+    attributes.set(key, [...(attributes.get(key) ?? []), unescaped]);
+  }
+  return attributes.size === 0 ? undefined : attributes;
+}
+
+/** A subject with a second `CN` does not match, because a CA may have checked only one of them. */
+function hasAttributes(subject: SubjectAttributes, wanted: SubjectAttributes): boolean {
+  const canonical = (values: readonly string[] = []): string => JSON.stringify(values.toSorted());
+  return [...wanted].every(([type, values]) => canonical(values) === canonical(subject.get(type)));
+}
+
+/** Checks a value that the `authorize` hook returned. */
+export function isIdentity(value: unknown): value is TlsIdentity {
+  const { group, id, kind, name, role } = Object(value) as Readonly<Record<string, unknown>>;
+  if (group !== undefined && typeof group !== 'string') return false;
+  if (kind === 'member') return isMemberId(id);
+  const hasName = typeof name === 'string' && name !== '';
+  return kind === 'client' && hasName && (role === undefined || isRole(role));
+}
+
+/** An omitted `group` or `id` matches any. */
+export const hasMember = (
+  identities: readonly TlsIdentity[],
+  group?: string,
+  id?: number,
+): boolean =>
+  identities.some(
+    (identity) =>
+      identity.kind === 'member' &&
+      (group === undefined || (identity.group ?? group) === group) &&
+      (id === undefined || identity.id === id),
+  );
+
+/** Returns the first client identity that is valid in `group`. */
+export function findClient(
+  identities: readonly TlsIdentity[],
+  group: string,
+): ClientIdentity | undefined {
+  for (const identity of identities) {
+    if (identity.kind === 'client' && (identity.group ?? group) === group)
+      return { name: identity.name, role: identity.role };
+  }
+  return undefined;
+}
+
+export const describeGroup = (group: string | undefined): string =>
+  group === undefined ? 'any group' : `group ${JSON.stringify(group)}`;
+
+/** Two identities are equal if their descriptions are. */
+export function describeIdentity(identity: TlsIdentity): string {
+  const holder =
+    identity.kind === 'member'
+      ? `member ${identity.id}`
+      : `client ${JSON.stringify(identity.name)} (${identity.role ?? 'no role'})`;
+  return `${holder} of ${describeGroup(identity.group)}`;
+}
+
+const describedMax = 4;
+
+export function describeIdentities(identities: readonly TlsIdentity[]): string {
+  if (identities.length === 0) return 'no member or client';
+  const more = identities.length > describedMax ? ' and others' : '';
+  return identities.slice(0, describedMax).map(describeIdentity).join(' and ') + more;
+}

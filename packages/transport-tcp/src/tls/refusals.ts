@@ -1,0 +1,35 @@
+/** The reasons for which one end of a connection refuses the other because of TLS. */
+import { refusalReasons } from '@rsl/peering';
+
+export const tlsRefusalReasons = [
+  'tls-required',
+  'tls-version',
+  'no-certificate',
+  'certificate-expired',
+  'certificate-untrusted',
+  'wrong-certificate',
+  'not-authorized',
+  'authorize-failed',
+] as const;
+
+export type TlsRefusalReason = (typeof tlsRefusalReasons)[number];
+
+export interface TlsProblem {
+  readonly reason: TlsRefusalReason;
+  /** A lower-case phrase about the other end, for our own log. The other end gets only `reason`. */
+  readonly detail: string;
+}
+
+/** Explains a refusal from the point of view of the end that was refused. */
+export const describeTlsRefusal = (reason: TlsRefusalReason): string =>
+  refusalReasons[reason].description;
+
+/**
+ * A dialer that refuses the listener's certificate sends a notice instead of its hello: 'RSL' and
+ * the code of the reason. Node cannot send a TLS alert once the handshake has completed.
+ */
+export const encodeNotice = (reason: TlsRefusalReason): Uint8Array =>
+  Buffer.from([...Buffer.from('RSL'), refusalReasons[reason].code]);
+
+export const decodeNotice = (bytes: Buffer): TlsRefusalReason | undefined =>
+  tlsRefusalReasons.find((reason) => bytes.subarray(0, 4).equals(encodeNotice(reason)));

@@ -1,0 +1,54 @@
+/** Decides whether an inbound connection may go on to the protocol that its first bytes name. */
+import { refuseClient } from '../client-handshake.ts';
+import type { Inbound, Protocol, Refusal } from '../protocol-detector.ts';
+import { refusePeer } from '../refuse-peer.ts';
+import type { TlsContext } from './context.ts';
+import { tlsFirstByte } from './handshakes.ts';
+import { decodeNotice, describeTlsRefusal } from './refusals.ts';
+
+/** Returns the unread bytes of a paused stream, and leaves them unread. */
+function peek({ stream }: Inbound): Buffer {
+  const bytes = (stream.read() as Buffer | null) ?? Buffer.alloc(0);
+  stream.unshift(bytes);
+  return bytes;
+}
+
+const line = (text: string): Uint8Array => Buffer.from(`${text}\r\n`);
+
+/** For a port without TLS. OpenSSL recognizes the reply as plaintext. */
+export function screenPlaintextPort(protocol: Protocol, inbound: Inbound): Refusal | undefined {
+  if (protocol !== 'unknown') return undefined;
+  const [type, majorVersion = 3] = peek(inbound);
+  if (type !== tlsFirstByte || majorVersion !== 3) return undefined;
+  const detail = 'it uses TLS, but this port does not; set the tls option here too';
+  return { reason: 'tls-not-enabled', detail, reply: line('this RSL port does not use TLS') };
+}
+
+/** For a port with TLS. `clientGroup` is the group whose clients it serves, or '' if none. */
+export function screenTlsPort(
+  tls: TlsContext,
+  protocol: Protocol,
+  inbound: Inbound,
+  clientGroup: string,
+): Refusal | undefined {
+  const session = inbound.stream.security;
+  if (session === undefined) throw new Error('a connection bypassed the TLS handshake');
+  if (protocol === 'unknown') {
+    const notice = session.isEncrypted ? decodeNotice(peek(inbound)) : undefined;
+    if (notice !== undefined) {
+      const detail = describeTlsRefusal(notice);
+      tls.report('refused by', inbound.remote, { reason: notice, detail });
+      return { reason: 'refused-our-certificate', isLogged: true, reply: new Uint8Array(0) };
+    }
+    const reason = session.checkAnyone()?.reason;
+    const text = reason === undefined ? 'not an RSL handshake' : describeTlsRefusal(reason);
+    return { reason: reason ?? 'not-rsl', reply: line(`refused by an RSL port: ${text}`) };
+  }
+  session.isClient = protocol === 'client';
+  const checkClient = () =>
+    clientGroup === '' ? session.checkAnonymousClient() : session.checkClient(clientGroup);
+  const problem = session.isClient ? checkClient() : session.checkMember();
+  if (problem === undefined) return undefined;
+  tls.report('refused', inbound.remote, problem);
+  return { ...(session.isClient ? refuseClient : refusePeer)(problem.reason), isLogged: true };
+}

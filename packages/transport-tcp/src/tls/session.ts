@@ -1,0 +1,102 @@
+/** What is known about the other end of one connection of a process that has the `tls` option. */
+import type { ClientIdentity } from '@rsl/core';
+import type { SocketSecurity } from '@rsl/peering';
+import type { TlsIdentity } from './api.ts';
+import type { PresentedChain } from './certificate-check.ts';
+import { describeGroup, describeIdentities, findClient, hasMember } from './identity.ts';
+import type { TlsProblem } from './refusals.ts';
+import type { TlsSettings } from './settings.ts';
+
+export interface TlsHandshake {
+  /** Such as `TLSv1.3`. */
+  readonly version: string | null;
+  /** The fingerprint of the certificate that we presented. */
+  readonly ownFingerprint: string | undefined;
+  /** Undefined if the other end presented no certificate. */
+  readonly chain: PresentedChain | undefined;
+}
+
+export class TlsSession implements SocketSecurity {
+  readonly remote: string;
+  /** Undefined if the connection is in plaintext. */
+  readonly handshake: TlsHandshake | undefined;
+  /** Set if the certificate of the other end was refused. */
+  problem: TlsProblem | undefined;
+  identities: readonly TlsIdentity[] = [];
+  expiresAtMs = Infinity;
+  /** Set once the connection has been accepted as that of a client. */
+  isClient = false;
+  readonly #owner: { readonly settings: TlsSettings };
+
+  constructor(
+    owner: { readonly settings: TlsSettings },
+    remote: string,
+    handshake: TlsHandshake | undefined,
+  ) {
+    this.#owner = owner;
+    this.remote = remote;
+    this.handshake = handshake;
+  }
+
+  get isEncrypted(): boolean {
+    return this.handshake !== undefined;
+  }
+
+  get fingerprint(): string | undefined {
+    return this.handshake?.chain?.certificate.fingerprint256;
+  }
+
+  get isOutdated(): boolean {
+    const { chain, mode } = this.#owner.settings;
+    if (this.handshake === undefined) return mode !== 'dial-plaintext';
+    return this.handshake.ownFingerprint !== chain[0]?.fingerprint256;
+  }
+
+  /** The check that applies whoever the other end claims to be. */
+  checkAnyone(): TlsProblem | undefined {
+    if (this.isEncrypted || this.#owner.settings.mode !== 'tls-only') return this.problem;
+    return { reason: 'tls-required', detail: 'it uses plaintext, but the mode is tls-only' };
+  }
+
+  /** Checks that the other end is a member. An omitted `group` or `id` matches any. */
+  checkMember(group?: string, id?: number): TlsProblem | undefined {
+    const { handshake } = this;
+    if (handshake === undefined || this.problem !== undefined) return this.checkAnyone();
+    if (handshake.version !== 'TLSv1.3')
+      return { reason: 'tls-version', detail: `it uses ${handshake.version} instead of TLSv1.3` };
+    if (handshake.chain === undefined) return noCertificate;
+    if (hasMember(this.identities, group, id)) return undefined;
+    const member = id === undefined ? 'a member' : `member ${id}`;
+    return this.#wrongCertificate(`${member} of ${describeGroup(group)}`);
+  }
+
+  /** Checks that the other end may connect as a client of `group`. */
+  checkClient(group: string): TlsProblem | undefined {
+    if (this.handshake?.chain === undefined || this.problem !== undefined)
+      return this.checkAnonymousClient();
+    if (this.clientOf(group) !== undefined) return undefined;
+    return this.#wrongCertificate(`a client of ${describeGroup(group)}`);
+  }
+
+  /** The part of `checkClient` that does not depend on the group. */
+  checkAnonymousClient(): TlsProblem | undefined {
+    const isMissing = this.isEncrypted && this.handshake?.chain === undefined;
+    if (isMissing && this.#owner.settings.requiresClientCertificate) return noCertificate;
+    return this.checkAnyone();
+  }
+
+  clientOf(group: string): ClientIdentity | undefined {
+    return findClient(this.identities, group);
+  }
+
+  #wrongCertificate(expected: string): TlsProblem {
+    const actual = describeIdentities(this.identities);
+    const detail = `its certificate identifies ${actual}, instead of ${expected}`;
+    return { reason: 'wrong-certificate', detail };
+  }
+}
+
+const noCertificate: TlsProblem = {
+  reason: 'no-certificate',
+  detail: 'it presented no certificate',
+};

@@ -1,0 +1,258 @@
+/** Validates the `tls` option. No error repeats a value, because any value may be a private key. */
+import { constants, createPrivateKey, KeyObject, X509Certificate } from 'node:crypto';
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { InvalidOptionError } from '@rsl/core';
+import { checkOptionNames, type OptionNames } from '@rsl/core/protocol';
+import type { ClientCertificateMatch, TlsIdentity, TlsMode, TlsOptions, TlsStatus } from './api.ts';
+import {
+  checkChain,
+  describeInvalidity,
+  expiryOf,
+  nameOf,
+  type Trust,
+  type Verified,
+} from './certificate-check.ts';
+import {
+  describeIdentities,
+  hasMember,
+  type IdentityRule,
+  isMemberId,
+  isRole,
+  parseSubject,
+} from './identity.ts';
+import type { TlsProblem } from './refusals.ts';
+
+/** Validated options. They survive structured cloning, and `util.inspect` does not show the key. */
+export interface TlsSettings extends Trust {
+  readonly key: KeyObject | undefined;
+  /** Our certificate and its intermediate CAs. Empty for a client without a certificate. */
+  readonly chain: readonly X509Certificate[];
+  readonly hasAuthorizeHook: boolean;
+  readonly mode: TlsMode;
+  readonly requiresClientCertificate: boolean;
+  readonly expiryWarningMs: number;
+}
+
+/** A member listens, so it needs a certificate. A client only dials. */
+export type TlsUser = 'member' | 'client';
+
+const optionNames: OptionNames<TlsOptions> = {
+  key: true,
+  cert: true,
+  passphrase: true,
+  ca: true,
+  members: true,
+  clients: true,
+  authorize: true,
+  mode: true,
+  requiresClientCertificate: true,
+  expiryWarningMs: true,
+};
+
+const modes: readonly TlsMode[] = ['dial-plaintext', 'dial-tls', 'tls-only'];
+const defaultExpiryWarningMs = 30 * 24 * 3_600_000;
+
+function check(isValid: boolean, option: string, problem: string): asserts isValid {
+  if (!isValid) throw new InvalidOptionError(`tls.${option}`, problem);
+}
+
+export function checkTlsOptionNames(options: unknown): void {
+  if (ArrayBuffer.isView(options) || Array.isArray(options))
+    throw new InvalidOptionError('tls', 'expected an object such as { key, cert, ca }');
+  checkOptionNames(options, optionNames, 'tls.');
+}
+
+/** Throws RSL_INVALID_OPTION. `nowMs` is the wall time. */
+export function parseTlsOptions(options: TlsOptions, user: TlsUser, nowMs: number): TlsSettings {
+  checkTlsOptionNames(options);
+  const { authorize, expiryWarningMs = defaultExpiryWarningMs, mode = 'tls-only' } = options;
+  const { requiresClientCertificate = true } = options;
+  check(modes.includes(mode), 'mode', `expected one of ${modes.join(', ')}`);
+  const hasAuthorizeHook = authorize !== undefined;
+  check(!hasAuthorizeHook || typeof authorize === 'function', 'authorize', 'expected a function');
+  const isBoolean = typeof requiresClientCertificate === 'boolean';
+  check(isBoolean, 'requiresClientCertificate', 'expected true or false');
+  const isDuration = Number.isInteger(expiryWarningMs) && expiryWarningMs >= 0;
+  check(isDuration, 'expiryWarningMs', 'expected an integer of at least 0');
+  const settings: TlsSettings = {
+    ...parseCredentials(options, user, nowMs),
+    ...parseTrust(options, nowMs),
+    hasAuthorizeHook,
+    mode,
+    requiresClientCertificate,
+    expiryWarningMs,
+  };
+  try {
+    createSecureContextFor(settings);
+  } catch (error) {
+    throw new InvalidOptionError('tls', `OpenSSL rejects it: ${(error as Error).message}`);
+  }
+  return settings;
+}
+
+function parseCredentials(
+  { cert, key, passphrase }: TlsOptions,
+  user: TlsUser,
+  nowMs: number,
+): Pick<TlsSettings, 'chain' | 'key'> {
+  if (user === 'client' && key === undefined && cert === undefined)
+    return { key: undefined, chain: [] };
+  const privateKey = parseKey(key, passphrase);
+  const chain = parseCertificates('cert', cert);
+  for (const [index, certificate] of chain.entries()) {
+    const name = `the certificate ${nameOf(certificate)}`;
+    const invalidity = describeInvalidity(certificate, nowMs);
+    check(invalidity === undefined, 'cert', `${name} ${invalidity}; renew it, or set the clock`);
+    const isMatch = index > 0 || certificate.checkPrivateKey(privateKey);
+    check(isMatch, 'key', `does not belong to ${name}, which is the first in tls.cert`);
+  }
+  return { key: privateKey, chain };
+}
+
+function parseKey(key: TlsOptions['key'], passphrase: string | undefined): KeyObject {
+  if (key instanceof KeyObject && key.type === 'private') return key;
+  const text = textOf('key', key);
+  const isText = passphrase === undefined || typeof passphrase === 'string';
+  check(isText, 'passphrase', 'expected a string');
+  try {
+    return createPrivateKey({ key: text, passphrase: passphrase ?? '' });
+  } catch {
+    check(!text.includes('ENCRYPTED'), 'passphrase', 'is missing or does not decrypt tls.key');
+    throw new InvalidOptionError('tls.key', notPem('private key'));
+  }
+}
+
+const notPem = (content: string): string =>
+  `contains no valid ${content} in PEM format; pass the contents of the file, not its path`;
+
+function textOf(option: string, pem: unknown): string {
+  if (pem instanceof Uint8Array) return Buffer.from(pem).toString('latin1');
+  const problem = pem === undefined ? 'is required' : 'expected a string or Buffer in PEM format';
+  check(typeof pem === 'string', option, problem);
+  return pem;
+}
+
+function parseCertificates(option: string, pem: unknown): X509Certificate[] {
+  // Splitting at the first line of each certificate reveals one that is cut off.
+  const [, ...blocks] = textOf(option, pem).split('-----BEGIN CERTIFICATE-----');
+  check(blocks.length > 0, option, notPem('certificate'));
+  try {
+    return blocks.map((block) => new X509Certificate(`-----BEGIN CERTIFICATE-----${block}`));
+  } catch {
+    throw new InvalidOptionError(`tls.${option}`, 'contains a damaged or incomplete certificate');
+  }
+}
+
+const listOf = (value: unknown): readonly unknown[] => (value === undefined ? [] : [value].flat());
+
+function parseTrust({ ca, clients, members }: TlsOptions, nowMs: number): Trust {
+  const authorities = listOf(ca).flatMap((pem) => parseCertificates('ca', pem));
+  const hasValidCa = authorities.some((authority) => nowMs < expiryOf(authority));
+  check(authorities.length === 0 || hasValidCa, 'ca', 'every CA has expired');
+  const member = parseRules('members', members, (key) => {
+    const id = Number(key);
+    check(isMemberId(id), 'members', 'expected member IDs from 1 to 65535 as keys');
+    return { kind: 'member', id };
+  });
+  const client = parseRules('clients', clients, (name, { role }) => {
+    const problem = 'expected read-only, read-write or admin';
+    check(role === undefined || isRole(role), `clients.${name}.role`, problem);
+    return { kind: 'client', name, role };
+  });
+  if (authorities.length === 0) {
+    const all = [...(member ?? []), ...(client ?? [])];
+    const isPinned = all.length > 0 && all.every(({ subjects }) => subjects.length === 0);
+    check(isPinned, 'ca', 'is required, unless tls.members and tls.clients list only fingerprints');
+  }
+  return { authorities, rules: { member, client } };
+}
+
+function parseRules(
+  option: 'clients' | 'members',
+  matches: Readonly<Record<string, ClientCertificateMatch>> | undefined,
+  identityOf: (key: string, match: ClientCertificateMatch) => TlsIdentity,
+): IdentityRule[] | undefined {
+  if (matches === undefined) return undefined;
+  const isRecord = typeof matches === 'object' && matches !== null && !(Symbol.iterator in matches);
+  check(isRecord, option, 'expected an object whose values are { subject } or { fingerprint }');
+  const names = { subject: true, fingerprint: true, ...(option === 'clients' && { role: true }) };
+  return Object.entries(matches).map(([key, match]) => {
+    const path = `${option}.${key}`;
+    checkOptionNames(match, names, `tls.${path}.`);
+    const subjects = listOf(match.subject).map((text) => {
+      const subject = typeof text === 'string' ? parseSubject(text, ',') : undefined;
+      check(subject !== undefined, `${path}.subject`, "expected attributes such as 'CN=db1'");
+      return subject;
+    });
+    const fingerprints = listOf(match.fingerprint).map((text) => {
+      const digits = typeof text === 'string' ? text.replaceAll(':', '').toUpperCase() : '';
+      check(
+        /^[\dA-F]{64}$/.test(digits),
+        `${path}.fingerprint`,
+        'expected 64 hex digits (SHA-256)',
+      );
+      return digits.replaceAll(/..(?!$)/g, '$&:');
+    });
+    check(subjects.length + fingerprints.length > 0, path, 'needs a subject or a fingerprint');
+    return { identity: identityOf(key, match), subjects, fingerprints };
+  });
+}
+
+/** Checks our own certificate as a peer with the same settings would, but without the hook. */
+export function checkOwnChain(
+  settings: TlsSettings,
+  nowMs: number,
+): Verified | TlsProblem | undefined {
+  const [certificate, ...intermediates] = settings.chain;
+  if (certificate === undefined) return undefined;
+  return checkChain({ certificate, intermediates, opensslError: undefined }, settings, nowMs);
+}
+
+/** Throws RSL_INVALID_OPTION if peers with the `next` settings would stop accepting this member. */
+export function checkRotation(previous: TlsSettings, next: TlsSettings, nowMs: number): void {
+  // The previous certificate may have expired by now, which must not disable the check.
+  const before = checkOwnChain(previous, Math.min(nowMs, earliestExpiry(previous.chain) - 1));
+  const after = checkOwnChain(next, nowMs);
+  if (before === undefined || after === undefined || 'reason' in before) return;
+  if ('reason' in after) {
+    const advice = 'trust the CA or fingerprint of a certificate for as long as it is in use';
+    const problem = `peers would refuse this member, because ${after.detail}; ${advice}`;
+    throw new InvalidOptionError('tls.cert', problem);
+  }
+  if (next.hasAuthorizeHook || !hasMember(before.identities)) return;
+  const isSameMember = before.identities.some(
+    (old) => old.kind === 'member' && hasMember(after.identities, old.group, old.id),
+  );
+  const [now, then] = [after, before].map(({ identities }) => describeIdentities(identities));
+  check(isSameMember, 'cert', `identifies ${now}, but the certificate in use identifies ${then}`);
+}
+
+const earliestExpiry = (certificates: readonly X509Certificate[]): number =>
+  Math.min(...certificates.map(expiryOf));
+
+export function statusOf({ authorities, chain, mode }: TlsSettings): TlsStatus {
+  const [expiresAt, caExpiresAt] = [chain, authorities].map((certificates) =>
+    certificates.length === 0 ? undefined : new Date(earliestExpiry(certificates)),
+  );
+  return { mode, fingerprint: chain[0]?.fingerprint256, expiresAt, caExpiresAt };
+}
+
+/** Only ciphers with forward secrecy and authenticated encryption, the fastest first. */
+const ciphers =
+  'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256:' +
+  'ECDHE+AESGCM:ECDHE+CHACHA20';
+
+export function createSecureContextFor({ authorities, chain, key }: TlsSettings): SecureContext {
+  return createSecureContext({
+    ...(key && { key: key.export({ type: 'pkcs8', format: 'pem' }), cert: chain.join('') }),
+    // Even an empty list replaces the system's root CAs.
+    ca: authorities.map(String),
+    allowPartialTrustChain: true,
+    minVersion: 'TLSv1.2',
+    ciphers,
+    honorCipherOrder: true,
+    sessionIdContext: 'rsl',
+    // A resumed session presents no certificate, and a renegotiation could present another.
+    secureOptions: constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION,
+  });
+}

@@ -1,0 +1,145 @@
+/** TLS for other protocols, such as that of Redis, with the certificates and checks of RSL. */
+import type { Socket } from 'node:net';
+import { type ClientIdentity, ConnectError, type Logger, stderrLogger } from '@rsl/core';
+import {
+  describeDialError,
+  describeDialTimeout,
+  formatAddress,
+  lingerMs,
+  parseNumericOptions,
+  PauseTolerantClock,
+  peeringRanges,
+  tickMs,
+} from '@rsl/peering';
+import type { HostPort } from '../address.ts';
+import { SecurityOptions } from '../security-options.ts';
+import { systemClock } from '../system-clock.ts';
+import type { TlsControl, TlsOptions } from './api.ts';
+import { dialMember, explainTlsError } from './dial.ts';
+import { type SecuredSocket, TlsHandshakes } from './handshakes.ts';
+import { describeTlsRefusal } from './refusals.ts';
+
+/** Options for {@link tlsAcceptor}. */
+export interface TlsAcceptorOptions {
+  readonly tls: TlsOptions;
+  /** The group that client certificates must be valid in. */
+  readonly group: string;
+  /** Defaults to a logger that writes warnings to stderr. */
+  readonly logger?: Logger;
+  /** Maximum connections that are in their handshake or being refused. Defaults to 1024. */
+  readonly handshakesMax?: number;
+  /** Time allowed from `accept` to the end of the handshake. Defaults to 5000. */
+  readonly handshakeTimeoutMs?: number;
+  /** Encodes the reply to a refused client, given a phrase that says why. Default: a line. */
+  readonly formatRefusal?: (description: string) => string;
+}
+
+/** A connection that a {@link TlsAcceptor} has accepted. */
+export interface AcceptedConnection {
+  /**
+   * The socket to use from now on. Listen for `data`. The acceptor destroys the socket if its
+   * certificate expires or is no longer accepted after `reloadTls`.
+   */
+  readonly socket: Socket;
+  /** Undefined if the client presented no certificate, or if the mode allowed plaintext. */
+  readonly identity: ClientIdentity | undefined;
+  readonly isEncrypted: boolean;
+}
+
+/** Secures the sockets of clients that a `net.Server` has accepted. */
+export interface TlsAcceptor extends TlsControl {
+  /** Takes over an unread socket. Calls `onAccepted`, or else logs why not and closes it. */
+  accept(socket: Socket, onAccepted: (connection: AcceptedConnection) => void): void;
+  /** Closes the sockets that have not been accepted yet, and stops the acceptor's timer. */
+  close(): void;
+}
+
+const acceptorRanges = {
+  handshakesMax: { ...peeringRanges.handshakesMax, default: 1_024 },
+  handshakeTimeoutMs: peeringRanges.handshakeTimeoutMs,
+};
+
+/** Creates an acceptor for the clients of one group. Throws RSL_INVALID_OPTION. */
+export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
+  const otherNames = ['tls', 'group', 'logger', 'formatRefusal'];
+  const limits = parseNumericOptions(acceptorRanges, options, otherNames);
+  const { formatRefusal = (text) => `${text}\r\n`, group, logger = stderrLogger } = options;
+  const security = new SecurityOptions({ tls: options.tls }, 'member');
+  const tls = security.openTls({ clock: systemClock, logger });
+  const time = new PauseTolerantClock(systemClock);
+  const handshakes = new TlsHandshakes(tls, { ...limits, time, count: () => {} });
+  const refused = new Set<Socket>();
+  const timer = setInterval(() => {
+    for (const part of [time, tls, handshakes]) part.tick();
+  }, tickMs).unref();
+  const refuse = (socket: SecuredSocket, reply: string): void => {
+    if (refused.size >= limits.handshakesMax) return void socket.destroy();
+    refused.add(socket);
+    socket.once('close', () => refused.delete(socket));
+    // Closing with unread data would reset the connection and could discard the reply.
+    socket.resume().end(reply);
+    setTimeout(() => socket.destroy(), 4 * lingerMs).unref();
+  };
+  return {
+    ...security.control,
+    accept(raw, onAccepted) {
+      const { remoteAddress: host = 'unknown', remotePort: port = 0 } = raw;
+      handshakes.add(raw, formatAddress({ host, port }), (socket) => {
+        const { security: session } = socket;
+        const problem = session.checkClient(group);
+        session.isClient = true;
+        if (problem === undefined) {
+          const { isEncrypted } = session;
+          return onAccepted({ socket, identity: session.clientOf(group), isEncrypted });
+        }
+        tls.report('refused', session.remote, problem);
+        refuse(socket, formatRefusal(describeTlsRefusal(problem.reason)));
+      });
+    },
+    close() {
+      clearInterval(timer);
+      handshakes.close();
+      for (const socket of refused) socket.destroy();
+    },
+  };
+}
+
+/** Options for {@link dialTls}. */
+export interface DialTlsOptions {
+  /** The mode is ignored: the connection always uses TLS. */
+  readonly tls: TlsOptions;
+  /** The group that the server must be a member of. Undefined allows any group. */
+  readonly group: string | undefined;
+  /** Defaults to a logger that writes warnings to stderr. */
+  readonly logger?: Logger;
+  /** Time allowed for connecting and the handshake. Defaults to 5000. */
+  readonly handshakeTimeoutMs?: number;
+}
+
+/**
+ * Connects to a {@link tlsAcceptor}, and verifies that it holds the certificate of a member.
+ * Rejects with RSL_INVALID_OPTION or RSL_CONNECT_FAILED. If the acceptor refuses our certificate,
+ * its reason is the first data on the socket.
+ */
+export async function dialTls(target: HostPort, options: DialTlsOptions): Promise<Socket> {
+  const { group, handshakeTimeoutMs = 5_000, logger = stderrLogger } = options;
+  const security = new SecurityOptions({ tls: options.tls }, 'client');
+  const tls = security.openTls({ clock: systemClock, logger });
+  const remote = formatAddress(target);
+  let timer: NodeJS.Timeout | undefined;
+  return new Promise<Socket>((resolve, reject) => {
+    const fail = (cause?: Error): void => {
+      const { description, reason } = describeDialError(cause && explainTlsError(cause));
+      reject(new ConnectError(remote, reason, description, { cause }));
+    };
+    const dial = { target, remote, group, sendsNotice: false, onRefused: fail };
+    const socket = dialMember(tls, { ...dial, onSecured: () => resolve(socket) });
+    socket.on('error', fail).once('close', () => fail());
+    timer = setTimeout(() => {
+      const phase = socket.connecting ? 'connecting' : 'tls';
+      const { description, reason } = describeDialTimeout(phase, handshakeTimeoutMs);
+      reject(new ConnectError(remote, reason, description));
+      socket.destroy();
+    }, handshakeTimeoutMs);
+  }).finally(() => clearTimeout(timer));
+}
