@@ -11,7 +11,7 @@ import {
   tcpEndpoint,
   tcpListener,
 } from '@rsl/transport-tcp';
-import { parseHostPort } from './addresses.ts';
+import { isRecord, parseHostPort } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { reconnectDelayMsMax } from './group-finder.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
@@ -30,7 +30,10 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = own?.addresses ?? {};
   const hasOwnClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
-  const tls = resolveTls(options);
+  const given = resolveTls(options);
+  // With `users`, a password can take the place of a client certificate.
+  const hasPasswords = options.users !== undefined && isRecord(given);
+  const tls = hasPasswords ? { requiresClientCertificate: false, ...given } : given;
   const tlsPorts: TlsControl[] = [];
   const listenerAt = (address: string | undefined): Factory<ClientListener> | undefined => {
     if (clients === false) return undefined;

@@ -31,6 +31,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   security: TlsSession | undefined;
   dialPhase: DialPhase = 'connecting';
   readonly #onBytes: (bytes: Uint8Array) => void;
+  /** Fixed at the start, because the caller may rely on it to send a password. */
+  readonly #isTls: boolean;
   #socket: Socket | undefined;
   #isClosed = false;
 
@@ -38,7 +40,8 @@ export class DialedSocket extends EventEmitter implements SocketLike {
   constructor(target: DialTarget, onBytes: (bytes: Uint8Array) => void) {
     super();
     this.#onBytes = onBytes;
-    const { resolve } = target.security;
+    const { resolve, tls } = target.security;
+    this.#isTls = tls?.dialsTls === true;
     if (resolve === undefined) {
       this.#connect(target.address, target);
       return;
@@ -103,7 +106,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
         return true;
       },
     };
-    const isTls = tls !== undefined && tls.settings.mode !== 'dial-plaintext';
+    const isTls = tls !== undefined && this.#isTls;
     const socket = isTls
       ? dialMember(tls, {
           target,

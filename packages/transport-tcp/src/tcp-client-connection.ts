@@ -124,6 +124,10 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#failDial(describeDialTimeout(phase, timeoutMs));
   }
 
+  get isEncrypted(): boolean {
+    return this.#connection?.security?.isEncrypted === true;
+  }
+
   get isOutdated(): boolean {
     return this.#connection?.security?.isOutdated === true;
   }

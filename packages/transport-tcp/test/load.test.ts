@@ -31,11 +31,11 @@ test('100,000 small frames arrive in order in both directions, under backpressur
   const peer2 = await openTestPeer(2, { limits });
   peer1.setPeers(peer2);
   await waitUntilConnected(peer1, peer2);
-  const expected = new Map([
+  const expected = new Map<TestPeer, number>([
     [peer1, 0],
     [peer2, 0],
   ]);
-  const sent = new Map([
+  const sent = new Map<TestPeer, number>([
     [peer1, 0],
     [peer2, 0],
   ]);

@@ -1,6 +1,7 @@
 /** Records what each address last answered a client, and builds the errors that report it. */
 import {
   ClientRefusedError,
+  ConnectError,
   NotLeaderError,
   OutcomeUnknownError,
   type RslError,
@@ -77,9 +78,15 @@ export class AddressLog {
 
   /** The error for a call that fails because `isRefusedEverywhere` is true. */
   refusalError(mayExecute: boolean): RslError {
-    const problem = `no address serves group ${this.#group}`;
+    const isTls = [...this.#configured.values()].some(
+      ({ error }) => error instanceof ConnectError && error.reason === 'tls',
+    );
+    const problem = isTls
+      ? `TLS prevents a connection to group ${this.#group}`
+      : `no address serves group ${this.#group}`;
+    const advice = isTls ? 'Check `tls` on both sides' : 'Check `group` and `addresses`';
     if (mayExecute) return this.#outcomeUnknownError(problem);
-    return new ClientRefusedError(...this.#report(problem, 'Check `group` and `addresses`'));
+    return new ClientRefusedError(...this.#report(problem, advice));
   }
 
   /** The error for a call that fails because a replica has refused the login with `denial`. */

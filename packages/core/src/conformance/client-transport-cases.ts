@@ -33,7 +33,12 @@ async function sendUntilBlocked(
     const { drainCount: drainsBefore } = from;
     // The send was refused. If `drain` follows, the sender is not blocked yet, so retry the frame.
     await fixture.runRoundTrips(20);
-    if (from.drainCount === drainsBefore) return sent;
+    if (from.drainCount === drainsBefore) {
+      // A transport may delay `drain` until much of its queue is free, so fill the rest.
+      while (sent * frameBytes < bytesMax && from.connection.send([numberedFrame(sent), filler]))
+        sent += 1;
+      return sent;
+    }
     sent -= 1;
   }
   assert.fail(`sent ${bytesMax} bytes to a paused receiver without backpressure`);

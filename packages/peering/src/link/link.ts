@@ -130,8 +130,10 @@ export class Link implements ConnectionOwner, ChannelLink {
     return this.#bulk === undefined;
   }
 
+  /** Counts the open channels to peers that their groups list. */
   get upChannelCount(): number {
-    return [...this.#channels.values()].filter(({ phase }) => phase === 'up').length;
+    const channels = [...this.#channels.values()];
+    return channels.filter(({ isAdmitted, phase }) => isAdmitted && phase === 'up').length;
   }
 
   uptimeMs(nowMs: number): number {

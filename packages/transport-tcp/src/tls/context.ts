@@ -23,6 +23,8 @@ export interface TlsEnvironment {
 }
 
 const warningIntervalMs = 3_600_000;
+/** The most refusals that are logged in ten seconds. */
+const logKeysMax = 64;
 const intermediatesMax = 6;
 /** How many open connections are checked at once, so that a reload does not flood the hook. */
 const recheckedAtOnceMax = 64;
@@ -41,16 +43,21 @@ export class TlsContext {
   #nextWarningMs = 0;
 
   constructor(settings: TlsSettings, authorize: Authorize, environment: TlsEnvironment) {
+    const { clock, logger } = environment;
     this.#settings = settings;
     this.#secureContext = createSecureContextFor(settings);
     this.#authorize = authorize;
     this.#environment = environment;
-    this.#log = new RateLimitedLog(environment.logger, () => environment.clock.nowMs());
+    this.#log = new RateLimitedLog(logger, () => clock.nowMs(), logKeysMax);
     this.tick();
   }
 
   get settings(): TlsSettings {
     return this.#settings;
+  }
+
+  get dialsTls(): boolean {
+    return this.#settings.mode !== 'dial-plaintext';
   }
 
   /** The options of a TLS socket. `verify` replaces Node's checks, so that it can say why. */
@@ -69,9 +76,10 @@ export class TlsContext {
   async verify(socket: TLSSocket, remote: string, used: TlsSettings): Promise<TlsSession> {
     const ownFingerprint = used.chain[0]?.fingerprint256;
     const handshake = { version: socket.getProtocol(), ownFingerprint, chain: readChain(socket) };
-    const session = new TlsSession(this, remote, handshake);
+    // Track it first, so that no reload can miss it.
+    const session = this.#track(new TlsSession(this, remote, handshake), socket);
     await this.#evaluate(session);
-    return this.#track(session, socket);
+    return session;
   }
 
   async reload(settings: TlsSettings): Promise<void> {
@@ -125,7 +133,6 @@ export class TlsContext {
     if (stream.destroyed) return session;
     this.#streams.set(session, stream);
     stream.once('close', () => this.#streams.delete(session));
-    this.#nextExpiryMs = Math.min(this.#nextExpiryMs, session.expiresAtMs);
     return session;
   }
 

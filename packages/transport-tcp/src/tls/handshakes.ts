@@ -1,6 +1,7 @@
 /** Runs the TLS handshakes of inbound connections, within limits on their number, size and time. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { chooseEvicted } from '@rsl/peering';
 import type { TlsContext } from './context.ts';
 import type { TlsSession } from './session.ts';
 
@@ -16,7 +17,7 @@ export interface HandshakeLimits {
 
 interface Pending {
   readonly socket: Socket;
-  readonly host: string;
+  readonly remoteAddress: string | undefined;
   readonly remote: string;
   readonly acceptedAtMs: number;
   readonly onSecured: (socket: SecuredSocket, waitedMs: number) => void;
@@ -38,7 +39,6 @@ export class TlsHandshakes {
   readonly #tls: TlsContext;
   readonly #limits: HandshakeLimits;
   readonly #pending = new Set<Pending>();
-  readonly #pendingByHost = new Map<string, Set<Pending>>();
 
   constructor(tls: TlsContext, limits: HandshakeLimits) {
     this.#tls = tls;
@@ -50,22 +50,21 @@ export class TlsHandshakes {
    * refused certificates, so that the caller can check `security` and reply in its own protocol.
    */
   add(socket: Socket, remote: string, onSecured: Pending['onSecured']): void {
-    const host = socket.remoteAddress ?? 'unknown';
+    const { remoteAddress } = socket;
     const acceptedAtMs = this.#limits.time.nowMs;
     const stream = socket;
     const entry: Pending = {
       socket,
       stream,
-      host,
+      remoteAddress,
       remote,
       acceptedAtMs,
       onSecured,
       stage: 'silent',
     };
     this.#pending.add(entry);
-    this.#pendingByHost.set(host, (this.#pendingByHost.get(host) ?? new Set()).add(entry));
     socket.on('error', () => {}); // A `close` event follows.
-    socket.once('close', () => this.#remove(entry));
+    socket.once('close', () => this.#pending.delete(entry));
     socket.once('readable', () => this.#onReadable(entry));
     if (this.#pending.size > this.#limits.handshakesMax) this.#evict();
   }
@@ -81,7 +80,7 @@ export class TlsHandshakes {
   }
 
   close(): void {
-    for (const entry of this.#pending) if (this.#remove(entry)) entry.stream.destroy();
+    for (const entry of this.#pending) if (this.#pending.delete(entry)) entry.stream.destroy();
   }
 
   #onReadable(entry: Pending): void {
@@ -138,32 +137,21 @@ export class TlsHandshakes {
   }
 
   #pass(entry: Pending, security: TlsSession): void {
-    if (!this.#remove(entry) || entry.stream.destroyed) return;
+    if (!this.#pending.delete(entry) || entry.stream.destroyed) return;
     const waitedMs = this.#limits.time.nowMs - entry.acceptedAtMs;
     entry.onSecured(Object.assign(entry.stream, { security }), waitedMs);
   }
 
   #evict(): void {
-    let busiest = new Set<Pending>();
-    for (const entries of this.#pendingByHost.values())
-      if (entries.size > busiest.size) busiest = entries;
-    const [oldest] = busiest;
+    const oldest = chooseEvicted(this.#pending);
     const detail = `more than ${this.#limits.handshakesMax} TLS handshakes are pending`;
     if (oldest !== undefined) this.#fail(oldest, 'too-many-handshakes', detail);
   }
 
   #fail(entry: Pending, reason: string, detail: string): void {
-    if (!this.#remove(entry)) return;
+    if (!this.#pending.delete(entry)) return;
     this.#limits.count(`refused.${reason}`);
     this.#tls.report('refused', entry.remote, { reason, detail });
     entry.stream.destroy();
-  }
-
-  /** Returns false if the entry was no longer pending. */
-  #remove(entry: Pending): boolean {
-    const entries = this.#pendingByHost.get(entry.host);
-    entries?.delete(entry);
-    if (entries?.size === 0) this.#pendingByHost.delete(entry.host);
-    return this.#pending.delete(entry);
   }
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { ClientConnection } from '@rsl/core';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import { dialTls, type TlsOptions, tcpEndpoint, tlsAcceptor } from '../../src/index.ts';
+import { dialTls, type TcpConnectorOptions, type TlsOptions, tcpConnector, tcpEndpoint, tlsAcceptor } from '../../src/index.ts';
 import { RecordingConnection, rawClientHello } from '../client-helpers.ts';
 import { createPortContext, type LogLine, recordingLogger } from '../context.ts';
 import {
@@ -100,7 +100,7 @@ test('accepts a client without a certificate only while none is required', async
     requiresClientCertificate: false,
   });
   const client = await dialClient(address, { tls: { ca } });
-  expect(accepted.map(({ identity }) => identity)).toEqual([undefined]);
+  expect(accepted).toMatchObject([{ identity: undefined, isEncrypted: true }]);
   await endpoint.reloadTls({ requiresClientCertificate: true });
   await until(() => client.isClosed, 'the connection is closed');
 });
@@ -131,6 +131,15 @@ test('refuses to renegotiate', async () => {
   const failure = once(raw.socket, 'error');
   raw.socket.renegotiate({}, () => {});
   expect(await failure).toMatchObject([{ code: 'ERR_SSL_NO_RENEGOTIATION' }]);
+});
+
+test('a connector may carry a password to another machine only if it dials TLS', () => {
+  const logger = recordingLogger([]);
+  const isConfidential = (options: TcpConnectorOptions, address = 'db1:7001') =>
+    tcpConnector({ logger, ...options }).isConfidential?.(address);
+  expect(isConfidential({ tls: { ca } })).toBe(true);
+  expect(isConfidential({ tls: { ca, mode: 'dial-plaintext' } })).toBe(false);
+  expect(isConfidential({ resolve: () => 'db1:7001' }, 'localhost:7001')).toBe(false);
 });
 
 describe('tlsAcceptor', () => {

@@ -39,6 +39,7 @@ const [tls1, tls2, tls3] = await Promise.all([memberTls(1), memberTls(2), member
 async function dial(first: TlsOptions | undefined, second: TlsOptions | undefined) {
   const acceptor = await openTestPeer(1, { tls: first });
   const dialer = await openTestPeer(2, { tls: second });
+  acceptor.endpoint.setPeers([{ id: 2, addresses: {} }]);
   dialer.setPeers(acceptor);
   return { acceptor, dialer };
 }
@@ -139,6 +140,7 @@ describe('refuses an acceptor that has', async () => {
 
 test("a member cannot take another's place with its process ID or its replica ID", async () => {
   const peer = await openTestPeer(1, { tls: tls1 });
+  peer.endpoint.setPeers([{ id: 2, addresses: {} }]);
   const openLink = async (tls: typeof tls2, id: number) => {
     const [votes, bulk] = [
       new RawTlsClient(peer.address, tls),
