@@ -90,6 +90,35 @@ test('encodes and decodes envelopes as in the golden fixture', () => {
   expect(events).toEqual([`ping ${0x01020304}`, `pong ${0xfffefdfc}`]);
 });
 
+test('skips a rejected large frame without buffering it, however the stream is split', () => {
+  const wire = encodeWith((queue) => {
+    for (const [channel, length] of [
+      [1, 5_000],
+      [1, 10],
+      [2, 5_000],
+      [1, 6_000],
+      [2, 4_096],
+    ] as const) {
+      queue.pushFrame(channel, [new Uint8Array(length)], length);
+    }
+  });
+  for (const chunkBytes of [1, 7, 1_000, 5_008, 5_011, wire.length]) {
+    const received: string[] = [];
+    const splitter = new FrameSplitter(10_000, {
+      frame: ({ length }, channel) => void received.push(`${channel}: ${length}`),
+      ping() {},
+      pong() {},
+      control() {},
+      acceptsLargeFrame: (channel) => channel === 2,
+    });
+    for (let offset = 0; offset < wire.length; offset += chunkBytes) {
+      splitter.push(wire.subarray(offset, offset + chunkBytes));
+      if (received.length === 0 && splitter.bufferedBytes > 18) expect.unreachable();
+    }
+    expect(received).toEqual(['1: 10', '2: 5000', '2: 4096']);
+  }
+});
+
 test('round-trips frames regardless of how they are split into parts and chunks', () => {
   const part = fc.oneof(
     { weight: 8, arbitrary: fc.uint8Array({ maxLength: 200 }) },
@@ -145,7 +174,7 @@ test('validates the length, type and channel of every envelope', () => {
     ['length', 'many', envelope(frame, 0)],
     ['length', 'many', envelope(ping, 5, 0)],
     ['type', 'many', envelope(0, 4)],
-    ['type', 'many', envelope(9, 4)],
+    ['type', 'many', envelope(11, 4)],
     ['channel', 'many', envelope(frame, 1, 0)],
     ['channel', 'many', envelope(ping, 4, 1)],
     ['channel', 'many', envelope(opened, 0, 0)],

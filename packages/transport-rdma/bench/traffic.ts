@@ -72,5 +72,6 @@ if (isMainThread) {
   });
 } else {
   onBurstReceived = send;
+  endpoint.setPeers([{ id: 1, addresses: {} }]);
   parentPort?.postMessage(transport.address);
 }

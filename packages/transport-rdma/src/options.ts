@@ -41,9 +41,9 @@ export interface RdmaOptions {
   readonly libraryFolder?: string;
   /** Maximum inbound connections, across all groups; two per peer process. Defaults to 256. */
   readonly connectionsMax?: number;
-  /** Maximum inbound connections that have not completed their handshake. Defaults to 8. */
+  /** Maximum inbound connections in their handshake. A new one evicts an old one. Defaults to 8. */
   readonly handshakesMax?: number;
-  /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
+  /** Time allowed for a handshake, and for a peer that no group lists to stay. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
   /** Ping a connection that is silent for this long. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;

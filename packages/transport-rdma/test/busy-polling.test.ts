@@ -47,6 +47,7 @@ async function measureWakeUps(spinMicroseconds: number): Promise<number> {
     );
   }
   const [transport1, transport2] = transports;
+  endpoints[1]?.setPeers([{ id: 1, addresses: {} }]);
   endpoints[0]?.setPeers([{ id: 2, addresses: { rdma: transport2?.address ?? '' } }]);
   await done;
   const total = (name: string): number =>

@@ -1,8 +1,10 @@
 /** Authentication, option validation and the listen address, with the fake verbs. */
 import { afterEach, expect, test } from 'vitest';
 import { type RdmaTransport, rdma } from '../src/index.ts';
+import { createHello } from '../src/hello.ts';
 import { createPortContext } from './context.ts';
 import { buildFakeVerbs } from './fake-verbs.ts';
+import { RawClient } from './raw-client.ts';
 import { TestPeer, sharedKey } from './test-peer.ts';
 import { securityCases } from './security-cases.ts';
 import { until } from './until.ts';
@@ -17,6 +19,26 @@ for (const securityCase of securityCases) {
     securityCase.run({ host: '127.0.0.1', libraryFolder: buildFakeVerbs() }),
   );
 }
+
+test('stalled handshakes cannot occupy the lanes that a member needs', async () => {
+  const options = { listen: '127.0.0.1:0', sharedKey, libraryFolder: buildFakeVerbs() };
+  const host = await TestPeer.open(1, { ...options, lanesMax: 6, handshakeTimeoutMs: 600_000 });
+  const member = await TestPeer.open(2, options);
+  opened.push(host.transport, member.transport);
+  const strangers = Array.from(
+    { length: 8 },
+    () => new RawClient('127.0.0.1', options.libraryFolder),
+  );
+  try {
+    const hello = createHello(32, 4_096, 'authenticated');
+    for (const stranger of strangers) await stranger.dial(host.transport.address, hello.bytes);
+    expect(host.counter('evicted.too-many-handshakes')).toBe(4);
+    member.addPeer(1, host.transport.address);
+    await until('the member is up', () => host.up.has(2));
+  } finally {
+    for (const stranger of strangers) stranger.close();
+  }
+});
 
 test('validates options, and requires a shared key unless allowUnauthenticated is set', () => {
   const invalid = (option: string) =>

@@ -58,13 +58,15 @@ async function receive(): Promise<void> {
   const transport = await tcp('127.0.0.1:0').open(context);
   let frames = 0;
   for (const name of names) {
-    transport.open(identityOf(2, name), {
-      frame: () => {
-        frames += 1;
-      },
-      peer: () => {},
-      drain: () => {},
-    });
+    transport
+      .open(identityOf(2, name), {
+        frame: () => {
+          frames += 1;
+        },
+        peer: () => {},
+        drain: () => {},
+      })
+      .setPeers([{ id: 1, addresses: {} }]);
   }
   process.on('message', (sent: number) => {
     const reportWhenDone = (): void => {

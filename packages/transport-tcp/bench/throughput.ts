@@ -55,7 +55,7 @@ async function receive(): Promise<void> {
     },
     drain: () => {},
   });
-  if (dialer === 'receiver') endpoint.setPeers([{ id: 1, addresses: { tcp: senderAddress } }]);
+  endpoint.setPeers([{ id: 1, addresses: dialer === 'receiver' ? { tcp: senderAddress } : {} }]);
   process.send?.(transport.address);
 }
 
@@ -79,6 +79,7 @@ async function send(): Promise<void> {
     peer: (_, up) => up && pump(),
     drain: pump,
   });
+  endpoint.setPeers([{ id: 2, addresses: {} }]);
   const [address] = (await once(receiver, 'message')) as [string];
   if (dialer === 'sender') endpoint.setPeers([{ id: 2, addresses: { tcp: address } }]);
   const [{ frames, ms, cpuMs }] = (await once(receiver, 'message')) as [ReceiverReport];

@@ -18,11 +18,14 @@ export interface TcpOptions {
   readonly listen: string;
   /** Allows a non-loopback address, although traffic is neither encrypted nor authenticated. */
   readonly allowPlaintext?: boolean;
-  /** Maximum inbound connections across all groups. A peer process uses two. Defaults to 256. */
+  /**
+   * Maximum inbound connections across all groups. A peer process uses two. At the limit, a new
+   * connection evicts one that no listed peer uses. Defaults to 256.
+   */
   readonly connectionsMax?: number;
-  /** Maximum inbound connections that have not completed their handshake. Defaults to 64. */
+  /** Maximum inbound connections in their handshake. A new one evicts an old one. Defaults to 64. */
   readonly handshakesMax?: number;
-  /** Time allowed from dialing or accepting to the end of the handshake. Defaults to 5000. */
+  /** Time allowed for a handshake, and for a peer that no group lists to stay. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
   /** A connection is pinged after this much silence. At most `deadAfterMs`; defaults to 1000. */
   readonly pingIntervalMs?: number;

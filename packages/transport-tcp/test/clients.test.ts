@@ -100,14 +100,21 @@ test('the lower frameBytesMax of the two ends applies in both directions', async
   );
 });
 
+test('incomplete hellos do not keep a client out', async () => {
+  const server = await openTestListener({ connectionsMax: 2, handshakeTimeoutMs: 600_000 });
+  const stalled = Array.from({ length: 5 }, () => new RawClient(server.address));
+  for (const { socket } of stalled) socket.write('RSLC\x01');
+  await until(() => stalled.filter(({ closed }) => closed).length === 3, 'two remain');
+  const client = createTestConnector().dial(server.address);
+  await until(() => client.events.length > 0, 'the attempt has ended');
+  expect(client.events).toEqual(['open']);
+});
+
 test('immediately closes and counts connections above connectionsMax', async () => {
   const server = await openTestListener({ connectionsMax: 2 });
   const connector = createTestConnector();
   const [first] = await connectPair(connector, server);
-  // A socket counts towards the limit even before its hello is complete.
-  const rawClient = new RawClient(server.address);
-  rawClient.socket.write('RSLC');
-  await until(() => server.counter('bytesIn') === 20, 'two sockets are accepted');
+  const rawClient = await connectRawClient(server.address);
   const third = connector.dial(server.address);
   await until(() => third.events.length > 0, 'the third connection is closed');
   expect(third.events).toEqual(['closed']);

@@ -310,7 +310,7 @@ test('closes a link when its last group leaves', async () => {
   for (const [near, far] of pairs) near.setPeers(far);
   await until(() => areAllUp(pairs), 'all groups are up');
   const [[peer1, peer2] = expect.unreachable()] = pairs;
-  for (const [near] of pairs) near.setPeers();
+  for (const [near] of pairs) near.listOnly();
   await until(() => pairs.every(([near]) => !near.up.has(2)), 'all groups have left');
   await until(
     () => peer2.logLines.some(({ message }) => message === 'link closed'),

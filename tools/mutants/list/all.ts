@@ -18,6 +18,7 @@ import { leaseMutants } from './leases.ts';
 import { logFileMutants } from './log-files.ts';
 import { sharedLogMutants } from './shared-log.ts';
 import { logWriteMutants } from './log-writes.ts';
+import { guestMutants } from './guests.ts';
 import { inspectMutants } from './inspect.ts';
 import { quorumLossMutants } from './quorum-loss.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
@@ -82,6 +83,7 @@ export const mutants: readonly Mutant[] = [
   ...machineSimulationMutants,
   ...snapshotIoMutants,
   ...transportMutants,
+  ...guestMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,

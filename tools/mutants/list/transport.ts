@@ -63,8 +63,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'drops both links when two processes dial each other',
         rule: 'L6',
-        find: 'this.context.processId() < this.processId',
-        replace: 'this.context.processId() !== this.processId',
+        find: 'this.context.processId < this.processId',
+        replace: 'this.context.processId !== this.processId',
         killers: [linksTest],
       },
     ],
@@ -101,8 +101,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'never closes an idle link',
         rule: 'bounds',
-        find: 'isIdle && nowMs - this.#idleSinceMs >= handshakeTimeoutMs',
-        replace: 'isIdle && nowMs < this.#idleSinceMs',
+        find: 'nowMs - this.#unadmittedSinceMs >= settings.handshakeTimeoutMs',
+        replace: 'this.#unadmittedSinceMs - nowMs >= settings.handshakeTimeoutMs',
       },
     ],
   ),
@@ -113,8 +113,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'lets a duplicate replica on another link replace a live peer',
         rule: 'S2',
-        find: 'else if (channel.link !== join.link) this.#holdJoin(join);',
-        replace: 'else if (channel.link !== join.link && this.#closed) this.#holdJoin(join);',
+        find: 'else if (channel.link !== join.link) {',
+        replace: 'else if (channel.link !== join.link && this.#closed) {',
         killers: [misbehavingPeersTest],
       },
       {
@@ -159,7 +159,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'signals drain before the rejected frame fits',
         rule: 'bounds',
-        find: 'if (queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;',
+        find: 'if (queuedBytes > 0 && queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;',
         replace: '',
         killers: [clientsTest],
       },

@@ -18,8 +18,9 @@ class Fixture {
     const clock = {
       nowMs: () => 0,
       wallMs: () => 0,
-      everyMs: (_: number, tick: () => void) => {
-        this.#ticks.add(tick);
+      everyMs: (periodMs: number, tick: () => void) => {
+        // Slower timers, such as the one that disconnects a guest, never fire.
+        if (periodMs < 1_000) this.#ticks.add(tick);
         return () => void this.#ticks.delete(tick);
       },
       defer: (run: () => void) => void setImmediate(run),

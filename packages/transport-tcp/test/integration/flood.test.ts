@@ -22,30 +22,6 @@ afterEach(closeAll);
 
 const rawIdentity = { id: 9, store: storeOf(9), instance: 99 };
 
-test('closes the link of a member that keeps sending joins but never reads the replies', async () => {
-  // Each join causes a 10-byte refusal, which the transport must not queue without limit.
-  const peer = await openTestPeer(1, {
-    deadAfterMs: 60_000,
-    pingIntervalMs: 60_000,
-    handshakeTimeoutMs: 60_000,
-  });
-  const { votes } = await joinAsRawPeer(peer);
-  votes.socket.pause();
-  const join = encodeEnvelope('join', 1, encodeJoin({ ...rawIdentity, group: 'none' }, 1));
-  const joins = Buffer.concat(Array.from({ length: 20_000 }, () => join));
-  let number = 3;
-  const closed = once(votes.socket, 'close');
-  while (!votes.closed && peer.counter('invalid.join') === 0) {
-    for (let offset = 0; offset < joins.length; offset += join.length, number += 2) {
-      joins.writeUIntLE(number, offset + 5, 3);
-    }
-    const written = new Promise((resolve) => votes.socket.write(joins, resolve));
-    await Promise.race([written, closed]);
-    expect(number).toBeLessThan(2_400_000);
-  }
-  expect(peer.counter('invalid.join')).toBe(1);
-});
-
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
 
@@ -55,6 +31,7 @@ function measureMemory(): { readonly heapUsed: number; readonly arrayBuffers: nu
   return process.memoryUsage();
 }
 
+// This test runs first, so that no other test's garbage is freed during the measurement.
 test('a guest that stalls in its largest frames and reads nothing retains a few KiB', async () => {
   const timeouts = { handshakeTimeoutMs: 600_000, deadAfterMs: 600_000, pingIntervalMs: 600_000 };
   const host = await openTestPeer(1, timeouts);
@@ -78,10 +55,35 @@ test('a guest that stalls in its largest frames and reads nothing retains a few 
   const after = measureMemory();
   expect(host.up.size).toBe(guests);
   const perConnection = (name: keyof typeof after) => (after[name] - before[name]) / (2 * guests);
-  console.log('MEASURED', perConnection('arrayBuffers'), perConnection('heapUsed'));
+  // Each connection holds a partial frame, so a lower value would be an error of measurement.
+  expect(perConnection('arrayBuffers')).toBeGreaterThan(guestFrameBytesMax);
   expect(perConnection('arrayBuffers')).toBeLessThan(6 * 1024);
   // This includes the attacker's end of the connection.
   expect(perConnection('heapUsed')).toBeLessThan(20 * 1024);
+});
+
+test('closes the link of a member that keeps sending joins but never reads the replies', async () => {
+  // Each join causes a 10-byte refusal, which the transport must not queue without limit.
+  const peer = await openTestPeer(1, {
+    deadAfterMs: 60_000,
+    pingIntervalMs: 60_000,
+    handshakeTimeoutMs: 60_000,
+  });
+  const { votes } = await joinAsRawPeer(peer);
+  votes.socket.pause();
+  const join = encodeEnvelope('join', 1, encodeJoin({ ...rawIdentity, group: 'none' }, 1));
+  const joins = Buffer.concat(Array.from({ length: 20_000 }, () => join));
+  let number = 3;
+  const closed = once(votes.socket, 'close');
+  while (!votes.closed && peer.counter('invalid.join') === 0) {
+    for (let offset = 0; offset < joins.length; offset += join.length, number += 2) {
+      joins.writeUIntLE(number, offset + 5, 3);
+    }
+    const written = new Promise((resolve) => votes.socket.write(joins, resolve));
+    await Promise.race([written, closed]);
+    expect(number).toBeLessThan(2_400_000);
+  }
+  expect(peer.counter('invalid.join')).toBe(1);
 });
 
 test('a member restarts and reconnects during a flood at every stage', async () => {
