@@ -4,6 +4,16 @@
  *
  * @module @rsl/node
  */
+export { type Credentials, createUsers, hashPassword, type Users } from '@rsl/core/client';
+export type {
+  AddressResolver,
+  AuthorizeRequest,
+  AuthorizeResult,
+  TlsIdentity,
+  TlsMode,
+  TlsOptions,
+  TlsStatus,
+} from '@rsl/transport-tcp';
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';
