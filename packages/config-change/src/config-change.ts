@@ -22,12 +22,6 @@ import { type ChangeEngineOptions, createChangeEngineLayer } from './protocol/en
 
 /** Options for `configChange()`. */
 export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
-  /**
-   * How long a removed replica keeps running, so that its pending commands can complete, before it
-   * stops with RSL_RETIRED. This period starts once no member needs the removed replica's log. From
-   * 0 to 3,600,000 ms; defaults to 5,000.
-   */
-  readonly lingerMs?: number;
   /** Called `lingerMs` before a removed replica stops. Use it to send clients to other replicas. */
   readonly onRetired?: () => void;
 }
@@ -35,8 +29,9 @@ export interface ConfigChangeOptions extends Partial<ChangeEngineOptions> {
 /** The reconfiguration layer of one replica, with the API to inspect and change its group. */
 export interface ConfigChange extends Layer {
   /**
-   * Applies `edit` to the latest configuration. Can be called on any replica. A replica to be added
-   * must be running and reachable. It may start with an empty log, and catches up before it votes.
+   * Applies `edit` to the latest configuration. Can be called on any member. A replica to be added
+   * must be running and reachable. It may start with an empty log. It can read the group's log only
+   * from this call on, and catches up before it votes.
    * Commands pause only for about one round trip, when the new configuration takes over.
    *
    * Resolves once every member has all slots that precede the new configuration, so that removed
@@ -89,7 +84,7 @@ export function configChange(options: ConfigChangeOptions = {}): ConfigChange {
     const reason = `expected an integer from 0 to 3,600,000, got ${lingerMs}`;
     throw new InvalidOptionError('lingerMs', reason);
   }
-  return new ConfigChangeLayer({ lingerMs, onRetired }, { renewsLostStores });
+  return new ConfigChangeLayer({ lingerMs, onRetired }, { lingerMs, renewsLostStores });
 }
 
 /** Returns a factory for the layer's protocol code. Exported for a worker thread to import. */

@@ -54,7 +54,10 @@ export type ConfigMessage =
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
   | ChangeMessage
   | ChangeReply
-  /** Broadcast by the leader once per second during a change. Informational only. */
+  /**
+   * Broadcast by the leader once per second during a change. The receiver admits the replicas that
+   * `target` adds. If `target` is the current configuration, the change was abandoned.
+   */
   | ({ readonly kind: 'change-status' } & ActiveChange);
 
 /** The change that the leader is working on. */

@@ -62,6 +62,7 @@ function createChain(
     restored: emptyRestoredState,
     layerContext,
     renewsLostStores: false,
+    lingerMs: 0,
   };
   return new ConfigurationChain(options);
 }

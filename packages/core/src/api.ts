@@ -29,7 +29,11 @@ export interface ReplicaOptions<C, R> {
   readonly transport: Factory<Transport>;
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
-  /** The members that a new replica contacts to learn the group's configuration (membership). */
+  /**
+   * The replicas that this one trusts to tell it the group's configuration (membership), while it
+   * has none or cannot reach the members that it knows. A new replica without any trusts the first
+   * group that contacts it.
+   */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
@@ -148,6 +152,8 @@ export interface Alarm {
    * - `layers-differ`: `member` and this replica have different layers.
    * - `frame-too-large`: `member` needs a decided value that exceeds the `frameBytesMax` here.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
+   * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
+   * - `unknown-members`: replicas that this one does not trust claim to be its group; see `peers`.
    */
   readonly kind:
     | 'diverged'
@@ -156,7 +162,9 @@ export interface Alarm {
     | 'time-ahead'
     | 'layers-differ'
     | 'frame-too-large'
-    | 'other-group';
+    | 'other-group'
+    | 'not-admitted'
+    | 'unknown-members';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;
@@ -453,7 +461,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * Rejects with RSL_ALREADY_BOOTSTRAPPED if `members` contradicts the group's unchanged first
    * configuration, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
    *
-   * A replica with an empty log knows only `members`, `peers` and the replicas that dial it. So
+   * A replica with an empty log trusts only `members` and `peers`, if they name another. So
    * once a group has grown, list a member that would still have its log if this replica lost its
    * own. If every listed replica is empty and no other answers, they create a new group.
    */

@@ -27,6 +27,7 @@ export * from './paxos/input.ts';
 export * from './paxos/log-record.ts';
 export * from './paxos/membership.ts';
 export * from './paxos/messages.ts';
+export * from './paxos/peer-class.ts';
 export * from './paxos/protocol.ts';
 export * from './paxos/quorum.ts';
 export * from './paxos/slot.ts';

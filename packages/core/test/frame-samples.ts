@@ -133,6 +133,7 @@ export const engineMessages: readonly EngineMessage[] = [
   { kind: 'bootstrap-refused', group: envelope.group, reason: 'another set was agreed to' },
   { kind: 'bootstrapped', membership },
   { kind: 'reconfiguration-complete', membership },
+  { kind: 'not-admitted', reason: 'removed' },
   {
     kind: 'store-version',
     wantsReply: true,

@@ -34,6 +34,8 @@ const codec: LayerCodec = {
     frame.kind === 1
       ? { text: Buffer.from(frame.values.nextBytes(frame.fields)).toString() }
       : undefined,
+  sendersOf: () => ['member'],
+  recipientsOf: () => ['member'],
 };
 
 /** The engine side: broadcasts each response, and reports received messages and connections. */

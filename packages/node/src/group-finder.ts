@@ -1,7 +1,7 @@
 /**
  * Gets a node into its group in the background: creates the group at the first start, and logs what
  * the node is waiting for. Joining an existing group needs no help here, because a replica without
- * a group keeps asking its connected peers for theirs.
+ * a group keeps asking the listed members for theirs, and they answer once it is being added.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
@@ -75,7 +75,7 @@ export class GroupFinder {
         return;
       } catch (error) {
         if (!(error instanceof RslError)) throw error;
-        // A refusal is normal if the group exists. This node then learns of it within a second.
+        // A refusal is normal if the group exists. This node learns of it once it is admitted.
         this.#refusal = error.code === 'RSL_BOOTSTRAP_INCOMPLETE' ? undefined : error;
       }
       await this.#sleep(retryDelayMs);
@@ -85,8 +85,15 @@ export class GroupFinder {
   async #reportWhileWaiting(): Promise<void> {
     for (let delayMs = reportDelayMsMin; ; delayMs = Math.min(2 * delayMs, reportDelayMsMax)) {
       await this.#sleep(delayMs);
-      const { configuration, members, peers, state } = this.#replica.status();
+      const { alarms, configuration, members, peers, state } = this.#replica.status();
       if (state !== 'waiting') return;
+      const alarm = alarms.find(
+        ({ kind }) => kind === 'not-admitted' || kind === 'unknown-members',
+      );
+      if (alarm !== undefined) {
+        this.#options.logger.warn({ event: 'waiting' }, `waiting for the group: ${alarm.message}`);
+        continue;
+      }
       const missing = (configuration === 0 ? peers : members).filter(({ connected }) => !connected);
       const names = missing.map(({ addresses, id, lastError }) => {
         const reason = lastError === undefined ? '' : `: ${lastError}`;

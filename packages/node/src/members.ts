@@ -52,7 +52,7 @@ export interface MembersChangeResult {
 }
 
 /**
- * The members of the group. A change can be made on any node, and needs a majority of the voters.
+ * The members of the group. A change can be made on any member, and needs a majority of the voters.
  * It waits for any other change in progress, and takes up to `timeoutMs`, 60,000 by default. It
  * rejects with RSL_INVALID_OPTION, with RSL_NOT_LEADER or RSL_ILLEGAL_CHANGE if nothing changed, or
  * with RSL_CHANGE_UNFINISHED if the change has not taken effect but still may.
@@ -147,10 +147,13 @@ export function createMembers(replica: MembersReplica, layer: ConfigChange): Mem
   };
 }
 
-/** The other change may also be one that has just timed out, which the leader drops a bit later. */
+/**
+ * The other change may also be one that has just timed out, which the leader drops a bit later. A
+ * non-member that has passed the barrier is usually being added or renewed by another change.
+ */
 const isBlockedByOtherChange = (error: unknown): boolean =>
   error instanceof IllegalChangeError &&
-  (error.rule === 'one-at-a-time' || error.rule === 'follows-the-newest');
+  ['one-at-a-time', 'follows-the-newest', 'from-member'].includes(error.rule);
 
 function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   checkOptionNames(change, changeNames);

@@ -24,9 +24,8 @@ export function logMembershipProblems(
     const member = members.find(({ id }) => id === self);
     if (member === undefined) {
       if (wasMember) return; // The node was removed, and will stop.
-      // A user who has only extended the list may believe that this node now votes.
-      const message = `this node is not a member, so it does not vote; ${advise('add', self)}`;
-      return logger[listed === undefined ? 'info' : 'warn']({ event: 'non-voter', store }, message);
+      // If no change is adding the node, the group refuses it, and the replica raises an alarm.
+      return logger.info({ event: 'non-voter', store }, 'this node is not a member yet');
     }
     wasMember = true;
     if (bootstrapsAlone && members.length > 1) {

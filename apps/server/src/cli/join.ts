@@ -1,4 +1,4 @@
-/** `rsl-server join`: starts a replica that copies a group's log and waits to be made a member. */
+/** `rsl-server join`: starts a replica that trusts a group's members, and waits to be added. */
 import { InvalidOptionError, type PeerAddress, type ReplicaStatus } from '@rsl/core';
 import { formatAddress, type HostPort } from '@rsl/transport-tcp';
 import { withAdminClient } from '../cli-common/admin-client.ts';

@@ -9,6 +9,7 @@ import {
 } from '@rsl/core/protocol';
 import type { LaggingMember } from '../api.ts';
 import type { ConfigMessage } from '../messages.ts';
+import { recipientsOf, sendersOf } from './change-access.ts';
 
 /** These numbers are part of the wire format and must never change. */
 export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
@@ -44,6 +45,8 @@ export const changeCodec: LayerCodec = {
     frame.values.end();
     return message;
   },
+  sendersOf: (message, sender, current) => sendersOf(message as ConfigMessage, sender, current),
+  recipientsOf: (message) => recipientsOf(message as ConfigMessage),
 };
 
 function writeMessage(message: ConfigMessage, out: FrameWriter): void {

@@ -3,10 +3,8 @@
  * to catch up, and then proposes a stop, the log value that ends the current configuration.
  */
 import {
-  type Member,
   type Membership,
   memberOf,
-  type PeerAddress,
   type ReplicaId,
   type ReplicaView,
   type Slot,
@@ -36,8 +34,6 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   send(to: ReplicaId, message: ConfigMessage, nowMs: number): void;
   /** Sends the current configuration to a replica that is behind. */
   announce(to: ReplicaId): void;
-  /** Sets the non-members to stay connected to. */
-  setExtraPeers(peers: readonly PeerAddress[]): void;
   propose(value: Value, nowMs: number): void;
 }
 
@@ -54,9 +50,6 @@ export class ChangeCoordinator {
   #leaderSinceMs = Infinity;
   #progressSentAtMs = -Infinity;
   #lastSeenDecided: Slot = 0;
-  /** Removed members. The leader stays connected to each of them until it has shut down. */
-  #removedPeers: readonly PeerAddress[] = [];
-  #addedPeers: readonly PeerAddress[] = [];
 
   constructor(context: ChangeCoordinatorContext) {
     this.#context = context;
@@ -64,10 +57,6 @@ export class ChangeCoordinator {
 
   get isIdle(): boolean {
     return this.#change === undefined;
-  }
-
-  get hasNonMemberPeers(): boolean {
-    return this.#removedPeers.length + this.#addedPeers.length > 0;
   }
 
   get activeChange(): ActiveChange | undefined {
@@ -81,27 +70,9 @@ export class ChangeCoordinator {
     return hasAdvanced;
   }
 
-  onConfigurationStarted({ members, previous }: Membership): void {
-    const ids = new Set(members.map(({ id }) => id));
+  onConfigurationStarted(): void {
     this.#change = undefined;
     this.#leaderSinceMs = Infinity;
-    const removed = [...this.#removedPeers, ...previous].filter(({ id }) => !ids.has(id));
-    this.#setPeers(removed, []);
-  }
-
-  /** Disconnects removed members that have shut down. The others may still forward commands. */
-  releaseRemovedPeers(nowMs: number): void {
-    if (this.#removedPeers.length === 0) return;
-    const { peers } = this.#context;
-    const running = this.#removedPeers.filter(({ id }) => peers.isConnectedOrUp(id, nowMs));
-    if (running.length < this.#removedPeers.length) this.#setPeers(running, this.#addedPeers);
-  }
-
-  #setPeers(removed: readonly PeerAddress[], added: readonly PeerAddress[]): void {
-    if (removed.length + added.length === 0 && !this.hasNonMemberPeers) return;
-    this.#removedPeers = removed;
-    this.#addedPeers = added;
-    this.#context.setExtraPeers([...removed, ...added]);
   }
 
   onChangeRequest(from: ReplicaId, request: ChangeMessage, view: ReplicaView, nowMs: number): void {
@@ -111,9 +82,9 @@ export class ChangeCoordinator {
     if (target.number <= view.membership.number) return this.#context.announce(from);
     const refusal = this.#refusals.get(from, request, nowMs) ?? this.#validate(request, view);
     if (refusal !== undefined) return this.#sendRefusal(from, request, refusal, nowMs);
-    if (this.#change === undefined) this.#begin(new MembershipChange(request), view.membership);
-    if (!isEquivalentMembership(this.#change?.target ?? target, target)) return;
-    this.#change?.addRequester(from, requestId, nowMs);
+    this.#change ??= new MembershipChange(request);
+    if (!isEquivalentMembership(this.#change.target, target)) return;
+    this.#change.addRequester(from, requestId, nowMs);
   }
 
   #validate({ target }: ChangeMessage, { membership }: ReplicaView): Refusal | undefined {
@@ -204,17 +175,9 @@ export class ChangeCoordinator {
     this.#context.send(to, { kind: 'refused', requestId: key.requestId, ...refusal }, nowMs);
   }
 
-  #begin(change: MembershipChange, current: Membership): void {
-    this.#change = change;
-    const isNew = ({ id, store }: Member): boolean => memberOf(current, id, store) === undefined;
-    this.#setPeers(this.#removedPeers, change.target.members.filter(isNew));
-  }
-
   #abandon(): void {
-    if (this.#change === undefined) return;
     this.#change = undefined;
     this.#lagging = [];
-    this.#setPeers(this.#removedPeers, []);
   }
 
   /** Starts a change that replaces a member's old store ID with the new one that it reports. */
@@ -228,8 +191,8 @@ export class ChangeCoordinator {
     if (member === undefined) return;
     const target = applyEdit(current, { renew: [member.id] }, this.#context.membersMax);
     if (isRefusal(target) || checkCompatibility(current, target, this.#context)) return;
-    this.#begin(new MembershipChange({ target, isForced: false, isAutomatic: true }), current);
-    this.#change?.addRequester(self, 0, nowMs);
+    this.#change = new MembershipChange({ target, isForced: false, isAutomatic: true });
+    this.#change.addRequester(self, 0, nowMs);
   }
 
   #changeContext(view: ReplicaView, nowMs: number): ChangeContext {

@@ -29,6 +29,7 @@ export const changeRules = {
   'cookie-size': 'a cookie has at most 8 KiB of UTF-8',
   'is-change': 'the new configuration must differ from the current one',
   'follows-the-newest': 'a change must be based on the latest configuration',
+  'from-member': 'only a member can request a change, except for its own renewal',
   'one-at-a-time': 'only one change can be in progress at a time',
   'members-compatible': 'members must have the layers, limits and versions that the change needs',
   'quorum-is-up': 'a quorum of the next configuration must be up and caught up, unless forced',
@@ -97,6 +98,12 @@ export function matchesTarget(next: Membership, target: Membership, current: Mem
     return isResolved ? { ...member, store: nextStore } : member;
   });
   return isEquivalentMembership(next, { ...target, members });
+}
+
+/** True if `target` differs from `current` only in giving member `id` a new store ID. */
+export function isRenewalOf(id: ReplicaId, target: Membership, current: Membership): boolean {
+  const renewed = applyEdit(current, { renew: [id] }, Infinity);
+  return !isRefusal(renewed) && isEquivalentMembership(renewed, target);
 }
 
 /** True if the cookies and the members are equal, including the members' addresses. */

@@ -22,10 +22,11 @@ import type {
   ChangeNotification,
   ConfigMessage,
 } from '../messages.ts';
-import { anyStore } from './change-rules.ts';
+import { anyStore, applyEdit, isRefusal, isRenewalOf } from './change-rules.ts';
 import { ChangeCoordinator } from './change-coordinator.ts';
 import { PollTimer } from './poll-timer.ts';
 import { ConfigAnnouncer } from './config-announcer.ts';
+import { ExtraPeers } from './extra-peers.ts';
 import { PeerTracker } from './peer-tracker.ts';
 import { PendingChanges } from './pending-changes.ts';
 
@@ -35,6 +36,8 @@ export interface ConfigExchangeContext {
   readonly membership: Membership;
   /** If true, a member that restarts with a new store ID automatically regains its vote. */
   readonly renewsLostStores: boolean;
+  /** How long a removed member keeps running after the hand-over. */
+  readonly lingerMs: number;
   /** The state of the current configuration's Paxos instance. */
   view(): ReplicaView;
   stepProtocol(input: Input, nowMs: number): void;
@@ -46,12 +49,15 @@ export interface ConfigExchangeContext {
 const statusIntervalMs = 1_000;
 /** A change is assumed to have ended if its leader sends no `change-status` for this long. */
 const changeStatusTtlMs = 2.5 * statusIntervalMs;
+/** Without a leader, it is assumed to go on for this long, so that joiners can keep catching up. */
+const leaderlessChangeTtlMs = 10 * statusIntervalMs;
 
 export class ConfigExchange {
   readonly #context: ConfigExchangeContext;
   readonly #peers: PeerTracker;
   readonly #pollTimer = new PollTimer();
   readonly #coordinator: ChangeCoordinator;
+  readonly #extraPeers: ExtraPeers;
   readonly #pending: PendingChanges;
   #membership: Membership;
   #announcer: ConfigAnnouncer;
@@ -64,6 +70,9 @@ export class ConfigExchange {
   #reportedThrough = 0;
   /** True if the last group view showed a change, so another view must still report its end. */
   #isChangeReported = false;
+  /** The target of the change that this replica has last broadcast as leader. */
+  #broadcastTarget: Membership | undefined;
+  #leaderlessAtMs = -Infinity;
   #lastChangeStatus: { readonly change: ActiveChange; readonly atMs: number } | undefined;
   /** Every member has the slots of earlier configurations, so removed members are not needed. */
   #areAllMembersCaughtUp = false;
@@ -77,6 +86,11 @@ export class ConfigExchange {
     this.#announcer = new ConfigAnnouncer(membership, self);
     this.#isMember = memberOf(membership, self, store) !== undefined;
     this.#pending = new PendingChanges((event) => outbox.toApplication(event));
+    this.#extraPeers = new ExtraPeers({
+      peers: this.#peers,
+      lingerMs: context.lingerMs,
+      onChanged: (peers) => outbox.add({ kind: 'set-extra-peers', peers }),
+    });
     this.#coordinator = new ChangeCoordinator({
       self,
       membersMax: limits.membersMax,
@@ -86,7 +100,6 @@ export class ConfigExchange {
       renewsLostStores,
       send: (to, message, nowMs) => this.#send(to, message, nowMs),
       announce: (to) => this.#announce(to),
-      setExtraPeers: (peers) => outbox.add({ kind: 'set-extra-peers', peers }),
       propose: (value, nowMs) => context.stepProtocol({ kind: 'propose', value }, nowMs),
     });
   }
@@ -94,7 +107,7 @@ export class ConfigExchange {
   /** A non-member is never idle, because it must poll for decided slots. */
   get isIdle(): boolean {
     const isLastChangeComplete =
-      this.#announcer.waitingFor.length === 0 && !this.#coordinator.hasNonMemberPeers;
+      this.#announcer.waitingFor.length === 0 && this.#extraPeers.isEmpty;
     const isChanging =
       !this.#pending.isEmpty || !this.#coordinator.isIdle || this.#isChangeReported;
     return this.#isMember && isLastChangeComplete && !isChanging;
@@ -105,13 +118,27 @@ export class ConfigExchange {
   }
 
   onSubmission(call: ChangeSubmission, nowMs: number): void {
-    const { limits } = this.#context.layerContext;
+    const { limits, self } = this.#context.layerContext;
+    if (!this.#isMember && !this.#isOwnRenewal(call)) {
+      const reason = `replica ${self} is not a member; request the change on a member`;
+      const refusal = { requestId: call.requestId, rule: 'from-member', reason };
+      return this.#context.outbox.toApplication({ kind: 'refused', ...refusal });
+    }
     this.#pending.submit(call, this.#membership, limits.membersMax, nowMs);
+  }
+
+  #isOwnRenewal({ edit, isForced }: ChangeSubmission): boolean {
+    const target = applyEdit(this.#membership, edit, Infinity);
+    if (isForced || isRefusal(target)) return false;
+    return isRenewalOf(this.#context.layerContext.self, target, this.#membership);
   }
 
   /** Sends status to a new peer, which may be the only one that knows of a change we missed. */
   onConnection(peer: ReplicaId, up: boolean): void {
-    if (!up) return this.#peers.onDisconnected(peer);
+    if (!up) {
+      this.#extraPeers.onDisconnected(peer);
+      return this.#peers.onDisconnected(peer);
+    }
     this.#peers.onConnected(peer);
     this.#sendStatus(peer);
   }
@@ -132,7 +159,9 @@ export class ConfigExchange {
     this.#membership = next;
     this.#announcer = new ConfigAnnouncer(next, self);
     this.#peers.onConfigurationStarted(next);
-    this.#coordinator.onConfigurationStarted(next);
+    this.#coordinator.onConfigurationStarted();
+    this.#extraPeers.onConfigurationStarted(next);
+    this.#broadcastTarget = undefined;
     this.#pending.onConfigurationStarted(next);
     this.#areAllMembersCaughtUp = false;
     this.#reportedAtMs = -Infinity;
@@ -241,6 +270,7 @@ export class ConfigExchange {
     const due = leader === undefined ? [] : this.#pending.takeDueRequests(leader.ballot, nowMs);
     for (const request of due) this.#send(leader?.id ?? 0, request, nowMs);
     this.#coordinator.onTick(view, isQuorumCaughtUp, nowMs);
+    this.#admitJoiners(view, nowMs);
     const isDown = (id: ReplicaId): boolean =>
       id !== self && !this.#peers.isConnectedOrUp(id, nowMs);
     this.#pending.finishCalls(this.#membership, waitingFor, isDown, nowMs);
@@ -252,7 +282,21 @@ export class ConfigExchange {
     if (nowMs - this.#reportedAtMs >= statusIntervalMs) this.#reportStatus(view, waitingFor, nowMs);
     if (waitingFor.length > 0) return;
     if (!this.#areAllMembersCaughtUp) this.#onAllMembersCaughtUp();
-    this.#coordinator.releaseRemovedPeers(nowMs);
+    this.#extraPeers.onHandedOver(nowMs);
+  }
+
+  /** Every member admits the joiners, because a joiner may know or choose any of them as a source. */
+  #admitJoiners({ leader, role }: ReplicaView, nowMs: number): void {
+    if (leader === undefined) this.#leaderlessAtMs = nowMs;
+    const active = this.#coordinator.activeChange;
+    if (active?.target !== this.#broadcastTarget) {
+      // The next leader may continue the change, so only a leader declares that it has ended.
+      if (role === 'phase2')
+        this.#broadcast(active ?? { target: this.#membership, lagging: [] }, nowMs);
+      this.#broadcastTarget = active?.target;
+    }
+    const change = active ?? this.#changeReportedByLeader(nowMs);
+    this.#extraPeers.setPendingChange(change?.target, this.#membership);
   }
 
   #onAllMembersCaughtUp(): void {
@@ -282,7 +326,7 @@ export class ConfigExchange {
     const { layerContext, outbox } = this.#context;
     const isFirstReport = this.#reportedAtMs === -Infinity;
     const peers = this.#peers.statuses(nowMs);
-    const change = this.#broadcastChange() ?? this.#changeReportedByLeader(nowMs);
+    const change = this.#broadcastChange(nowMs) ?? this.#changeReportedByLeader(nowMs);
     this.#isChangeReported = change !== undefined;
     this.#reportedAtMs = nowMs;
     if (view.dispatchedThrough !== this.#reportedThrough || isFirstReport) {
@@ -294,21 +338,29 @@ export class ConfigExchange {
   }
 
   /** Broadcasts and returns the change that this replica is driving as leader, if any. */
-  #broadcastChange(): ActiveChange | undefined {
+  #broadcastChange(nowMs: number): ActiveChange | undefined {
     const change = this.#coordinator.activeChange;
-    if (change === undefined) return undefined;
+    if (change !== undefined) this.#broadcast(change, nowMs);
+    return change;
+  }
+
+  #broadcast(change: ActiveChange, nowMs: number): void {
+    this.#lastChangeStatus = { change, atMs: nowMs };
     const { layerContext, outbox } = this.#context;
     const recipients = new Set([
       ...peerIdsOf(this.#membership.members, layerContext.self),
       ...this.#peers.nonMembers,
     ]);
     for (const to of recipients) outbox.send(to, { kind: 'change-status', ...change });
-    return change;
   }
 
   #changeReportedByLeader(nowMs: number): ActiveChange | undefined {
     const last = this.#lastChangeStatus;
-    if (last === undefined || nowMs - last.atMs >= changeStatusTtlMs) return undefined;
+    if (last === undefined || nowMs - last.atMs >= leaderlessChangeTtlMs) return undefined;
+    if (nowMs - Math.max(last.atMs, this.#leaderlessAtMs) >= changeStatusTtlMs) {
+      this.#lastChangeStatus = undefined;
+      return undefined;
+    }
     return last.change.target.number > this.#membership.number ? last.change : undefined;
   }
 }

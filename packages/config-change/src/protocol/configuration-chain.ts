@@ -42,6 +42,8 @@ export interface ConfigurationChainOptions {
   readonly layerContext: LayerContext;
   /** Whether to automatically re-add a member that lost its log, and so has a new store ID. */
   readonly renewsLostStores: boolean;
+  /** How long a removed member keeps running after the hand-over. */
+  readonly lingerMs: number;
 }
 
 /** A stop that was dispatched: decided, and handed to the state machine. */
@@ -73,6 +75,7 @@ export class ConfigurationChain implements Protocol {
       outbox: this.#outbox,
       membership,
       renewsLostStores,
+      lingerMs: options.lingerMs,
       view: () => this.#inner.view,
       stepProtocol: (input, nowMs) => this.#stepInner(input, nowMs),
       adoptConfiguration: (next, nowMs) => this.#startConfiguration(next, 0, nowMs),

@@ -9,6 +9,13 @@ export interface ChangeEngineOptions {
    * If true, it is re-added once it has caught up. By default, `change({ renew })` must be called.
    */
   readonly renewsLostStores: boolean;
+  /**
+   * How long a removed replica keeps running, so that its pending commands can complete, before it
+   * stops with RSL_RETIRED. This period starts once no member needs the removed replica's log. The
+   * members admit a removed replica for as long, so give them all the same value. From 0 to
+   * 3,600,000 ms; defaults to 5,000.
+   */
+  readonly lingerMs: number;
 }
 
 export const createChangeEngineLayer = (options: ChangeEngineOptions): EngineLayer => ({

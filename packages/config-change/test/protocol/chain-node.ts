@@ -120,6 +120,7 @@ export class ChainNode {
         new MultiPaxos(configuration, state, { self, store, limits, timings, random }, this.#nowMs),
       membership,
       restored,
+      lingerMs: 5_000,
       layerContext: {
         self,
         store,

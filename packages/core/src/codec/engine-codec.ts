@@ -95,6 +95,19 @@ export interface ReconfigurationCompleteMessage {
   readonly membership: Membership;
 }
 
+/**
+ * The wire code of a reason is its index. `not-first-member` is `not-member` in a group that has
+ * never changed its members. With `not-listed`, the sender has no group and waits for other peers.
+ */
+const refusalReasons = ['not-member', 'not-first-member', 'removed', 'not-listed'] as const;
+export type RefusalReason = (typeof refusalReasons)[number];
+
+/** The sender does not let the recipient read or write. This is all that a stranger is told. */
+export interface NotAdmittedMessage {
+  readonly kind: 'not-admitted';
+  readonly reason: RefusalReason;
+}
+
 /** The version of the sender's store (its log). Peers use it to detect a restored older copy. */
 export interface StoreVersionMessage {
   readonly kind: 'store-version';
@@ -128,6 +141,7 @@ export type EngineMessage =
   | BootstrapRefused
   | BootstrappedMessage
   | ReconfigurationCompleteMessage
+  | NotAdmittedMessage
   | StoreVersionMessage
   | StoreVersionReply
   | StatusRequest
@@ -151,6 +165,7 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   'store-version': [channels.bootstrap, 6],
   'store-version-reply': [channels.bootstrap, 7],
   'reconfiguration-complete': [channels.bootstrap, 8],
+  'not-admitted': [channels.bootstrap, 9],
 };
 
 const kindOfCode = indexByWireCode(engineMessageKinds);
@@ -190,6 +205,8 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'bootstrap-refused':
       fields.raw(Buffer.from(message.group, 'hex'));
       return out.bytes(Buffer.from(message.reason.slice(0, 500)));
+    case 'not-admitted':
+      return fields.u8(refusalReasons.indexOf(message.reason));
     case 'store-version':
       fields.u8(message.wantsReply ? 1 : 0);
       writeVersion(message, fields);
@@ -247,6 +264,11 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       const reason = Buffer.from(values.nextBytes(fields)).toString('utf8');
       if (reason.length > 500) throw new FrameError('refusal reason exceeds 500 characters');
       return { kind, group, reason };
+    }
+    case 'not-admitted': {
+      const reason = refusalReasons[fields.u8()];
+      if (reason === undefined) throw new FrameError('unknown reason for a refusal');
+      return { kind, reason };
     }
     case 'store-version': {
       const wantsReply = fields.u8() === 1;

@@ -60,6 +60,7 @@ const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
   fc.record({ kind: kind('forward-ack'), ballot, runId: slot, received: slot }),
   fc.record({ kind: kind('discover') }),
   fc.record({ kind: kind('bootstrap-request'), membership }),
+  fc.record({ kind: kind('not-admitted'), reason: fc.constantFrom('not-member', 'not-listed') }),
   fc.record({ kind: kind('bootstrap-accepted'), group: hex16 }),
   fc.record({
     kind: kind('bootstrap-refused'),

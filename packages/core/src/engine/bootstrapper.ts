@@ -11,6 +11,7 @@ import type {
   BootstrapRefused,
   ReconfigurationCompleteMessage,
   DiscoverRequest,
+  NotAdmittedMessage,
 } from '../codec/engine-codec.ts';
 import { groupIdOf, isInitialMembership } from '../codec/membership-codec.ts';
 import { BootstrapError } from '../errors/errors.ts';
@@ -30,16 +31,17 @@ import { listConnections } from './members/connection-report.ts';
 
 type BootstrapperContext = Pick<
   EngineContext,
-  | 'connect'
-  | 'connectedPeers'
+  | 'allConnectedPeers'
   | 'groupName'
   | 'hasPassedRollbackCheck'
+  | 'isClaimedByUnknownGroup'
   | 'onBootstrapped'
   | 'onRollbackDetected'
   | 'peerStatus'
   | 'persist'
   | 'self'
   | 'send'
+  | 'setSeeds'
 >;
 
 export type BootstrapMessage =
@@ -48,6 +50,7 @@ export type BootstrapMessage =
   | BootstrapAccepted
   | BootstrapRefused
   | BootstrappedMessage
+  | NotAdmittedMessage
   | ReconfigurationCompleteMessage;
 
 type Result = 'bootstrapped' | 'already-bootstrapped';
@@ -86,6 +89,8 @@ interface Attempt {
 export class Bootstrapper {
   readonly #context: BootstrapperContext;
   readonly #peers: readonly PeerAddress[];
+  /** The members that the latest `bootstrap` call listed. */
+  #listed: readonly PeerAddress[] = [];
   #membership: Membership | undefined;
   /** The initial membership that this store has accepted, even if other members have not yet. */
   #agreed: Membership | undefined;
@@ -138,6 +143,7 @@ export class Bootstrapper {
 
   /** Resumes in the newest known configuration, if there is one. */
   start(): void {
+    this.#updateSeeds();
     const current = this.#membership;
     const fromSnapshot = this.#snapshotMembership;
     if (fromSnapshot !== undefined && fromSnapshot.number > (current?.number ?? 0))
@@ -145,8 +151,20 @@ export class Bootstrapper {
     else if (current !== undefined) this.#context.onBootstrapped(current);
   }
 
+  /** Seeds are the peers that may propose a group to this replica, or report an existing one. */
+  #updateSeeds(): void {
+    const agreed = this.#membership === undefined ? (this.#agreed?.members ?? []) : [];
+    const peers = [...agreed, ...this.#peers, ...this.#listed];
+    const seeds = new Map(peers.map(({ id, addresses }) => [id, { id, addresses }]));
+    this.#context.setSeeds([...seeds.values()]);
+  }
+
   /** `deadlineMs` is on the engine's monotonic clock. */
   bootstrap(addresses: readonly PeerAddress[], deadlineMs: number): Promise<Result> {
+    if (this.#attempt === undefined) {
+      this.#listed = addresses;
+      this.#updateSeeds();
+    }
     const current = this.#membership;
     if (current !== undefined && isCompatible(current, addresses))
       return Promise.resolve('already-bootstrapped');
@@ -164,11 +182,6 @@ export class Bootstrapper {
   }
 
   #begin(addresses: readonly PeerAddress[]): Attempt {
-    if (this.#membership === undefined) {
-      const peers = new Map([...this.#peers, ...addresses].map((peer) => [peer.id, peer]));
-      peers.delete(this.#context.self.id);
-      this.#context.connect([...peers.values()]);
-    }
     this.#attempt = {
       addresses,
       callers: [],
@@ -197,7 +210,7 @@ export class Bootstrapper {
     if (attempt !== undefined) this.#expire(attempt, nowMs);
     if (nowMs - this.#lastDiscoverMs < intervalMs) return;
     this.#lastDiscoverMs = nowMs;
-    for (const { id } of context.connectedPeers()) context.send(id, { kind: 'discover' });
+    for (const { id } of context.allConnectedPeers()) context.send(id, { kind: 'discover' });
     if (this.#attempt === undefined) return;
     this.#attempt.discoveryRounds += 1;
     this.#advance(this.#attempt);
@@ -219,6 +232,8 @@ export class Bootstrapper {
         return this.#onPeerConfiguration(message);
       case 'reconfiguration-complete':
         return this.#skipAheadIfSafe(message.membership, 1);
+      case 'not-admitted':
+        return this.#onNotAdmitted(from, message);
       default:
         return unreachable(message);
     }
@@ -233,6 +248,16 @@ export class Bootstrapper {
     this.#context.send(from.id, { kind: 'bootstrapped', membership: this.#membership });
     if (!this.#areAllCaughtUp) return;
     this.#context.send(from.id, { kind: 'reconfiguration-complete', membership: this.#membership });
+  }
+
+  /** The group exists without this replica, which learns the members only once it is added. */
+  #onNotAdmitted(from: PeerIdentity, { reason }: NotAdmittedMessage): void {
+    const attempt = this.#attempt;
+    if (attempt === undefined || this.#membership !== undefined || reason === 'not-listed') return;
+    const { id } = this.#context.self;
+    if (reason !== 'not-first-member' || !attempt.addresses.some((member) => member.id === id))
+      return this.#finish('already-bootstrapped');
+    attempt.conflict ??= { message: `replica ${from.id} has a group without replica ${id}` };
   }
 
   #onRequest(from: PeerIdentity, { membership }: BootstrapRequest): void {
@@ -253,7 +278,10 @@ export class Bootstrapper {
     const { id, store } = this.#context.self;
     const current = this.#membership ?? this.#agreed;
     if (current !== undefined && current.group !== membership.group) {
-      return `replica ${id} already belongs to group ${current.group}`;
+      return `replica ${id} already belongs to another group`;
+    }
+    if (current === undefined && this.#context.isClaimedByUnknownGroup()) {
+      return `replica ${id} is being contacted by an existing group; see its alarms`;
     }
     if (!isInitialMembership(this.#context.groupName, membership)) {
       return `group ${membership.group} was not created with the name “${this.#context.groupName}”`;
@@ -273,6 +301,7 @@ export class Bootstrapper {
     this.#context.persist({ kind: 'bootstrap', membership }, () => {
       this.#isWriting = false;
       this.#agreed = membership;
+      this.#updateSeeds();
       then();
     });
   }
@@ -381,8 +410,10 @@ export class Bootstrapper {
     const isListed = ({ id }: { readonly id: number }): boolean =>
       addresses.some((member) => member.id === id);
     if (!isListed(this.#context.self) || this.#membership !== undefined) return false;
+    // An untrusted peer cannot make this replica join its group, but a second group would be worse.
+    if (this.#context.isClaimedByUnknownGroup()) return false;
     return (
-      discoveryRounds > 2 || [...this.#peers, ...this.#context.connectedPeers()].every(isListed)
+      discoveryRounds > 2 || [...this.#peers, ...this.#context.allConnectedPeers()].every(isListed)
     );
   }
 
@@ -390,7 +421,7 @@ export class Bootstrapper {
   #buildMembership(addresses: readonly PeerAddress[]): Membership | undefined {
     const { self } = this.#context;
     const stores = new Map([[self.id, self.store]]);
-    for (const peer of this.#context.connectedPeers()) stores.set(peer.id, peer.store);
+    for (const peer of this.#context.allConnectedPeers()) stores.set(peer.id, peer.store);
     const members: Member[] = [];
     for (const peer of [...addresses].sort((a, b) => a.id - b.id)) {
       const store = stores.get(peer.id);
@@ -410,9 +441,9 @@ export class Bootstrapper {
     this.#context.persist({ kind: 'configuration', membership }, () => {
       this.#isWriting = false;
       this.#membership = membership;
-      for (const { id } of this.#context.connectedPeers())
+      this.#context.onBootstrapped(membership); // This decides which peers may be told.
+      for (const { id } of this.#context.allConnectedPeers())
         this.#context.send(id, { kind: 'bootstrapped', membership });
-      this.#context.onBootstrapped(membership);
       const attempt = this.#attempt;
       if (attempt === undefined) return;
       const isProposed = attempt.membership?.group === membership.group && membership.number === 1;
@@ -452,6 +483,8 @@ export class Bootstrapper {
     if (!addresses.some(({ id }) => id === self)) {
       const unlisted = `replica ${self} is not among members ${idsOf(addresses)}`;
       problem = `${unlisted}, and none of them reported a group; bootstrap one of them first`;
+    } else if (this.#context.isClaimedByUnknownGroup()) {
+      problem = 'unlisted replicas claim that the group exists; if it does, list them as members';
     } else if (missing.length > 0)
       problem = `members ${idsOf(missing)} are unreachable; start them, then bootstrap again`;
     const message = `${problem}. The members are:${listConnections(members, self)}`;

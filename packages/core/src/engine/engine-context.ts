@@ -4,7 +4,7 @@
  * Peers remember it, and check at each start that the log was not rolled back to an older copy.
  */
 import type { PeerStatus } from '../api.ts';
-import type { EngineMessage } from '../codec/engine-codec.ts';
+import type { EngineMessage, RefusalReason } from '../codec/engine-codec.ts';
 import type { Instrumentation } from '../metrics/instrumentation.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LogRecord, StoreVersion } from '../paxos/log-record.ts';
@@ -28,10 +28,19 @@ export interface EngineContext extends Instrumentation {
   currentVersion(): StoreVersion;
   /** Undefined until the replica has joined its group, and after a rollback is detected. */
   protocol(): Protocol | undefined;
+  /** The connected peers that may read the log. */
   connectedPeers(): Iterable<PeerIdentity>;
+  /** Every connected peer, whether or not it is admitted. */
+  allConnectedPeers(): Iterable<PeerIdentity>;
+  /** False if the peer has the ID of a member, but another store than the configuration lists. */
+  isMember(id: ReplicaId): boolean;
+  /** Why the peer does not admit this replica, if it has said so recently. */
+  refusalBy(id: ReplicaId): RefusalReason | undefined;
+  /** True if an untrusted peer behaves as if this replica had a group that it does not know. */
+  isClaimedByUnknownGroup(): boolean;
   peerStatus(peer: PeerAddress): PeerStatus;
-  /** Replaces the set of peers that the transport stays connected to. */
-  connect(peers: readonly PeerAddress[]): void;
+  /** Replaces the peers that are trusted to report the group's configuration. */
+  setSeeds(peers: readonly PeerAddress[]): void;
   readonly send: (to: ReplicaId, message: EngineMessage) => void;
   /** Sends a Paxos message, possibly to this replica. Any write it depends on must be durable. */
   deliver(to: ReplicaId, message: Message): void;

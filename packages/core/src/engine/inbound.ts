@@ -1,12 +1,15 @@
 /** Decodes incoming frames, checks their sender, and decides which component receives them. */
-import { channels, type Envelope, type Frame, readFrame } from '../codec/frame.ts';
+import { channels, type Envelope, type Frame } from '../codec/frame.ts';
 import { type EngineMessage, readEngineMessage } from '../codec/engine-codec.ts';
 import { readMessage } from '../codec/message-codec.ts';
 import type { Input } from '../paxos/input.ts';
-import { type GroupId, type Membership, memberOf, type ReplicaId } from '../paxos/membership.ts';
+import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
+import type { PeerClass } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
+import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
+import { crossConfigSenders, isAllowed, messageAccess } from './admission/message-access.ts';
 
 type LayerInput = Extract<Input, { readonly kind: 'layer-message' | 'cross-config-message' }>;
 
@@ -25,51 +28,61 @@ export type RoutedFrame =
       readonly otherGroup: GroupId;
     };
 
+/** What this replica knows of the sender and of its own group. */
+export interface RoutingContext {
+  readonly classes: ReadonlySet<PeerClass>;
+  /** Identifies the local group and configuration. */
+  readonly envelope: Envelope;
+  readonly membership: Membership;
+  readonly layers: ReadonlyMap<number, LayerCodec>;
+}
+
+/** The sender may not send this frame. */
+export const denied: RoutedFrame = { to: 'none', reason: 'framesDroppedNonMember' };
+const unknownKind: RoutedFrame = { to: 'none', reason: 'framesDroppedUnknownKind' };
+
 /**
- * Votes, promises and heartbeats are accepted only from members of the current configuration.
- * Bootstrap messages are accepted from any peer. The rest, such as catch-up messages and forwarded
- * commands, are accepted from any replica of the group. `envelope` identifies the local group and
- * configuration. Throws FrameError for a malformed frame.
+ * Accepts a frame only if `messageAccess`, or the codec of its layer, allows a class of its sender.
+ * Throws FrameError for a malformed frame.
  */
-export function routeFrame(
-  from: PeerIdentity,
-  bytes: Uint8Array,
-  envelope: Envelope,
-  membership: Membership,
-  layers: ReadonlyMap<number, LayerCodec> = noLayers,
-): RoutedFrame {
-  const frame = readFrame(bytes);
-  if (frame.channel === channels.bootstrap) {
-    const message = readEngineMessage(frame);
-    if (message !== undefined) return { to: 'engine', message };
-    return { to: 'none', reason: 'framesDroppedUnknownKind' };
-  }
+export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingContext): RoutedFrame {
+  const { classes, envelope, membership, layers } = context;
+  if (classes.has('guest')) return denied;
+  if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
   if (frame.channel === channels.paxos) {
     const isSameConfiguration =
       frame.configuration === envelope.configuration && frame.fingerprint === envelope.fingerprint;
-    if (!isSameConfiguration) return routeCrossConfig(frame, from, layers);
-    const isMember = memberOf(membership, from.id, from.store) !== undefined;
-    if (!isMember) return { to: 'none', reason: 'framesDroppedNonMember' };
+    if (!isSameConfiguration)
+      return isAllowed(crossConfigSenders, classes)
+        ? routeCrossConfig(frame, from, layers)
+        : denied;
   }
   const layer = layers.get(frame.channel);
   if (layer !== undefined) {
     const message = layer.read(frame);
-    if (message === undefined) return { to: 'none', reason: 'framesDroppedUnknownKind' };
+    if (message === undefined) return unknownKind;
+    if (!isAllowed(layer.sendersOf(message, from, membership), classes)) return denied;
     const { channel } = frame;
     return { to: 'layer', input: { kind: 'layer-message', channel, from: from.id, message } };
   }
   const message = readMessage(frame);
-  if (message !== undefined) {
-    if (isWrongProposer(message, from.id))
-      return { to: 'none', reason: 'framesDroppedWrongProposer' };
+  if (message === undefined) return routeEngineMessage(frame, classes);
+  if (!isAllowed(messageAccess[message.kind].from, classes)) return denied;
+  if (isWrongProposer(message, from.id))
+    return { to: 'none', reason: 'framesDroppedWrongProposer' };
+  if (message.kind !== 'learn-reply' || classes.has('member') || classes.has('successor'))
     return { to: 'protocol', message };
-  }
-  const engineMessage = readEngineMessage(frame);
-  if (engineMessage !== undefined) return { to: 'engine', message: engineMessage };
-  return { to: 'none', reason: 'framesDroppedUnknownKind' };
+  const earlierSlots = withEarlierSlotsOnly(message, membership);
+  return earlierSlots === undefined ? denied : { to: 'protocol', message: earlierSlots };
+}
+
+function routeEngineMessage(frame: Frame, classes: ReadonlySet<PeerClass>): RoutedFrame {
+  const message = readEngineMessage(frame);
+  if (message === undefined) return unknownKind;
+  return isAllowed(messageAccess[message.kind].from, classes) ? { to: 'engine', message } : denied;
 }
 
 /** A Paxos message from another configuration goes to the layers, or is dropped if none exist. */
@@ -94,8 +107,6 @@ export function foreignConfigurationOf(routed: RoutedFrame): number {
   if (routed.to !== 'layer' || routed.input.kind !== 'cross-config-message') return 0;
   return routed.input.configuration;
 }
-
-const noLayers: ReadonlyMap<number, LayerCodec> = new Map();
 
 /** The message kinds listed here may be sent only by the proposer that owns their ballot. */
 function isWrongProposer(message: Message, from: ReplicaId): boolean {

@@ -9,6 +9,7 @@ import { requires } from '@rsl/contracts';
 import type { PeerStatus } from '../api.ts';
 import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
+import { readFrame } from '../codec/frame.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import {
@@ -36,13 +37,14 @@ import type { Logger } from '../ports/logger.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Endpoint, PeerAddress, PeerIdentity, TransportEvents } from '../ports/transport.ts';
 import { unreachable } from '../unreachable.ts';
+import { Admission } from './admission/admission.ts';
 import { Batcher } from './batcher.ts';
 import { Bootstrapper } from './bootstrapper.ts';
 import { CatchUpServer } from './catch-up-server.ts';
 import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
-import { foreignConfigurationOf, routeFrame } from './inbound.ts';
+import { denied, foreignConfigurationOf, routeFrame } from './inbound.ts';
 import { describeConnections, peerStatusOf } from './members/connection-report.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 import { checkMemberCount } from './members/member-count.ts';
@@ -83,6 +85,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #outbound = new Outbound(
     () => this.#endpoint,
     (to, bytes, kind) => this.#memberMonitor.admitFrame(to, bytes, kind),
+    (id) => this.#admission.classesOf(id),
   );
   readonly #memberMonitor: MemberMonitor;
   readonly #groupCommit: GroupCommit;
@@ -96,9 +99,10 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #membershipTracker: MembershipTracker;
   readonly #quiescence: Quiescence;
   readonly #suspendDetector: SuspendDetector | undefined;
-  readonly #connected = new Map<ReplicaId, PeerIdentity>();
+  readonly #admission: Admission;
+  /** The connected peers that may read the log. */
+  readonly #connected: ReadonlyMap<ReplicaId, PeerIdentity>;
   #endpoint: Endpoint | undefined;
-  #dialedPeers: readonly PeerAddress[] = [];
   #protocol: Protocol | undefined;
   #inputs: Input[] = [];
   /** Layer responses that arrived before the protocol was created. */
@@ -139,7 +143,17 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#rollbackDetector = new RollbackDetector(context, timings.statusIntervalMs, storeVersions);
     this.#ticker = new Ticker(context, timings.tickMs, this.#batcher);
     this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership, options.peers);
-    this.#membershipTracker = new MembershipTracker(context);
+    this.#membershipTracker = new MembershipTracker(options.self);
+    this.#admission = new Admission(context, {
+      tracker: this.#membershipTracker,
+      limits,
+      timings,
+      executedThrough: () => this.executedThrough,
+      setPeers: (peers) => this.#endpoint?.setPeers(peers),
+      onReader: (peer, up) => this.#onReader(peer, up),
+      onAlarms: (alarms) => group.setAdmissionAlarms(alarms),
+    });
+    this.#connected = this.#admission.readers;
     this.#quiescence = new Quiescence(context, timings);
     this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
   }
@@ -162,7 +176,11 @@ export class LocalEngine implements Engine, TransportEvents {
       protocol: () => this.#protocol,
       connectedPeers: () => this.#connected.values(),
       peerStatus: (peer) => this.#peerStatus(peer),
-      connect: (peers) => this.#connect(peers),
+      allConnectedPeers: () => this.#admission.connectedPeers,
+      isMember: (id) => this.#admission.classesOf(id).has('member'),
+      refusalBy: (id) => this.#admission.refusalBy(id),
+      isClaimedByUnknownGroup: () => this.#admission.isClaimed,
+      setSeeds: (peers) => this.#admission.setSeeds(peers),
       send: (to, message) => this.#outbound.sendEngineMessage(to, message),
       deliver: (to, message) => this.#deliverPaxosMessage(to, message),
       persist: (record, then) => this.#persistRecord(record, then),
@@ -204,10 +222,8 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** The state machine must already have executed the slots that `restored` marks as decided. */
   start(open: (events: TransportEvents) => Endpoint, restored: RestoredState): void {
-    const { peers, self } = this.#options;
     this.#restored = restored;
     this.#endpoint = open(this);
-    this.#connect(peers.filter(({ id }) => id !== self));
     this.#bootstrapper.start();
     this.#ticker.start();
   }
@@ -274,9 +290,12 @@ export class LocalEngine implements Engine, TransportEvents {
     const { counters, layers } = this.#options;
     const { envelope } = this.#outbound;
     const { membership } = this.#membershipTracker;
-    const routed = routeFrame(from, bytes, envelope, membership, layers);
+    const frame = readFrame(bytes);
+    const classes = this.#admission.classesOfSender(from);
+    const routed = routeFrame(from, frame, { classes, envelope, membership, layers });
+    this.#admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
     const configuration = foreignConfigurationOf(routed);
-    if (configuration > membership.number)
+    if (configuration > membership.number && classes.has('member'))
       this.#runOrFail(() => this.#memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) this.#memberMonitor.onOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
@@ -291,6 +310,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** A malformed `forward` message makes this throw FrameError, which the transport handles. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
+    this.#admission.onMessage(from, message);
     switch (message.kind) {
       case 'forward':
         this.#batcher.onMessage(from.id, message);
@@ -318,12 +338,12 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   peer(peer: PeerIdentity, up: boolean): void {
-    if (this.#stopped) return;
+    if (!this.#stopped) this.#admission.onConnection(peer, up);
+  }
+
+  #onReader(peer: PeerIdentity, up: boolean): void {
     this.wake();
-    if (up) {
-      this.#connected.set(peer.id, peer);
-      this.#rollbackDetector.onPeerConnected(peer);
-    } else this.#connected.delete(peer.id);
+    if (up) this.#rollbackDetector.onPeerConnected(peer);
     this.#memberMonitor.onPeer(peer.id, up);
     if (this.#options.layers.size > 0 && this.#protocol !== undefined)
       this.#inputs.push({ kind: 'connection', peer: peer.id, up });
@@ -404,6 +424,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#groupCommit.isIdle)
       return false;
     if (!this.#memberMonitor.isIdle || !this.#bootstrapper.isIdle) return false;
+    if (!this.#admission.isIdle) return false;
     return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
@@ -413,6 +434,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#options.metrics.onTurnStart(nowMs);
     for (const read of this.#application.expire(nowMs))
       this.#inputs.push({ kind: 'cancel-read', read });
+    this.#admission.onTick(nowMs);
     this.#bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
     this.#rollbackDetector.onTick(nowMs);
     this.#memberMonitor.onTick(nowMs);
@@ -453,6 +475,7 @@ export class LocalEngine implements Engine, TransportEvents {
       for (const effect of protocol.step({ kind: 'suspended' }, nowMs)) this.#perform(effect);
     }
     for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
+    this.#admission.flush();
     if (this.#unhandledStop === undefined) return;
     const problem = `the group changed its members in slot ${this.#unhandledStop}`;
     throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
@@ -486,9 +509,10 @@ export class LocalEngine implements Engine, TransportEvents {
         this.#unhandledStop = undefined;
         return this.#onConfigured(effect.membership);
       case 'reconfiguration-complete':
+        this.#admission.onHandedOver(this.#membershipTracker.membership.number);
         return this.#bootstrapper.onReconfigurationComplete();
       case 'set-extra-peers':
-        return this.#membershipTracker.setExtraPeers(effect.peers);
+        return this.#admission.setExtraPeers(effect.peers);
       case 'truncate-log':
         // Truncate at once. If a snapshot skipped slots, the log lacks their values, so it must
         // drop those slots before a later record marks them as decided.
@@ -562,6 +586,7 @@ export class LocalEngine implements Engine, TransportEvents {
     // enter this configuration by itself, and `#onConfigured` repeats the rollback check if needed.
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
+    this.#admission.flush();
     this.#rollbackDetector.start(membership, this.#options.recovered.info.created);
   }
 
@@ -574,7 +599,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #setMembership(membership: Membership): void {
     checkMemberCount(membership, this.#options.limits);
     this.#outbound.setMembership(membership);
-    this.#membershipTracker.setMembership(membership);
+    this.#admission.setMembership(membership);
     this.#memberMonitor.onMembership(membership);
     this.#application.emit('configuration', { membership });
   }
@@ -634,7 +659,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#failure === undefined) this.#rollbackDetector.close();
     this.#endpoint?.close();
     this.#inputs = [];
-    this.#connected.clear();
+    this.#admission.close();
     this.#application.leadership.end();
     this.#application.close(this.#failure);
     this.#bootstrapper.close(
@@ -664,9 +689,9 @@ export class LocalEngine implements Engine, TransportEvents {
           this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
         return { ...this.#peerStatus(member), store, role, applicationVersion };
       }),
-      peers: (membership.members.length > 0 ? [] : this.#dialedPeers).map((peer) =>
-        this.#peerStatus(peer),
-      ),
+      peers: (membership.members.length > 0 ? [] : this.#membershipTracker.seeds)
+        .slice(0, this.#options.limits.membersMax) // Bounds the status.
+        .map((peer) => this.#peerStatus(peer)),
       firstSlot: view?.firstSlot ?? firstSlot,
       dispatchedThrough: view?.dispatchedThrough ?? this.executedThrough,
       skippedSlots: this.#options.recovered.skippedSlots,
@@ -679,13 +704,8 @@ export class LocalEngine implements Engine, TransportEvents {
     return describeConnections(this.status(), this.#options.self);
   }
 
-  #connect(peers: readonly PeerAddress[]): void {
-    this.#dialedPeers = peers.slice(0, this.#options.limits.membersMax); // Bounds the status.
-    this.#endpoint?.setPeers(peers);
-  }
-
   #peerStatus(peer: PeerAddress | Member): PeerStatus {
-    return peerStatusOf(peer, this.#options.self, this.#connected, this.#endpoint);
+    return peerStatusOf(peer, this.#options.self, this.#admission, this.#endpoint);
   }
 
   /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */

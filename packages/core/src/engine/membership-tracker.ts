@@ -1,37 +1,130 @@
-/** Tracks the replica's current configuration and keeps the transport connected to its peers. */
-import { type Membership, emptyMembership, type ReplicaId } from '../paxos/membership.ts';
-import type { PeerAddress } from '../ports/transport.ts';
-import type { EngineContext } from './engine-context.ts';
+/**
+ * Tracks the replica's configuration and whom else it knows, and sorts peers into classes. A *seed*
+ * is a replica that the operator listed in `peers` or in a `bootstrap` call. A *store ID* is the
+ * random ID of a replica's log.
+ */
+import {
+  emptyMembership,
+  type Member,
+  type Membership,
+  type ReplicaId,
+} from '../paxos/membership.ts';
+import type { ExtraPeer, PeerClass } from '../paxos/peer-class.ts';
+import type { PeerAddress, PeerIdentity } from '../ports/transport.ts';
 
 export class MembershipTracker {
-  readonly #context: Pick<EngineContext, 'connect' | 'self'>;
+  readonly #self: ReplicaId;
   #membership: Membership = emptyMembership;
-  #extraPeers: readonly PeerAddress[] = [];
+  /** The latest configuration that a trusted peer has reported, until this replica enters it. */
+  #later: Membership | undefined;
+  /** All members of the configuration with this number have the slots of earlier ones. */
+  #handedOverNumber = 0;
+  #extraPeers: readonly ExtraPeer[] = [];
+  #seeds: readonly PeerAddress[] = [];
+  /**
+   * The IDs that the group has listed while this replica was in contact with it. They no longer
+   * count as seeds, because an operator's list usually still names members that were removed.
+   */
+  readonly #supersededSeeds = new Set<ReplicaId>();
+  /** Whether this replica lacks slots from before its configuration. */
+  lacksEarlierSlots = false;
+  /** Whether this replica has been out of contact with its group for so long that it asks seeds. */
+  isCutOff = false;
 
-  constructor(context: Pick<EngineContext, 'connect' | 'self'>) {
-    this.#context = context;
+  constructor(self: ReplicaId) {
+    this.#self = self;
   }
 
   get membership(): Membership {
     return this.#membership;
   }
 
+  /** The number of the latest configuration that this replica knows of. */
+  get latestNumber(): number {
+    return (this.#later ?? this.#membership).number;
+  }
+
+  /** The seeds that are trusted now. */
+  get seeds(): readonly PeerAddress[] {
+    if (this.#membership.number === 0) return this.#seeds;
+    return this.isCutOff ? this.#seeds.filter(({ id }) => !this.#supersededSeeds.has(id)) : [];
+  }
+
+  /** A replica with neither a group nor seeds can only wait for a group to contact it. */
+  get trustsAnyPeer(): boolean {
+    return this.#membership.number === 0 && this.#seeds.length === 0;
+  }
+
   setMembership(membership: Membership): void {
     this.#membership = membership;
-    this.#connect();
+    if (membership.number >= this.latestNumber) this.#later = undefined;
   }
 
-  /** Replaces the list of peers to stay connected to in addition to the members. */
-  setExtraPeers(peers: readonly PeerAddress[]): void {
+  setExtraPeers(peers: readonly ExtraPeer[]): void {
     this.#extraPeers = peers;
-    this.#connect();
   }
 
-  /** If a member is also an extra peer, the address from the configuration is used. */
-  #connect(): void {
-    const peers = new Map<ReplicaId, PeerAddress>();
-    for (const peer of [...this.#extraPeers, ...this.#membership.members]) peers.set(peer.id, peer);
-    peers.delete(this.#context.self.id);
-    this.#context.connect([...peers.values()]);
+  setSeeds(peers: readonly PeerAddress[]): void {
+    this.#seeds = peers.filter(({ id }) => id !== this.#self);
+  }
+
+  /** Called while this replica is in contact with the group of its configuration. */
+  supersedeSeeds(): void {
+    const { members, previous } = this.#membership;
+    for (const { id } of members) this.#supersededSeeds.add(id);
+    for (const { id } of previous) this.#supersededSeeds.add(id);
+  }
+
+  /** Records a configuration that a trusted peer has reported. */
+  onReported(reported: Membership): void {
+    const isLater = reported.number > this.latestNumber;
+    if (isLater && reported.group === this.#membership.group) this.#later = reported;
+  }
+
+  onHandedOver(number: number): void {
+    this.#handedOverNumber = Math.max(this.#handedOverNumber, number);
+  }
+
+  classify({ id, store }: PeerIdentity): ReadonlySet<PeerClass> {
+    const { members, previous } = this.#membership;
+    const isListedIn = (list: readonly Member[]): boolean =>
+      list.some((member) => member.id === id && member.store === store);
+    if (isListedIn(members)) return memberClasses;
+    // Versions are recorded by store ID, so such a peer could make a member appear rolled back.
+    if (members.some((member) => member.store === store)) return guestClasses;
+    const classes = new Set<PeerClass>();
+    if (isListedIn(this.#successors)) classes.add('successor');
+    if (isListedIn(this.#predecessors)) classes.add('predecessor');
+    if (isListedIn(previous)) classes.add('former');
+    if (members.some((member) => member.id === id)) classes.add('new-store');
+    for (const extra of this.#extraPeers)
+      if (extra.id === id && (extra.store ?? store) === store) classes.add(extra.class);
+    if (this.trustsAnyPeer || this.seeds.some((seed) => seed.id === id)) classes.add('seed');
+    return classes.size === 0 ? guestClasses : classes;
+  }
+
+  /** The peers to stay connected to. If several lists have a peer, the last one's address is used. */
+  get dialedPeers(): readonly PeerAddress[] {
+    const { members } = this.#membership;
+    const lists = [this.seeds, this.#predecessors, this.#extraPeers, members, this.#successors];
+    const peers = new Map(lists.flat().map(({ id, addresses }) => [id, { id, addresses }]));
+    peers.delete(this.#self);
+    return [...peers.values()];
+  }
+
+  get #predecessors(): readonly Member[] {
+    return this.lacksEarlierSlots ? this.#membersHandingOverTo(this.#membership) : [];
+  }
+
+  get #successors(): readonly Member[] {
+    const later = this.#later;
+    return later === undefined ? [] : [...this.#membersHandingOverTo(later), ...later.members];
+  }
+
+  #membersHandingOverTo({ number, previous }: Membership): readonly Member[] {
+    return number > this.#handedOverNumber ? previous : [];
   }
 }
+
+const memberClasses: ReadonlySet<PeerClass> = new Set(['member']);
+export const guestClasses: ReadonlySet<PeerClass> = new Set(['guest']);

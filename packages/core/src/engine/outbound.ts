@@ -1,4 +1,7 @@
-/** Encodes messages and passes them to the transport. A broadcast is encoded only once. */
+/**
+ * Encodes messages and passes them to the transport, unless the recipient may not receive them. A
+ * broadcast is encoded only once.
+ */
 import { FrameWriter, type Envelope } from '../codec/frame.ts';
 import {
   type EngineMessage,
@@ -7,18 +10,26 @@ import {
 } from '../codec/engine-codec.ts';
 import { messageKinds, writeMessage } from '../codec/message-codec.ts';
 import { fingerprintOf } from '../codec/membership-codec.ts';
-import { type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
+import { emptyMembership, type Membership, noGroup, type ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
+import { type PeerClass, readerClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { Endpoint, Lane } from '../ports/transport.ts';
+import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
+import { isAllowed, isAnonymous, messageAccess } from './admission/message-access.ts';
 
 type AdmitFrame = (to: ReplicaId, bytes: number, kind: Message['kind']) => boolean;
+type ClassesOf = (id: ReplicaId) => ReadonlySet<PeerClass>;
+
+const blankEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
 
 export class Outbound {
   readonly #endpoint: () => Endpoint | undefined;
   readonly #admitFrame: AdmitFrame;
+  readonly #classesOf: ClassesOf;
   readonly #writer = new FrameWriter();
-  #envelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
+  #membership = emptyMembership;
+  #envelope = blankEnvelope;
   /** The last Paxos message and its encoded frame, which are reused for a broadcast. */
   #lastMessage: Message | undefined;
   #lastFrame: readonly Uint8Array[] = [];
@@ -26,7 +37,8 @@ export class Outbound {
   framesDropped = 0;
 
   /** `admitFrame` returns false for a frame that exceeds the limit of either end. */
-  constructor(endpoint: () => Endpoint | undefined, admitFrame: AdmitFrame) {
+  constructor(endpoint: () => Endpoint | undefined, admitFrame: AdmitFrame, classesOf: ClassesOf) {
+    this.#classesOf = classesOf;
     this.#admitFrame = admitFrame;
     this.#endpoint = endpoint;
   }
@@ -38,11 +50,20 @@ export class Outbound {
   /** Sets the envelope (frame header): the group ID, configuration number and membership CRC. */
   setMembership(membership: Membership): void {
     const { group, number: configuration } = membership;
+    this.#membership = membership;
     this.#envelope = { group, configuration, fingerprint: fingerprintOf(membership) };
     this.#lastMessage = undefined;
   }
 
   sendPaxosMessage(to: ReplicaId, message: Message): void {
+    const classes = this.#classesOf(to);
+    if (!isAllowed(messageAccess[message.kind].to, classes)) return;
+    const isRestricted = message.kind === 'learn-reply' && !isAllowed(readerClasses, classes);
+    const allowed = isRestricted ? withEarlierSlotsOnly(message, this.#membership) : message;
+    if (allowed !== undefined) this.#encodeAndSend(to, allowed);
+  }
+
+  #encodeAndSend(to: ReplicaId, message: Message): void {
     if (message !== this.#lastMessage) {
       const [channel, kind] = messageKinds[message.kind];
       this.#writer.begin(channel, kind, this.#envelope);
@@ -64,13 +85,16 @@ export class Outbound {
   }
 
   sendEngineMessage(to: ReplicaId, message: EngineMessage): void {
+    if (!isAllowed(messageAccess[message.kind].to, this.#classesOf(to))) return;
     const [channel, kind] = engineMessageKinds[message.kind];
-    this.#writer.begin(channel, kind, this.#envelope);
+    this.#writer.begin(channel, kind, isAnonymous(message.kind) ? blankEnvelope : this.#envelope);
     writeEngineMessage(message, this.#writer);
     this.#send(to, message.kind === 'forward' ? 'bulk' : 'votes', this.#writer.end());
   }
 
   sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
+    const classes = this.#classesOf(to);
+    if (classes.has('guest') || !isAllowed(codec.recipientsOf(message), classes)) return;
     this.#lastMessage = undefined;
     this.#writer.begin(channel, codec.kindOf(message), this.#envelope);
     codec.write(message, this.#writer);

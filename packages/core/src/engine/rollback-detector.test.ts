@@ -43,6 +43,7 @@ class Cluster {
       self: { id, store },
       versionAtStart: { store, ...atStart },
       currentVersion: () => ({ store, ...current }),
+      refusalBy: () => undefined,
       connectedPeers: () =>
         [...this.detectors.keys()]
           .filter((other) => other !== id && !this.isPartitioned(id, other))

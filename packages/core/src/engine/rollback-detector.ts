@@ -30,6 +30,7 @@ type RollbackDetectorContext = Pick<
   | 'hasFreeSpace'
   | 'onRollbackDetected'
   | 'persist'
+  | 'refusalBy'
   | 'self'
   | 'send'
   | 'versionAtStart'
@@ -155,10 +156,16 @@ export class RollbackDetector {
   #admitIfConfirmed(): void {
     if (this.#membership === undefined || this.#state !== 'checking') return;
     const isUnconfirmed = (peer: PeerIdentity): boolean =>
-      this.#isVoter(peer) && !this.#confirmingVoters.has(peer.id);
+      this.#isVoter(peer) && !this.#confirmingVoters.has(peer.id) && this.#canConfirm(peer.id);
     if ([...this.#context.connectedPeers()].some(isUnconfirmed)) return;
     const quorum = new Quorum(this.#membership);
     if (quorum.isMetBy(new Set([...this.#confirmingVoters, this.#context.self.id]))) this.#admit();
+  }
+
+  /** A voter that has missed the change that added this replica does not answer it. */
+  #canConfirm(id: ReplicaId): boolean {
+    const refusal = this.#context.refusalBy(id);
+    return refusal === undefined || refusal === 'removed';
   }
 
   #isVoter({ id, store }: PeerIdentity): boolean {

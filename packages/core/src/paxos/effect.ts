@@ -2,8 +2,9 @@
 import type { Ballot } from './ballot.ts';
 import type { ReadId } from './input.ts';
 import type { LogRecord } from './log-record.ts';
-import type { Membership, PeerAddress, ReplicaId } from './membership.ts';
+import type { Membership, ReplicaId } from './membership.ts';
 import type { DurableMessage, VolatileMessage } from './messages.ts';
+import type { ExtraPeer } from './peer-class.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
@@ -53,8 +54,8 @@ export type Effect =
   | { readonly kind: 'configured'; readonly membership: Membership }
   /** All members have caught up with this configuration, so removed members can be shut down. */
   | { readonly kind: 'reconfiguration-complete' }
-  /** Stay connected to these peers as well as to the members. Replaces the previous list. */
-  | { readonly kind: 'set-extra-peers'; readonly peers: readonly PeerAddress[] }
+  /** Admit these non-members, and stay connected to them. Replaces the previous list. */
+  | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }

@@ -60,7 +60,7 @@ export type Input =
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   | { readonly kind: 'truncate'; readonly before: Slot }
-  /** A message for the layer that `channel` identifies. The sender need not be a member. */
+  /** A message for the layer that `channel` identifies. Its codec has allowed the sender. */
   | {
       readonly kind: 'layer-message';
       readonly channel: number;
@@ -69,5 +69,5 @@ export type Input =
     }
   /** A response from the part of a layer that runs on the state machine's thread. */
   | { readonly kind: 'layer-response'; readonly channel: number; readonly response: object }
-  /** A connection to a replica of the group, member or not, was established or lost. */
+  /** A replica that may read the log has connected, or is no longer connected and admitted. */
   | { readonly kind: 'connection'; readonly peer: ReplicaId; readonly up: boolean };

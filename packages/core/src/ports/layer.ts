@@ -4,12 +4,13 @@ import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
 import type { DivergedError, RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
+import type { PeerClasses } from '../paxos/peer-class.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Factory } from './factory.ts';
-import type { Lane } from './transport.ts';
+import type { Lane, PeerIdentity } from './transport.ts';
 
 /**
  * A layer has two parts. The engine side wraps a `Protocol` in another `Protocol`, which sees the
@@ -69,7 +70,7 @@ export type LayerRequest = object;
 /** A response or notification from the application side. The rules of `LayerRequest` apply. */
 export type LayerResponse = object;
 
-/** Encodes a layer's messages as frames, and decodes them. */
+/** Encodes and decodes a layer's messages, and says which peers may exchange them. */
 export interface LayerCodec {
   /** Returns the message's frame kind: 1 … 255. */
   kindOf(message: LayerMessage): number;
@@ -79,6 +80,13 @@ export interface LayerCodec {
   write(message: LayerMessage, out: FrameWriter): void;
   /** Returns undefined for an unknown kind. Throws FrameError for a malformed frame. */
   read(frame: Frame): LayerMessage | undefined;
+  /**
+   * Returns the classes of peers from which the layer accepts this message. The engine drops it if
+   * `sender` is in none of them. A guest's frames never reach a layer, whatever this returns.
+   */
+  sendersOf(message: LayerMessage, sender: PeerIdentity, membership: Membership): PeerClasses;
+  /** Returns the classes of peers that may receive this message. It is sent to no other peer. */
+  recipientsOf(message: LayerMessage): PeerClasses;
 }
 
 /** The services for the application side of a layer. Use them on the state machine's thread. */

@@ -113,6 +113,7 @@ export class SimProcess {
   nextVersion = 1;
   readonly machineClock: MachineClock;
   readonly #options: SimProcessOptions;
+  #peers: readonly PeerAddress[] | undefined;
   disk = new MemoryDisk();
   snapshotDisk = new MemorySnapshotDisk();
   /** Undefined unless the replica has finished starting and is still running. */
@@ -148,9 +149,13 @@ export class SimProcess {
     return this.#clock;
   }
 
-  /** The peers that the replica contacts until it has a configuration. */
+  /** The replica's `peers` option. A new value takes effect at the next start. */
   get peers(): readonly PeerAddress[] {
-    return this.#options.peers;
+    return this.#peers ?? this.#options.peers;
+  }
+
+  set peers(peers: readonly PeerAddress[]) {
+    this.#peers = peers;
   }
 
   /** How much longer the process is paused, suspended or blocked. */
@@ -160,7 +165,7 @@ export class SimProcess {
 
   /** Starts or restarts the process on its current disks. */
   start(): void {
-    const { world, network, random, peers, timings, lease, on } = this.#options;
+    const { world, network, random, timings, lease, on } = this.#options;
     this.limits = this.nextLimits;
     const clock = new ProcessClock(world, this.machineClock);
     const useWorker = this.#options.useWorker === true;
@@ -194,7 +199,7 @@ export class SimProcess {
       timings,
       clock: applicationClock,
       random,
-      peers,
+      peers: this.peers,
       log,
       logger: this.#createLogger(startCount),
       layers: this.#createLayers(),

@@ -16,6 +16,7 @@ import { type DivergenceCounts, DivergenceFaults } from './faults/divergence-fau
 import { UpgradeFaults } from './faults/upgrade-faults.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
 import { faultIntervalMs, FaultContext, type RunUntil } from './faults/fault-context.ts';
+import { ForgeryFaults } from './faults/forgery-faults.ts';
 import { LossBudget } from './faults/loss-budget.ts';
 import { MembershipFaults } from './faults/membership-faults.ts';
 import { NetworkFaults } from './faults/network-faults.ts';
@@ -167,6 +168,7 @@ export class Simulation {
   readonly #diskFaults: DiskFaults;
   readonly #leaderChurn: LeaderChurnFaults;
   readonly #membershipFaults: MembershipFaults;
+  readonly #forgeryFaults: ForgeryFaults;
   readonly #clockFaults: ClockFaults;
   readonly #upgradeFaults: UpgradeFaults;
   readonly #divergenceFaults: DivergenceFaults;
@@ -214,6 +216,7 @@ export class Simulation {
     this.#leaderChurn = new LeaderChurnFaults(faultContext, this.#networkFaults);
     const group = { activeProcesses: processes, allProcesses, configurations, addressOf };
     this.#membershipFaults = new MembershipFaults({ ...group, faultContext, onDiskReplaced });
+    this.#forgeryFaults = new ForgeryFaults(faultContext, configurations);
     this.#clockFaults = new ClockFaults(faultContext, checkers.time, timings);
     this.#upgradeFaults = new UpgradeFaults(faultContext, checkers);
     this.#divergenceFaults = this.#createDivergenceFaults(statusIntervalMs);
@@ -501,6 +504,7 @@ export class Simulation {
     if (!sender.isUp) return [];
     this.#trace.recordFrame(from, to, this.world.nowMs, frame);
     this.checkers.onFrame(sender, frame);
+    this.checkers.runGuarded(() => this.#forgeryFaults.onSend(from, to, frame));
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }
 
@@ -510,6 +514,7 @@ export class Simulation {
     this.#processFaults.tick();
     this.#clockFaults.tick();
     this.#upgradeFaults.tick();
+    this.#forgeryFaults.tick();
     // Replicas that diverge use up the failures that a quorum tolerates.
     if (!this.#divergenceFaults.hasStarted) {
       this.#diskFaults.tick();
@@ -522,6 +527,7 @@ export class Simulation {
   }
 
   #checkReplicas(): void {
+    this.#membershipFaults.reactivateMembers();
     for (const process of this.processes) {
       const { id, replica, limits, monotonicityChecker, disk } = process;
       if (replica === undefined) continue;
@@ -531,6 +537,7 @@ export class Simulation {
       const longestQueueBytes = this.network.longestQueueBytes(id);
       checkBounds({ status, limits, unwrittenBytes, longestQueueBytes });
       this.#upgradeFaults.handleAlarms(process, status.alarms);
+      this.#membershipFaults.handleAlarms(process, status.alarms);
     }
   }
 
@@ -538,7 +545,7 @@ export class Simulation {
   get #faultCount(): number {
     return Object.entries(this.#faultContext.counts)
       .filter(([kind]) => !frameFaultKinds.some((frameKind) => frameKind === kind))
-      .filter(([kind]) => kind !== 'throwingCommand')
+      .filter(([kind]) => kind !== 'throwingCommand' && kind !== 'forgery')
       .reduce((sum, [, count]) => sum + count, 0);
   }
 

@@ -1,9 +1,10 @@
 /** Tests which incoming frames routeFrame accepts, and why it drops the others. */
 import { describe, expect, test } from 'vitest';
-import { FrameWriter, type Envelope } from '../../src/codec/frame.ts';
+import { FrameWriter, type Envelope, readFrame } from '../../src/codec/frame.ts';
 import { fingerprintOf } from '../../src/codec/membership-codec.ts';
 import { messageKinds, writeMessage } from '../../src/codec/message-codec.ts';
 import { routeFrame } from '../../src/engine/inbound.ts';
+import { MembershipTracker } from '../../src/engine/membership-tracker.ts';
 import type { Message } from '../../src/paxos/messages.ts';
 import { ballot, group, heartbeat, phase1a, phase2a, storeOf } from '../paxos/fixture.ts';
 
@@ -22,7 +23,10 @@ function route(message: Message, overrides: Partial<Envelope> = {}, from = sende
   writer.begin(channel, kind, { ...envelope, ...overrides });
   writeMessage(message, writer);
   const bytes = new Uint8Array(Buffer.concat(writer.end()));
-  const routed = routeFrame(from, bytes, envelope, membership);
+  const tracker = new MembershipTracker(1);
+  tracker.setMembership(membership);
+  const context = { classes: tracker.classify(from), envelope, membership, layers: new Map() };
+  const routed = routeFrame(from, readFrame(bytes), context);
   return routed.to === 'none' ? routed.reason : routed.to;
 }
 
@@ -48,10 +52,11 @@ describe('routeFrame', () => {
     expect(route(learnRequest, { group: 'bbbbbbbbbbbbbbbb' })).toBe('framesDroppedWrongGroup');
   });
 
-  test('accepts learn requests from any store of the group, in any configuration (R1)', () => {
-    expect(route(learnRequest, { configuration: 2 }, { id: 7, store: storeOf(7) })).toBe(
-      'protocol',
-    );
+  test('accepts learn requests from any store of a member, in any configuration (R1)', () => {
+    const routeFrom = (id: number) =>
+      route(learnRequest, { configuration: 2 }, { id, store: storeOf(7) });
+    expect(routeFrom(2)).toBe('protocol');
+    expect(routeFrom(7)).toBe('framesDroppedNonMember');
   });
 
   test('drops messages in a ballot that belongs to another proposer (P1)', () => {

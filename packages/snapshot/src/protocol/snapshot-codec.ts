@@ -5,9 +5,12 @@ import {
   type FrameWriter,
   type LayerCodec,
   type Membership,
+  type MessageAccess,
   membershipFromJson,
   membershipToJson,
+  readerClasses as readers,
   type SnapshotMeta,
+  sourceClasses as sources,
 } from '@rsl/core/protocol';
 import type { DigestsMessage, SnapshotMessage, StateDigest } from '../messages.ts';
 import { wireChunkBytesMax } from './protocol-options.ts';
@@ -29,6 +32,18 @@ export const messageCodes: Readonly<Record<SnapshotMessage['kind'], number>> = {
   digests: 7,
 };
 
+/** Which classes of peers may send and receive each message. */
+const messageAccess: Readonly<Record<SnapshotMessage['kind'], MessageAccess>> = {
+  query: { from: readers, to: sources },
+  get: { from: readers, to: sources },
+  done: { from: readers, to: sources },
+  offer: { from: sources, to: readers },
+  chunk: { from: sources, to: readers },
+  unavailable: { from: sources, to: readers },
+  // A digest counts toward the verdict that stops a replica.
+  digests: { from: ['member'], to: readers },
+};
+
 const kindsByCode = new Map(
   Object.entries(messageCodes).map(([kind, code]) => [code, kind as SnapshotMessage['kind']]),
 );
@@ -46,6 +61,8 @@ export const snapshotCodec: LayerCodec = {
     frame.values.end();
     return message;
   },
+  sendersOf: (message) => messageAccess[(message as SnapshotMessage).kind].from,
+  recipientsOf: (message) => messageAccess[(message as SnapshotMessage).kind].to,
 };
 
 function write(message: SnapshotMessage, out: FrameWriter): void {

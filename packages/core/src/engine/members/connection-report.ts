@@ -2,17 +2,20 @@
 import type { PeerStatus } from '../../api.ts';
 import type { EngineStatus } from '../../boundary.ts';
 import type { Member, ReplicaId } from '../../paxos/membership.ts';
-import type { Endpoint, PeerAddress, PeerIdentity } from '../../ports/transport.ts';
+import type { Endpoint, PeerAddress } from '../../ports/transport.ts';
+import type { Admission } from '../admission/admission.ts';
 
 /** A member counts as connected only if it has the log (store) that the configuration lists. */
 export function peerStatusOf(
   peer: PeerAddress | Member,
   self: ReplicaId,
-  connectedPeers: ReadonlyMap<ReplicaId, PeerIdentity>,
+  admission: Pick<Admission, 'refusalBy' | 'storeOf'>,
   endpoint: Endpoint | undefined,
 ): PeerStatus {
   const { id, addresses } = peer;
-  const store = connectedPeers.get(id)?.store;
+  if (admission.refusalBy(id) !== undefined)
+    return { id, addresses, connected: false, lastError: 'does not admit this replica' };
+  const store = admission.storeOf(id);
   const expected = 'store' in peer ? peer.store : store;
   if (id === self || (store !== undefined && store === expected)) {
     return { id, addresses, connected: true };
@@ -38,7 +41,10 @@ export function listConnections(peers: readonly PeerStatus[], self: ReplicaId): 
 }
 
 /** Returns sentences that say whether the group exists and which replicas are connected. */
-export function describeConnections({ members, peers }: EngineStatus, self: ReplicaId): string {
+export function describeConnections(status: EngineStatus, self: ReplicaId): string {
+  const { alarms, members, peers } = status;
+  const alarm = alarms.find(({ kind }) => kind === 'unknown-members' || kind === 'not-admitted');
+  if (alarm !== undefined) return `This replica cannot reach its group: ${alarm.message}`;
   if (members.length > 0) return `The members are:${listConnections(members, self)}`;
   const problem = 'The group has not been bootstrapped';
   if (peers.length === 0) return `${problem}; call bootstrap with its members first`;

@@ -34,6 +34,7 @@ export type MemberMonitorContext = Pick<
   EngineContext,
   | 'clock'
   | 'hasPassedRollbackCheck'
+  | 'isMember'
   | 'log'
   | 'logger'
   | 'persist'
@@ -105,6 +106,7 @@ export class MemberMonitor implements GroupView {
   #sendProblem: string | undefined;
   #checkedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
+  #admissionAlarms: readonly Alarm[] = [];
   #clocksCheckedAtMs = -Infinity;
   /** How far the last timestamp was ahead of each local clock. */
   #wallOffsetMs = 0;
@@ -158,9 +160,13 @@ export class MemberMonitor implements GroupView {
   #isAwaitingReadings(nowMs: number, wallMs: number): boolean {
     return this.#quorum.voters.some((id) => {
       const poll = this.#polls.get(id);
-      if (poll === undefined || this.#quorumClock.hasRecentReading(id, nowMs, wallMs)) return false;
+      if (poll === undefined || !this.#needsReading(id, nowMs, wallMs)) return false;
       return nowMs - (poll.unansweredSinceMs ?? nowMs) < this.#options.timings.electionTimeoutMsMin;
     });
+  }
+
+  #needsReading(id: ReplicaId, nowMs: number, wallMs: number): boolean {
+    return this.#context.isMember(id) && !this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
   }
 
   get isTimeDisputed(): boolean {
@@ -227,6 +233,12 @@ export class MemberMonitor implements GroupView {
     return this.#alarms.active;
   }
 
+  setAdmissionAlarms(alarms: readonly Alarm[]): void {
+    if (alarms.length + this.#admissionAlarms.length === 0) return;
+    this.#admissionAlarms = alarms;
+    this.#updateAlarms();
+  }
+
   /** False while a difference awaits a verdict, which only further polling can bring. */
   get isIdle(): boolean {
     return this.#undecidedSinceMs === undefined || this.#refusesCalls;
@@ -270,7 +282,7 @@ export class MemberMonitor implements GroupView {
     }
     const wallMs = readWallMs(this.#context.clock);
     for (const [id, poll] of this.#polls) {
-      const isKnown = this.hasStatusOf(id) && this.#quorumClock.hasRecentReading(id, nowMs, wallMs);
+      const isKnown = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
       const intervalMs = isKnown ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
     }
@@ -338,9 +350,10 @@ export class MemberMonitor implements GroupView {
     if (reply.requestId.sentAtMs < poll.connectedAtMs) return;
     poll.unansweredSinceMs = undefined;
     this.#statuses.set(from, { reply, isCurrent: true });
+    if (this.#isMember(from)) this.#compatibility.update(this.#membership);
+    // A peer that has only the ID of a member has no say on the time, the settings or the state.
+    if (!this.#context.isMember(from)) return this.readGate.release();
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
-    if (!this.#isMember(from)) return;
-    this.#compatibility.update(this.#membership);
     const problem = this.#compatibility.findProblem(from, reply, this.#membership);
     if (problem !== undefined) {
       if (this.#isMember(this.#context.self.id)) throw new IncompatibleError(problem);
@@ -454,7 +467,7 @@ export class MemberMonitor implements GroupView {
   }
 
   #updateAlarms(): void {
-    const alarms = [...this.#clockAlarms];
+    const alarms = [...this.#admissionAlarms, ...this.#clockAlarms];
     const divergence = this.#divergence;
     if (divergence?.verdict === 'other-replica') {
       const { message } = new DivergedError(divergence);

@@ -51,6 +51,7 @@ export const faultKinds = {
   versionChange: 'replicas restart with a newer or an older application version',
   throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
   divergence: 'some replicas get another result, error or decided value than the others',
+  forgery: 'a stranger or a removed member sends forged and replayed messages of every kind',
 } as const;
 
 /** The name of a kind of fault. */
@@ -107,7 +108,7 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
   // Every seed needs frequent faults, but the excluded kinds may never cause one. So add crashes.
   const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
-  excluded.push('limitsChange', ...builtInMachineKinds);
+  excluded.push('limitsChange', 'forgery', ...builtInMachineKinds);
   const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));
   return hasEvents ? profile : { ...profile, crash: 2 };
 }

@@ -2,11 +2,13 @@
  * Changes the membership at random, and destroys replicas permanently. A removed replica *retires*
  * (stops with a `RetiredError`) once no member needs its *store* (its log, which has a random ID).
  */
+import type { Alarm } from '../../api.ts';
 import type { RetiredError } from '../../errors/errors.ts';
 import {
   type Member,
   type Membership,
   memberOf,
+  peerIdsOf,
   type ReplicaId,
   votersOf,
 } from '../../paxos/membership.ts';
@@ -59,8 +61,7 @@ export class MembershipFaults {
     const hasSpares = activeProcesses.length !== allProcesses.length;
     if (!hasSpares && faultContext.faultProfile.membershipChange === 0) return;
     const { nowMs } = faultContext.world;
-    // Bring back any retired replica that has been added again.
-    for (const process of this.#retired) if (this.isMember(process)) this.#activate(process.id);
+    this.reactivateMembers();
     if (faultContext.shouldInject('replicaLoss', this.#random))
       this.#destroyReplica(this.#random.pick(activeProcesses));
     if (nowMs < this.#nextChangeMs || !faultContext.shouldInject('membershipChange', this.#random))
@@ -113,30 +114,40 @@ export class MembershipFaults {
     this.#retired.add(process);
   }
 
-  /** Retires stranded replicas, then returns true if every active process has executed `slot`. */
-  haveAllExecuted(slot: Slot): boolean {
-    this.#retireStranded();
-    return this.#options.activeProcesses.every(({ recorder }) => (recorder?.slot ?? 0) >= slot);
-  }
-
   /**
-   * Kills stranded replicas, as an operator would. A non-member is *stranded* if it cannot find the
-   * group, because every peer that it knew was replaced while it was down.
+   * Returns true if every process with the ID of a member has executed `slot`. It then kills those
+   * that are still behind, as an operator would, because the group does not admit them.
    */
-  #retireStranded(): void {
-    const { activeProcesses } = this.#options;
-    const reachable = new Set(activeProcesses.filter((p) => this.isMember(p)).map(({ id }) => id));
-    if (reachable.size === 0) return;
-    for (let previousSize = 0; previousSize < reachable.size; ) {
-      previousSize = reachable.size;
-      for (const p of activeProcesses)
-        if (knownPeersOf(p).some((id) => reachable.has(id))) reachable.add(p.id);
-    }
-    const stranded = activeProcesses.filter(({ id, replica }) => replica && !reachable.has(id));
-    for (const process of stranded) {
-      process.kill();
+  haveAllExecuted(slot: Slot): boolean {
+    const { activeProcesses, configurations } = this.#options;
+    const { members = [] } = configurations().at(-1) ?? {};
+    const behind = activeProcesses.filter(({ recorder }) => (recorder?.slot ?? 0) < slot);
+    if (behind.some(({ id }) => members.some((member) => member.id === id))) return false;
+    for (const process of behind) {
+      if (process.isUp) process.kill();
       this.#retire(process);
     }
+    return true;
+  }
+
+  /** Follows the advice of an `unknown-members` alarm: restarts with the current members. */
+  handleAlarms(process: SimProcess, alarms: readonly Alarm[]): void {
+    if (!alarms.some(({ kind }) => kind === 'unknown-members')) return;
+    const peers = this.#currentPeersOf(process);
+    if (peers.every(({ id }) => process.peers.some((peer) => peer.id === id))) return;
+    process.peers = peers;
+    void process.close();
+  }
+
+  /** Brings back any retired replica that has been added again. */
+  reactivateMembers(): void {
+    for (const process of this.#retired) if (this.isMember(process)) this.#activate(process.id);
+  }
+
+  #currentPeersOf({ id: self }: SimProcess): PeerAddress[] {
+    const { members = [], previous = [] } = this.#options.configurations().at(-1) ?? {};
+    const ids = new Set(peerIdsOf([...members, ...previous], self));
+    return [...ids].map((id) => this.#options.addressOf(id));
   }
 
   isMember({ disk, id }: SimProcess): boolean {
@@ -194,6 +205,7 @@ export class MembershipFaults {
     if (this.#retired.delete(process) && canWipe && this.#random.chance(70))
       this.#wipeDisks(process);
     activeProcesses.push(process);
+    process.peers = this.#currentPeersOf(process);
     if (!process.isUp) process.start();
   }
 
@@ -219,12 +231,6 @@ export class MembershipFaults {
     process.snapshotDisk = new MemorySnapshotDisk();
     this.#options.onDiskReplaced(process);
   }
-}
-
-/** Returns the members known to the replica or, if there are none, its initial peers. */
-function knownPeersOf({ peers, replica }: SimProcess): ReplicaId[] {
-  const members = replica?.status().members ?? [];
-  return (members.length > 0 ? members : peers).map(({ id }) => id);
 }
 
 /** Returns the voters that keep their store, and the IDs of voters that join with a new store. */
