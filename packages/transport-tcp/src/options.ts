@@ -28,7 +28,7 @@ export interface TcpOptions {
    * connection evicts one that no listed peer uses. Defaults to 256.
    */
   readonly connectionsMax?: number;
-  /** Maximum inbound connections in their handshake. A new one evicts an old one. Defaults to 64. */
+  /** Maximum inbound connections in their handshake. A new one evicts another. Defaults to 64. */
   readonly handshakesMax?: number;
   /** Time allowed for a handshake, and for a peer that no group lists to stay. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;

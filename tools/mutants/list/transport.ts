@@ -159,8 +159,8 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'signals drain before the rejected frame fits',
         rule: 'bounds',
-        find: 'if (queuedBytes > 0 && queuedBytes + this.#neededBytes > sendQueueBytesMax) return false;',
-        replace: '',
+        find: 'queuedBytes > 0 && queuedBytes + this.#neededBytes > sendQueueBytesMax',
+        replace: 'queuedBytes < 0',
         killers: [clientsTest],
       },
     ],

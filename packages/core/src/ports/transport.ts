@@ -55,12 +55,12 @@ export interface TransportEvents {
  * not serve the group or has an unexpected ID. It also refuses a peer if a process with the same
  * `id`, but a different `store` or `instance`, is already connected.
  *
- * A peer that the last `Endpoint.setPeers` listed is *admitted*. Any other peer is a *guest* of that
- * group, whatever it is to other groups. A guest causes `peer` and `frame` events too, but:
+ * A peer that the last `Endpoint.setPeers` listed is *admitted*. Any other peer is a *guest* of
+ * that group, whatever it is to other groups. A guest causes `peer` and `frame` events too, but:
  *
- * - Frames in either direction have at most `guestFrameBytesMax` bytes, and each lane queues at most
- *   `guestQueueBytesMax`. On both sides, `send` returns false for a larger frame, and `drain` follows
- *   once the guest is admitted.
+ * - Frames in either direction have at most `guestFrameBytesMax` bytes, and each lane queues at
+ *   most `guestQueueBytesMax`. On both sides, `send` returns false for a larger frame, and `drain`
+ *   follows once the guest is admitted.
  * - The transport disconnects a guest after a few seconds, or sooner to make room for another peer.
  *   The guest may connect again.
  *

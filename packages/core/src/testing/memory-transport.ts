@@ -192,7 +192,7 @@ export class MemoryEndpoint implements Endpoint {
   readonly #on: TransportEvents;
   readonly #queuedBytesByPeer = new Map<ReplicaId, Record<Lane, number>>();
   readonly #awaitingDrain = new Set<ReplicaId>();
-  /** The connected peers that `knownPeers` does not list. Each value cancels the guest's timeout. */
+  /** The connected peers that `knownPeers` does not list. Each value cancels a timeout. */
   readonly #guests = new Map<ReplicaId, () => void>();
   #isClosed = false;
 

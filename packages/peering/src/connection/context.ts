@@ -63,7 +63,7 @@ export interface HandshakeContext extends ConnectionContext {
 export interface TransportContext extends ConnectionContext {
   readonly settings: PeeringSettings;
   readonly random: Random;
-  /** 16 random hex digits. Only a hello reveals them, so only the processes that we dial see them. */
+  /** 16 random hex digits. Only a hello reveals them, so only processes that we dial see them. */
   readonly processSecret: string;
   /** The hash of `processSecret`, which identifies this transport until it closes. */
   readonly processId: string;

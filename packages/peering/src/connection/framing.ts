@@ -96,7 +96,7 @@ export interface SplitterEvents {
   /** Omitted for client connections, which have no channels. `body` is valid only in the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
   /**
-   * Called with the header of a frame that is larger than `guestFrameBytesMax`. If it returns false,
+   * Called with the header of a frame larger than `guestFrameBytesMax`. If it returns false,
    * the frame is skipped without being buffered. By default, all frames are accepted.
    */
   acceptsLargeFrame?(channel: number, length: number): boolean;

@@ -7,7 +7,7 @@ import type { HandshakeHandler } from './transport-backend.ts';
 import type { SocketLike } from './socket-like.ts';
 
 /**
- * Closes a connection that sends no hello within `handshakeTimeoutMs`. With `pendingMax` connections
+ * Closes a connection that sends no hello within `handshakeTimeoutMs`. With `pendingMax` of them
  * waiting, a new one evicts an old one, so that stalled handshakes cannot keep a peer out.
  */
 export class PendingHandshakes<Hello> implements ConnectionOwner<Hello> {

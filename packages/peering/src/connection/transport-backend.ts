@@ -11,7 +11,7 @@ export interface HandshakeHandler<Hello> extends ConnectionProtocol<Hello> {
 
 /** The `HandshakeHandler` of a transport between replicas. */
 export interface PeerHandler extends HandshakeHandler<Handshake> {
-  /** Closes a connection that is not admitted, if there are more than `spared`. Else returns false. */
+  /** Closes an unadmitted connection, if there are more than `spared`. Otherwise returns false. */
   evict(spared: number): boolean;
 }
 

@@ -316,7 +316,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     this.#dialer.requestLink(this);
   }
 
-  /** Closes a channel on any other link than `link`, and accepts the join held for `link`, if any. */
+  /** Closes a channel on any other link, and accepts the join that is held for `link`, if any. */
   #yieldTo(link: ChannelLink): void {
     const channel = this.#channel;
     if (channel === undefined || channel.link === link) return;
@@ -433,7 +433,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const identity = this.#identity;
     this.#identity = undefined;
     this.#lastError = channel.isGuestOfPeer
-      ? 'closed the connection because it does not list this replica; it may be lagging, or this replica is not a member'
+      ? 'closed the connection because it does not list this replica; ' +
+        'it may be lagging, or this replica is not a member'
       : `the connection was lost (${reason})`;
     if (channel.wasUp && identity !== undefined) {
       const { context, local } = this.#owner;

@@ -62,7 +62,7 @@ test('a guest that stalls in its largest frames and reads nothing retains a few 
   expect(perConnection('heapUsed')).toBeLessThan(20 * 1024);
 });
 
-test('closes the link of a member that keeps sending joins but never reads the replies', async () => {
+test('closes the link of a member that sends joins but never reads the replies', async () => {
   // Each join causes a 10-byte refusal, which the transport must not queue without limit.
   const peer = await openTestPeer(1, {
     deadAfterMs: 60_000,

@@ -17,8 +17,8 @@ const client = await clientTls();
 describe('peers', () => {
   for (const testCase of transportCases) {
     test(testCase.name, () =>
-      testCase.run(async (limits = {}) => {
-        const factory = tcp({ listen: '127.0.0.1:0', tls });
+      testCase.run(async (limits = {}, handshakeTimeoutMs = 5_000) => {
+        const factory = tcp({ listen: '127.0.0.1:0', tls, handshakeTimeoutMs });
         const transport = await factory.open(createPortContext({ limits }));
         return { transport, addresses: { tcp: transport.address } };
       }),
