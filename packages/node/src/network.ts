@@ -11,7 +11,7 @@ import {
   tcpEndpoint,
   tcpListener,
 } from '@rsl/transport-tcp';
-import { parseHostPort } from './addresses.ts';
+import { isRecord, parseHostPort } from './addresses.ts';
 import type { NodeOptions } from './api.ts';
 import { reconnectDelayMsMax } from './group-finder.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
@@ -30,7 +30,7 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = own?.addresses ?? {};
   const hasOwnClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
-  const tls = resolveTls(options);
+  const tls = allowPasswords(resolveTls(options), options);
   const tlsPorts: TlsControl[] = [];
   const listenerAt = (address: string | undefined): Factory<ClientListener> | undefined => {
     if (clients === false) return undefined;
@@ -87,6 +87,15 @@ function resolveTls(options: NodeOptions): TlsOptions | undefined {
       throw new InvalidOptionError(`${side}.tls`, 'pass tls directly to startNode');
   }
   return options.tls;
+}
+
+/** With `users`, a client that has no certificate must get as far as its login. */
+function allowPasswords(tls: TlsOptions | undefined, { users }: NodeOptions) {
+  if (users === undefined || !isRecord(tls)) return tls;
+  return {
+    ...tls,
+    requiresClientCertificate: tls.requiresClientCertificate ?? false,
+  } as TlsOptions;
 }
 
 /** Combines the ports of a node, or the connector of a client. */

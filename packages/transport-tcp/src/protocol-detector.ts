@@ -11,6 +11,8 @@ import type { TlsSession } from './tls/session.ts';
 export interface CheckedClient {
   readonly group: string;
   readonly identity: ClientIdentity | undefined;
+  /** False if the port's TLS mode has let the client connect in plaintext. */
+  readonly isEncrypted: boolean;
 }
 
 /** An accepted connection whose bytes are all still unread. */

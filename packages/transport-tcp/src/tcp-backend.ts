@@ -145,7 +145,9 @@ export class SocketListener {
       if (tls === undefined)
         return screenPlaintextPort(protocol, inbound) ?? route(protocol, inbound);
       const group = port.clientGroup();
-      const client = { group, identity: inbound.stream.security?.clientOf(group) };
+      const { security: session } = inbound.stream;
+      const isEncrypted = session?.isEncrypted !== false;
+      const client = { group, identity: session?.clientOf(group), isEncrypted };
       return (
         screenTlsPort(tls, protocol, inbound, group) ?? route(protocol, { ...inbound, client })
       );

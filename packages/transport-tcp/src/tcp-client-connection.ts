@@ -17,6 +17,7 @@ import {
   type SendQueue,
 } from '@rsl/peering';
 import { type ClientHello, describeClientRefusal } from './client-handshake.ts';
+import type { CheckedClient } from './protocol-detector.ts';
 
 /** The listener or connector that a connection belongs to. */
 export interface ClientConnectionOwner {
@@ -36,6 +37,7 @@ const loginBytesMax = 8 * 1024;
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
   readonly identity: ClientIdentity | undefined;
+  readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;
   #events: ClientConnectionEvents | undefined;
   #connection: Connection<ClientHello> | undefined;
@@ -44,9 +46,10 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   #frameBytesMax: number;
   #isAwaitingLogin = false;
 
-  constructor(remote: string, owner: ClientConnectionOwner, identity?: ClientIdentity) {
+  constructor(remote: string, owner: ClientConnectionOwner, checked?: CheckedClient) {
     this.remote = remote;
-    this.identity = identity;
+    this.identity = checked?.identity;
+    this.isEncrypted = checked?.isEncrypted === true;
     this.#owner = owner;
     this.#frameBytesMax = owner.limits.frameBytesMax;
   }

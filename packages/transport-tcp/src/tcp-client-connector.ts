@@ -65,7 +65,10 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
   }
 
   isConfidential(address: string): boolean {
-    return isLoopback(parseAddress(address)?.host ?? '');
+    const { resolve, tls } = this.#security;
+    if (tls !== undefined && tls.settings.mode !== 'dial-plaintext') return true;
+    // A resolver can map a loopback address to any other.
+    return resolve === undefined && isLoopback(parseAddress(address)?.host ?? '');
   }
 
   counters(): Readonly<Record<string, number>> {

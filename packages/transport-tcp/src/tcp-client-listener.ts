@@ -2,7 +2,6 @@
 import type {
   ClientConnection,
   ClientConnectionEvents,
-  ClientIdentity,
   ClientListener,
   ClientTransportLimits,
   OpenContext,
@@ -28,7 +27,7 @@ import {
   refuseClient,
 } from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
-import type { Inbound } from './protocol-detector.ts';
+import type { CheckedClient, Inbound } from './protocol-detector.ts';
 import { refusePeer } from './refuse-peer.ts';
 import type { Security } from './security-options.ts';
 import { SocketListener, startHandshake } from './tcp-backend.ts';
@@ -74,7 +73,7 @@ export class TcpClientListener
   readonly limits: ClientTransportLimits;
   readonly connectionsMax: number;
   readonly group: string;
-  readonly #identities = new WeakMap<Connection<ClientHello>, ClientIdentity>();
+  readonly #checkedClients = new WeakMap<Connection<ClientHello>, CheckedClient>();
   readonly #pending: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
   /** The connections that have not logged in, oldest first, until their sockets have closed. */
@@ -123,13 +122,30 @@ export class TcpClientListener
 
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
   admit(inbound: Inbound): ClientRefusalReason | undefined {
-    const { group = this.group, identity } = inbound.client ?? {};
+    const { group = this.group } = inbound.client ?? {};
     // A shared port may have checked the certificate just before this listener was opened.
-    const reason = group === this.group ? this.refusalReason() : 'not-serving';
+    const reason = group === this.group ? this.#makeRoom() : 'not-serving';
     if (reason !== undefined) return reason;
     const connection = startHandshake(this.#pending, inbound);
-    if (connection && identity) this.#identities.set(connection, identity);
+    if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
     return undefined;
+  }
+
+  /** Returns the reason to refuse a new connection, if there is no room for it. */
+  #makeRoom(): ClientRefusalReason | undefined {
+    if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
+    const isFull = this.context.sockets.size - this.#evicted.size >= this.connectionsMax;
+    return isFull && !this.#evictOne() ? 'too-many-connections' : undefined;
+  }
+
+  /** Closes a connection that has not logged in. Returns false if there is none. */
+  #evictOne(): boolean {
+    const connection = chooseEvicted(this.#unauthenticated);
+    if (connection === undefined) return false;
+    this.#unauthenticated.delete(connection);
+    this.#evicted.add(connection);
+    connection.evict('too-many-connections');
+    return true;
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -154,28 +170,12 @@ export class TcpClientListener
     return new ClientHelloReader();
   }
 
-  refusalReason(): ClientRefusalReason | undefined {
-    if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
-    const isFull = this.context.sockets.size - this.#evicted.size >= this.connectionsMax;
-    return isFull && !this.#evictOne() ? 'too-many-connections' : undefined;
-  }
-
-  /** Closes a connection that has not logged in. Returns false if there is none. */
-  #evictOne(): boolean {
-    const connection = chooseEvicted(this.#unauthenticated);
-    if (connection === undefined) return false;
-    this.#unauthenticated.delete(connection);
-    this.#evicted.add(connection);
-    connection.evict('too-many-connections');
-    return true;
-  }
-
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     if (hello.refusal !== undefined) throw new FrameError('expected a hello, got a refusal');
     const client = new TcpClientConnection(
       connection.remote,
       this,
-      this.#identities.get(connection),
+      this.#checkedClients.get(connection),
     );
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));

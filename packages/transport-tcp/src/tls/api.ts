@@ -85,7 +85,10 @@ export interface TlsOptions {
     | undefined;
   /** Defaults to `tls-only`. */
   readonly mode?: TlsMode | undefined;
-  /** Whether a listener refuses clients that present no certificate. Defaults to true. */
+  /**
+   * Whether a listener refuses clients that present no certificate. Set it to false to let clients
+   * log in with only a password. Defaults to true, except in `startNode` with `users`.
+   */
   readonly requiresClientCertificate?: boolean | undefined;
   /** How long before `cert` or a CA expires the hourly warnings start. Defaults to 30 days. */
   readonly expiryWarningMs?: number | undefined;
