@@ -1,5 +1,6 @@
 /** Tests logins, roles and the ownership of sessions, with real replicas and clients. */
 import { scryptSync } from 'node:crypto';
+import type { EventEmitter } from 'node:events';
 import { inspect } from 'node:util';
 import { type ClientIdentity, defineMachine, type Logger, type StateMachine } from '@rsl/core';
 import {
@@ -200,7 +201,7 @@ describe('logging in', () => {
     expect(await eager.ask(request({ what: 'status' }))).toBeUndefined();
     const refusal = await (await dial()).ask(hello('ann', 'guess'));
     expect(refusal).toEqual({ kind: 'refused', reason: 'a replica of another group, not "guess"' });
-    cluster.replica(1).emit('configuration' as never);
+    (cluster.replica(1) as EventEmitter).emit('configuration');
     await wait(5_100);
     expect([silent.isClosed, silent.received, ann.isClosed]).toEqual([true, [], false]);
     expect(events()).toEqual(['auth-timeout']);

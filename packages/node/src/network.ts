@@ -30,7 +30,10 @@ export function resolveNetwork(options: NodeOptions, own: PeerAddress | undefine
   const { clients = {}, listen } = options;
   const { client: clientAddress, tcp: peerAddress } = own?.addresses ?? {};
   const hasOwnClientPort = clientAddress !== undefined && clientAddress !== peerAddress;
-  const tls = allowPasswords(resolveTls(options), options);
+  const given = resolveTls(options);
+  // With `users`, a password can take the place of a client certificate.
+  const hasPasswords = options.users !== undefined && isRecord(given);
+  const tls = hasPasswords ? { requiresClientCertificate: false, ...given } : given;
   const tlsPorts: TlsControl[] = [];
   const listenerAt = (address: string | undefined): Factory<ClientListener> | undefined => {
     if (clients === false) return undefined;
@@ -87,15 +90,6 @@ function resolveTls(options: NodeOptions): TlsOptions | undefined {
       throw new InvalidOptionError(`${side}.tls`, 'pass tls directly to startNode');
   }
   return options.tls;
-}
-
-/** With `users`, a client that has no certificate must get as far as its login. */
-function allowPasswords(tls: TlsOptions | undefined, { users }: NodeOptions) {
-  if (users === undefined || !isRecord(tls)) return tls;
-  return {
-    ...tls,
-    requiresClientCertificate: tls.requiresClientCertificate ?? false,
-  } as TlsOptions;
 }
 
 /** Combines the ports of a node, or the connector of a client. */

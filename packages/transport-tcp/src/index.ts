@@ -69,7 +69,10 @@ export interface TcpClientListener extends ClientListener, CounterSource {
   readonly limits: ClientTransportLimits;
 }
 /** The client's end of its connections, returned by {@link tcpConnector}. */
-export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {}
+export interface TcpClientConnector extends ClientConnector, CounterSource, TlsControl {
+  /** True if the connector dials TLS, or if `address` is loopback and there is no `resolve`. */
+  isConfidential(address: string): boolean;
+}
 
 /**
  * Returns a factory for a TCP transport between replicas. Throws RSL_INVALID_OPTION if `listen` is

@@ -37,6 +37,7 @@ const loginBytesMax = 8 * 1024;
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
   readonly identity: ClientIdentity | undefined;
+  /** Reported by the port, because a stream that is relayed between threads has no TLS session. */
   readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;
   #events: ClientConnectionEvents | undefined;

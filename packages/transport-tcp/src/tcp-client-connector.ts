@@ -66,8 +66,8 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
 
   isConfidential(address: string): boolean {
     const { resolve, tls } = this.#security;
-    if (tls !== undefined && tls.settings.mode !== 'dial-plaintext') return true;
-    // A resolver can map a loopback address to any other.
+    if (tls?.dialsTls === true) return true;
+    // The hook may map a loopback address to any other.
     return resolve === undefined && isLoopback(parseAddress(address)?.host ?? '');
   }
 

@@ -1,7 +1,7 @@
 /** Keeps a client connected to one replica at a time, preferably the leader. */
 import { readFrame } from '../codec/frame.ts';
 import { ConnectError, FrameError, type RslError } from '../errors/errors.ts';
-import type { ClientConnection } from '../ports/client-transport.ts';
+import type { ClientConnection, ClientConnector } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { Random } from '../ports/random.ts';

@@ -53,9 +53,9 @@ test.each(['inline', 'thread'] as const)(
   },
 );
 
-test('without users, a TLS client that needs no certificate to connect gets no role', async () => {
+test.each(['inline', 'thread'] as const)('without users, a TLS client without a certificate gets no role (%s)', async (isolation) => {
   const group = await TestGroup.create();
-  const options = { tls: { ...tls, requiresClientCertificate: false } };
+  const options = { isolation, tls: { ...tls, requiresClientCertificate: false } };
   const node = await group.startWithAccount([1], options);
   const client = connectTo(group, { tls: { ca: tls.ca }, auth: { username: 'ann', password } });
   await expect(client.status(patiently)).rejects.toMatchObject(authFailed);
