@@ -86,8 +86,8 @@ export interface TlsOptions {
   /** Defaults to `tls-only`. */
   readonly mode?: TlsMode | undefined;
   /**
-   * Whether a listener refuses clients that present no certificate. Defaults to true, except on a
-   * node that has `users`.
+   * Whether a listener refuses clients that present no certificate. Set it to false to let clients
+   * log in with only a password. Defaults to true, except in `startNode` with `users`.
    */
   readonly requiresClientCertificate?: boolean | undefined;
   /** How long before `cert` or a CA expires the hourly warnings start. Defaults to 30 days. */
