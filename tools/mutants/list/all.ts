@@ -44,6 +44,7 @@ import { snapshotServerMutants } from './snapshot-server.ts';
 import { snapshotMutants } from './snapshots.ts';
 import { storeRollbackMutants } from './store-rollback.ts';
 import { streamMutants } from './streams.ts';
+import { tlsMutants } from './tls.ts';
 import { transportMutants } from './transport.ts';
 import { valueMutants } from './values.ts';
 
@@ -83,6 +84,7 @@ export const mutants: readonly Mutant[] = [
   ...machineSimulationMutants,
   ...snapshotIoMutants,
   ...transportMutants,
+  ...tlsMutants,
   ...guestMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
