@@ -160,7 +160,7 @@ interface RemoteOptions {
   readonly port?: SharedPortData;
 }
 
-/** Recreates a transport of {@link tcp} or {@link tcpEndpoint} on a worker; see `Factory.remote`. */
+/** Recreates the transport of `tcp` or `tcpEndpoint` on a worker; see `Factory.remote`. */
 export function remoteTcp(data: unknown): Factory<TcpTransport, ProcessContext> {
   const { options, port, security } = data as RemoteOptions;
   const sharedPort = port && new SharedPort(port);

@@ -44,7 +44,7 @@ export interface TcpOptions {
   readonly reconnectDelayMsMax?: number;
 }
 
-/** Options for {@link tcpEndpoint}. Except for `tls`, those of {@link TcpOptions} apply to peers. */
+/** Options for {@link tcpEndpoint}. Except for `tls`, the inherited ones apply to peers. */
 export interface TcpEndpointOptions extends TcpOptions {
   /** The limits and timeouts of client connections. */
   readonly clients?: Omit<TcpListenerOptions, 'tls'>;

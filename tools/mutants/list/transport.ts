@@ -376,7 +376,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'times out a slow reader although writes are making progress',
         rule: 'bounds',
-        find: 'if (unsentBytes < this.#unsentBytes) this.#liveness.recordActivity(nowMs);',
+        find: 'if (isProgress) this.#liveness.recordActivity(nowMs);',
         replace: '',
       },
     ],

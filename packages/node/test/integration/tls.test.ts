@@ -101,7 +101,7 @@ test('a running group moves from plaintext to TLS one member at a time', async (
   await expect(plaintext.queries.balance('alice', patiently)).rejects.toThrow(/accepts only TLS/);
 });
 
-test('a node with users accepts a password instead of a certificate, on a client port', async () => {
+test('a node with users accepts a password without a certificate on its client port', async () => {
   const group = await TestGroup.create();
   const users = `app read-write ${await hashPassword('correct horse', { cost: 10 })}`;
   const members = { 1: { tcp: group.address(1), client: group.address(2) } };

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { lanes, silentLogger, startReplica } from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
-import { afterAll, afterEach, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { tcp } from '../../src/index.ts';
 import { closeAfterTest, closeEndpoints } from '../endpoint-helpers.ts';
 import { workerLog } from '../fixtures/worker-log.ts';
@@ -16,7 +16,11 @@ import { memberTls, untilLogged } from '../tls/helpers.ts';
 afterEach(closeAll);
 afterEach(closeEndpoints);
 
-describe.runIf(spawnSync('openssl', ['version']).status === 0)('with openssl', () => {
+describe('with openssl', () => {
+  const hasOpenssl = spawnSync('openssl', ['version']).status === 0;
+  beforeEach(({ skip }) => {
+    if (!hasOpenssl) skip('needs the openssl program');
+  });
   const cwd = mkdtempSync(join(tmpdir(), 'rsl-tls-'));
   afterAll(() => rmSync(cwd, { recursive: true }));
   const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');

@@ -253,7 +253,8 @@ describe('a stalled handshake', () => {
     await untilLogged(acceptor.logLines, /TLS handshake exceeds 32768 bytes/);
   });
 
-  test.runIf(process.platform === 'linux')('displaces only those of its own host', async () => {
+  test('displaces only those of its own host', async ({ skip }) => {
+    if (process.platform !== 'linux') skip('needs the loopback address 127.0.0.2');
     const acceptor = await openTestPeer(1, { tls: tls1, handshakesMax: 4 });
     const port = Number(acceptor.address.split(':')[1]);
     const slow = connect({ host: '127.0.0.1', port });
