@@ -6,6 +6,7 @@ import type { Limits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
+import type { Role } from './ports/client-transport.ts';
 import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
 import type { Layer } from './ports/layer.ts';
@@ -29,7 +30,11 @@ export interface ReplicaOptions<C, R> {
   readonly transport: Factory<Transport>;
   /** Must be absent. To share a transport between groups, use `RuntimeReplicaOptions`. */
   readonly runtime?: undefined;
-  /** The members that a new replica contacts to learn the group's configuration (membership). */
+  /**
+   * The replicas that this one trusts to tell it the group's configuration (membership), while it
+   * has none or cannot reach the members that it knows. A new replica without any trusts the first
+   * group that contacts it.
+   */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
@@ -148,6 +153,8 @@ export interface Alarm {
    * - `layers-differ`: `member` and this replica have different layers.
    * - `frame-too-large`: `member` needs a decided value that exceeds the `frameBytesMax` here.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
+   * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
+   * - `unknown-members`: replicas that this one does not trust claim to be its group; see `peers`.
    */
   readonly kind:
     | 'diverged'
@@ -156,7 +163,9 @@ export interface Alarm {
     | 'time-ahead'
     | 'layers-differ'
     | 'frame-too-large'
-    | 'other-group';
+    | 'other-group'
+    | 'not-admitted'
+    | 'unknown-members';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;
@@ -352,25 +361,37 @@ export interface SessionCommandRange {
 }
 
 /**
+ * The owner of an open session. `ended`: the session is not open and never will be. `unknown`: this
+ * replica has not executed the slot that would have opened it.
+ */
+export type SessionLookup = { readonly owner: string | undefined } | 'ended' | 'unknown';
+
+/**
  * For gateways that serve remote clients, each with its own session. Such a client may resend a
  * command through any replica, and the command still executes only once. A command fails with
  * RSL_SESSION_EXPIRED if its session has ended, or with RSL_RESULT_GONE if the client resends it
  * after acknowledging its result.
  */
 export interface SessionRelay {
-  /** Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. */
-  open(ttlMs: number, options?: CallOptions): Promise<SessionId>;
+  /**
+   * Opens a session that expires after `ttlMs` (1,000 to 86,400,000) without use. `owner`, 1 to 64
+   * visible ASCII characters, is replicated with the session and returned by `lookUp`.
+   */
+  open(ttlMs: number, options?: CallOptions & { readonly owner?: string }): Promise<SessionId>;
+  /** Reads this replica's state. IDs are easy to guess, so check the owner before using one. */
+  lookUp(session: SessionId): SessionLookup;
   /**
    * Like `Replica.proposeMany`, but takes ownership of the bytes, and passes each command through
    * the codec's `admitCommand` or `decodeCommand`. Throws only for an invalid range or timeout.
    * `results` receives all other errors, possibly before this method returns, and a rejected
    * command does not affect the others. `not-executed` applies only to this copy of a command.
+   * `role`, `admin` by default, is checked against `StateMachine.commandRole`.
    */
   propose(
     range: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
-    options?: { readonly timeoutMs?: number },
+    options?: { readonly timeoutMs?: number; readonly role?: Role },
   ): void;
   /** Resets the session's expiry timer. For `acknowledged`, see `SessionCommandRange`. */
   keepAlive(session: SessionId, acknowledged: number, options?: CallOptions): Promise<void>;
@@ -453,7 +474,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * Rejects with RSL_ALREADY_BOOTSTRAPPED if `members` contradicts the group's unchanged first
    * configuration, or with RSL_BOOTSTRAP_INCOMPLETE on timeout.
    *
-   * A replica with an empty log knows only `members`, `peers` and the replicas that dial it. So
+   * A replica with an empty log trusts only `members` and `peers`, if they name another. So
    * once a group has grown, list a member that would still have its log if this replica lost its
    * own. If every listed replica is empty and no other answers, they create a new group.
    */

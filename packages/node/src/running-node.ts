@@ -12,8 +12,10 @@ import type {
   Session,
   SessionOptions,
 } from '@rsl/core';
-import type { ClientServer } from '@rsl/core/client';
+import { InvalidOptionError } from '@rsl/core';
+import type { ClientServer, Users } from '@rsl/core/client';
 import type { Snapshots } from '@rsl/snapshot';
+import type { TlsControl } from '@rsl/transport-tcp';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
@@ -26,6 +28,8 @@ export interface NodeParts {
   readonly instance: MachineInstance | undefined;
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
+  readonly users: Users | undefined;
+  readonly tls: TlsControl;
 }
 
 const noCalls = Object.freeze({});
@@ -37,11 +41,14 @@ export class RunningNode extends NodeEventEmitter {
   readonly members: Members;
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
+  readonly reloadTls: TlsControl['reloadTls'];
+  readonly tlsStatus: TlsControl['tlsStatus'];
   /** Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
+  readonly #users: Users | undefined;
 
-  constructor({ configChange, instance, replica, snapshots }: NodeParts) {
+  constructor({ configChange, instance, replica, snapshots, tls, users }: NodeParts) {
     super(replica);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noCalls;
@@ -49,11 +56,20 @@ export class RunningNode extends NodeEventEmitter {
     this.members = createMembers(replica, configChange);
     this.snapshots = snapshots;
     this.replica = replica;
+    this.reloadTls = tls.reloadTls;
+    this.tlsStatus = tls.tlsStatus;
     this.#instance = instance;
+    this.#users = users;
   }
 
   onRetired(): void {
     this.begin('retired', []);
+  }
+
+  reloadUsers(contents: string | Uint8Array): void {
+    if (this.#users === undefined)
+      throw new InvalidOptionError('users', 'cannot be reloaded, because none were given at start');
+    this.#users.reload(contents);
   }
 
   async openSession(options?: SessionOptions): Promise<Session<Invocation, unknown>> {

@@ -5,11 +5,13 @@
  * @module @rsl/peering
  */
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
-export { tickMs } from './connection/pause-tolerant-clock.ts';
+export { PauseTolerantClock, tickMs } from './connection/pause-tolerant-clock.ts';
+export { RateLimitedLog } from './connection/rate-limited-log.ts';
 export { Backoff } from './backoff.ts';
 export type {
   TransportBackend,
   HandshakeHandler,
+  PeerHandler,
   PeerListener,
 } from './connection/transport-backend.ts';
 export {
@@ -22,7 +24,9 @@ export {
 export {
   describeDialError,
   describeDialTimeout,
+  DialError,
   type DialFailure,
+  type DialPhase,
   ForeignProtocolError,
 } from './connection/dial-failure.ts';
 export {
@@ -37,6 +41,7 @@ export {
   decodeHandshake,
   encodeHandshake,
   type Handshake,
+  processIdOf,
   protocolVersion,
   refusalReasons,
 } from './connection/handshake.ts';
@@ -48,6 +53,7 @@ export {
   encodeJoined,
   encodeRefused,
 } from './link/join-codec.ts';
+export { chooseEvicted } from './connection/eviction.ts';
 export type { LivenessSettings } from './connection/liveness.ts';
 export { PendingHandshakes } from './connection/pending-handshakes.ts';
 export {
@@ -67,4 +73,4 @@ export {
   createClientConnectionContext,
   createConnectionContext,
 } from './connection/context.ts';
-export type { SocketLike } from './connection/socket-like.ts';
+export type { SocketLike, SocketSecurity } from './connection/socket-like.ts';

@@ -2,6 +2,7 @@
 import {
   type ClientConnection,
   type ClientConnectionEvents,
+  type ClientIdentity,
   type ClientTransportLimits,
   ConnectError,
   FrameError,
@@ -15,7 +16,8 @@ import {
   type DialFailure,
   type SendQueue,
 } from '@rsl/peering';
-import { type ClientHello, refusalDescriptions } from './client-handshake.ts';
+import { type ClientHello, describeClientRefusal } from './client-handshake.ts';
+import type { CheckedClient } from './protocol-detector.ts';
 
 /** The listener or connector that a connection belongs to. */
 export interface ClientConnectionOwner {
@@ -23,21 +25,32 @@ export interface ClientConnectionOwner {
   readonly limits: ClientTransportLimits;
   /** Called when an outbound connection completes its handshake. */
   onClientConnected(client: TcpClientConnection): void;
+  /** Called when the replica starts to wait for an inbound client's login, and after the login. */
+  onAuthenticating?(connection: Connection<ClientHello>, isAuthenticated: boolean): void;
   /** Called exactly once, whichever side closed the connection. */
   onClientClosed(client: TcpClientConnection): void;
 }
 
+/** The traffic, in both directions, that a client may cause before it has logged in. */
+const loginBytesMax = 8 * 1024;
+
 export class TcpClientConnection implements ClientConnection, ConnectionOwner<ClientHello> {
   readonly remote: string;
+  readonly identity: ClientIdentity | undefined;
+  /** Reported by the port, because a stream that is relayed between threads has no TLS session. */
+  readonly isEncrypted: boolean;
   readonly #owner: ClientConnectionOwner;
   #events: ClientConnectionEvents | undefined;
   #connection: Connection<ClientHello> | undefined;
   #queue: SendQueue | undefined;
   #phase: 'dialing' | 'open' | 'closed' = 'dialing';
   #frameBytesMax: number;
+  #isAwaitingLogin = false;
 
-  constructor(remote: string, owner: ClientConnectionOwner) {
+  constructor(remote: string, owner: ClientConnectionOwner, checked?: CheckedClient) {
     this.remote = remote;
+    this.identity = checked?.identity;
+    this.isEncrypted = checked?.isEncrypted === true;
     this.#owner = owner;
     this.#frameBytesMax = owner.limits.frameBytesMax;
   }
@@ -57,7 +70,21 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     this.#frameBytesMax = Math.min(frameBytesMax, this.#frameBytesMax);
     connection.owner = this;
     this.#queue = connection.createQueue(0, () => this.#events?.drain());
-    connection.startFrames(frameBytesMax);
+    connection.startFrames(frameBytesMax, { acceptsLargeFrame: () => this.#checkLargeFrame() });
+  }
+
+  #checkLargeFrame(): true {
+    if (this.#isAwaitingLogin) throw new FrameError('a client sent a large frame before its login');
+    return true;
+  }
+
+  setAuthenticated(isAuthenticated: boolean): void {
+    const connection = this.#connection;
+    if (this.#phase !== 'open' || connection === undefined) return;
+    this.#isAwaitingLogin = !isAuthenticated;
+    if (isAuthenticated) connection.isAdmitted = true;
+    else connection.limitUntilAdmitted(loginBytesMax);
+    this.#owner.onAuthenticating?.(connection, isAuthenticated);
   }
 
   send(parts: readonly Uint8Array[]): boolean {
@@ -97,8 +124,12 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
 
   /** Ends an attempt to connect that has lasted `timeoutMs`. */
   timeOut(timeoutMs: number): void {
-    const phase = this.#connection?.hasSentHandshake === true ? 'connected' : 'connecting';
+    const phase = this.#connection?.dialPhase ?? 'connecting';
     this.#failDial(describeDialTimeout(phase, timeoutMs));
+  }
+
+  get isOutdated(): boolean {
+    return this.#connection?.security?.isOutdated === true;
   }
 
   tick(): void {
@@ -108,7 +139,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     if (hello.refusal !== undefined) {
       this.#owner.context.counters.increment(`refusedBy.${hello.refusal}`);
-      this.#failDial({ reason: hello.refusal, description: refusalDescriptions[hello.refusal] });
+      this.#failDial(describeClientRefusal(hello.refusal));
       return;
     }
     this.markOpen(connection, hello);

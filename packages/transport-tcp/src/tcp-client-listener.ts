@@ -8,16 +8,14 @@ import type {
 } from '@rsl/core';
 import { FrameError, InvalidOptionError } from '@rsl/core';
 import {
+  chooseEvicted,
   type Connection,
-  encodeHandshake,
   formatAddress,
   type HandshakeHandler,
   type HandshakeContext,
   type HostPort,
   createClientConnectionContext,
   PendingHandshakes,
-  protocolVersion,
-  refusalReasons,
   tickMs,
 } from '@rsl/peering';
 import { type ClientConnectionOwner, TcpClientConnection } from './tcp-client-connection.ts';
@@ -29,7 +27,9 @@ import {
   refuseClient,
 } from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
-import type { Inbound, Refusal } from './protocol-detector.ts';
+import type { CheckedClient, Inbound } from './protocol-detector.ts';
+import { refusePeer } from './refuse-peer.ts';
+import type { Security } from './security-options.ts';
 import { SocketListener, startHandshake } from './tcp-backend.ts';
 
 type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
@@ -38,6 +38,8 @@ type AcceptHandler = (connection: ClientConnection) => ClientConnectionEvents;
 export interface ClientSource {
   readonly address: string;
   onServing(): void;
+  /** Reports how many of the listener's connections it would close to make room for new ones. */
+  onEvictable?(count: number): void;
   tick(): void;
   /** `connectionsClosed` resolves once the listener has no connections left. */
   close(connectionsClosed: Promise<void>): Promise<void>;
@@ -47,9 +49,12 @@ export interface ClientSource {
 export async function openClientPort(
   clients: TcpClientListener,
   address: HostPort,
+  security: Security,
 ): Promise<ClientSource> {
-  const port = new SocketListener(clients.context, clients.connectionsMax, (protocol, inbound) => {
-    if (protocol === 'peer') return refusePeer();
+  const { connectionsMax, context, group } = clients;
+  const portSecurity = { security, clientGroup: () => group };
+  const port = new SocketListener(context, connectionsMax, portSecurity, (protocol, inbound) => {
+    if (protocol === 'peer') return refusePeer('client-port');
     const reason = clients.admit(inbound);
     return reason === undefined ? undefined : refuseClient(reason);
   });
@@ -61,35 +66,27 @@ export async function openClientPort(
   };
 }
 
-function refusePeer(): Refusal {
-  const reply = encodeHandshake({
-    kind: 'refusal',
-    reason: refusalReasons['client-port'].code,
-    versionMin: protocolVersion,
-    versionMax: protocolVersion,
-    lane: 'votes',
-    flags: 0,
-    frameBytesMax: 0,
-    link: 0,
-    processId: '0'.repeat(16),
-  });
-  return { reason: 'client-port', reply };
-}
-
 export class TcpClientListener
   implements ClientListener, HandshakeHandler<ClientHello>, ClientConnectionOwner
 {
   readonly context: HandshakeContext;
   readonly limits: ClientTransportLimits;
   readonly connectionsMax: number;
+  readonly group: string;
+  readonly #checkedClients = new WeakMap<Connection<ClientHello>, CheckedClient>();
   readonly #pending: PendingHandshakes<ClientHello>;
   readonly #clients = new Set<TcpClientConnection>();
+  /** The connections that have not logged in, oldest first, until their sockets have closed. */
+  readonly #unauthenticated = new Set<Connection<ClientHello>>();
+  /** The connections that were closed to make room, until their sockets have closed. */
+  readonly #evicted = new Set<Connection<ClientHello>>();
   readonly #stopTicking: () => void;
   #source: ClientSource | undefined;
   #accept: AcceptHandler | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(settings: ResolvedListenerSettings, { clock, logger }: OpenContext) {
+  private constructor(settings: ResolvedListenerSettings, { clock, group, logger }: OpenContext) {
+    this.group = group;
     this.limits = settings;
     this.context = createClientConnectionContext(settings, clock, logger);
     this.connectionsMax = settings.connectionsMax;
@@ -125,9 +122,30 @@ export class TcpClientListener
 
   /** Takes over a connection, or leaves it untouched and returns the reason to refuse it. */
   admit(inbound: Inbound): ClientRefusalReason | undefined {
-    const reason = this.refusalReason();
-    if (reason === undefined) startHandshake(this.#pending, inbound);
-    return reason;
+    const { group = this.group } = inbound.client ?? {};
+    // A shared port may have checked the certificate just before this listener was opened.
+    const reason = group === this.group ? this.#makeRoom() : 'not-serving';
+    if (reason !== undefined) return reason;
+    const connection = startHandshake(this.#pending, inbound);
+    if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
+    return undefined;
+  }
+
+  /** Returns the reason to refuse a new connection, if there is no room for it. */
+  #makeRoom(): ClientRefusalReason | undefined {
+    if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
+    const isFull = this.context.sockets.size - this.#evicted.size >= this.connectionsMax;
+    return isFull && !this.#evictOne() ? 'too-many-connections' : undefined;
+  }
+
+  /** Closes a connection that has not logged in. Returns false if there is none. */
+  #evictOne(): boolean {
+    const connection = chooseEvicted(this.#unauthenticated);
+    if (connection === undefined) return false;
+    this.#unauthenticated.delete(connection);
+    this.#evicted.add(connection);
+    connection.evict('too-many-connections');
+    return true;
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -152,15 +170,13 @@ export class TcpClientListener
     return new ClientHelloReader();
   }
 
-  refusalReason(): ClientRefusalReason | undefined {
-    if (this.#accept === undefined || this.#closing !== undefined) return 'not-serving';
-    const isFull = this.context.sockets.size >= this.connectionsMax;
-    return isFull ? 'too-many-connections' : undefined;
-  }
-
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {
     if (hello.refusal !== undefined) throw new FrameError('expected a hello, got a refusal');
-    const client = new TcpClientConnection(connection.remote, this);
+    const client = new TcpClientConnection(
+      connection.remote,
+      this,
+      this.#checkedClients.get(connection),
+    );
     this.#clients.add(client);
     connection.sendHandshake(encodeClientHello(this.limits));
     client.markOpen(connection, hello);
@@ -171,6 +187,18 @@ export class TcpClientListener
   // The methods below implement `ClientConnectionOwner`.
 
   onClientConnected(): void {}
+
+  onAuthenticating(connection: Connection<ClientHello>, isAuthenticated: boolean): void {
+    const forget = (): void => {
+      this.#unauthenticated.delete(connection);
+      this.#evicted.delete(connection);
+      this.#source?.onEvictable?.(this.#unauthenticated.size + this.#evicted.size);
+    };
+    if (isAuthenticated) return forget();
+    connection.onceClosed(forget);
+    this.#unauthenticated.add(connection);
+    this.#source?.onEvictable?.(this.#unauthenticated.size + this.#evicted.size);
+  }
 
   onClientClosed(client: TcpClientConnection): void {
     this.#clients.delete(client);

@@ -18,6 +18,7 @@ import { leaseMutants } from './leases.ts';
 import { logFileMutants } from './log-files.ts';
 import { sharedLogMutants } from './shared-log.ts';
 import { logWriteMutants } from './log-writes.ts';
+import { guestMutants } from './guests.ts';
 import { inspectMutants } from './inspect.ts';
 import { quorumLossMutants } from './quorum-loss.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
@@ -43,6 +44,7 @@ import { snapshotServerMutants } from './snapshot-server.ts';
 import { snapshotMutants } from './snapshots.ts';
 import { storeRollbackMutants } from './store-rollback.ts';
 import { streamMutants } from './streams.ts';
+import { tlsMutants } from './tls.ts';
 import { transportMutants } from './transport.ts';
 import { valueMutants } from './values.ts';
 
@@ -82,6 +84,8 @@ export const mutants: readonly Mutant[] = [
   ...machineSimulationMutants,
   ...snapshotIoMutants,
   ...transportMutants,
+  ...tlsMutants,
+  ...guestMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,

@@ -3,6 +3,15 @@
  *
  * @module @rsl/core/client
  */
+export type { Credentials } from './access/credentials.ts';
+export { hashPassword } from './access/password-hash.ts';
+export {
+  type AuthenticateOptions,
+  createUsers,
+  resolveUsers,
+  type User,
+  type Users,
+} from './access/users.ts';
 export { type Client, connectClient } from './client.ts';
 export {
   type ClientLimits,
@@ -13,6 +22,7 @@ export {
   type QueryOptions,
 } from './client-options.ts';
 export { machineCodec } from '../machine/machine-codec.ts';
+export { hasRole, roles } from '../ports/roles.ts';
 export { machineCalls } from './machine-client.ts';
 export { type ClientServer, serveClients, type ServeClientsOptions } from './serve-clients.ts';
 export type {
@@ -21,4 +31,5 @@ export type {
   ClientConnector,
   ClientListener,
   ClientTransportLimits,
+  Role,
 } from '../ports/client-transport.ts';

@@ -45,6 +45,22 @@ export class ClientRefusedError extends RslError {
   }
 }
 
+/** A client's user name or password is wrong, or it has presented no credentials. */
+export class AuthenticationError extends RslError {
+  override readonly name = 'AuthenticationError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_AUTH_FAILED', 'not-executed', message, options);
+  }
+}
+
+/** A client's role does not allow the call, or its certificate names no role. */
+export class PermissionDeniedError extends RslError {
+  override readonly name = 'PermissionDeniedError';
+  constructor(message: string, options?: ErrorOptions) {
+    super('RSL_PERMISSION_DENIED', 'not-executed', message, options);
+  }
+}
+
 /** A bounded queue is full. Retry with backoff. */
 export class OverloadedError extends RslError {
   override readonly name = 'OverloadedError';
@@ -194,6 +210,7 @@ export class PeerRefusedError extends RslError {
  * - `peer-port`: the port accepts only replicas.
  * - `not-serving`: the replica does not serve clients at the moment.
  * - `too-many-connections`: the replica has reached its limit on client connections.
+ * - `tls`: one end refused the certificate of the other, or only one end uses TLS.
  */
 export type ConnectFailureReason =
   | 'refused'
@@ -205,7 +222,8 @@ export type ConnectFailureReason =
   | 'incompatible'
   | 'peer-port'
   | 'not-serving'
-  | 'too-many-connections';
+  | 'too-many-connections'
+  | 'tls';
 
 /** A client's attempt to connect to one address failed. The message starts with the address. */
 export class ConnectError extends RslError {
