@@ -28,7 +28,10 @@ describe.each(modes)('%s', (mode) => {
     const server = new TestListener(listener, []);
     const connector = createTestConnector();
     const join = async (logsIn: boolean) => {
-      const [client, { connection }] = await connectPair(connector, server);
+      const client = connector.dial(server.address);
+      await until(() => client.events.length > 0, 'the client is answered');
+      expect(client.events).toEqual(['open']);
+      const { connection } = server.connections.at(-1) ?? expect.unreachable();
       connection.setAuthenticated?.(false);
       if (logsIn) connection.setAuthenticated?.(true);
       return client;
@@ -56,6 +59,14 @@ test.each([
   client.socket.write(bytes);
   await until(() => client.closed, 'the client is closed');
   expect(server.connections[0]?.isClosed).toBe(true);
+});
+
+test('does not deliver a large frame before the login', async () => {
+  const [client, serverEnd] = await connectPair(createTestConnector(), await openTestListener());
+  serverEnd.connection.setAuthenticated?.(false);
+  client.send('x'.repeat(5_000));
+  await until(() => serverEnd.events.length > 0, 'the frame is handled');
+  expect(serverEnd.events).toEqual(['closed']);
 });
 
 test('accepts large frames after the login', async () => {

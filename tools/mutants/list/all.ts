@@ -1,6 +1,7 @@
 /** All mutants, in the order in which they are reported. */
 import type { Mutant } from '../mutant.ts';
 import { acceptorMutants } from './acceptor.ts';
+import { clientAccessMutants } from './client-access.ts';
 import { clientMutants } from './clients.ts';
 import { clockMutants } from './clocks.ts';
 import { compatibilityMutants } from './compatibility.ts';
@@ -68,6 +69,7 @@ export const mutants: readonly Mutant[] = [
   ...machineMutants,
   ...streamMutants,
   ...clientMutants,
+  ...clientAccessMutants,
   ...bootstrapMutants,
   ...nodeMutants,
   ...codecMutants,

@@ -53,14 +53,17 @@ test.each(['inline', 'thread'] as const)(
   },
 );
 
-test.each(['inline', 'thread'] as const)('without users, a TLS client without a certificate gets no role (%s)', async (isolation) => {
-  const group = await TestGroup.create();
-  const options = { isolation, tls: { ...tls, requiresClientCertificate: false } };
-  const node = await group.startWithAccount([1], options);
-  const client = connectTo(group, { tls: { ca: tls.ca }, auth: { username: 'ann', password } });
-  await expect(client.status(patiently)).rejects.toMatchObject(authFailed);
-  expect(() => node.reloadUsers(users)).toThrow('users: cannot be reloaded');
-});
+test.each(['inline', 'thread'] as const)(
+  'without users, a TLS client without a certificate gets no role (%s)',
+  async (isolation) => {
+    const group = await TestGroup.create();
+    const options = { isolation, tls: { ...tls, requiresClientCertificate: false } };
+    const node = await group.startWithAccount([1], options);
+    const client = connectTo(group, { tls: { ca: tls.ca }, auth: { username: 'ann', password } });
+    await expect(client.status(patiently)).rejects.toMatchObject(authFailed);
+    expect(() => node.reloadUsers(users)).toThrow('users: cannot be reloaded');
+  },
+);
 
 test('a session survives a restart that enables users', async () => {
   const group = await TestGroup.create();
