@@ -97,8 +97,13 @@ async function startGroup(options: GroupOptions = { users: usersFile() }) {
   });
   const connect = (username?: string, overrides: Partial<ClientOptions<never, unknown>> = {}) => {
     const client = connectClient({
-      ...{ group: 'tested', addresses: ['client:1'], connector: network.connector(clock) },
-      ...{ clock, logger, codec, ...(username && { auth: { username, password } }) },
+      group: 'tested',
+      addresses: ['client:1'],
+      connector: network.connector(clock),
+      clock,
+      logger,
+      codec,
+      ...(username && { auth: { username, password } }),
       ...overrides,
     } as ClientOptions<never, unknown>);
     clients.push(client);

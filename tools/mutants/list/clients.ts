@@ -253,14 +253,14 @@ const gatewayConnection = inFile(
     {
       name: 'keeps reading from a client that does not read its messages',
       rule: 'bounds',
-      find: '|| this.#backlog.length > 0 || this.#hasResultBacklog;',
-      replace: '|| this.#hasResultBacklog;',
+      find: 'this.#backlog.length > 0 ||\n      this.#hasResultBacklog;',
+      replace: 'this.#hasResultBacklog;',
     },
     {
       name: 'keeps reading from a client that does not read its results',
       rule: 'bounds',
-      find: '|| this.#backlog.length > 0 || this.#hasResultBacklog;',
-      replace: '|| this.#backlog.length > 0;',
+      find: 'this.#backlog.length > 0 ||\n      this.#hasResultBacklog;',
+      replace: 'this.#backlog.length > 0;',
     },
     {
       name: 'does not report a failed command to the client',

@@ -36,7 +36,7 @@ export const misconfigurationMutants: readonly Mutant[] = [
       {
         name: 'proposes a command that cannot be decoded',
         rule: 'P7',
-        find: 'else this.#proposeAdmitted(call, commands);',
+        find: 'else this.#proposeAdmitted(call, commands, isAllowed ? undefined : role);',
         replace: 'else this.#proposeRun(call, 0, commands);',
       },
       {

@@ -264,7 +264,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'does not limit the number of client connections',
         rule: 'bounds',
-        find: 'this.context.sockets.size >= this.connectionsMax',
+        find: 'this.context.sockets.size - this.#evicted.size >= this.connectionsMax',
         replace: 'this.context.sockets.size < 0',
       },
       {
@@ -319,7 +319,7 @@ export const transportMutants: readonly Mutant[] = [
       {
         name: 'relays clients beyond connectionsMax to the application thread',
         rule: 'bounds',
-        find: 'streams.size >= this.clientsMax',
+        find: 'streams.size - port.evictableCount >= this.clientsMax',
         replace: 'streams.size < 0',
       },
     ],

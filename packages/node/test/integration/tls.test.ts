@@ -45,10 +45,7 @@ test('rotating the CA and all certificates under load fails no command', async (
   const group = await TestGroup.create();
   for (const id of ids) {
     const isolation = id === 2 ? 'thread' : 'inline';
-    await group.start(id, ids, {
-      tls: { ...(await memberTls(id)), authorize: () => true },
-      isolation,
-    });
+    await group.start(id, ids, { tls: { ...(await memberTls(id)), authorize: () => true }, isolation });
   }
   const nodes = ids.map((id) => group.node(id));
   const client = connectTo(Object.values(group.members(...ids)), { tls: await clientTls() });
@@ -71,9 +68,7 @@ test('rotating the CA and all certificates under load fails no command', async (
   expect(group.warnings.filter((text) => text.includes('certificate'))).toEqual([]);
   expect(inspect(everyone, { depth: 8 })).not.toContain('PRIVATE KEY');
 
-  const outdated = connectTo([group.address(2)], {
-    tls: { ...(await clientTls()), ca: newCa.cert },
-  });
+  const outdated = connectTo([group.address(2)], { tls: { ...(await clientTls()), ca: newCa.cert } });
   await expect(outdated.commands.open('bob', patiently)).rejects.toMatchObject({
     code: 'RSL_CLIENT_REFUSED',
     message: expect.stringMatching(/^TLS prevents .* neither signed by a trusted CA/s),

@@ -37,12 +37,8 @@ describe.runIf(spawnSync('openssl', ['version']).status === 0)('with openssl', (
     const root = issue('root', undefined).cert;
     const [ours, sibling] = [issue('ours', 'root').cert, issue('sibling', 'root').cert];
     const [first, second] = [issue('first', 'ours', 1), issue('second', 'sibling', 2)];
-    const acceptor = await openTestPeer(1, {
-      tls: { ...first, cert: first.cert + ours, ca: root },
-    });
-    const dialer = await openTestPeer(2, {
-      tls: { ...second, cert: second.cert + sibling, ca: root },
-    });
+    const acceptor = await openTestPeer(1, { tls: { ...first, cert: first.cert + ours, ca: root } });
+    const dialer = await openTestPeer(2, { tls: { ...second, cert: second.cert + sibling, ca: root } });
     dialer.setPeers(acceptor);
     await waitUntilConnected(acceptor, dialer);
     await acceptor.reloadTls({ ca: ours });
@@ -62,8 +58,7 @@ describe.runIf(spawnSync('openssl', ['version']).status === 0)('with openssl', (
 
   test('s_client completes a verified handshake', async () => {
     const { address } = await openTestPeer(1, { tls: await memberTls(1) });
-    for (const [name, pem] of Object.entries(await memberTls(2)))
-      writeFileSync(join(cwd, name), pem);
+    for (const [name, pem] of Object.entries(await memberTls(2))) writeFileSync(join(cwd, name), pem);
     const args = `s_client -connect ${address} -key key -cert cert -CAfile ca -ign_eof`;
     const child = spawn('openssl', args.split(' '), { cwd, stdio: ['pipe', 'pipe', 'ignore'] });
     let output = '';

@@ -3,14 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import type { ClientConnection } from '@rsl/core';
 import { afterEach, describe, expect, onTestFinished, test } from 'vitest';
-import {
-  dialTls,
-  type TcpConnectorOptions,
-  type TlsOptions,
-  tcpConnector,
-  tcpEndpoint,
-  tlsAcceptor,
-} from '../../src/index.ts';
+import { dialTls, type TcpConnectorOptions, type TlsOptions, tcpConnector, tcpEndpoint, tlsAcceptor } from '../../src/index.ts';
 import { RecordingConnection, rawClientHello } from '../client-helpers.ts';
 import { createPortContext, type LogLine, recordingLogger } from '../context.ts';
 import {
