@@ -52,6 +52,8 @@ export type ConfigMessage =
   | ({ readonly kind: 'poll' } & ReplicaPosition)
   /** The sender can serve slots up to `through`. `ballot` is the leader's ballot, if known. */
   | { readonly kind: 'leader-info'; readonly ballot: Ballot; readonly through: Slot }
+  /** Tells a removed member that all members of configuration `number` have the earlier slots. */
+  | { readonly kind: 'handed-over'; readonly number: number }
   | ChangeMessage
   | ChangeReply
   /**

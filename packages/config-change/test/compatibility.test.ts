@@ -51,6 +51,11 @@ test('refuses to add a replica that lacks the layer', async () => {
 
 test.each([3, 4])('refuses a change that exceeds the membersMax of replica %i', async (id) => {
   await bootstrap({ [id]: { limits: { membersMax: 3 } } });
+  // A leader checks its own limit under another rule, so replica 3 must not lead.
+  await group.stop(3);
+  await group.leader([1, 2]);
+  await group.start(3);
+  await group.leader([1, 2, 3]);
   await expectAdditionRefused('4 members');
 });
 
@@ -76,6 +81,7 @@ test('a member that restarts without the layer stops, and can then be removed', 
 test('a replica without the layer stops when it joins', async () => {
   await bootstrap({ 4: noLayers });
   await group.start(4, [1, 2, 3]);
+  await expect(group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs })).rejects.toThrow();
   await expectIncompatible(4, 'config-change layer');
 });
 
@@ -115,6 +121,9 @@ test('a replica whose membersMax is below the size of its group says so', async 
   const problem = 'has 3 members, but membersMax is 2';
   await bootstrap({ 4: { limits } });
   await group.start(4, [1]);
+  await expect(
+    group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs: 1_000 }),
+  ).rejects.toThrow();
   await expectIncompatible(4, problem);
   await expect(restart(3, { limits })).rejects.toMatchObject({
     code: 'RSL_INCOMPATIBLE',

@@ -75,7 +75,7 @@ test('a replica that was down while all its peers were replaced can be added aga
   await until('both removed members stop', () =>
     [1, 2].every((id) => group.replica(id).status().state === 'stopped'),
   );
-  await group.start(3);
+  await group.start(3, [4, 5]);
   await group.layer(4).change({ add: [memberAt(3)] }, { timeoutMs });
   await group.proposeCommands(3, 5);
   await group.waitForConvergence([3, 4, 5]);
@@ -145,10 +145,15 @@ test('a removed replica can be added again, whether or not it has stopped yet', 
   await group.waitForConvergence([1, 2, 3]);
 });
 
-test('every member reports a non-member that follows an idle group', async () => {
+test('every member reports a joiner that follows an idle group', async () => {
   group = await new Group().bootstrap([1, 2, 3]);
   await group.proposeCommands(1, 3);
   await group.start(4, [1, 2, 3]);
+  // Replica 5 never starts, so the change stays pending.
+  group
+    .layer(1)
+    .change({ add: [4, 5].map(memberAt) })
+    .catch(() => {});
   await until('all members report replica 4', () =>
     [1, 2, 3].every((id) => group.layer(id).group?.members.some((member) => member.id === 4)),
   );

@@ -43,13 +43,12 @@ test('a replica that became a voter without knowing it votes after a slow restar
   group = await new Group().bootstrap([1, 2, 3]);
   await group.proposeCommands(1, 3);
   await group.start(4, [1, 2, 3]);
-  await until('4 catches up', () => group.replica(4).status().executedThrough >= 3);
-  // Replica 4 can send but not receive, so it becomes a member without learning of it.
-  group.shouldDeliver = (_, to) => to !== 4;
   void group
     .layer(1)
     .change({ add: [memberAt(4)] })
     .catch(() => {});
+  // Once it has caught up, replica 4 receives nothing, so it becomes a member without knowing it.
+  group.shouldDeliver = (_, to) => to !== 4 || group.replica(4).status().executedThrough < 3;
   await waitForConfiguration(2);
   expect(group.replica(4).status().configuration).toBe(1);
   await group.stop(4);

@@ -64,7 +64,7 @@ test('traces the calls of a client once, in the client', async () => {
 });
 
 test.each([false, true])(
-  'two groups of the same name raise an alarm on both sides (worker: %s)',
+  'two groups of the same name raise an alarm where a member is affected (worker: %s)',
   async (useWorker) => {
     clusterMode.useWorker = useWorker;
     const messages = record('rsl:alarm');
@@ -74,13 +74,12 @@ test.each([false, true])(
     cluster.disks.delete(1);
     await (await cluster.start(1)).bootstrap([peerAddressOf(1)]);
     await cluster.start(2);
-    await until('both alarms', () => messages.length === 2);
-    for (const replica of [1, 2]) {
-      const alarm = expect.objectContaining({ kind: 'other-group', member: 3 - replica });
-      expect(messages).toContainEqual({ group: 'tested', replica, alarm, isActive: true });
-    }
+    await until('the alarm', () => messages.length === 1);
+    // To the group that replica 1 has created, replica 2 is a stranger, which cannot raise alarms.
+    const alarm = expect.objectContaining({ kind: 'other-group', member: 1 });
+    expect(messages).toEqual([{ group: 'tested', replica: 2, alarm, isActive: true }]);
     await cluster.stop(1);
-    await until('the end of the alarm', () => messages.length === 3);
-    expect(messages[2]).toMatchObject({ replica: 2, isActive: false });
+    await until('the end of the alarm', () => messages.length === 2);
+    expect(messages[1]).toMatchObject({ replica: 2, isActive: false });
   },
 );

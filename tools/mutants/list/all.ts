@@ -21,6 +21,7 @@ import { logWriteMutants } from './log-writes.ts';
 import { guestMutants } from './guests.ts';
 import { inspectMutants } from './inspect.ts';
 import { quorumLossMutants } from './quorum-loss.ts';
+import { admissionMutants } from './admission.ts';
 import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
 import { machineSimulationMutants } from './machine-simulation.ts';
 import { misconfigurationMutants } from './misconfiguration.ts';
@@ -84,6 +85,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotIoMutants,
   ...transportMutants,
   ...guestMutants,
+  ...admissionMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,

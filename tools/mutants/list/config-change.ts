@@ -253,20 +253,6 @@ const changes: readonly Mutant[] = [
         replace: '',
       },
       {
-        name: 'disconnects removed members at the next change',
-        rule: 'R5',
-        killers: [announcementsTest],
-        find: '[...this.#removedPeers, ...previous]',
-        replace: 'previous',
-      },
-      {
-        name: 'disconnects removed members while they are still running',
-        rule: 'R5',
-        killers: [announcementsTest],
-        find: 'peers.isConnectedOrUp(id, nowMs)',
-        replace: 'peers.isConnectedOrUp(-id, nowMs)',
-      },
-      {
         name: 'continues a refused change',
         rule: 'R3',
         find: `refusal: Refusal, nowMs: number): void {

@@ -249,7 +249,7 @@ const inbound = inFile(
     {
       name: 'accepts Paxos frames from a non-member store',
       rule: 'P5, S2',
-      find: "if (!isMember) return { to: 'none', reason: 'framesDroppedNonMember' };",
+      find: 'if (!isAllowed(messageAccess[message.kind].from, classes)) return denied;',
       replace: '',
     },
     {

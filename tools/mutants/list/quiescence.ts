@@ -92,7 +92,7 @@ const waking: readonly Mutant[] = [
         rule: 'L1',
         find: `this.wake();
     if (up) {`,
-        replace: 'if (up) {',
+        replace: 'if (up) this.#rollbackDetector',
       },
     ],
   ),

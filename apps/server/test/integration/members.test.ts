@@ -32,7 +32,7 @@ test('bootstraps once, then replaces a member with a server that joined', async 
   const client = await group.connect(1);
   expect(await client.call('SET', 'a', 'kept')).toBe('OK');
   await group.join(4, 2);
-  await group.server(4).waitForEvent('non-voter');
+  await group.server(2).waitForEvent('peer-refused');
   const replaced = await group.runCli(3, 'members', 'replace', '1', group.formatMembers(4));
   expect(JSON.parse(replaced.output)).toMatchObject({
     number: 2,

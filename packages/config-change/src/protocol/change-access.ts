@@ -17,6 +17,7 @@ const readersAndFormer: PeerClasses = [...readers, 'former'];
 const messageAccess: Readonly<Record<ConfigMessage['kind'], MessageAccess>> = {
   status: { from: readersAndFormer, to: readersAndFormer },
   announce: { from: readersAndFormer, to: readersAndFormer },
+  'handed-over': { from: members, to: readersAndFormer },
   poll: { from: readers, to: sources },
   'leader-info': { from: ['member', 'successor'], to: readers },
   change: { from: members, to: members },

@@ -21,6 +21,7 @@ export const messageCodes: Readonly<Record<ConfigMessage['kind'], number>> = {
   progress: 6,
   refused: 7,
   'change-status': 8,
+  'handed-over': 9,
 };
 
 const kindsByCode = new Map(
@@ -59,6 +60,8 @@ function writeMessage(message: ConfigMessage, out: FrameWriter): void {
       fields.u32(message.number);
       fields.raw(Buffer.from(message.store, 'hex'));
       return fields.u64(message.through);
+    case 'handed-over':
+      return fields.u32(message.number);
     case 'leader-info':
       fields.ballot(message.ballot);
       return fields.u64(message.through);
@@ -90,6 +93,8 @@ function readMessage(kind: ConfigMessage['kind'], frame: Frame): ConfigMessage {
       const store = Buffer.from(fields.raw(8)).toString('hex');
       return { kind, number, store, through: fields.slot() };
     }
+    case 'handed-over':
+      return { kind, number: fields.u32() };
     case 'leader-info':
       return { kind, ballot: fields.ballot(), through: fields.slot() };
     case 'change': {

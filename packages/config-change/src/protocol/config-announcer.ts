@@ -45,6 +45,11 @@ export class ConfigAnnouncer {
     );
   }
 
+  /** A member has reported that all members have confirmed. */
+  confirmAll(): void {
+    this.#unconfirmed.clear();
+  }
+
   /** The members that have not confirmed, and so may still need slots from previous members. */
   get waitingFor(): readonly ReplicaId[] {
     return this.#unconfirmed.size === 0 ? [] : [...this.#unconfirmed];

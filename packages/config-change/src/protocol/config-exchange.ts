@@ -135,10 +135,7 @@ export class ConfigExchange {
 
   /** Sends status to a new peer, which may be the only one that knows of a change we missed. */
   onConnection(peer: ReplicaId, up: boolean): void {
-    if (!up) {
-      this.#extraPeers.onDisconnected(peer);
-      return this.#peers.onDisconnected(peer);
-    }
+    if (!up) return this.#peers.onDisconnected(peer);
     this.#peers.onConnected(peer);
     this.#sendStatus(peer);
   }
@@ -185,6 +182,10 @@ export class ConfigExchange {
         return this.#sendLeaderInfo(from);
       case 'leader-info':
         return this.#onLeaderInfo(from, message, nowMs);
+      case 'handed-over':
+        if (this.#isRetiring && message.number === this.#membership.number)
+          this.#announcer.confirmAll();
+        return;
       case 'change':
         return this.#coordinator.onChangeRequest(from, message, this.#context.view(), nowMs);
       case 'progress':
@@ -302,6 +303,14 @@ export class ConfigExchange {
   #onAllMembersCaughtUp(): void {
     this.#areAllMembersCaughtUp = true;
     if (this.#membership.number > 1) this.#context.outbox.add({ kind: 'reconfiguration-complete' });
+    this.#reportHandOver();
+  }
+
+  /** A member that has skipped configurations does not know, and so never answers, these peers. */
+  #reportHandOver(): void {
+    if (!this.#areAllMembersCaughtUp || !this.#isMember) return;
+    const message = { kind: 'handed-over', number: this.#membership.number } as const;
+    for (const to of this.#extraPeers.leavingIds) this.#context.outbox.send(to, message);
   }
 
   /** Runs after each event loop pass. A leader notifies non-members of new decisions at once. */
@@ -333,6 +342,7 @@ export class ConfigExchange {
       this.#reportedThrough = view.dispatchedThrough;
       for (const to of peerIdsOf(this.#membership.members, layerContext.self)) this.#sendStatus(to);
     }
+    this.#reportHandOver();
     const groupView = { membership: this.#membership, peers, waitingFor, change };
     outbox.toApplication({ kind: 'group-view', view: groupView });
   }

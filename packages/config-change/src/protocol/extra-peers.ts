@@ -34,6 +34,10 @@ export class ExtraPeers {
     return this.#joiners.length + this.#leaving.length === 0;
   }
 
+  get leavingIds(): readonly ReplicaId[] {
+    return this.#leaving.map(({ id }) => id);
+  }
+
   onConfigurationStarted({ members, previous }: Membership): void {
     const ids = new Set(members.map(({ id }) => id));
     const removed = [...this.#leaving, ...previous].filter(({ id }) => !ids.has(id));
@@ -56,16 +60,8 @@ export class ExtraPeers {
     if (this.#leaving.length === 0) return;
     const { lingerMs, peers } = this.#context;
     const isOver = nowMs - this.#handedOverAtMs >= lingerMs + peers.peerTimeoutMs;
-    this.#keepLeaving(({ id }) => !isOver && peers.isConnectedOrUp(id, nowMs));
-  }
-
-  /** A removed member that restarts after the hand-over has no commands left to complete. */
-  onDisconnected(peer: ReplicaId): void {
-    if (this.#handedOverAtMs < Infinity) this.#keepLeaving(({ id }) => id !== peer);
-  }
-
-  #keepLeaving(shouldKeep: (member: Member) => boolean): void {
-    const kept = this.#leaving.filter(shouldKeep);
+    // A removed member that has stopped has no commands left to complete, even if it restarts.
+    const kept = this.#leaving.filter(({ id }) => !isOver && peers.isConnected(id));
     if (kept.length < this.#leaving.length) this.#set(this.#joiners, kept);
   }
 

@@ -111,19 +111,27 @@ test('a change that cannot complete is reported as unfinished at its timeout', (
   expect(cluster.checker.newestConfiguration.number).toBe(1);
 });
 
+/** Returns a cluster in configuration 2, in which replica 4 is an observer. */
+function createClusterWithObserver(): ReturnType<typeof createCluster> {
+  const cluster = createCluster();
+  cluster.change(1, { add: [{ ...memberAddressOf(4), role: 'observer' }] });
+  cluster.wait(2_000);
+  return cluster;
+}
+
 test('a replica that skipped the target configuration does not report a refusal', () => {
   // Replica 4 is not a voter, so it jumps to a configuration two numbers past its target.
-  const cluster = createCluster();
+  const cluster = createClusterWithObserver();
   const call = cluster.change(4, { cookie: 'x' });
-  cluster.wait(20);
+  cluster.until('the change is decided', () => cluster.checker.newestConfiguration.number === 3);
   cluster.isolate(4);
   cluster.wait(1_000);
-  expect(cluster.checker.newestConfiguration.number).toBe(2);
+  expect(cluster.checker.newestConfiguration.number).toBe(3);
   cluster.change(1, { add: [memberAddressOf(5)] });
   cluster.wait(1_000);
   cluster.change(1, { cookie: 'y' });
   cluster.wait(1_000);
-  expect(cluster.checker.newestConfiguration.number).toBe(4);
+  expect(cluster.checker.newestConfiguration.number).toBe(5);
   cluster.rejoin(4);
   cluster.wait(2_000);
   expect(cluster.outcome(call)).toMatchObject({ kind: 'unfinished' });
@@ -131,22 +139,22 @@ test('a replica that skipped the target configuration does not report a refusal'
 
 test('a cookie change is not reported as applied if the skipped cookie is unknown', () => {
   // Replica 4 skips one configuration. The next one records its members, but not its cookie.
-  const cluster = createCluster();
+  const cluster = createClusterWithObserver();
   cluster.isolate(4);
   const call = cluster.change(4, { cookie: 'x' });
   cluster.change(1, { cookie: 'y' });
   cluster.until(
-    '1 leads configuration 2',
-    () => cluster.checker.newestConfiguration.number === 2 && cluster.leader === 1,
-  );
-  cluster.change(1, { add: [memberAddressOf(5)] });
-  cluster.until(
     '1 leads configuration 3',
     () => cluster.checker.newestConfiguration.number === 3 && cluster.leader === 1,
   );
+  cluster.change(1, { add: [memberAddressOf(5)] });
+  cluster.until(
+    '1 leads configuration 4',
+    () => cluster.checker.newestConfiguration.number === 4 && cluster.leader === 1,
+  );
   cluster.rejoin(4);
   cluster.wait(2_000);
-  expect(cluster.node(4).membership.number).toBe(3);
+  expect(cluster.node(4).membership.number).toBe(4);
   expect(cluster.outcome(call)).toMatchObject({ kind: 'unfinished' });
 });
 

@@ -98,8 +98,15 @@ export interface ReconfigurationCompleteMessage {
 /**
  * The wire code of a reason is its index. `not-first-member` is `not-member` in a group that has
  * never changed its members. With `not-listed`, the sender has no group and waits for other peers.
+ * With `other-group`, the recipient's frames have named another group of the same name.
  */
-const refusalReasons = ['not-member', 'not-first-member', 'removed', 'not-listed'] as const;
+const refusalReasons = [
+  'not-member',
+  'not-first-member',
+  'removed',
+  'not-listed',
+  'other-group',
+] as const;
 export type RefusalReason = (typeof refusalReasons)[number];
 
 /** The sender does not let the recipient read or write. This is all that a stranger is told. */

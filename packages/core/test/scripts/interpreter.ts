@@ -149,8 +149,8 @@ const awake: Action = (fixture, args) =>
 
 /** `no-events MS`: no frame, tick or timer may occur for this long. */
 const noEvents: Action = async (fixture, [arg]) => {
-  // Let the ticks that were canceled on quiescence drain from the event queue.
-  await fixture.wait(100);
+  // Let the canceled ticks and connection timeouts drain from the event queue.
+  await fixture.wait(5_100);
   const { steps } = fixture.world;
   await fixture.wait(parseInteger(arg));
   assert.equal(fixture.world.steps, steps, 'expected no simulator events');

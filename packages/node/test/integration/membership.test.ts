@@ -80,14 +80,14 @@ test('a new node that starts before the group exists does not help to create it'
   await expect.poll(() => group.warnings.join()).toContain('4: waiting for the group');
   await (await group.start(1, three)).commands.open('alice', patiently);
   expect(idsOf(group.node(1))).toEqual(three);
-  await expect.poll(() => group.warnings.join()).toContain('4: this node is not a member');
+  await expect.poll(() => group.warnings.join()).toContain('4: this replica is not a member');
 });
 
 test('a new node with the lowest ID joins, and creates no second group', async () => {
   const group = await TestGroup.create();
   await group.startWithAccount([2, 3]);
   const node = await group.start(1, three, { bootstrap: true });
-  await node.members.add(group.members(1));
+  await group.node(2).members.add(group.members(1));
   expect(await group.balanceOn(1)).toBe(5n);
   expect(idsOf(node)).toEqual(three);
 });
@@ -195,8 +195,11 @@ test('a second group that a wiped node creates raises alarms, and can be undone'
   await Promise.all([group.stop(2, 3), group.wipe(1)]);
   await (await group.start(1, [1])).commands.open('alice', patiently);
   for (const id of [2, 3]) await group.start(id, three);
-  for (const id of three)
+  for (const id of [2, 3])
     await expect.poll(() => group.warnings.join()).toContain(`${id}: two groups have the same`);
+  await expect
+    .poll(() => group.warnings.join())
+    .toMatch(/1: refused replica .: it claims that two/);
   expect(await group.balanceOn(2)).toBe(5n);
   await group.wipe(1);
   await group.start(1, three);
@@ -241,7 +244,7 @@ test('a dead member is replaced in two steps, neither of which waits for it', as
   expect(await members.remove(3, forADay)).toEqual({ configuration: 3, waitingFor: [] });
 });
 
-test('a node that missed two changes finds the group from its first list', async () => {
+test('a node that missed two changes finds the group once its list is updated', async () => {
   const group = await TestGroup.create();
   await group.startWithAccount(three);
   await group.balanceOn(3);
@@ -253,5 +256,8 @@ test('a node that missed two changes finds the group from its first list', async
   await group.stop(1, 2, 4);
   await group.start(3, three);
   await group.start(4, four);
+  await expect.poll(() => group.warnings.join()).toMatch(/3: replica 4 claims .* current members/);
+  await group.stop(3);
+  await group.start(3, four);
   expect(await group.balanceOn(3)).toBe(6n);
 });

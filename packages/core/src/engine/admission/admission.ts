@@ -228,31 +228,31 @@ export class Admission {
     if (membership.number === 0) {
       if (classes.has('seed')) return; // Both are waiting for the group.
       reason = 'not-listed';
-    }
-    const isOtherGroup = membership.number > 0 && group !== noGroup && group !== membership.group;
-    this.#sentRefusals.refuse(from, reason, isOtherGroup);
+    } else if (group !== noGroup && group !== membership.group) reason = 'other-group';
+    this.#sentRefusals.refuse(from, reason);
   }
 
   /** Called for each engine message that its sender may send. */
   onMessage(from: PeerIdentity, message: EngineMessage): void {
     switch (message.kind) {
       case 'not-admitted':
-        if (!this.#connections.has(from.id)) return;
-        return this.#receivedRefusals.onRefused(
-          from.id,
-          message.reason,
-          this.#context.clock.nowMs(),
-        );
+        return this.#onRefused(from, message.reason);
       case 'status-request':
         if (isAllowed(sourceClasses, this.classesOfSender(from)))
-          this.#receivedRefusals.onAdmitted(from.id);
-        return;
+          return this.#receivedRefusals.onAdmitted(from.id);
+        return this.#receivedRefusals.forget(from.id);
       case 'reconfiguration-complete':
       case 'bootstrapped':
         return this.#onReported(from.id, message);
       default:
         return;
     }
+  }
+
+  #onRefused(from: PeerIdentity, reason: RefusalReason): void {
+    const isTrusted = isAllowed([...sourceClasses, 'seed'], this.classesOfSender(from));
+    if (!this.#connections.has(from.id) || !(isTrusted || reason === 'other-group')) return;
+    this.#receivedRefusals.onRefused(from.id, reason, this.#context.clock.nowMs());
   }
 
   #onReported(from: ReplicaId, { kind, membership }: EngineMessage & { membership: Membership }) {
@@ -285,7 +285,7 @@ export class Admission {
 
   /** False while an alarm awaits the tick that ends it. */
   get isIdle(): boolean {
-    return !this.#tracker.isCutOff && this.#receivedRefusals.alarm === undefined;
+    return !this.#tracker.isCutOff && this.#receivedRefusals.alarms.length === 0;
   }
 
   /** Sends nothing more to the transport. */
@@ -336,8 +336,7 @@ export class Admission {
 
   #alarms(nowMs: number): readonly Alarm[] {
     const { isCutOff, membership } = this.#tracker;
-    const { alarm } = this.#receivedRefusals;
-    const alarms = alarm === undefined ? [] : [alarm];
+    const { alarms } = this.#receivedRefusals;
     if (this.#claim === undefined || (membership.number > 0 && !isCutOff)) return alarms;
     if (nowMs - this.#claim.sinceMs < claimAlarmDelayMs) return alarms;
     const message =

@@ -66,7 +66,8 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'bootstrap-request': { from: [...readers, 'seed'], to: ['seed'] },
   'bootstrap-accepted': { from: ['seed'], to: [...readers, 'seed'] },
   'bootstrap-refused': { from: ['seed'], to: [...readers, 'seed'] },
-  'not-admitted': { from: [...sources, 'seed'], to: anyone },
+  // From a member's ID with another store, only the report of a second group counts.
+  'not-admitted': { from: [...sources, 'seed', 'new-store'], to: anyone },
 };
 
 /**

@@ -19,6 +19,8 @@ const add = 'members.add (rsl-server: members add)';
 const adviceForOperator: Readonly<Record<RefusalReason, string>> = {
   'not-first-member': `it is not a member; to admit it, add it with ${add}`,
   'not-member': `it is not a member; to admit it, add it with ${add}`,
+  'other-group':
+    'it claims that two groups have the same name; check the addresses and data of both',
   removed: 'it was removed from the group; stop it, or add it again',
   'not-listed': 'this replica has no group yet, and its `peers` or `members` do not list that one',
 };
@@ -27,16 +29,19 @@ export class SentRefusals {
   readonly #context: Pick<EngineContext, 'clock' | 'logger' | 'send'>;
   /** Has entries only for connected peers. */
   readonly #notifiedAtMs = new Map<ReplicaId, number>();
-  readonly #logged = new Set<ReplicaId>();
+  /** The connected peers that have named another group. Some of their frames name no group. */
+  readonly #inOtherGroup = new Set<ReplicaId>();
+  readonly #logged = new Set<string>();
   #loggedSinceMs = -Infinity;
 
   constructor(context: Pick<EngineContext, 'clock' | 'logger' | 'send'>) {
     this.#context = context;
   }
 
-  /** `claimsOtherGroup` is true if the peer's frame named another group of the same name. */
-  refuse(peer: ReplicaId, reason: RefusalReason, claimsOtherGroup: boolean): void {
+  refuse(peer: ReplicaId, cause: RefusalReason): void {
     const nowMs = this.#context.clock.nowMs();
+    if (cause === 'other-group') this.#inOtherGroup.add(peer);
+    const reason = this.#inOtherGroup.has(peer) ? 'other-group' : cause;
     if (nowMs - (this.#notifiedAtMs.get(peer) ?? -Infinity) < noticeIntervalMs) return;
     this.#notifiedAtMs.set(peer, nowMs);
     this.#context.send(peer, { kind: 'not-admitted', reason });
@@ -44,17 +49,17 @@ export class SentRefusals {
       this.#loggedSinceMs = nowMs;
       this.#logged.clear();
     }
-    if (this.#logged.has(peer) || this.#logged.size >= loggedPeersMax) return;
-    this.#logged.add(peer);
-    const advice = claimsOtherGroup
-      ? 'it claims that two groups have the same name; check the addresses and the data of both'
-      : adviceForOperator[reason];
+    const key = `${peer} ${reason}`;
+    if (this.#logged.has(key) || this.#logged.size >= loggedPeersMax) return;
+    this.#logged.add(key);
+    const advice = adviceForOperator[reason];
     const fields = { event: 'peer-refused', peer, reason };
     this.#context.logger.warn(fields, `refused replica ${peer}: ${advice}`);
   }
 
   onDisconnected(peer: ReplicaId): void {
     this.#notifiedAtMs.delete(peer);
+    this.#inOtherGroup.delete(peer);
   }
 }
 
@@ -83,6 +88,10 @@ export class ReceivedRefusals {
     this.#admitting.delete(peer);
   }
 
+  forget(peer: ReplicaId): void {
+    this.#refusals.delete(peer);
+  }
+
   expire(nowMs: number): void {
     for (const [peer, { atMs }] of this.#refusals)
       if (nowMs - atMs >= refusalTtlMs) this.#refusals.delete(peer);
@@ -92,12 +101,23 @@ export class ReceivedRefusals {
     return this.#refusals.get(peer)?.reason;
   }
 
-  /** A single member that lags refuses a new member too, so one that admits it is enough. */
-  get alarm(): Alarm | undefined {
-    const [first] = this.#refusals;
-    if (first === undefined || this.#admitting.size > 0) return undefined;
-    const [peer, { reason }] = first;
-    return { kind: 'not-admitted', member: this.#self, message: this.#describe(peer, reason) };
+  get alarms(): readonly Alarm[] {
+    const refusals = [...this.#refusals];
+    const alarms = refusals
+      .filter(([, { reason }]) => reason === 'other-group')
+      .map(([member]): Alarm => {
+        const message =
+          `two groups have the same name: replica ${member} belongs to another group than this ` +
+          'replica. They share no data, and clients may reach either. If one was created by ' +
+          'mistake, stop its members, move their data away, and start them with the members of ' +
+          'the other group. If they are unrelated, correct their addresses';
+        return { kind: 'other-group', member, message };
+      });
+    const first = refusals.find(([, { reason }]) => reason !== 'other-group');
+    // A single member that lags refuses a new member too, so one that admits it is enough.
+    if (first === undefined || this.#admitting.size > 0) return alarms;
+    const message = this.#describe(first[0], first[1].reason);
+    return [...alarms, { kind: 'not-admitted', member: this.#self, message }];
   }
 
   #describe(peer: ReplicaId, reason: RefusalReason): string {

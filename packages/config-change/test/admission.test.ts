@@ -1,0 +1,156 @@
+/** Tests whom a group lets read and write, and whom a replica trusts to tell it its group. */
+import { type Logger, silentLogger } from '@rsl/core';
+import { afterEach, expect, test } from 'vitest';
+import { configChange } from '../src/index.ts';
+import { clock, Group, memberAt, until } from './group.ts';
+
+let group: Group;
+afterEach(() => group.close());
+
+const timeoutMs = 10_000;
+const three = [1, 2, 3];
+
+const statusOf = (id: number) => group.replica(id).status();
+const alarmOf = (id: number, kind: string) => statusOf(id).alarms.find((a) => a.kind === kind);
+const untilAlarm = (id: number, kind: string) =>
+  until(`${kind} on ${id}`, () => alarmOf(id, kind) !== undefined);
+const pass = (ms: number): Promise<void> => {
+  const endMs = clock.nowMs() + ms;
+  return until(`${ms} ms`, () => clock.nowMs() >= endMs);
+};
+
+test('an uninvited replica reads and writes nothing, says so, and catches up once added', async () => {
+  const warnings: string[] = [];
+  const warn: Logger['warn'] = (_, message) => void warnings.push(String(message));
+  const logger: Logger = { ...silentLogger, warn };
+  group = new Group();
+  group.overrides.set(2, { logger });
+  await group.bootstrap(three);
+  await group.proposeCommands(1, 3);
+  const digest = group.digest(1);
+  // It knows one member, which must admit it whether or not that member leads.
+  const guest = await group.start(4, [2]);
+  await untilAlarm(4, 'not-admitted');
+  const refusal = { outcome: 'not-executed', message: expect.stringContaining('is not a member') };
+  await expect(guest.propose(Uint8Array.of(1), { timeoutMs: 500 })).rejects.toMatchObject(refusal);
+  await expect(guest.barrier('linearizable', { timeoutMs: 500 })).rejects.toThrow('members.add');
+  expect(statusOf(4)).toMatchObject({ configuration: 0, members: [], executedThrough: 0 });
+  expect(warnings.filter((line) => line.startsWith('refused replica 4'))).toHaveLength(1);
+  expect(group.digest(1)).toBe(digest);
+
+  await group.layer(1).change({ add: [memberAt(4)] }, { timeoutMs });
+  await group.waitForConvergence([1, 4]);
+  await until('the alarm ends', () => statusOf(4).alarms.length === 0);
+});
+
+test('a joiner cannot write or change the members, and stops reading if its change fails', async () => {
+  group = await new Group().bootstrap(three);
+  await group.proposeCommands(1, 3);
+  const joiner = await group.start(4, three);
+  // Replica 5 never starts.
+  const adding = group.layer(1).change({ add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
+  const failure = expect(adding).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
+  await group.waitForConvergence([1, 4]);
+  const digest = group.digest(1);
+  await expect(joiner.propose(Uint8Array.of(1), { timeoutMs: 500 })).rejects.toThrow();
+  await expect(group.layer(4).change({ remove: [1] })).rejects.toMatchObject({
+    rule: 'from-member',
+  });
+  await failure;
+  await untilAlarm(4, 'not-admitted');
+  expect(group.digest(1)).toBe(digest);
+  await group.proposeCommands(1, 3);
+  await pass(2_000);
+  expect(group.digest(4)).toBe(digest);
+});
+
+test('a joiner stays admitted while the leader changes', async () => {
+  group = await new Group().bootstrap(three);
+  await group.proposeCommands(1, 3);
+  const leader = await group.leader(three);
+  const [caller, other] = three.filter((id) => id !== leader) as [number, number];
+  await group.start(4, three);
+  const adding = group.layer(caller).change({ add: [4, 5].map(memberAt) });
+  await group.waitForConvergence([1, 4]);
+  const changes: boolean[] = [];
+  group.replica(other).on('peer', ({ id, up }) => void (id === 4 && changes.push(up)));
+  await group.stop(leader);
+  await group.proposeCommands(await group.leader([caller, other]), 3);
+  await group.waitForConvergence([caller, 4]);
+  await group.start(5, three);
+  await adding;
+  expect(changes).not.toContain(false);
+});
+
+test('a removed member that returns learns of its removal, and of no later slot', async () => {
+  group = await new Group().bootstrap(three);
+  await group.proposeCommands(1, 3);
+  await group.stop(3);
+  const { membership } = await group.layer(1).change({ remove: [3] }, { timeoutMs });
+  await group.proposeCommands(1, 3);
+  await pass(1_000);
+  await group.start(3, three);
+  await until('3 retires', () => statusOf(3).reason?.code === 'RSL_RETIRED');
+  await group.stop(3);
+  await group.start(3, three);
+  await untilAlarm(3, 'not-admitted');
+  expect(alarmOf(3, 'not-admitted')?.message).toContain('was removed');
+  await pass(2_000);
+  expect(statusOf(3).executedThrough).toBe(membership.firstSlot - 1);
+});
+
+test('a removed member that keeps running is admitted only for lingerMs', async () => {
+  group = await new Group().bootstrap([1, 2]);
+  group.overrides.set(3, { layers: [configChange({ lingerMs: 3_600_000 })] });
+  await group.start(3, [1, 2]);
+  await group.layer(1).change({ add: [memberAt(3)] }, { timeoutMs });
+  await group.layer(1).change({ remove: [3] }, { timeoutMs });
+  await untilAlarm(3, 'not-admitted');
+  const digest = group.digest(3);
+  await group.proposeCommands(1, 3);
+  await pass(2_000);
+  expect(group.digest(3)).toBe(digest);
+});
+
+test('a new replica neither joins a group that it does not list, nor creates another', async () => {
+  group = await new Group().bootstrap(three);
+  await Promise.all([group.start(4, [5]), group.start(5, [4])]);
+  const adding = group.layer(1).change({ add: [memberAt(4)] });
+  await untilAlarm(4, 'unknown-members');
+  const creating = group.replica(4).bootstrap([4, 5].map(memberAt), { timeoutMs: 2_000 });
+  await expect(creating).rejects.toThrow('claim that the group exists');
+  expect(statusOf(4).configuration).toBe(0);
+  await group.stop(4);
+  await group.start(4, [1]);
+  await adding;
+});
+
+test('a member whose peers were all replaced needs the new members in its list', async () => {
+  group = await new Group().bootstrap(three);
+  await group.stop(3);
+  await Promise.all([4, 5].map((id) => group.start(id, three)));
+  await group.layer(1).change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
+  await group.layer(4).change({ cookie: 'x' }, { timeoutMs: 3_000 });
+  await Promise.all([group.stop(1), group.stop(2)]);
+  await group.proposeCommands(await group.leader([4, 5]), 3);
+  await group.start(3, three);
+  await untilAlarm(3, 'unknown-members');
+  expect(statusOf(3).configuration).toBe(1);
+  await group.stop(3);
+  await group.start(3, [4]);
+  await group.waitForConvergence([3, 4]);
+  await until('3 votes', () => statusOf(3).state === 'follower');
+});
+
+test('a member that missed changes finds the group through a removed member', async () => {
+  group = await new Group().bootstrap(three);
+  await group.stop(3);
+  await Promise.all([4, 5].map((id) => group.start(id, three)));
+  await group.layer(1).change({ remove: [1, 2], add: [4, 5].map(memberAt) }, { timeoutMs: 3_000 });
+  await group.layer(4).change({ cookie: 'x' }, { timeoutMs: 3_000 });
+  await group.stop(1);
+  await group.proposeCommands(4, 3);
+  await group.start(3);
+  await group.waitForConvergence([3, 4]);
+  await until('2 retires', () => statusOf(2).reason?.code === 'RSL_RETIRED');
+});
