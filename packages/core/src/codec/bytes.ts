@@ -66,6 +66,10 @@ export class ByteWriter {
     this.#view.setUint16(offset, value, true);
   }
 
+  i16(value: number): void {
+    this.u16(value & 0xffff);
+  }
+
   u32(value: number): void {
     const offset = this.#reserve(4);
     this.#view.setUint32(offset, value, true);
@@ -172,6 +176,10 @@ export class ByteReader {
 
   u16(): number {
     return u16At(this.#bytes, this.skip(2));
+  }
+
+  i16(): number {
+    return (this.u16() << 16) >> 16;
   }
 
   u32(): number {

@@ -1,6 +1,12 @@
 /** Encodes and decodes the messages in paxos/messages.ts; see docs/reference/wire-format.md. */
 import { FrameError } from '../errors/errors.ts';
-import type { Message, MessageKind, Phase1b, SlotReport } from '../paxos/messages.ts';
+import type {
+  HeartbeatReply,
+  Message,
+  MessageKind,
+  Phase1b,
+  SlotReport,
+} from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
@@ -62,9 +68,7 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case 'lease-grant':
       return fields.u64(message.round);
     case 'heartbeat-reply':
-      fields.u64(message.round);
-      fields.u64(message.executedThrough);
-      return fields.u8(message.isDiskFull ? 1 : 0);
+      return writeHeartbeatReply(message, fields);
     case 'decided':
       fields.u64(message.base);
       return fields.u64(message.decidedThrough);
@@ -128,13 +132,7 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
     case 'lease-grant':
       return { kind, ballot: fields.ballot(), round: fields.u64() };
     case 'heartbeat-reply':
-      return {
-        kind,
-        ballot: fields.ballot(),
-        round: fields.u64(),
-        executedThrough: fields.slot(),
-        isDiskFull: fields.u8() === 1,
-      };
+      return readHeartbeatReply(fields);
     case 'decided':
       return { kind, ballot: fields.ballot(), base: fields.slot(), decidedThrough: fields.slot() };
     case 'pre-vote':
@@ -180,6 +178,32 @@ function readHeartbeat(fields: ByteReader): Message {
   const decidedThrough = fields.slot();
   const round = fields.u64();
   return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs: fields.u32() };
+}
+
+const replyFlags = { isDiskFull: 1, hasStanding: 2 };
+
+function writeHeartbeatReply(reply: HeartbeatReply, fields: ByteWriter): void {
+  const { isDiskFull, standing } = reply;
+  fields.u64(reply.round);
+  fields.u64(reply.executedThrough);
+  fields.u8((isDiskFull ? replyFlags.isDiskFull : 0) | (standing ? replyFlags.hasStanding : 0));
+  if (standing === undefined) return;
+  fields.i16(standing.priority);
+  fields.u8(standing.canLead ? 1 : 0);
+  fields.u8(standing.isLogStalled ? 1 : 0);
+}
+
+function readHeartbeatReply(fields: ByteReader): HeartbeatReply {
+  const ballot = fields.ballot();
+  const round = fields.u64();
+  const executedThrough = fields.slot();
+  const flags = fields.u8();
+  const isDiskFull = (flags & replyFlags.isDiskFull) !== 0;
+  const reply = { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull } as const;
+  if ((flags & replyFlags.hasStanding) === 0) return reply;
+  const priority = fields.i16();
+  const canLead = fields.u8() === 1;
+  return { ...reply, standing: { priority, canLead, isLogStalled: fields.u8() === 1 } };
 }
 
 function readReadReply(fields: ByteReader): Message {

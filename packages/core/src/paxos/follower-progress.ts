@@ -1,5 +1,6 @@
 /** The leader's view of one follower in the current ballot, with go-back-N retransmission. */
 import { ensures, old, requires } from '@rsl/contracts';
+import { defaultStanding } from './election/policy.ts';
 import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
 
@@ -12,6 +13,7 @@ export class FollowerProgress {
   nextSlot: Slot; // The next slot to send.
   executedThrough: Slot = 0;
   isDiskFull = false;
+  standing = defaultStanding;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
   hasReplied = false;
   /** Opaque application data (64 bits) from the follower's latest 2b. Paxos does not use it. */

@@ -26,6 +26,10 @@ export class IdleCheck {
     if (stoppedAt !== undefined || executedThrough < dispatchedThrough) return false;
     if (learner.knownThrough > dispatchedThrough || !decidedThroughWriter.isUpToDate) return false;
     if (!this.#context.readIndex.isIdle) return false;
+    // A leader notices withheld votes, and its own veto, only while its timers run.
+    const { willingness } = this.#context;
+    if (proposer.isLeading ? !willingness.canLead : willingness.withholdsVotesFrom(leader.id))
+      return false;
     if (!proposer.isLeading) return true;
     const areOwnVotesDurable = proposer.localLogStalledMs(Infinity) === 0;
     return (

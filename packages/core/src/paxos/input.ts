@@ -1,5 +1,6 @@
 /** The inputs of the Paxos protocol. The engine, which does all I/O, delivers them to `step`. */
 import type { LeaderView } from './ballot.ts';
+import type { ElectionPolicy } from './election/policy.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
 import type { Message } from './messages.ts';
 import type { Slot } from './slot.ts';
@@ -45,6 +46,10 @@ export type Input =
   | { readonly kind: 'executed'; readonly through: Slot }
   /** Whether the log is out of space for new values. Delivered only when that changes. */
   | { readonly kind: 'storage'; readonly isDiskFull: boolean }
+  /** Whether the log is slow to complete an append. Repeated on every tick while it is. */
+  | { readonly kind: 'log-stall'; readonly isLogStalled: boolean }
+  /** The owner of this replica changed its election settings. */
+  | { readonly kind: 'policy'; readonly policy: ElectionPolicy }
   /** Lists the members whose wall clocks disagree with a quorum. Others are preferred as leader. */
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
   /** Peers confirmed that this replica's log was not restored from an old copy, so it may vote. */
@@ -55,7 +60,7 @@ export type Input =
   | { readonly kind: 'suspended' }
   /** This pass of the event loop has no more inputs, so deferred messages can be sent. */
   | { readonly kind: 'turn-end' }
-  /** Start phase 1 immediately. This is always safe, because safety does not depend on timers. */
+  /** Start phase 1 now, unless vetoed. This is always safe: safety does not depend on timers. */
   | { readonly kind: 'campaign' }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }

@@ -12,6 +12,7 @@
  * A replica that missed slots can send a learn-request to any other replica.
  */
 import type { Ballot } from './ballot.ts';
+import type { Standing } from './election/policy.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
@@ -123,6 +124,8 @@ export interface HeartbeatReply {
   readonly executedThrough: Slot;
   /** The sender has no space for new values, so leadership must not be transferred to it. */
   readonly isDiskFull: boolean;
+  /** Omitted if it equals `defaultStanding`. */
+  readonly standing?: Standing;
 }
 
 /** Asks whether the receiver would promise a ballot above `ballot`. */

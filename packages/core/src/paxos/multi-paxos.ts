@@ -13,7 +13,9 @@ import { checkStep } from './contracts/replica-step.ts';
 import type { Effect } from './effect.ts';
 import type { Election } from './election/election.ts';
 import { LeadershipTransfer } from './election/leadership-transfer.ts';
+import type { ElectionPolicy } from './election/policy.ts';
 import { PreVote } from './election/pre-vote.ts';
+import type { Willingness } from './election/willingness.ts';
 import type { Executor } from './executor.ts';
 import { IdleCheck } from './idle-check.ts';
 import type { Input } from './input.ts';
@@ -39,8 +41,11 @@ export class MultiPaxos implements Protocol {
   readonly proposer: Proposer;
   readonly executor: Executor;
   readonly election: Election;
+  readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
   readonly #settings: PaxosSettings;
+  /** The part of `#settings.timings` that can change. The roles share this object. */
+  readonly #adjustableTimings: { electionTimeoutMsMin: number };
   readonly #readIndex: ReadIndex;
   readonly #decidedThroughWriter: DecidedThroughWriter;
   readonly #logCatchUp: LogCatchUp;
@@ -60,9 +65,11 @@ export class MultiPaxos implements Protocol {
   constructor(
     membership: Membership,
     restored: RestoredState,
-    settings: PaxosSettings,
+    initialSettings: PaxosSettings,
     nowMs: number,
   ) {
+    const settings = { ...initialSettings, timings: { ...initialSettings.timings } };
+    this.#adjustableTimings = settings.timings;
     this.membership = membership;
     this.#settings = settings;
     this.#isVoter = isVoter(membership, settings) && restored.isAwaitingAdmission !== true;
@@ -73,6 +80,7 @@ export class MultiPaxos implements Protocol {
     this.learner = roles.learner;
     this.proposer = roles.proposer;
     this.election = roles.election;
+    this.willingness = roles.willingness;
     this.leaseGrantor = roles.leaseGrantor;
     this.#preVote = new PreVote(this.election, others);
     this.#readIndex = new ReadIndex(settings, this.proposer, this.executor);
@@ -133,6 +141,10 @@ export class MultiPaxos implements Protocol {
         return this.executor.onExecuted(input.through);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
+      case 'log-stall':
+        return void (this.willingness.isLogStalled = input.isLogStalled);
+      case 'policy':
+        return this.#onPolicy(input.policy, nowMs);
       case 'clock-skew':
         return void (this.#skewedMembers = input.skewed);
       case 'admitted': // Peers confirmed that our log is not an outdated copy, so we may vote.
@@ -203,6 +215,10 @@ export class MultiPaxos implements Protocol {
     return this.#isVoter && this.executor.stoppedAt === undefined;
   }
 
+  #mayVoteFor(proposer: ReplicaId): boolean {
+    return this.#mayVote() && !this.willingness.withholdsVotesFrom(proposer);
+  }
+
   // ---- timers and elections
 
   #onTick(nowMs: number): void {
@@ -210,11 +226,11 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
-    // A replica with a skewed clock waits until the timeouts of all other voters have passed.
-    const { self, timings } = this.#settings;
-    const delayMs = this.#skewedMembers.includes(self) ? timings.electionTimeoutMsMin : 0;
+    const hasSkewedClock = this.#skewedMembers.includes(this.#settings.self);
+    const delayMs = this.willingness.campaignDelayMs(hasSkewedClock, nowMs);
     // A candidate sends no 1a until its own promise is durable, so do not time out before then.
     if (!this.election.isDue(nowMs - delayMs) || this.proposer.isPersistingPromise) return;
+    if (!this.willingness.canLead) return this.#stepDown(nowMs);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
     this.election.extendCampaignDeadline(nowMs);
@@ -232,6 +248,22 @@ export class MultiPaxos implements Protocol {
     this.proposer.onTick(nowMs, this.#out);
   }
 
+  #onPolicy(policy: ElectionPolicy, nowMs: number): void {
+    this.willingness.setPolicy(policy);
+    if (policy.electionTimeoutMsMin !== this.#adjustableTimings.electionTimeoutMsMin) {
+      this.#adjustableTimings.electionTimeoutMsMin = policy.electionTimeoutMsMin;
+      this.election.extendCampaignDeadline(nowMs);
+    }
+    const isCampaigning = this.proposer.isCandidate || this.#preVote.isActive;
+    if (isCampaigning && !this.willingness.canLead) this.#stepDown(nowMs);
+  }
+
+  /** Forgets the leader, which may be this replica, and waits a full timeout before campaigning. */
+  #stepDown(nowMs: number): void {
+    this.election.onSteppedDown(nowMs);
+    this.#follow(undefined);
+  }
+
   #startPreVote(nowMs: number): void {
     this.#follow(undefined);
     const { number: configuration } = this.membership;
@@ -239,8 +271,13 @@ export class MultiPaxos implements Protocol {
     if (this.#preVote.start(ballot, nowMs, this.#out)) this.#campaign(nowMs);
   }
 
-  /** Starts phase 1, unless this replica has granted an unexpired lease to another leader. */
+  /** Starts phase 1, unless this replica is vetoed or has granted another leader a valid lease. */
   #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
+    if (!this.willingness.canLead) {
+      // A leader campaigns only when it cannot continue in its ballot.
+      if (this.proposer.isLeading) this.#stepDown(nowMs);
+      return;
+    }
     this.leaseGrantor.release(releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     this.#follow(undefined);
@@ -289,7 +326,7 @@ export class MultiPaxos implements Protocol {
       case '1b':
         return this.#on1b(from, message, nowMs);
       case '2a':
-        if (!this.#mayVote()) return;
+        if (!this.#mayVoteFor(from)) return;
         if (this.#isAtOrAbovePromise(message.ballot))
           this.#onLeaderContact(from, message.ballot, nowMs);
         this.acceptor.on2a(from, message, this.#out);
@@ -328,7 +365,7 @@ export class MultiPaxos implements Protocol {
   }
 
   #onPreVote(from: ReplicaId, ballot: Ballot, nowMs: number): void {
-    if (!this.#mayVote() || !this.leaseGrantor.canPromise(from, nowMs)) return;
+    if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
@@ -342,7 +379,7 @@ export class MultiPaxos implements Protocol {
   }
 
   #on1a(from: ReplicaId, message: Phase1a, nowMs: number): void {
-    if (!this.#mayVote() || from === this.#settings.self) return;
+    if (!this.#mayVoteFor(from) || from === this.#settings.self) return;
     this.leaseGrantor.release(message.releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(from, nowMs)) return;
     if (!this.acceptor.on1a(from, message, this.#out)) return;
@@ -386,10 +423,12 @@ export class MultiPaxos implements Protocol {
     this.#onLeaderContact(from, ballot, nowMs);
     this.#updateLeader({ id: from, ballot });
     this.learner.onLeaderDecided(ballot, base, decidedThrough);
-    if (!this.#mayVote()) return;
+    // A replica that withholds its votes still follows, so only a lost quorum deposes the leader.
+    if (!this.#mayVoteFor(from)) return;
     const { executedThrough } = this.executor;
-    const isDiskFull = this.#isDiskFull;
-    this.#out.send(from, { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull });
+    const reply = { ballot, round, executedThrough, isDiskFull: this.#isDiskFull };
+    const standing = this.willingness.standing(nowMs);
+    this.#out.send(from, { kind: 'heartbeat-reply', ...reply, ...(standing && { standing }) });
     this.acceptor.acknowledge(ballot, base, this.#out);
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }

@@ -2,6 +2,7 @@
 import { requires } from '@rsl/contracts';
 import { Acceptor } from './acceptor.ts';
 import { Election } from './election/election.ts';
+import { Willingness } from './election/willingness.ts';
 import { Executor } from './executor.ts';
 import { LeaseGrantor } from './reads/lease-grantor.ts';
 import { Learner } from './learner.ts';
@@ -19,6 +20,7 @@ export interface Roles {
   readonly acceptor: Acceptor;
   readonly proposer: Proposer;
   readonly election: Election;
+  readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
 }
 
@@ -68,9 +70,9 @@ export function createRoles(
     learner,
   });
   const proposer = new Proposer({ settings, membership, quorum, acceptor, learner });
-  const { electionTimeoutMsMin } = timings;
   const { leaseMs } = restored;
-  const leaseGrantor = new LeaseGrantor({ self, electionTimeoutMsMin, leaseMs, nowMs });
+  const leaseGrantor = new LeaseGrantor({ self, timings, leaseMs, nowMs });
   const election = new Election({ quorum, random, timings, nowMs });
-  return { executor, learner, acceptor, proposer, election, leaseGrantor };
+  const willingness = new Willingness(settings, executor, learner);
+  return { executor, learner, acceptor, proposer, election, willingness, leaseGrantor };
 }

@@ -1,5 +1,6 @@
 /** The settings that all Paxos roles of a replica share. */
 import type { Limits, Timings } from '../limits.ts';
+import type { ElectionPolicy } from './election/policy.ts';
 import type { ReplicaId, StoreId } from './membership.ts';
 import type { Random } from './random.ts';
 import type { LeaseTerms } from './reads/lease.ts';
@@ -13,4 +14,6 @@ export interface PaxosSettings {
   readonly random: Random;
   /** The lease to request when leading. A replica grants leases to others even if this is unset. */
   readonly lease?: LeaseTerms;
+  /** Applies until the first `policy` input. By default, any voter may lead and has priority 0. */
+  readonly policy?: Omit<ElectionPolicy, 'electionTimeoutMsMin'>;
 }

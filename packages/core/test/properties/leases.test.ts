@@ -124,7 +124,7 @@ class LeaseFixture {
     const nowMs = this.#localTimeOf(id);
     this.#grantors.set(
       id,
-      new LeaseGrantor({ self: id, electionTimeoutMsMin: 300, leaseMs, nowMs }),
+      new LeaseGrantor({ self: id, timings: { electionTimeoutMsMin: 300 }, leaseMs, nowMs }),
     );
   }
 

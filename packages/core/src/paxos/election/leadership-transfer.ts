@@ -56,6 +56,7 @@ export class LeadershipTransfer {
     const eligible = this.#proposer
       .transferCandidates(nowMs)
       .filter(({ executedThrough }) => executedThrough >= executedThroughMin)
+      .filter(({ standing }) => standing.canLead)
       .map((progress) => ({ progress, ms: progress.ackStalledMs(nowMs) }))
       .filter(({ progress, ms }) => !progress.isDiskFull && ms < this.#stallMsMax / 2);
     eligible.sort((a, b) => a.ms - b.ms || b.progress.acceptedThrough - a.progress.acceptedThrough);

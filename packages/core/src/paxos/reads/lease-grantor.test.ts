@@ -7,7 +7,12 @@ import { ballot, heartbeat, durableMessagesOf, recordsOf } from '../../../test/p
 
 /** Creates the grantor of replica 3, started at time 1,000. */
 function createFixture(leaseMs = 0) {
-  const grantor = new LeaseGrantor({ self: 3, electionTimeoutMsMin: 300, leaseMs, nowMs: 1_000 });
+  const grantor = new LeaseGrantor({
+    self: 3,
+    timings: { electionTimeoutMsMin: 300 },
+    leaseMs,
+    nowMs: 1_000,
+  });
   const out = new Outbox();
   /** Delivers a heartbeat, and returns the resulting grants and log records. */
   const requestLease = (leaderBallot = ballot(1, 1), ms = 250, nowMs = 1_000, round = 7) => {

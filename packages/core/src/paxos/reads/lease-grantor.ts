@@ -3,6 +3,7 @@
  * to other proposers. It still votes in a higher ballot. That is safe because the leader of that
  * ballot must already have promises from a quorum of replicas that were not bound by a grant.
  */
+import type { Timings } from '../../limits.ts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from '../ballot.ts';
 import type { LogRecord } from '../log-record.ts';
 import type { ReplicaId } from '../membership.ts';
@@ -11,8 +12,8 @@ import type { Outbox } from '../outbox.ts';
 
 export interface LeaseGrantorOptions {
   readonly self: ReplicaId;
-  /** Only leases shorter than this are granted, so that they cannot delay an election for long. */
-  readonly electionTimeoutMsMin: number;
+  /** Only leases shorter than the election timeout are granted, so they cannot delay elections. */
+  readonly timings: Pick<Timings, 'electionTimeoutMsMin'>;
   /** The duration of the longest lease that the log records as granted, or 0 if there is none. */
   readonly leaseMs: number;
   readonly nowMs: number;
@@ -52,7 +53,7 @@ export class LeaseGrantor {
    * The lease's duration is made durable first, so that a restarted replica knows how long to wait.
    */
   onHeartbeat({ ballot, leaseMs, round }: Heartbeat, nowMs: number, out: Outbox): void {
-    if (leaseMs === 0 || leaseMs >= this.#options.electionTimeoutMsMin) return;
+    if (leaseMs === 0 || leaseMs >= this.#options.timings.electionTimeoutMsMin) return;
     // A deposed leader must not take over the grant held by a higher ballot.
     if (compareBallots(ballot, this.#ballot) < 0) return;
     this.#ballot = ballot;

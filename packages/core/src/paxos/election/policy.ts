@@ -1,0 +1,27 @@
+/** The election settings of one replica, which its owner can change while the replica runs. */
+import type { ReplicaId } from '../membership.ts';
+
+/** Priorities range from `-priorityMax` to `priorityMax`. */
+export const priorityMax = 1_000;
+
+/** What the owner of a replica has decided about who may lead. */
+export interface ElectionPolicy {
+  /** A leader hands over to a healthy voter whose priority is higher than its own. */
+  readonly priority: number;
+  /** If false, this replica never campaigns, and hands over if it leads. It still votes. */
+  readonly canLead: boolean;
+  /** The members that get no pre-vote, promise, vote, heartbeat reply or lease from this one. */
+  readonly withholdsVotesFrom: readonly ReplicaId[];
+  /** Replaces the timing of the same name. */
+  readonly electionTimeoutMsMin: number;
+}
+
+/** What a follower reports to the leader about its fitness to be the next leader. */
+export interface Standing {
+  readonly priority: number;
+  readonly canLead: boolean;
+  /** The follower's log is slow to complete an append, which delays its votes under any leader. */
+  readonly isLogStalled: boolean;
+}
+
+export const defaultStanding: Standing = { priority: 0, canLead: true, isLogStalled: false };

@@ -1,0 +1,75 @@
+/** Decides whether and how soon this replica campaigns, and which members it votes for. */
+import type { Timings } from '../../limits.ts';
+import type { Executor } from '../executor.ts';
+import type { Learner } from '../learner.ts';
+import type { ReplicaId } from '../membership.ts';
+import type { PaxosSettings } from '../settings.ts';
+import { defaultStanding, type ElectionPolicy, priorityMax, type Standing } from './policy.ts';
+
+export class Willingness {
+  readonly #self: ReplicaId;
+  readonly #timings: Timings;
+  readonly #executor: Executor;
+  readonly #learner: Learner;
+  #policy: Omit<ElectionPolicy, 'electionTimeoutMsMin'>;
+  /** Until this time, the replica prefers any other leader to itself. */
+  #demotedUntilMs = -Infinity;
+  /** The last executed slot, and the tick at which it was first seen. */
+  #progress = { executedThrough: 0, atMs: -Infinity };
+  isLogStalled = false;
+
+  constructor(settings: PaxosSettings, executor: Executor, learner: Learner) {
+    this.#self = settings.self;
+    this.#timings = settings.timings;
+    this.#executor = executor;
+    this.#learner = learner;
+    this.#policy = settings.policy ?? { ...defaultStanding, withholdsVotesFrom: [] };
+  }
+
+  setPolicy(policy: ElectionPolicy): void {
+    this.#policy = policy;
+  }
+
+  get priority(): number {
+    return this.#policy.priority;
+  }
+
+  /** A candidate needs its own vote, so withholding that vote is a veto too. */
+  get canLead(): boolean {
+    return this.#policy.canLead && !this.withholdsVotesFrom(this.#self);
+  }
+
+  withholdsVotesFrom(id: ReplicaId): boolean {
+    return this.#policy.withholdsVotesFrom.includes(id);
+  }
+
+  /** Ranks this replica below every other one until `untilMs`. It can still be elected. */
+  demote(untilMs: number): void {
+    this.#demotedUntilMs = untilMs;
+  }
+
+  /** Returns undefined in place of `defaultStanding`. */
+  standing(nowMs: number): Standing | undefined {
+    const { canLead, isLogStalled } = this;
+    const priority = nowMs < this.#demotedUntilMs ? -priorityMax - 1 : this.priority;
+    if (priority === 0 && canLead && !isLogStalled) return undefined;
+    return { priority, canLead, isLogStalled };
+  }
+
+  /**
+   * How long to wait after the election timeout, so that fitter replicas campaign first. A replica
+   * that is catching up waits for as long as it makes progress. That wait ends, because a group
+   * without a leader decides no further slots. Call this on every tick.
+   */
+  campaignDelayMs(hasSkewedClock: boolean, nowMs: number): number {
+    const { electionTimeoutMsMin } = this.#timings;
+    const { executedThrough } = this.#executor;
+    if (executedThrough > this.#progress.executedThrough)
+      this.#progress = { executedThrough, atMs: nowMs };
+    const isBehind = executedThrough < this.#learner.knownThrough;
+    if (isBehind && nowMs - this.#progress.atMs < electionTimeoutMsMin) return Infinity;
+    // A demoted replica has just led, so the timers of its followers may have started later.
+    if (nowMs < this.#demotedUntilMs) return 2 * electionTimeoutMsMin;
+    return isBehind || hasSkewedClock ? electionTimeoutMsMin : 0;
+  }
+}
