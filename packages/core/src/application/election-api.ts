@@ -1,0 +1,129 @@
+/**
+ * Holds a replica's election settings on the calling thread, and polls the `canLead` and
+ * `acceptLeader` hooks. The engine gets only the results, so it never waits for the user's code.
+ */
+import type { ElectionOptions, LeaderCandidate, LeaseOptions } from '../api.ts';
+import type { Engine } from '../boundary.ts';
+import { checkElectionTimeout, checkFlag, checkPriority, checkWithheld } from '../election-options.ts';
+import type { Timings } from '../limits.ts';
+import type { ElectionPolicy } from '../paxos/election/policy.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
+import { PolledHook } from './polled-hook.ts';
+
+export interface ElectionApiOptions extends Pick<ElectionOptions, 'acceptLeader' | 'canLead'> {
+  readonly self: ReplicaId;
+  /** What the engine started with. */
+  readonly policy: ElectionPolicy;
+  readonly timings: Timings;
+  readonly lease?: LeaseOptions | undefined;
+  readonly engine: Pick<Engine, 'call' | 'status'>;
+  readonly throwIfClosed: () => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class ElectionApi {
+  readonly #options: ElectionApiOptions;
+  readonly #canLeadHook: PolledHook<boolean> | undefined;
+  /** Answers with the members that `acceptLeader` refuses. */
+  readonly #acceptLeaderHook: PolledHook<readonly ReplicaId[]> | undefined;
+  readonly #stopPolling: (() => void) | undefined;
+  /** The settings without the hooks' answers. */
+  #settings: ElectionPolicy;
+  #lastSent: string;
+
+  constructor(options: ElectionApiOptions) {
+    const { acceptLeader, canLead, clock, logger, policy, timings } = options;
+    this.#options = options;
+    this.#settings = { ...policy, canLead: canLead !== false };
+    const common = { clock, logger, onAnswer: () => this.#sendIfChanged() };
+    if (typeof canLead === 'function') {
+      const call = async (): Promise<boolean> => checkFlag('canLead()', await canLead());
+      this.#canLeadHook = new PolledHook({ ...common, name: 'canLead', initial: false, call });
+      this.#answerHandovers(this.#canLeadHook).catch(ignoreStop);
+    }
+    if (acceptLeader !== undefined) {
+      const call = (): Promise<readonly ReplicaId[]> => this.#findRefused(acceptLeader);
+      const name = 'acceptLeader';
+      this.#acceptLeaderHook = new PolledHook<readonly ReplicaId[]>({ ...common, name, initial: [], call });
+    }
+    this.#lastSent = JSON.stringify(this.#policy());
+    if (this.#canLeadHook === undefined && this.#acceptLeaderHook === undefined) return;
+    this.#stopPolling = clock.everyMs(timings.heartbeatMs, () => {
+      void this.#canLeadHook?.poll();
+      void this.#acceptLeaderHook?.poll();
+    });
+  }
+
+  async setPriority(priority: number): Promise<void> {
+    return this.#change({ priority: checkPriority(priority) });
+  }
+
+  async setCanLead(canLead: boolean): Promise<void> {
+    return this.#change({ canLead: checkFlag('canLead', canLead) });
+  }
+
+  async withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void> {
+    return this.#change({ withholdsVotesFrom: checkWithheld(from) });
+  }
+
+  async setElectionTimeout(timeoutMs: number): Promise<void> {
+    checkElectionTimeout(timeoutMs, this.#options.timings, this.#options.lease);
+    return this.#change({ electionTimeoutMsMin: timeoutMs });
+  }
+
+  close(): void {
+    this.#stopPolling?.();
+  }
+
+  #change(changes: Partial<ElectionPolicy>): Promise<void> {
+    this.#options.throwIfClosed();
+    this.#settings = { ...this.#settings, ...changes };
+    return this.#send(this.#policy());
+  }
+
+  #policy(): ElectionPolicy {
+    const { canLead, withholdsVotesFrom: listed } = this.#settings;
+    const refused = this.#acceptLeaderHook?.answer ?? [];
+    const isAllowed = (this.#canLeadHook?.answer ?? true) && !refused.includes(this.#options.self);
+    const withholdsVotesFrom = listed === 'all' ? listed : [...new Set([...listed, ...refused])];
+    return { ...this.#settings, canLead: canLead && isAllowed, withholdsVotesFrom };
+  }
+
+  /** An unchanged answer must not reach the engine, because each call ends quiescence. */
+  #sendIfChanged(): void {
+    const policy = this.#policy();
+    if (JSON.stringify(policy) !== this.#lastSent) this.#send(policy).catch(ignoreStop);
+  }
+
+  #send(policy: ElectionPolicy): Promise<void> {
+    this.#lastSent = JSON.stringify(policy);
+    return this.#options.engine.call('setElectionPolicy', policy);
+  }
+
+  /** Asks the hook again whenever a leader hands over, as its last answer may be out of date. */
+  async #answerHandovers(hook: PolledHook<boolean>): Promise<void> {
+    for (;;) {
+      await this.#options.engine.call('awaitHandover');
+      await hook.poll();
+    }
+  }
+
+  async #findRefused(accept: NonNullable<ElectionOptions['acceptLeader']>): Promise<ReplicaId[]> {
+    const { leader, leaderCookie, members } = this.#options.engine.status();
+    // A member that has never replied is left out, because its cookie is unknown.
+    const candidates = members.flatMap(({ election, id, role }): LeaderCandidate[] => {
+      if (id === leader) return [{ id, cookie: leaderCookie }];
+      return role === 'voter' && election ? [{ id, cookie: election.leaderCookie }] : [];
+    });
+    const answers = await Promise.all(
+      candidates.map(async (candidate) => checkFlag('acceptLeader()', await accept(candidate))),
+    );
+    return candidates.filter((_, i) => answers[i] === false).map(({ id }) => id);
+  }
+}
+
+/** These calls fail only once the replica has stopped, which it reports by itself. */
+function ignoreStop(): void {}

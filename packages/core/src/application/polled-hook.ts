@@ -1,0 +1,67 @@
+/** Calls a user's hook repeatedly and keeps its last answer, whatever the hook does. */
+import type { Clock } from '../ports/clock.ts';
+import type { Logger } from '../ports/logger.ts';
+
+/** A call that has not answered for this long no longer holds back the next call. */
+const answerMsMax = 5_000;
+
+export interface PolledHookOptions<T> {
+  readonly name: string;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Applies until the hook has answered. */
+  readonly initial: T;
+  readonly call: () => Promise<T>;
+  readonly onAnswer: () => void;
+}
+
+export class PolledHook<T> {
+  readonly #options: PolledHookOptions<T>;
+  #answer: T;
+  #callCount = 0;
+  /** The number of the call that gave `#answer`. */
+  #answeredCall = 0;
+  #running: { readonly sinceMs: number; readonly done: Promise<void> } | undefined;
+  #isFailing = false;
+
+  constructor(options: PolledHookOptions<T>) {
+    this.#options = options;
+    this.#answer = options.initial;
+  }
+
+  get answer(): T {
+    return this.#answer;
+  }
+
+  /** Calls the hook unless a call is running. Resolves when that call ends, and never rejects. */
+  poll(): Promise<void> {
+    const nowMs = this.#options.clock.nowMs();
+    const running = this.#running;
+    if (running !== undefined && nowMs - running.sinceMs < answerMsMax) return running.done;
+    if (running !== undefined) this.#onFailure(new Error(`no answer within ${answerMsMax} ms`));
+    this.#callCount += 1;
+    this.#running = { sinceMs: nowMs, done: this.#call(this.#callCount) };
+    return this.#running.done;
+  }
+
+  async #call(number: number): Promise<void> {
+    try {
+      const answer = await this.#options.call();
+      if (number < this.#answeredCall) return;
+      this.#answeredCall = number;
+      this.#answer = answer;
+      this.#isFailing = false;
+      this.#options.onAnswer();
+    } catch (error) {
+      this.#onFailure(error);
+    } finally {
+      if (number === this.#callCount) this.#running = undefined;
+    }
+  }
+
+  #onFailure(err: unknown): void {
+    const { logger, name } = this.#options;
+    if (!this.#isFailing) logger.warn({ err, hook: name }, 'a hook failed; its last answer stands');
+    this.#isFailing = true;
+  }
+}

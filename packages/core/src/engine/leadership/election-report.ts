@@ -1,0 +1,38 @@
+/** Describes the members' election settings, and how they leave a group without a leader. */
+import type { ElectionStatus, MemberStatus } from '../../api.ts';
+import { canLead, type ElectionPolicy, withholdsVotes } from '../../paxos/election/policy.ts';
+import type { Membership, ReplicaId } from '../../paxos/membership.ts';
+import { quorumSizeOf } from '../../paxos/quorum.ts';
+
+export function electionStatusOf(
+  policy: ElectionPolicy,
+  self: { readonly id: ReplicaId; readonly leaderCookie: string | undefined },
+  { members }: Membership,
+): ElectionStatus {
+  const { electionTimeoutMsMin, priority } = policy;
+  const ids = members.map(({ id }) => id);
+  return {
+    priority,
+    canLead: canLead(policy, self.id),
+    withholdsVotesFrom: ids.filter((id) => withholdsVotes(policy, self.id, id)),
+    electionTimeoutMsMin,
+    leaderCookie: self.leaderCookie,
+  };
+}
+
+/** Returns undefined unless vetoes or withheld votes keep every connected voter from winning. */
+export function explainMissingLeader(members: readonly MemberStatus[]): string | undefined {
+  const voters = members.filter(({ role }) => role === 'voter');
+  const connected = voters.filter((voter) => voter.connected);
+  const quorumSize = quorumSizeOf(voters.length);
+  if (connected.length < quorumSize) return undefined;
+  const obstacles: string[] = [];
+  for (const { election, id } of connected) {
+    const withholders = connected.filter((v) => v.election?.withholdsVotesFrom.includes(id));
+    const names = withholders.map((voter) => voter.id).join(', ');
+    if (election?.canLead === false) obstacles.push(`replica ${id} is vetoed (canLead)`);
+    else if (connected.length - withholders.length >= quorumSize) return undefined;
+    else obstacles.push(`replica ${id} gets no votes from ${names} (withheld)`);
+  }
+  return `no connected voter can be elected: ${obstacles.join('; ')}`;
+}

@@ -1,0 +1,132 @@
+/**
+ * Decides when a leader hands over to a voter with a higher priority. Elections ignore priorities,
+ * so that failover is as fast as without them. The voter must first stay healthy and caught up for
+ * a probation period, which doubles each time that it has had the leadership or was offered it.
+ */
+import type { FollowerProgress } from '../follower-progress.ts';
+import type { ReplicaId } from '../membership.ts';
+import type { Proposer } from '../proposer.ts';
+import type { PaxosSettings } from '../settings.ts';
+import type { Slot } from '../slot.ts';
+
+/** The first probation period, and the longest, in election timeouts. */
+const probationTimeoutsMin = 3;
+const probationTimeoutsMax = 200;
+/** A member's probation period starts afresh after this many election timeouts without a term. */
+const resetAfterTimeouts = 1_000;
+
+/** What this replica remembers about a peer, across terms. */
+interface History {
+  probationTimeouts: number;
+  lastTermAtMs: number;
+  priority: number | undefined;
+}
+
+export class PriorityTracker {
+  readonly #settings: PaxosSettings;
+  readonly #proposer: Proposer;
+  readonly #histories: ReadonlyMap<ReplicaId, History>;
+  readonly #healthySinceMs = new Map<ReplicaId, number>();
+  /** The peers that an operator passed over for this leader, with their priorities, once known. */
+  readonly #passedOver = new Map<ReplicaId, number | undefined>();
+  /** Two samples of the leader's progress. A follower that has executed the older is caught up. */
+  #samples = { older: 0 as Slot, newer: 0 as Slot, atMs: -Infinity };
+  /** True if a handover may become due without further input, so the timers must keep running. */
+  isWaiting = false;
+
+  constructor(settings: PaxosSettings, proposer: Proposer, peers: readonly ReplicaId[]) {
+    this.#settings = settings;
+    this.#proposer = proposer;
+    const history = { probationTimeouts: 0, lastTermAtMs: -Infinity, priority: undefined };
+    this.#histories = new Map(peers.map((id) => [id, { ...history }]));
+  }
+
+  onElected(): void {
+    this.#healthySinceMs.clear();
+    this.#samples = { older: 0, newer: this.#proposer.base - 1, atMs: -Infinity };
+  }
+
+  /**
+   * An operator chose this replica. A peer gets the leadership back only once it has been
+   * unreachable or unwilling (as in a restart), or its priority or this replica's has changed.
+   */
+  onChosenByOperator(): void {
+    for (const id of this.#histories.keys()) this.#passedOver.set(id, undefined);
+  }
+
+  forgetOperatorChoice(): void {
+    this.#passedOver.clear();
+  }
+
+  /** Called when peer `id` has become the leader, or was asked to because of its priority. */
+  onTerm(id: ReplicaId, nowMs: number): void {
+    const history = this.#histories.get(id);
+    if (history === undefined) return;
+    const sinceTimeouts = (nowMs - history.lastTermAtMs) / this.#timeoutMs;
+    // A request and the term that it starts count once.
+    if (sinceTimeouts < probationTimeoutsMin) return;
+    const timeouts = 2 * this.#probationTimeouts(history, nowMs);
+    history.probationTimeouts = Math.min(probationTimeoutsMax, timeouts);
+    history.lastTermAtMs = nowMs;
+  }
+
+  /**
+   * Called on each tick of the leader. `healthy` lists the voters that could take over, best first.
+   * Returns the one to hand over to, if any.
+   */
+  choose(
+    healthy: readonly FollowerProgress[],
+    leader: { readonly priority: number; readonly dispatchedThrough: Slot },
+    nowMs: number,
+  ): ReplicaId | undefined {
+    if (nowMs - this.#samples.atMs >= this.#timeoutMs)
+      this.#samples = { older: this.#samples.newer, newer: leader.dispatchedThrough, atMs: nowMs };
+    this.#notePriorities(nowMs);
+    const preferred = healthy.filter(
+      ({ id, standing }) => standing.priority > leader.priority && !this.#passedOver.has(id),
+    );
+    this.isWaiting = preferred.length > 0;
+    const ready = preferred.filter(({ executedThrough }) => executedThrough >= this.#samples.older);
+    for (const id of this.#healthySinceMs.keys())
+      if (!ready.some((progress) => progress.id === id)) this.#healthySinceMs.delete(id);
+    for (const { id } of ready) if (!this.#healthySinceMs.has(id)) this.#healthySinceMs.set(id, nowMs);
+    const chosen = ready.find(({ id }) => this.#hasPassedProbation(id, nowMs))?.id;
+    if (chosen === undefined) return undefined;
+    this.#healthySinceMs.delete(chosen);
+    this.onTerm(chosen, nowMs);
+    return chosen;
+  }
+
+  #notePriorities(nowMs: number): void {
+    for (const [id, history] of this.#histories) {
+      const progress = this.#proposer.progressOf(id);
+      const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);
+      if (silentMs >= this.#timeoutMs || progress?.standing.canLead === false)
+        this.#passedOver.delete(id);
+      if (progress?.hasStanding !== true) continue;
+      const { priority } = progress.standing;
+      // A new priority is a new instruction from the operator, which takes effect promptly.
+      if (priority !== (history.priority ?? priority)) history.probationTimeouts = 0;
+      history.priority = priority;
+      if (!this.#passedOver.has(id)) continue;
+      if (priority === (this.#passedOver.get(id) ?? priority)) this.#passedOver.set(id, priority);
+      else this.#passedOver.delete(id);
+    }
+  }
+
+  #hasPassedProbation(id: ReplicaId, nowMs: number): boolean {
+    const history = this.#histories.get(id);
+    const healthyMs = nowMs - (this.#healthySinceMs.get(id) ?? nowMs);
+    if (history === undefined) return false;
+    return healthyMs >= this.#probationTimeouts(history, nowMs) * this.#timeoutMs;
+  }
+
+  #probationTimeouts({ lastTermAtMs, probationTimeouts }: History, nowMs: number): number {
+    const isRecent = nowMs - lastTermAtMs < resetAfterTimeouts * this.#timeoutMs;
+    return Math.max(probationTimeoutsMin, isRecent ? probationTimeouts : 0);
+  }
+
+  get #timeoutMs(): number {
+    return this.#settings.timings.electionTimeoutMsMin;
+  }
+}
