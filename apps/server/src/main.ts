@@ -8,6 +8,7 @@ import { startServer } from './cli/start.ts';
 import { exitCodeOf, formatFailure } from './cli-common/failure.ts';
 import { printLine } from './cli-common/output.ts';
 import { inspectActions } from './inspect/inspect-actions.ts';
+import { leaderActions } from './leader/leader-actions.ts';
 import { membersActions } from './members/members-actions.ts';
 import { snapshotActions } from './snapshots/snapshot-actions.ts';
 
@@ -18,6 +19,7 @@ try {
     status: async (address) => printLine(JSON.stringify(await fetchStatus(address), null, 2)),
     resetTime,
     ...membersActions,
+    ...leaderActions,
     ...snapshotActions,
     ...backupActions,
     ...inspectActions,

@@ -90,7 +90,7 @@ export class Cluster {
     const { replica, server } = this.node(id);
     this.#running.delete(id);
     await server.close(0);
-    await replica.close();
+    await replica.close({ transfer: false });
   }
 
   async stopAll(): Promise<void> {

@@ -85,6 +85,12 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     this.setTimeBack(clockMs);
   }
 
+  async transferLeadership(): Promise<number> {
+    throw new Error('the fake replica has no peers');
+  }
+
+  async campaign(): Promise<void> {}
+
   /** Executes one command synchronously. */
   executeNow(command: Uint8Array): Uint8Array {
     return this.#execute([command])[0] as Uint8Array;

@@ -9,6 +9,7 @@ import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/core/testing';
 import { expect, test } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
+import { leaderActions } from '../src/leader/leader-actions.ts';
 import { membersActions } from '../src/members/members-actions.ts';
 import { exitCodeOf, formatFailure } from '../src/cli-common/failure.ts';
 import { numberOptions } from '../src/cli/number-options.ts';
@@ -37,6 +38,7 @@ async function parse(...args: readonly string[]): Promise<StartSettings | string
       inspectLog: async () => undefined,
       inspectSnapshots: async () => undefined,
       ...membersActions,
+      ...leaderActions,
       ...snapshotActions,
       ...backupActions,
     }).parseAsync([...args], { from: 'user' });

@@ -3,6 +3,7 @@ import { StorageError } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
+import { leaderActions } from '../src/leader/leader-actions.ts';
 import { membersActions } from '../src/members/members-actions.ts';
 import { createProgram } from '../src/cli/program.ts';
 import { startServer } from '../src/cli/start.ts';
@@ -37,6 +38,7 @@ test('the process exits if the replica stops before clients are served', async (
     resetTime: async () => {},
     ...otherActions,
     ...membersActions,
+    ...leaderActions,
     ...snapshotActions,
     ...backupActions,
   }).parseAsync(['start', '--id', '1', '--client', 'localhost:0', ...args], { from: 'user' });

@@ -115,7 +115,7 @@ export class Group {
   }
 
   async stop(id: number): Promise<void> {
-    await this.replica(id).close();
+    await this.replica(id).close({ transfer: false });
     this.replicas.delete(id);
   }
 
@@ -130,7 +130,9 @@ export class Group {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.replicas.values()].map((replica) => replica.close()));
+    await Promise.all(
+      [...this.replicas.values()].map((replica) => replica.close({ transfer: false })),
+    );
   }
 }
 

@@ -97,6 +97,24 @@ export interface CallOptions {
   readonly signal?: AbortSignal;
 }
 
+/** Options for one command. */
+export interface ProposeOptions extends CallOptions {
+  /** Executes the command alone in its slot, instead of in a batch with others. Default: false. */
+  readonly exclusive?: boolean;
+  /**
+   * Like `exclusive`, and the leader that proposes the command proposes nothing after it in that
+   * term. The leader then transfers leadership, or begins a new term if no member takes over. Later
+   * commands wait for the next term. Not available to remote clients. Default: false.
+   */
+  readonly last?: boolean;
+}
+
+/** Options for closing a replica. */
+export interface CloseOptions {
+  /** Whether a leader first transfers leadership. Defaults to true. `false` stops it at once. */
+  readonly transfer?: boolean;
+}
+
 /** Receives the outcome of each command of `proposeMany`, in order unless the leader changes. */
 export interface ResultListener {
   /** Command `i` of the call was executed and returned `result`. */
@@ -312,7 +330,7 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
    * Like `Replica.propose`, but the state machine also receives the session ID. Rejects with
    * RSL_SESSION_EXPIRED after the session ends, or RSL_OVERLOADED beyond 4,096 pending commands.
    */
-  propose(command: C, options?: CallOptions): Promise<R>;
+  propose(command: C, options?: ProposeOptions): Promise<R>;
   /** Like `Replica.proposeMany`, within this session. */
   proposeMany(
     commands: readonly Uint8Array[],
@@ -349,6 +367,8 @@ export interface SessionCommandRange {
   readonly firstSequence: number;
   /** The client has every result through this sequence number and won't resend those commands. */
   readonly acknowledged: number;
+  /** The range is one command, which executes alone in its slot. Defaults to false. */
+  readonly isExclusive?: boolean;
 }
 
 /**
@@ -411,7 +431,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * execute. Commands execute in the order proposed, unless the leader changes in between.
    * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
-  propose(command: C, options?: CallOptions): Promise<R>;
+  propose(command: C, options?: ProposeOptions): Promise<R>;
   /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */
   proposeMany(
     commands: readonly Uint8Array[],
@@ -467,6 +487,22 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * call resolves once it has run on this one. Rejects with RSL_CLOCKS_DISAGREE, or like `propose`.
    */
   resetTime(options?: CallOptions): Promise<void>;
+  /**
+   * Makes the voter `to` the leader, and resolves with its ID once it leads. Without `to`, the
+   * leader picks another voter. Works on any member, and changes nothing if `to` already leads.
+   * Commands wait during the handover and then run on the new leader. If the target does not take
+   * over within an election timeout, the old leader resumes.
+   *
+   * Rejects with RSL_TRANSFER_FAILED, whose `reason` says why. After a timeout or an abort, the
+   * transfer may still happen. See docs/guide/leadership.md.
+   */
+  transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
+  /**
+   * Resolves once this replica leads. Asks the leader to hand over or, if there is none, starts an
+   * election without waiting for a timeout. Keeps trying while this replica is behind or cut off,
+   * without disturbing the group. Rejects like `transferLeadership`.
+   */
+  campaign(options?: CallOptions): Promise<void>;
   /** Returns the current status. Also works after the replica has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
@@ -476,8 +512,13 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * resources: unlike a listener for `stopped`, it does not count as handling a failure.
    */
   readonly ended: AbortSignal;
-  /** Fails pending calls, flushes the log, and closes the log and transport. Idempotent. */
-  close(): Promise<void>;
+  /**
+   * Rejects new calls at once. A leader then transfers leadership, which takes a few round trips,
+   * and at most two election timeouts or one second. Finally fails pending calls, flushes the log,
+   * and closes the log and transport. Idempotent, except that `transfer: false` ends the wait of an
+   * earlier call.
+   */
+  close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

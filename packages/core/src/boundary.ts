@@ -8,10 +8,11 @@ import type { ReplicaMetrics, ReplicaStatus } from './api.ts';
 import type { ChecksumHistory } from './codec/checksum-history.ts';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ScratchBuffer } from './codec/scratch-buffer.ts';
-import type { DivergenceFinding, RslError } from './errors/errors.ts';
+import type { DivergenceFinding, RslError, TransferErrorReason } from './errors/errors.ts';
 import type { EmitEvent } from './events.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ReadId } from './paxos/input.ts';
+import type { ReplicaId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Value } from './paxos/value.ts';
 import type { LayerResponse, LayerRequest } from './ports/layer.ts';
@@ -87,11 +88,29 @@ export interface Application {
   close(failure: RslError | undefined): void;
 }
 
+/** A call of `transferLeadership` or `campaign`. `to` is undefined if the leader may choose. */
+export interface TransferCall {
+  /** A positive number that no other pending call has. */
+  readonly id: number;
+  readonly goal: 'transfer' | 'campaign';
+  readonly to: ReplicaId | undefined;
+  readonly timeoutMs: number;
+}
+
+export type TransferOutcome =
+  | { readonly leader: ReplicaId }
+  | { readonly failure: TransferErrorReason };
+
 /**
  * The engine's asynchronous operations. Their arguments and results must survive structured
  * cloning. A timeout is a duration, because the clocks of two threads have different origins.
  */
 export interface EngineCalls {
+  transfer(call: TransferCall): Promise<TransferOutcome>;
+  /** Makes the `transfer` call with this ID fail now. */
+  cancelTransfer(id: number): Promise<void>;
+  /** Transfers leadership before the replica closes. Takes at most one second. */
+  handOver(): Promise<TransferOutcome>;
   bootstrap(
     members: readonly PeerAddress[],
     timeoutMs: number,

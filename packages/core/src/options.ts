@@ -1,6 +1,13 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { applicationVersionMax } from './codec/group-settings.ts';
-import type { CallOptions, LeaseOptions, ReadLevel, ReplicaOptions } from './api.ts';
+import type {
+  CallOptions,
+  ProposeOptions,
+  LeaseOptions,
+  ReadLevel,
+  ReplicaOptions,
+} from './api.ts';
+import type { Placement } from './codec/segment.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
   defaultLimits,
@@ -71,6 +78,11 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
 
 const leaseOptionNames: OptionNames<LeaseOptions> = { durationMs: true, drift: true };
 export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
+export const proposeOptionNames: OptionNames<ProposeOptions> = {
+  ...callOptionNames,
+  exclusive: true,
+  last: true,
+};
 export const proposeManyOptionNames = { timeoutMs: true };
 
 /** The default of per-call options. It needs neither an allocation nor a check. */
@@ -78,6 +90,22 @@ export const noOptions = Object.freeze({});
 
 export function checkCallOptions(options: unknown, known: object = callOptionNames): void {
   if (options !== noOptions) checkOptionNames(options, known);
+}
+
+/** Checks the options of `propose`. Returns undefined if the command may share its slot. */
+export function placementFor(options: ProposeOptions): Placement | undefined {
+  if (options === noOptions) return undefined;
+  checkOptionNames(options, proposeOptionNames);
+  const { exclusive = false, last = false } = options;
+  checkBoolean('exclusive', exclusive);
+  checkBoolean('last', last);
+  if (last) return 'last';
+  return exclusive ? 'exclusive' : undefined;
+}
+
+export function checkBoolean(name: string, value: unknown): void {
+  if (typeof value === 'boolean') return;
+  throw new InvalidOptionError(name, `expected true or false, got ${typeof value}`);
 }
 
 export function checkReadLevel(level: ReadLevel): void {

@@ -1,6 +1,8 @@
 /** Implements the public `Replica` interface by delegating to the application and the engine. */
 import type {
   CallOptions,
+  CloseOptions,
+  ProposeOptions,
   ExecutedStreamOptions,
   ExecutedSlot,
   ResultListener,
@@ -29,17 +31,19 @@ import type { Engine } from './boundary.ts';
 import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
+import { TransferApi } from './application/transfer-api.ts';
 import type { Limits } from './limits.ts';
 import type { BundleTarget } from './machine/bundles/call-bundler.ts';
 import {
   callOptionNames,
+  checkBoolean,
   checkCallOptions,
   checkInteger,
   checkPeers,
   checkReadLevel,
   noOptions,
 } from './options.ts';
-import type { StoreId } from './paxos/membership.ts';
+import type { ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
@@ -50,6 +54,7 @@ import { checkOptionNames, type OptionNames } from './suggest.ts';
 const defaultTtlMs = 30_000;
 
 const sessionOptionNames: OptionNames<SessionOptions> = { ...callOptionNames, ttlMs: true };
+const closeOptionNames: OptionNames<CloseOptions> = { transfer: true };
 const streamOptionNames: OptionNames<ExecutedStreamOptions> = { from: true, signal: true };
 
 /** A replica's two halves: `application` runs the state machine, and `engine` runs the protocol. */
@@ -76,6 +81,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #options: ReplicaOptions<C, R>;
   readonly #context: RunningReplicaContext<C, R>;
   readonly #proposalApi: ProposalApi<C, R>;
+  readonly #transferApi: TransferApi;
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
   readonly relay: SessionRelay;
@@ -97,10 +103,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       source: context.source,
       startSample: (count) => application.metrics.sample(count),
     });
+    this.#transferApi = new TransferApi(application, context.engine);
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
   }
 
-  propose(command: C, options: CallOptions = noOptions): Promise<R> {
+  propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
     return this.#proposalApi.propose(command, options);
   }
 
@@ -210,6 +217,14 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
   }
 
+  transferLeadership(to?: ReplicaId, options: CallOptions = noOptions): Promise<ReplicaId> {
+    return this.#transferApi.run('transfer', to, options);
+  }
+
+  async campaign(options: CallOptions = noOptions): Promise<void> {
+    await this.#transferApi.run('campaign', this.id, options);
+  }
+
   status(): ReplicaStatus {
     const { application, engine, store } = this.#context;
     const { executedThrough, settings, timeMs } = application.progress;
@@ -240,13 +255,25 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
   }
 
-  close(): Promise<void> {
+  async close(options: CloseOptions = noOptions): Promise<void> {
+    checkOptionNames(options, closeOptionNames);
+    const { transfer = true } = options;
+    checkBoolean('transfer', transfer);
+    if (!transfer) this.#context.engine.stop();
     this.#closing ??= this.#close();
     return this.#closing;
   }
 
   async #close(): Promise<void> {
     const { application, close, engine } = this.#context;
+    const { ballot, state } = engine.status();
+    // A candidate that has begun phase 1 has deposed the leader, so it too must find a successor.
+    if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
+      const handover = engine.call('handOver');
+      application.beginClosing();
+      // The call fails only if the engine stops first, which the `stopped` event reports.
+      await handover.catch(() => {});
+    }
     engine.stop();
     const reason = 'the replica that opened this session has stopped';
     const error = new ClosedError(reason, { cause: application.failure });

@@ -1,5 +1,5 @@
 /** A runtime lets the replicas of many groups in one process share a transport. */
-import type { Replica, ReplicaOptions } from './api.ts';
+import type { CloseOptions, Replica, ReplicaOptions } from './api.ts';
 import { ClosedError, InvalidOptionError } from './errors/errors.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
@@ -69,7 +69,7 @@ export class Runtime<T extends Transport = Transport> {
   readonly #context: ProcessContext;
   /** Groups whose replica is using the shared transport or is about to. */
   readonly #groups = new Set<string>();
-  readonly #replicas = new Set<Promise<{ close(): Promise<void> }>>();
+  readonly #replicas = new Set<Promise<Pick<Replica, 'close'>>>();
   #closing: Promise<void> | undefined;
 
   private constructor(options: RuntimeOptions<T>, context: ProcessContext, transport: T) {
@@ -127,9 +127,9 @@ export class Runtime<T extends Transport = Transport> {
     }
   }
 
-  /** Closes every replica, then the transport. Idempotent. */
-  close(): Promise<void> {
-    this.#closing ??= this.#close();
+  /** Closes every replica with `options`, then the transport. Idempotent. */
+  close(options?: CloseOptions): Promise<void> {
+    this.#closing ??= this.#close(options);
     return this.#closing;
   }
 
@@ -138,9 +138,9 @@ export class Runtime<T extends Transport = Transport> {
     return this.close();
   }
 
-  async #close(): Promise<void> {
+  async #close(options: CloseOptions | undefined): Promise<void> {
     const replicas = [...this.#replicas].map((starting) => starting.catch(() => undefined));
-    await Promise.all(replicas.map(async (replica) => (await replica)?.close()));
+    await Promise.all(replicas.map(async (replica) => (await replica)?.close(options)));
     await this.transport.close();
   }
 

@@ -158,13 +158,15 @@ export class Cluster {
   async stop(id: number): Promise<void> {
     await this.servers.get(id)?.close();
     this.servers.delete(id);
-    await this.replica(id).close();
+    await this.replica(id).close({ transfer: false });
     this.replicas.delete(id);
   }
 
   async close(): Promise<void> {
     await Promise.all([...this.servers.values()].map((server) => server.close()));
-    await Promise.all([...this.replicas.values()].map((replica) => replica.close()));
+    await Promise.all(
+      [...this.replicas.values()].map((replica) => replica.close({ transfer: false })),
+    );
   }
 
   digest(id: number): number {

@@ -94,6 +94,8 @@ export const messages: readonly Message[] = [
   { kind: 'pre-vote', ballot },
   { kind: 'pre-vote-granted', ballot },
   { kind: 'timeout-now', ballot },
+  { kind: 'transfer-request', ballot, to: 2 },
+  { kind: 'transfer-reply', ballot, to: 2, outcome: 'behind' },
   { kind: 'learn-request', fromSlot: 6, bytesMax: 1_048_576 },
   { kind: 'learn-reply', fromSlot: 6, firstSlot: 5, decidedThrough: 21, values: [stop, noOp] },
   { kind: 'read-request', number: 2 ** 40 },

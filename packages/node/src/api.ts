@@ -1,7 +1,9 @@
 /** The public interface of a node: its options, methods and events. */
 import type { EventEmitter } from 'node:events';
 import type {
+  CallOptions,
   ClientListener,
+  CloseOptions,
   CommandCodec,
   Commands,
   ExecutedSlot,
@@ -151,12 +153,19 @@ export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitt
   openSession(options?: SessionOptions): Promise<NodeSession<M>>;
   /** Streams the executed commands in order; see `Replica.executed`. */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<CommandOf<M>>>;
+  /** Makes `to`, or else any other voter, the leader; see `Replica.transferLeadership`. */
+  transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
+  /** Resolves once this node leads; see `Replica.campaign`. */
+  campaign(options?: CallOptions): Promise<void>;
   /** Returns the current status. Also works after the node has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
-  /** Fails pending calls, flushes the log, and releases the port and `dataDir`. Idempotent. */
-  close(): Promise<void>;
+  /**
+   * Transfers leadership if this node leads, fails pending calls, flushes the log, and releases the
+   * port and `dataDir`. Idempotent. See `Replica.close`.
+   */
+  close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

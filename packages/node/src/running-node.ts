@@ -1,6 +1,8 @@
 /** Implements the public `RslNode` interface on top of a replica and its layers. */
 import type { ConfigChange } from '@rsl/config-change';
 import type {
+  CallOptions,
+  CloseOptions,
   ExecutedSlot,
   ExecutedStreamOptions,
   Invocation,
@@ -65,6 +67,14 @@ export class RunningNode extends NodeEventEmitter {
     return this.replica.executed(options);
   }
 
+  transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId> {
+    return this.replica.transferLeadership(to, options);
+  }
+
+  campaign(options?: CallOptions): Promise<void> {
+    return this.replica.campaign(options);
+  }
+
   status(): ReplicaStatus {
     return this.replica.status();
   }
@@ -73,9 +83,9 @@ export class RunningNode extends NodeEventEmitter {
     return this.replica.metrics(options);
   }
 
-  async close(): Promise<void> {
+  async close(options?: CloseOptions): Promise<void> {
     // Disconnect the clients first, so that they resend their commands to another node.
-    await Promise.all([this.clients?.close(), this.replica.close()]);
+    await Promise.all([this.clients?.close(), this.replica.close(options)]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

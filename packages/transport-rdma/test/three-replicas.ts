@@ -92,7 +92,7 @@ export class ThreeReplicas {
 
   async stop(id: number): Promise<void> {
     const node = this.#node(id);
-    await node.replica?.close();
+    await node.replica?.close({ transfer: false });
     node.replica = undefined;
   }
 

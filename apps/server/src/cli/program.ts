@@ -12,6 +12,7 @@ import {
   parseReplicaId,
 } from '../cli-common/option-parsers.ts';
 import { addInspectCommands, type InspectActions } from '../inspect/inspect-command.ts';
+import { addLeaderCommands, type LeaderActions } from '../leader/leader-command.ts';
 import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
 import { requireLoopback } from '../require-loopback.ts';
@@ -22,7 +23,12 @@ import { parseNvmLogPath } from './log-store.ts';
 import { numberOptions } from './number-options.ts';
 import type { JoinSettings, StartSettings } from './start-settings.ts';
 
-export interface CliActions extends BackupActions, InspectActions, MembersActions, SnapshotActions {
+export interface CliActions
+  extends BackupActions,
+    InspectActions,
+    LeaderActions,
+    MembersActions,
+    SnapshotActions {
   start(settings: StartSettings): Promise<void>;
   join(settings: JoinSettings): Promise<void>;
   status(client: HostPort): Promise<void>;
@@ -74,6 +80,7 @@ export function createProgram(actions: CliActions): Command {
     .addOption(clientOption('client address of any server in the group'))
     .action(({ client }: { client: HostPort }) => actions.resetTime(client));
   addMembersCommands(root, actions);
+  addLeaderCommands(root, actions);
   addSnapshotCommands(root, actions);
   addBackupCommands(root, actions);
   addInspectCommands(root, actions);

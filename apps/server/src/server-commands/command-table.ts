@@ -7,6 +7,7 @@ import { configCommand } from './config.ts';
 import { connectionCommands, slotCommand } from './connection-commands.ts';
 import { infoCommands } from './info.ts';
 import { commandCommand } from './introspection.ts';
+import { leaderCommand } from './leader.ts';
 import { membersCommand } from './members.ts';
 import { resetTimeCommand } from './reset-time.ts';
 import { immediateSnapshotCommands, asyncSnapshotCommands } from './snapshots.ts';
@@ -60,6 +61,7 @@ export const allCommands = new CommandTable([
   ...immediateSnapshotCommands,
   ...asyncSnapshotCommands,
   membersCommand,
+  leaderCommand,
   resetTimeCommand,
   clientCommand,
   commandCommand,

@@ -17,6 +17,7 @@ import { printSnapshots } from '../../src/inspect/inspect-snapshots.ts';
 import { TextWriter } from '../../src/inspect/text-writer.ts';
 import { exitCodeOf, formatFailure } from '../../src/cli-common/failure.ts';
 import { createProgram } from '../../src/cli/program.ts';
+import { leaderActions } from '../../src/leader/leader-actions.ts';
 import { membersActions } from '../../src/members/members-actions.ts';
 import { snapshotActions } from '../../src/snapshots/snapshot-actions.ts';
 import { freePort } from '../free-port.ts';
@@ -339,6 +340,7 @@ describe('rsl-server inspect', () => {
       ...inspectActions,
       join: unreachable,
       ...membersActions,
+      ...leaderActions,
       ...snapshotActions,
       ...backupActions,
     };

@@ -3,6 +3,7 @@
  * to catch up, and then proposes a stop, the log value that ends the current configuration.
  */
 import {
+  isVoter,
   type Member,
   type Membership,
   memberOf,
@@ -39,6 +40,9 @@ export interface ChangeCoordinatorContext extends CompatibilityContext {
   /** Sets the non-members to stay connected to. */
   setExtraPeers(peers: readonly PeerAddress[]): void;
   propose(value: Value, nowMs: number): void;
+  /** Starts to transfer leadership to one of `among`. */
+  transferLeadership(among: readonly ReplicaId[], nowMs: number): void;
+  readonly electionTimeoutMs: number;
 }
 
 /** The leader waits for the peer timeout plus this margin before refusing for lack of a quorum. */
@@ -54,6 +58,8 @@ export class ChangeCoordinator {
   #leaderSinceMs = Infinity;
   #progressSentAtMs = -Infinity;
   #lastSeenDecided: Slot = 0;
+  /** When this replica tried to hand over, in this configuration, because a change removes it. */
+  #transferredAtMs: number | undefined;
   /** Removed members. The leader stays connected to each of them until it has shut down. */
   #removedPeers: readonly PeerAddress[] = [];
   #addedPeers: readonly PeerAddress[] = [];
@@ -85,6 +91,7 @@ export class ChangeCoordinator {
     const ids = new Set(members.map(({ id }) => id));
     this.#change = undefined;
     this.#leaderSinceMs = Infinity;
+    this.#transferredAtMs = undefined;
     const removed = [...this.#removedPeers, ...previous].filter(({ id }) => !ids.has(id));
     this.#setPeers(removed, []);
   }
@@ -158,6 +165,7 @@ export class ChangeCoordinator {
     if (refusal !== undefined && canRefuse) return this.#refuse(change, refusal, nowMs);
     const isReady = this.#lagging.length === 0 && refusal === undefined && isQuorumCaughtUp;
     if (isReady && context.freeSlots > 0 && !this.#isAwaitingCapabilities(change, context)) {
+      if (this.#handOverFirst(change, context)) return;
       return this.#context.propose(change.createStopValue(context), nowMs);
     }
     if (nowMs - this.#progressSentAtMs < progressIntervalMs) return;
@@ -165,6 +173,23 @@ export class ChangeCoordinator {
     for (const [to, requestId] of change.requesters) {
       this.#context.send(to, { kind: 'progress', requestId, lagging: this.#lagging }, nowMs);
     }
+  }
+
+  /**
+   * A leader that loses its vote in the change hands over to a voter that stays, which then makes
+   * the change. Returns true while that may still happen. If it does not, this leader proposes the
+   * stop, and the next leader that the stop names campaigns at once.
+   */
+  #handOverFirst({ target }: MembershipChange, { current, nowMs, self }: ChangeContext): boolean {
+    const staying = target.members
+      .filter(({ id, role, store }) => role === 'voter' && isVoter(current, { self: id, store }))
+      .map(({ id }) => id);
+    if (staying.length === 0 || staying.includes(self)) return false;
+    if (this.#transferredAtMs === undefined) {
+      this.#transferredAtMs = nowMs;
+      this.#context.transferLeadership(staying, nowMs);
+    }
+    return nowMs - this.#transferredAtMs < this.#context.electionTimeoutMs;
   }
 
   /**

@@ -88,6 +88,9 @@ export class ConfigExchange {
       announce: (to) => this.#announce(to),
       setExtraPeers: (peers) => outbox.add({ kind: 'set-extra-peers', peers }),
       propose: (value, nowMs) => context.stepProtocol({ kind: 'propose', value }, nowMs),
+      transferLeadership: (among, nowMs) =>
+        context.stepProtocol({ kind: 'transfer', to: undefined, among }, nowMs),
+      electionTimeoutMs: timings.electionTimeoutMsMin,
     });
   }
 

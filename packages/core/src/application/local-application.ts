@@ -2,6 +2,7 @@
 import { requires } from '@rsl/contracts';
 import type { Alarm, CallOptions, CommandList, ResultListener } from '../api.ts';
 import { applicationVersionMax } from '../codec/group-settings.ts';
+import type { Placement } from '../codec/segment.ts';
 import { slotChannel, type SlotMessage } from '../diagnostics.ts';
 import {
   ClosedError,
@@ -77,6 +78,7 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #divergedPeers = new Map<number, DivergedError>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   #exceptionLoggedAtMs = -Infinity;
+  #isClosing = false;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
   #closed: { readonly failure: RslError | undefined } | undefined;
 
@@ -150,6 +152,10 @@ export class LocalApplication implements Application, ProposalSink {
     return firstSequence;
   }
 
+  place(sequence: number, placement: Placement): void {
+    this.#proposals.place(sequence, placement);
+  }
+
   cancel(sequence: number, reason: unknown): void {
     this.#proposals.cancel(sequence, reason);
   }
@@ -175,6 +181,7 @@ export class LocalApplication implements Application, ProposalSink {
 
   throwIfClosed(): void {
     if (this.#closed !== undefined) throw closedError(this.#closed.failure);
+    if (this.#isClosing) throw closedError(undefined);
   }
 
   /** A replica that may be wrong rejects reads, and also commands, whose results expose state. */
@@ -313,6 +320,12 @@ export class LocalApplication implements Application, ProposalSink {
 
   /** Does nothing, because there are no buffered events to flush when both sides share a thread. */
   onTurnEnd(): void {}
+
+  /** Rejects new calls and unsent commands. Commands that were sent may still get their results. */
+  beginClosing(): void {
+    this.#isClosing = true;
+    this.#proposals.rejectUnsent(closedError(undefined));
+  }
 
   close(failure: RslError | undefined): void {
     if (this.#closed !== undefined) return;

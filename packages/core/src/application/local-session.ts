@@ -1,6 +1,6 @@
 /** A session for local callers: it numbers their commands and sends keep-alives while idle. */
 import { ensures } from '@rsl/contracts';
-import type { CallOptions, ResultListener, SessionRelay, Session } from '../api.ts';
+import type { CallOptions, ProposeOptions, ResultListener, SessionRelay, Session } from '../api.ts';
 import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';
 import { sessionLimits } from '../sessions/session-limits.ts';
@@ -47,7 +47,7 @@ export class LocalSession<C, R> implements Session<C, R> {
     return this.#controller.signal;
   }
 
-  async propose(command: C, options: CallOptions = noOptions): Promise<R> {
+  async propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
     let sequence = 0;
     const reserve = (): SessionTag => {
       sequence = this.#reserve(1);

@@ -34,6 +34,7 @@ type Decoder = Pick<CommandCodec<unknown, unknown>, 'admitCommand' | 'decodeComm
 interface RelayedCall {
   readonly session: SessionRef;
   readonly firstSequence: number;
+  readonly isExclusive: boolean;
   readonly results: Required<ResultListener>;
   readonly options: { readonly timeoutMs?: number };
 }
@@ -54,7 +55,7 @@ export class LocalSessionRelay implements SessionRelay {
   }
 
   propose(
-    { acknowledged, firstSequence, session }: SessionCommandRange,
+    { acknowledged, firstSequence, isExclusive = false, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
     options: { readonly timeoutMs?: number } = {},
@@ -63,9 +64,11 @@ export class LocalSessionRelay implements SessionRelay {
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
     checkInteger('firstSequence', firstSequence, 1, firstSequenceMax);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
+    if (isExclusive) checkInteger('commands.length', commandCountOf(commands), 1, 1);
     this.#api.computeDeadline(options.timeoutMs); // An invalid timeout must throw.
     const sessionRef = { slot, offset, acknowledged };
-    const call = { session: sessionRef, firstSequence, results: this.#api.guard(results), options };
+    const guarded = this.#api.guard(results);
+    const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
     const { admitCommand, decodeCommand } = this.#codec;
     if ((admitCommand ?? decodeCommand) === undefined) this.#proposeRun(call, 0, commands);
     else this.#proposeAdmitted(call, commands);
@@ -91,7 +94,8 @@ export class LocalSessionRelay implements SessionRelay {
     const count = commandCountOf(run);
     if (count === 0) return;
     const { firstSequence, options, results, session } = call;
-    const tag = { session, firstSessionSequence: firstSequence + from };
+    const placement = call.isExclusive ? 'exclusive' : undefined;
+    const tag: SessionTag = { session, firstSessionSequence: firstSequence + from, placement };
     try {
       this.#api.proposeMany(run, from === 0 ? results : shifted(results, from), options, tag);
     } catch (thrown) {
@@ -120,7 +124,7 @@ export class LocalSessionRelay implements SessionRelay {
   }
 
   /** Proposes a *control* command: one that opens, keeps alive or closes a session. */
-  #proposeControl<T>(
+  async #proposeControl<T>(
     control: SessionControl,
     decode: (result: Uint8Array) => T,
     options: CallOptions,

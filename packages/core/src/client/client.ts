@@ -1,5 +1,5 @@
 /** The client: proposes commands to a group and queries it, from a process outside the group. */
-import type { CallOptions, ResultListener, ReplicaStatus } from '../api.ts';
+import type { CallOptions, ProposeOptions, ResultListener, ReplicaStatus } from '../api.ts';
 import { ProposalApi } from '../proposals/proposal-api.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
@@ -12,6 +12,7 @@ import { validateClientOptions, type ClientOptions, type QueryOptions } from './
 import { RequestDispatcher } from './request-dispatcher.ts';
 import { QueryApi } from './query-api.ts';
 import { type DiagnosticSource, nameOf, readChannel, trace } from '../diagnostics.ts';
+import { InvalidOptionError } from '../errors/errors.ts';
 import { checkCallOptions, noOptions } from '../options.ts';
 
 /**
@@ -31,7 +32,7 @@ export interface Client<C = Uint8Array, R = Uint8Array> {
    * replica rejects a resent command whose earlier copy may execute, the error is
    * RSL_OUTCOME_UNKNOWN, and its `cause` is the rejection.
    */
-  propose(command: C, options?: CallOptions): Promise<R>;
+  propose(command: C, options?: Omit<ProposeOptions, 'last'>): Promise<R>;
   /** Like `propose`, but takes encoded commands and a listener. If it throws, nothing is sent. */
   proposeMany(
     commands: readonly Uint8Array[],
@@ -124,7 +125,11 @@ class RunningClient<C, R> implements Client<C, R> {
     return this.#dispatcher.seenThrough;
   }
 
-  propose(command: C, options: CallOptions = noOptions): Promise<R> {
+  propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
+    if (options?.last === true) {
+      const reason = 'moves leadership, so it is available only on a member of the group';
+      return Promise.reject(new InvalidOptionError('last', reason));
+    }
     return this.#proposalApi.propose(command, options);
   }
 

@@ -133,10 +133,12 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
       throw new FrameError('expected one non-empty segment of session commands');
     }
+    if (header.placement === 'last') throw new FrameError('a client cannot send a last command');
     const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
     this.#updatePending(header.count);
     const { firstSequence, acknowledged } = session;
-    const range = { session: sessionIdOf(session), firstSequence, acknowledged };
+    const isExclusive = header.placement === 'exclusive';
+    const range = { session: sessionIdOf(session), firstSequence, acknowledged, isExclusive };
     const results = {
       result: (i: number, result: Uint8Array) =>
         this.#onResult(session, firstSequence + i, result, 0, result.length),

@@ -183,10 +183,23 @@ export class ReplicaConnection {
   }
 
   #onClosed(error: Error | undefined): void {
-    if (error === undefined) return this.disconnect('the other side closed the connection');
-    // The report names the address already.
-    const reason = error.message.replace(`${this.#address}: `, '');
-    this.disconnect(reason, { error, isRefusal: !this.#isUp && isOtherProtocol(error) });
+    const { clock, timings } = this.#options;
+    const wasStable = this.#isUp && clock.nowMs() - this.#upSinceMs >= timings.retryMsMin;
+    if (error === undefined) this.disconnect('the other side closed the connection');
+    else {
+      // The report names the address already.
+      const reason = error.message.replace(`${this.#address}: `, '');
+      this.disconnect(reason, { error, isRefusal: !this.#isUp && isOtherProtocol(error) });
+    }
+    if (wasStable) this.#dialAnother();
+  }
+
+  /** A replica that ends a working connection is probably restarting, while the others are up. */
+  #dialAnother(): void {
+    const { addresses, clock } = this.#options;
+    if (addresses[this.#nextIndex] === this.#address)
+      this.#nextIndex = (this.#nextIndex + 1) % addresses.length;
+    if (!this.#isClosed && addresses[this.#nextIndex] !== this.#address) this.#dial(clock.nowMs());
   }
 
   #onFrame(bytes: Uint8Array): void {

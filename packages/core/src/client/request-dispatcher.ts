@@ -5,7 +5,7 @@
  */
 import { requires } from '@rsl/contracts';
 import type { CommandList, ResultListener } from '../api.ts';
-import { checkSegment, visitCommands } from '../codec/segment.ts';
+import { checkSegment, type Placement, visitCommands } from '../codec/segment.ts';
 import {
   ClosedError,
   FrameError,
@@ -133,6 +133,10 @@ export class RequestDispatcher implements ProposalSink {
     const first = this.#proposals.add(commands, sink, deadlineMs, this.#sessionRef, nextSequence);
     this.#scheduleSend();
     return first;
+  }
+
+  place(sequence: number, placement: Placement): void {
+    this.#proposals.place(sequence, placement);
   }
 
   cancel(sequence: number, reason: unknown): void {

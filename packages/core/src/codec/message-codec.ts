@@ -1,5 +1,6 @@
 /** Encodes and decodes the messages in paxos/messages.ts; see docs/reference/wire-format.md. */
 import { FrameError } from '../errors/errors.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
 import type { Message, MessageKind, Phase1b, SlotReport } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
@@ -20,6 +21,8 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
   'pre-vote-granted': [channels.paxos, 10],
   'timeout-now': [channels.paxos, 11],
   'lease-grant': [channels.paxos, 12],
+  'transfer-request': [channels.paxos, 13],
+  'transfer-reply': [channels.paxos, 14],
   'learn-request': [channels.learning, 1],
   'learn-reply': [channels.learning, 2],
   'read-request': [channels.requests, 1],
@@ -30,6 +33,18 @@ const kindByCode = indexByWireCode(messageKinds);
 
 /** Indexed by wire code. 'lost' means that the acceptor voted, but the stored value is corrupt. */
 const slotStates = ['voted', 'decided', 'lost'] as const;
+
+/** Indexed by wire code. */
+const transferOutcomes = [
+  'leading',
+  'not-a-member',
+  'not-a-voter',
+  'no-other-voter',
+  'disconnected',
+  'unwilling',
+  'behind',
+  'timeout',
+] as const;
 
 /** Writes the fields and values of `message`. Call `out.begin` first. */
 export function writeMessage(message: Message, out: FrameWriter): void {
@@ -72,6 +87,11 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case 'pre-vote-granted':
     case 'timeout-now':
       return;
+    case 'transfer-request':
+      return fields.u16(message.to ?? 0);
+    case 'transfer-reply':
+      fields.u16(message.to ?? 0);
+      return fields.u8(transferOutcomes.indexOf(message.outcome));
     case 'learn-request':
       fields.u64(message.fromSlot);
       return fields.u32(message.bytesMax);
@@ -141,6 +161,10 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
     case 'pre-vote-granted':
     case 'timeout-now':
       return { kind, ballot: fields.ballot() };
+    case 'transfer-request':
+      return { kind, ballot: fields.ballot(), to: readTarget(fields) };
+    case 'transfer-reply':
+      return readTransferReply(fields);
     case 'learn-request':
       return { kind, fromSlot: fields.slot(), bytesMax: fields.u32() };
     case 'learn-reply': {
@@ -180,6 +204,17 @@ function readHeartbeat(fields: ByteReader): Message {
   const decidedThrough = fields.slot();
   const round = fields.u64();
   return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs: fields.u32() };
+}
+
+/** No replica has ID 0, which stands for a target that the leader chooses. */
+const readTarget = (fields: ByteReader): ReplicaId | undefined => fields.u16() || undefined;
+
+function readTransferReply(fields: ByteReader): Message {
+  const ballot = fields.ballot();
+  const to = readTarget(fields);
+  const outcome = transferOutcomes[fields.u8()];
+  if (outcome === undefined) throw new FrameError('transfer-reply has an unknown outcome');
+  return { kind: 'transfer-reply', ballot, to, outcome };
 }
 
 function readReadReply(fields: ByteReader): Message {

@@ -3,7 +3,8 @@
  * A segment is copied into a batch exactly as the origin encoded it. All fields are little-endian.
  *
  *    0  u16  origin replica ID
- *    2  u16  kind: 0 plain commands, 1 commands of one client session, 2 control commands
+ *    2  u8   kind: 0 plain commands, 1 commands of one client session, 2 control commands
+ *    3  u8   placement: 0 shared, 1 exclusive, 2 last; with 1 or 2, the command count is 1
  *    4  u32  command count
  *    8  u64  run ID: a random number that the origin picks each time it starts
  *   16  u64  the origin's sequence number for the first command
@@ -27,6 +28,18 @@ import { copyTo, put16, put32, put64, ByteReader, u32At } from './bytes.ts';
 
 const kinds = ['commands', 'session', 'control'] as const;
 
+const placements = ['shared', 'exclusive', 'last'] as const;
+
+/**
+ * Where the leader puts a segment. An `exclusive` one is alone in its batch. A `last` one is too,
+ * and the leader proposes nothing after that batch in its ballot.
+ */
+export type Placement = (typeof placements)[number];
+
+/** Reads the placement of a valid segment, without parsing the rest of its header. */
+export const placementOf = (segment: Uint8Array): Placement =>
+  placements[segment[3] as number] as Placement;
+
 /** Identifies a session by the slot of the command that opened it, and the index in that slot. */
 export interface SessionKey {
   readonly slot: Slot;
@@ -48,6 +61,8 @@ export interface SegmentFields {
   readonly session?: SegmentSession | undefined;
   /** The commands are refused if the group runs a lower application version. Defaults to 0. */
   readonly version?: number;
+  /** Defaults to `shared`. */
+  readonly placement?: Placement;
 }
 
 export interface SegmentHeader extends Required<SegmentFields> {
@@ -122,7 +137,8 @@ export class SegmentWriter {
 function writeHeader(bytes: Uint8Array, header: SegmentFields, count: number): void {
   const { session, isControl = false } = header;
   put16(bytes, 0, header.origin);
-  put16(bytes, 2, kinds.indexOf(kindOf(session, isControl)));
+  bytes[2] = kinds.indexOf(kindOf(session, isControl));
+  bytes[3] = header.placement === undefined ? 0 : placements.indexOf(header.placement);
   put32(bytes, 4, count);
   put64(bytes, 8, header.runId);
   put64(bytes, 16, header.firstSequence);
@@ -145,9 +161,13 @@ function kindOf(session: SegmentSession | undefined, isControl: boolean): (typeo
 export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
   const reader = new ByteReader(bytes, offset);
   const origin = reader.u16();
-  const kind = kinds[reader.u16()];
+  const kind = kinds[reader.u8()];
   if (kind === undefined) throw new FrameError('unknown segment kind');
+  const placement = placements[reader.u8()];
+  if (placement === undefined) throw new FrameError('unknown segment placement');
   const count = reader.u32();
+  if (placement !== 'shared' && count !== 1)
+    throw new FrameError(`a segment that is alone in its batch has ${count} commands`);
   const runId = reader.u64();
   const firstSequence = reader.u64();
   const size = reader.u32();
@@ -155,7 +175,17 @@ export function checkSegment(bytes: Uint8Array, offset = 0): SegmentHeader {
   const session = kind === 'session' ? readSession(reader, count) : undefined;
   checkCommands(reader, bytes.length - offset, size, count, segmentHeaderBytesOf({ session }));
   const isControl = kind === 'control';
-  return { origin, runId, firstSequence, isControl, session, version, count, bytes: size };
+  return {
+    origin,
+    runId,
+    firstSequence,
+    isControl,
+    session,
+    version,
+    placement,
+    count,
+    bytes: size,
+  };
 }
 
 /** Validates concatenated segments and returns their headers. Throws FrameError. */

@@ -9,7 +9,7 @@ import { sealBatch } from '../codec/batch.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import { ScratchBuffer } from '../codec/scratch-buffer.ts';
 import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
-import { encodeSegment } from '../codec/segment.ts';
+import { encodeSegment, placementOf } from '../codec/segment.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -53,6 +53,9 @@ export interface BatcherOptions {
   readonly send: SendEngineMessage;
 }
 
+/** `isLast` is true if the leader must propose nothing after `value` in its ballot. */
+type Propose = (value: Value, isLast: boolean) => void;
+
 /** One tick adds at most this much leader time, so that a stall does not expire sessions. */
 const leaderTimeStepMsMax = 500;
 /** A batch stores its segment count in 16 bits. */
@@ -66,6 +69,8 @@ export class Batcher {
   readonly #forwarded: ForwardQueue;
   /** Holds segments (encoded lists of commands) until they are copied into a batch. */
   readonly #scratch = new ScratchBuffer();
+  /** Segments that were taken in `#lastBallot`, and that an exclusive one kept out of the batch. */
+  #deferred: Uint8Array[][] = [];
   /** The ballot of the last batch created by this replica. */
   #lastBallot: Ballot = zeroBallot;
   /** Alternates, so that local and forwarded commands take turns if `batchCommandsMax` is 1. */
@@ -99,11 +104,14 @@ export class Batcher {
   }
 
   /** Proposes or forwards as many commands as possible. Called once per pass of the event loop. */
-  proposeOrForward(protocol: Protocol, propose: (value: Value) => void): void {
+  proposeOrForward(protocol: Protocol, propose: Propose): void {
     const { clock, execution, group, proposals } = this.#options;
     const { leader, role, ballot } = protocol.view;
     // After a batch executes, commands sent in lower ballots can never execute, so resend them.
     proposals.requeueFromOlderBallots(execution.highestBatchBallot);
+    // Their origins resend the deferred segments of an ended ballot, so these copies must not run.
+    if (this.#deferred.length > 0 && (role !== 'phase2' || !sameBallot(ballot, this.#lastBallot)))
+      this.#deferred = [];
     if (role !== 'phase2') {
       this.#leaderTimeMs = 0;
       this.#forwarded.setBallot(undefined);
@@ -113,9 +121,7 @@ export class Batcher {
     }
     this.#forwarded.setBallot(ballot);
     for (let { view } = protocol; view.freeSlots > 0; view = protocol.view) {
-      const value = this.#nextBatch(view);
-      if (value === undefined) return;
-      propose(value);
+      if (!this.#proposeBatch(view, propose)) return;
     }
   }
 
@@ -127,7 +133,7 @@ export class Batcher {
 
   /** True if no forwarded commands are queued or unacknowledged. */
   get isIdle(): boolean {
-    return this.#forwarded.isEmpty && this.#forwarder.isIdle;
+    return this.#forwarded.isEmpty && this.#forwarder.isIdle && this.#deferred.length === 0;
   }
 
   /**
@@ -150,23 +156,37 @@ export class Batcher {
     this.#forwarded.sendAcks(this.#options.send);
   }
 
-  #nextBatch(view: ReplicaView): Value | undefined {
+  /** Returns false if there is nothing to propose. */
+  #proposeBatch(view: ReplicaView, propose: Propose): boolean {
     const { ballot } = view;
     const { group } = this.#options;
     const timestampMs = group.timestampMs();
-    if (timestampMs === undefined || this.#isAwaitingMembers()) return undefined;
-    const segments = this.#dropOversized(this.#takeSegments(ballot));
+    if (timestampMs === undefined || this.#isAwaitingMembers()) return false;
+    const segments = this.#dropOversized(this.#nextSegments(ballot));
+    const placement = segments[0] === undefined ? 'shared' : placementOf(segments[0]);
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
     // A change that is derived from outdated settings could raise the limit of an absent member.
     if (isFirst) this.#settingsSlot = group.hasUnknownMembers ? view.proposedThrough : 0;
-    this.#addSettingsChange(view, segments);
-    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return undefined;
+    if (placement === 'shared') this.#addSettingsChange(view, segments);
+    if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return false;
     this.#lastBallot = ballot;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
-    return sealBatch(timestampMs, ballot, segments, leaderTimeMs, group.isTimeDisputed);
+    const value = sealBatch(timestampMs, ballot, segments, leaderTimeMs, group.isTimeDisputed);
+    propose(value, placement === 'last');
+    return true;
+  }
+
+  /** Returns shared segments or one exclusive segment, and defers the rest in their order. */
+  #nextSegments(ballot: Ballot): Uint8Array[] {
+    if (this.#deferred.length === 0) {
+      const segments = this.#takeSegments(ballot);
+      if (segments.every(isShared)) return segments;
+      this.#deferred = splitAtExclusive(segments);
+    }
+    return this.#deferred.shift() ?? [];
   }
 
   /** Lets a new group execute its very first command with the settings that its members support. */
@@ -238,4 +258,18 @@ export class Batcher {
       return true;
     return wakeAtMs !== undefined && wakeAtMs <= timestampMs && execution.timeMs < wakeAtMs;
   }
+}
+
+const isShared = (segment: Uint8Array): boolean => placementOf(segment) === 'shared';
+
+/** Groups the segments into batches. Copies them, as they may be views into the scratch buffer. */
+function splitAtExclusive(segments: readonly Uint8Array[]): Uint8Array[][] {
+  const batches: Uint8Array[][] = [];
+  let open: Uint8Array[] | undefined;
+  for (const segment of segments) {
+    if (open === undefined || !isShared(segment)) batches.push((open = []));
+    open.push(new Uint8Array(segment));
+    if (!isShared(segment)) open = undefined;
+  }
+  return batches;
 }

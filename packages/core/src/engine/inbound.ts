@@ -106,6 +106,7 @@ function isWrongProposer(message: Message, from: ReplicaId): boolean {
     case 'decided':
     case 'pre-vote':
     case 'timeout-now':
+    case 'transfer-reply':
       return message.ballot.proposer !== from;
     default:
       return false;

@@ -43,6 +43,7 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { foreignConfigurationOf, routeFrame } from './inbound.ts';
+import { TransferCalls } from './leadership/transfer-calls.ts';
 import { describeConnections, peerStatusOf } from './members/connection-report.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 import { checkMemberCount } from './members/member-count.ts';
@@ -95,6 +96,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #bootstrapper: Bootstrapper;
   readonly #membershipTracker: MembershipTracker;
   readonly #quiescence: Quiescence;
+  readonly #transferCalls: TransferCalls;
   readonly #suspendDetector: SuspendDetector | undefined;
   readonly #connected = new Map<ReplicaId, PeerIdentity>();
   #endpoint: Endpoint | undefined;
@@ -141,6 +143,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership, options.peers);
     this.#membershipTracker = new MembershipTracker(context);
     this.#quiescence = new Quiescence(context, timings);
+    this.#transferCalls = new TransferCalls(context, timings);
     this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
   }
 
@@ -256,6 +259,9 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   readonly #calls: EngineCalls = {
+    transfer: (call) => this.#transferCalls.add(call),
+    cancelTransfer: async (id) => this.#transferCalls.cancel(id),
+    handOver: () => this.#transferCalls.handOver(),
     bootstrap: (members, timeoutMs) =>
       this.#bootstrapper.bootstrap(members, this.#clock.nowMs() + timeoutMs),
   };
@@ -325,8 +331,7 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#rollbackDetector.onPeerConnected(peer);
     } else this.#connected.delete(peer.id);
     this.#memberMonitor.onPeer(peer.id, up);
-    if (this.#options.layers.size > 0 && this.#protocol !== undefined)
-      this.#inputs.push({ kind: 'connection', peer: peer.id, up });
+    if (this.#protocol !== undefined) this.#inputs.push({ kind: 'connection', peer: peer.id, up });
     this.#application.emit('peer', { id: peer.id, up });
   }
 
@@ -374,12 +379,13 @@ export class LocalEngine implements Engine, TransportEvents {
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
     this.#drainInputs();
+    this.#transferCalls.advance();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
       if (!this.#isLogFull()) {
-        this.#batcher.proposeOrForward(protocol, (value) => {
+        this.#batcher.proposeOrForward(protocol, (value, isLast) => {
           this.#quiescence.wake();
-          this.#step({ kind: 'propose', value });
+          this.#step({ kind: 'propose', value, isLast });
           this.#options.metrics.onProposed(protocol.view.proposedThrough);
         });
       }
@@ -404,6 +410,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#groupCommit.isIdle)
       return false;
     if (!this.#memberMonitor.isIdle || !this.#bootstrapper.isIdle) return false;
+    if (!this.#transferCalls.isIdle) return false;
     return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
@@ -503,6 +510,8 @@ export class LocalEngine implements Engine, TransportEvents {
         application.leadership.end();
         metrics.onLeadershipLost();
         return application.emit('following', { leader: effect.leader });
+      case 'transfer-reply':
+        return this.#transferCalls.onReply(effect);
       case 'alarm':
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
@@ -640,6 +649,8 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#bootstrapper.close(
       new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }),
     );
+    const cause = this.#failure;
+    this.#transferCalls.close(new ClosedError('the replica stopped during a transfer', { cause }));
     this.#application.emit('stopped', { error: this.#failure });
   }
 

@@ -204,6 +204,12 @@ export const errorCodes = {
       'that the group uses, or has a limit that is too low. Its data is intact.',
     action: 'Change the version or the option that the message names, and restart the replica.',
   },
+  RSL_TRANSFER_FAILED: {
+    class: 'TransferError',
+    outcome: 'none',
+    meaning: '`transferLeadership` or `campaign` did not make the target the leader.',
+    action: '`reason` and the message say why. After a `timeout`, check which member leads.',
+  },
   RSL_CLOCKS_DISAGREE: {
     class: 'RslError',
     outcome: 'not-executed',

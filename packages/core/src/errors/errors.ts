@@ -1,5 +1,6 @@
 /** The error classes of all packages. See codes.ts for what each code means and what to do. */
 import { inspect } from 'node:util';
+import type { TransferFailure } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { errorCodes, type Outcome, type RslErrorCode } from './codes.ts';
 
@@ -105,6 +106,19 @@ export class BootstrapError extends RslError {
   override readonly name = 'BootstrapError';
   constructor(code: 'RSL_ALREADY_BOOTSTRAPPED' | 'RSL_BOOTSTRAP_INCOMPLETE', message: string) {
     super(code, 'none', message);
+  }
+}
+
+/** Why leadership was not transferred. `outsider` means that the calling replica is no member. */
+export type TransferErrorReason = TransferFailure | 'outsider';
+
+/** `transferLeadership` or `campaign` did not make the target the leader. */
+export class TransferError extends RslError {
+  override readonly name = 'TransferError';
+  readonly reason: TransferErrorReason;
+  constructor(reason: TransferErrorReason, message: string) {
+    super('RSL_TRANSFER_FAILED', 'none', message);
+    this.reason = reason;
   }
 }
 

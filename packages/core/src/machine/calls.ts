@@ -1,22 +1,22 @@
 /** Presents the commands and queries of a machine as objects of functions. */
-import type { CallOptions, ReadLevel } from '../api.ts';
+import type { CallOptions, ProposeOptions, ReadLevel } from '../api.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
+import { callOptionNames, proposeOptionNames } from '../options.ts';
 import { checkOptionNames, type OptionNames, suggestName } from '../suggest.ts';
 import type { Invocation, QueryCallOptions } from './definition.ts';
 
 export type Invoke = (
   call: Invocation,
-  options?: QueryCallOptions & CallOptions,
+  options?: QueryCallOptions & ProposeOptions,
 ) => Promise<unknown>;
 
-const commandOptionNames: OptionNames<CallOptions> = { signal: true, timeoutMs: true };
 export const queryOptionNames: OptionNames<QueryCallOptions> = {
-  ...commandOptionNames,
+  ...callOptionNames,
   consistency: true,
 };
 
-export const checkCommandOptions = (options: CallOptions): void =>
-  checkOptionNames(options, commandOptionNames);
+export const checkCommandOptions = (options: ProposeOptions): void =>
+  checkOptionNames(options, proposeOptionNames);
 
 /** Checks the options of a query, and returns its consistency. Throws RSL_INVALID_OPTION. */
 export function readLevelOf(options: QueryCallOptions): ReadLevel {

@@ -1,5 +1,5 @@
 /** The types of a machine's definition, and of the calls that are derived from it. */
-import type { CallOptions, ReadLevel } from '../api.ts';
+import type { CallOptions, ProposeOptions, ReadLevel } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import type { Classes } from '../values/class-table.ts';
@@ -219,7 +219,7 @@ export type CommandCalls<C, V> = {
   readonly [K in keyof C]: Call<
     K extends keyof V ? (V[K] extends Schema<infer Input> ? Input : never) : ArgumentOf<C[K]>,
     ResultOf<C[K]>,
-    CallOptions
+    ProposeOptions
   >;
 };
 

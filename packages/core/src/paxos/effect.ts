@@ -3,7 +3,7 @@ import type { Ballot } from './ballot.ts';
 import type { ReadId } from './input.ts';
 import type { LogRecord } from './log-record.ts';
 import type { Membership, PeerAddress, ReplicaId } from './membership.ts';
-import type { DurableMessage, VolatileMessage } from './messages.ts';
+import type { DurableMessage, TransferReply, VolatileMessage } from './messages.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
@@ -79,5 +79,7 @@ export type Effect =
   /** The leader has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
   | { readonly kind: 'following'; readonly leader: ReplicaId | undefined }
+  /** The leader's answer to a `transfer` input that caused no change of leader. */
+  | TransferReply
   /** The protocol ignored a message that would violate safety. The engine counts and logs this. */
   | { readonly kind: 'alarm'; readonly reason: string };

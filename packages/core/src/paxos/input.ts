@@ -36,8 +36,11 @@ export type Input =
       readonly through: Slot;
       readonly leader: LeaderView | undefined;
     }
-  /** Rejected unless this replica leads and its pipeline is not full (`view.freeSlots > 0`). */
-  | { readonly kind: 'propose'; readonly value: Value }
+  /**
+   * Rejected unless this replica leads and its pipeline is not full (`view.freeSlots > 0`). With
+   * `isLast`, the leader proposes nothing more in its ballot, and transfers leadership.
+   */
+  | { readonly kind: 'propose'; readonly value: Value; readonly isLast?: boolean }
   | { readonly kind: 'read'; readonly read: ReadId }
   /** The caller has stopped waiting for this read. */
   | { readonly kind: 'cancel-read'; readonly read: ReadId }
@@ -57,6 +60,15 @@ export type Input =
   | { readonly kind: 'turn-end' }
   /** Start phase 1 immediately. This is always safe, because safety does not depend on timers. */
   | { readonly kind: 'campaign' }
+  /**
+   * Ask the leader, which may be this replica, to hand over to `to` or to a voter of its choice. On
+   * the leader, `among` limits that choice. The request may be lost or ignored, so repeat it.
+   */
+  | {
+      readonly kind: 'transfer';
+      readonly to: ReplicaId | undefined;
+      readonly among?: readonly ReplicaId[];
+    }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   | { readonly kind: 'truncate'; readonly before: Slot }

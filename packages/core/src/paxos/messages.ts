@@ -12,6 +12,7 @@
  * A replica that missed slots can send a learn-request to any other replica.
  */
 import type { Ballot } from './ballot.ts';
+import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
@@ -142,6 +143,32 @@ export interface TimeoutNow {
   readonly ballot: Ballot;
 }
 
+/** Asks the leader of `ballot` to transfer leadership to `to`, or to a voter of its choice. */
+export interface TransferRequest {
+  readonly kind: 'transfer-request';
+  readonly ballot: Ballot;
+  readonly to: ReplicaId | undefined;
+}
+
+/** Why a leader did not hand over. With `timeout`, the target may still take over. */
+export type TransferFailure =
+  | 'not-a-member'
+  | 'not-a-voter'
+  | 'no-other-voter'
+  | 'disconnected'
+  | 'unwilling'
+  | 'behind'
+  | 'timeout';
+
+/** Answers a transfer-request that caused no change of leader. */
+export interface TransferReply {
+  readonly kind: 'transfer-reply';
+  readonly ballot: Ballot;
+  readonly to: ReplicaId | undefined;
+  /** `leading` means that the sender is the requested target. */
+  readonly outcome: TransferFailure | 'leading';
+}
+
 /** Requests the decided values from `fromSlot` on. May be sent to any replica. */
 export interface LearnRequest {
   readonly kind: 'learn-request';
@@ -182,6 +209,8 @@ export type VolatileMessage =
   | PreVoteRequest
   | PreVoteGranted
   | TimeoutNow
+  | TransferRequest
+  | TransferReply
   | LearnRequest
   | LearnReply
   | ReadRequest

@@ -78,7 +78,7 @@ export class MultiPaxos implements Protocol {
     this.#readIndex = new ReadIndex(settings, this.proposer, this.executor);
     this.#decidedThroughWriter = new DecidedThroughWriter(settings, this.executor, nowMs);
     this.#logCatchUp = new LogCatchUp(settings, { ...roles, membership });
-    this.#transfer = new LeadershipTransfer(this.proposer, settings.timings.leaderStallMs);
+    this.#transfer = new LeadershipTransfer(settings, { ...roles, membership });
     this.#idleCheck = new IdleCheck({
       ...roles,
       decidedThroughWriter: this.#decidedThroughWriter,
@@ -105,7 +105,7 @@ export class MultiPaxos implements Protocol {
   }
 
   get isIdle(): boolean {
-    return this.#idleCheck.isIdle(this.#leader) && !this.#isDiskFull;
+    return this.#idleCheck.isIdle(this.#leader) && !this.#isDiskFull && this.#transfer.isIdle;
   }
 
   step(input: Input, nowMs: number): readonly Effect[] {
@@ -124,7 +124,7 @@ export class MultiPaxos implements Protocol {
       case 'message':
         return this.#onMessage(input.from, input.message, nowMs);
       case 'propose':
-        return this.#onPropose(input.value, nowMs);
+        return this.#onPropose(input, nowMs);
       case 'read':
         return this.#readIndex.add(input.read);
       case 'cancel-read':
@@ -145,6 +145,10 @@ export class MultiPaxos implements Protocol {
         return this.proposer.onTurnEnd(this.#out);
       case 'campaign':
         return this.#mayVote() ? this.#campaign(nowMs) : undefined;
+      case 'transfer':
+        return this.#onTransfer(input, nowMs);
+      case 'connection':
+        return this.#transfer.onConnection(input.peer, input.up, nowMs);
       case 'snapshot-installed':
         this.#onSnapshotInstalled(input.slot, nowMs);
         return this.executor.onSnapshotMembership(input.membership, this.#out);
@@ -155,7 +159,6 @@ export class MultiPaxos implements Protocol {
       case 'cross-config-message':
       case 'layer-message':
       case 'layer-response':
-      case 'connection':
         return;
       default:
         return unreachable(input);
@@ -177,6 +180,7 @@ export class MultiPaxos implements Protocol {
       this.#follow(undefined);
     }
     this.#emitIfRecovered();
+    this.#transfer.advance(nowMs, this.#out);
     this.#readIndex.advance(this.#leader, nowMs, this.#out);
   }
 
@@ -196,6 +200,7 @@ export class MultiPaxos implements Protocol {
   }
 
   #freeSlots(): number {
+    if (this.#transfer.pausesProposals) return 0;
     return this.#mayVote() && !this.#isDiskFull ? this.proposer.freeSlots : 0;
   }
 
@@ -228,6 +233,7 @@ export class MultiPaxos implements Protocol {
       return this.#follow(undefined);
     }
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
+    if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
     this.#transfer.onTick(this.#isDiskFull, this.#skewedMembers, nowMs, this.#out);
     this.proposer.onTick(nowMs, this.#out);
   }
@@ -255,6 +261,7 @@ export class MultiPaxos implements Protocol {
     const wasLeading = this.proposer.isLeading;
     this.#readIndex.rejectAll(this.#out);
     this.proposer.stepDown();
+    this.#transfer.onSteppedDown();
     this.#preVote.end();
     const isNewLeader = this.#leader?.id !== leader?.id;
     this.#leader = leader;
@@ -284,6 +291,11 @@ export class MultiPaxos implements Protocol {
         return;
       case 'timeout-now':
         return this.#onTimeoutNow(message.ballot, nowMs);
+      case 'transfer-request':
+        if (!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)) return;
+        return this.#transfer.onRequest({ from, to: message.to }, nowMs, this.#out);
+      case 'transfer-reply':
+        return this.#out.add(message);
       case '1a':
         return this.#on1a(from, message, nowMs);
       case '1b':
@@ -335,6 +347,22 @@ export class MultiPaxos implements Protocol {
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }
 
+  /**
+   * Only the leader can release its lease, so a replica that wants to lead asks the leader. If no
+   * leader is heard, it starts a pre-vote, which raises no ballot unless a quorum hears none too.
+   */
+  #onTransfer(request: Input & { kind: 'transfer' }, nowMs: number): void {
+    const { self } = this.#settings;
+    const { to } = request;
+    if (this.proposer.isLeading)
+      return this.#transfer.onRequest({ ...request, from: self }, nowMs, this.#out);
+    const mayCampaign = to === self && this.#mayVote() && !this.proposer.isCandidate;
+    if (mayCampaign && this.election.wouldGrantPreVote(nowMs)) return this.#startPreVote(nowMs);
+    if (this.#leader === undefined) return;
+    const { ballot, id } = this.#leader;
+    this.#out.send(id, { kind: 'transfer-request', ballot, to });
+  }
+
   /** Campaigns without a pre-vote, because the current leader requested the transfer. */
   #onTimeoutNow(ballot: Ballot, nowMs: number): void {
     const isFromLeader = this.#leader !== undefined && sameBallot(this.#leader.ballot, ballot);
@@ -369,6 +397,8 @@ export class MultiPaxos implements Protocol {
       // Retry with a higher ballot if we still have a quorum and are not transferring leadership.
       const { electionTimeoutMsMin } = this.#settings.timings;
       const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
+      // The successor's nack can overtake its 1a. Give the successor time to be elected.
+      if (this.#transfer.isInProgress(nowMs)) this.election.onSteppedDown(nowMs);
       if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);
       else this.#follow(undefined);
     } else if (this.proposer.isCandidate) {
@@ -416,9 +446,11 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.onReply(from, reply, this.#leader?.id, nowMs, this.#out);
   }
 
-  #onPropose(value: Value, nowMs: number): void {
-    if (this.#freeSlots() > 0) this.proposer.propose(value, nowMs, this.#out);
-    else this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
+  #onPropose({ isLast, value }: Input & { kind: 'propose' }, nowMs: number): void {
+    if (this.#freeSlots() === 0)
+      return this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
+    this.proposer.propose(value, nowMs, this.#out);
+    if (isLast === true) this.#transfer.endBallot(nowMs, this.#out);
   }
 
   #onSnapshotInstalled(slot: Slot, nowMs: number): void {

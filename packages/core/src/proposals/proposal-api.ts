@@ -1,8 +1,14 @@
 /** Adds promises, abort signals, deadlines and encoding on top of a `ProposalSink`. */
-import type { CallOptions, CommandList, ResultListener } from '../api.ts';
+import type { CallOptions, CommandList, ProposeOptions, ResultListener } from '../api.ts';
+import type { Placement } from '../codec/segment.ts';
 import { commandChannel, type DiagnosticSource, nameOf, trace } from '../diagnostics.ts';
 import { AbortedError } from '../errors/errors.ts';
-import { checkCallOptions, checkInteger, proposeManyOptionNames } from '../options.ts';
+import {
+  checkCallOptions,
+  checkInteger,
+  placementFor,
+  proposeManyOptionNames,
+} from '../options.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import type { CommandCodec } from '../ports/state-machine.ts';
@@ -14,10 +20,18 @@ import type { controlMarker, SessionRef } from './proposal-ring.ts';
 const defaultTimeoutMs = 10_000;
 const timeoutMsMax = 2 ** 31 - 1;
 
+/** Applies the default to a call's `timeoutMs`. Throws RSL_INVALID_OPTION. */
+export function timeoutOf(timeoutMs = defaultTimeoutMs): number {
+  checkInteger('timeoutMs', timeoutMs, 1, timeoutMsMax);
+  return timeoutMs;
+}
+
 /** The client session that commands belong to, or `controlMarker` if they manage a session. */
 export interface SessionTag {
   readonly session: SessionRef | typeof controlMarker;
   readonly firstSessionSequence?: number;
+  /** For a single command that a remote client wants alone in its slot. */
+  readonly placement?: Placement | undefined;
 }
 
 /** Accepts encoded commands and reports their results. Implemented by replicas and clients. */
@@ -30,6 +44,8 @@ export interface ProposalSink {
     session?: SessionRef | typeof controlMarker,
     firstSessionSequence?: number,
   ): number;
+  /** Keeps the command that `propose` has just returned alone in its slot. */
+  place(sequence: number, placement: Placement): void;
   cancel(sequence: number, reason: unknown): void;
 }
 
@@ -61,19 +77,19 @@ export class ProposalApi<C, R> {
     this.#startSample = startSample ?? (() => undefined);
   }
 
-  propose(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
+  propose(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
     return commandChannel.hasSubscribers
       ? this.#proposeTraced(command, options, tag)
       : this.#proposeCommand(command, options, tag);
   }
 
   /** A separate method, because its closure would make every call of `propose` allocate. */
-  #proposeTraced(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
+  #proposeTraced(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
     const message = { ...this.#source, name: nameOf(command), command };
     return trace(commandChannel, message, () => this.#proposeCommand(command, options, tag));
   }
 
-  #proposeCommand(command: C, options: CallOptions, tag?: () => SessionTag): Promise<R> {
+  #proposeCommand(command: C, options: ProposeOptions, tag?: () => SessionTag): Promise<R> {
     return this.#proposeAwaited(command, this.#codec, options, tag);
   }
 
@@ -83,6 +99,7 @@ export class ProposalApi<C, R> {
     options: CallOptions,
     tag?: () => SessionTag,
   ): Promise<T> {
+    checkCallOptions(options);
     const codec = { encodeCommand: encode, decodeResult: decode };
     return this.#proposeAwaited(undefined, codec, options, tag);
   }
@@ -91,17 +108,18 @@ export class ProposalApi<C, R> {
   #proposeAwaited<A, T>(
     command: A,
     codec: CommandCodec<A, T>,
-    options: CallOptions,
+    options: ProposeOptions,
     tag?: () => SessionTag,
   ): Promise<T> {
     return new Promise((resolve, reject) => {
-      checkCallOptions(options);
+      const placement = placementFor(options);
       const { signal, timeoutMs } = options;
       if (signal?.aborted) throw new AbortedError(signal.reason);
       const deadlineMs = this.computeDeadline(timeoutMs);
       const bytes = codec.encodeCommand(command);
       const listener = new AwaitedResult(codec, this.#startSample(1), resolve, reject);
       const sequence = this.#propose([bytes], listener, deadlineMs, tag?.());
+      if (placement !== undefined) this.#target.place(sequence, placement);
       if (signal) listener.cancelOn(signal, this.#target, sequence);
     });
   }
@@ -119,7 +137,8 @@ export class ProposalApi<C, R> {
       this.#startSample(commandCountOf(commands)),
       this.#logger,
     );
-    this.#propose(commands, listener, deadlineMs, tag);
+    const sequence = this.#propose(commands, listener, deadlineMs, tag);
+    if (tag?.placement !== undefined) this.#target.place(sequence, tag.placement);
   }
 
   /** Wraps a caller's listener, so that its exceptions are logged instead of thrown. */
@@ -135,9 +154,8 @@ export class ProposalApi<C, R> {
     this.#flush = flush;
   }
 
-  computeDeadline(timeoutMs = defaultTimeoutMs): number {
-    checkInteger('timeoutMs', timeoutMs, 1, timeoutMsMax);
-    return this.#clock.nowMs() + timeoutMs;
+  computeDeadline(timeoutMs?: number): number {
+    return this.#clock.nowMs() + timeoutOf(timeoutMs);
   }
 
   #propose(

@@ -13,6 +13,7 @@ import {
   segmentHeaderBytesOf,
   encodedCommandBytesOf,
   segmentHeaderBytesMax,
+  type Placement,
   type SegmentFields,
 } from '../codec/segment.ts';
 import {
@@ -77,6 +78,8 @@ export class ProposalQueue {
   #sentRanges: SentRange[] = [];
   /** The pending commands with an earlier copy that may have executed, or may still execute. */
   readonly #uncertain = new Set<number>();
+  /** The placement of each pending command that must be alone in its slot. */
+  readonly #placements = new Map<number, Placement>();
   /** The size of the largest command that every member can handle, once that is known. */
   #groupBytesMax: number | undefined;
   /** True if a command may be too large for some member. Nothing is sent until that is known. */
@@ -164,6 +167,12 @@ export class ProposalQueue {
     if (largest > alwaysFitsBytes && this.#groupBytesMax === undefined)
       this.#isHeld = this.#options.awaitsGroupLimit === true;
     return first;
+  }
+
+  /** Gives an unsent command a segment of its own, which tells the leader where to put it. */
+  place(sequence: number, placement: Placement): void {
+    requires(() => this.isUnsent(sequence), 'proposals-6 a command is placed before it is sent');
+    this.#placements.set(sequence, placement);
   }
 
   /** Sets the size that every member can handle, and fails the unsent commands that exceed it. */
@@ -265,7 +274,8 @@ export class ProposalQueue {
     const index = this.#ring.indexOf(sequence);
     const session = this.#ring.sessions[index];
     const version = this.#ring.versions[index] as number;
-    const plain = { origin, runId, firstSequence: sequence, version };
+    const placement = this.#placements.get(sequence) ?? 'shared';
+    const plain = { origin, runId, firstSequence: sequence, version, placement };
     if (session === undefined) return plain;
     if (session === controlMarker) return { ...plain, isControl: true };
     const { slot, offset, acknowledged } = session;
@@ -275,6 +285,9 @@ export class ProposalQueue {
 
   /** True if both commands have one version and one session, with no gap in its numbering. */
   #canShareSegment(sequence: number, from: number): boolean {
+    const placements = this.#placements;
+    if (placements.size > 0 && (placements.has(sequence) || placements.has(from)))
+      return sequence === from;
     const index = this.#ring.indexOf(sequence);
     const first = this.#ring.indexOf(from);
     const session = this.#ring.sessions[index];
@@ -418,6 +431,12 @@ export class ProposalQueue {
     }
   }
 
+  /** Fails every command that is known not to have executed. */
+  rejectUnsent(error: RslError): void {
+    for (let s = this.#head, end = this.#tail; s < end; s += 1)
+      if (this.isUnsent(s)) this.#fail(s, () => error);
+  }
+
   /** Fails every pending command because the replica has stopped. */
   failAll(cause: RslError | undefined): void {
     const reason = cause === undefined ? 'was closed' : `stopped: ${cause.message}`;
@@ -450,6 +469,7 @@ export class ProposalQueue {
     this.#pendingBytes -= this.#ring.byteLengthAt(index);
     this.#pendingCount -= 1;
     if (this.#uncertain.size > 0) this.#uncertain.delete(sequence);
+    if (this.#placements.size > 0) this.#placements.delete(sequence);
     this.#ring.commands[index] = undefined;
     this.#ring.listeners[index] = undefined;
     this.#ring.sessions[index] = undefined;

@@ -3,7 +3,7 @@
  * protocol, log and transport. "Layers" extend the protocol, for example with snapshots.
  */
 import { inspect } from 'node:util';
-import type { LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
+import type { CloseOptions, LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
 import type { RslErrorCode } from '../errors/errors.ts';
 import { defaultLimits, type Limits, type Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -272,10 +272,10 @@ export class SimProcess {
   }
 
   /** Shuts down cleanly: pending calls settle, and pending writes become durable. */
-  async close(): Promise<void> {
+  async close({ transfer = false }: CloseOptions = {}): Promise<void> {
     const { replica, startCount } = this;
     if (replica === undefined) return;
-    await replica.close();
+    await replica.close({ transfer });
     if (this.startCount !== startCount || !this.isUp) return;
     this.#markDown();
     this.#options.on.exited(this);

@@ -124,7 +124,9 @@ export class MixedGroup {
   constructor(isolation: Isolation = 'inline') {
     this.#isolation = isolation;
     onTestFinished(async () => {
-      await Promise.all([...this.replicas.values()].map((replica) => replica.close()));
+      await Promise.all(
+        [...this.replicas.values()].map((replica) => replica.close({ transfer: false })),
+      );
       this.clock.cancelTimers();
     });
   }
@@ -195,7 +197,7 @@ export class MixedGroup {
   }
 
   async stop(id: number): Promise<void> {
-    await this.replica(id).close();
+    await this.replica(id).close({ transfer: false });
     this.replicas.delete(id);
   }
 

@@ -127,6 +127,7 @@ export class HarnessReplica {
       case 'leading':
       case 'recovered':
       case 'following':
+      case 'transfer-reply':
       case 'alarm':
         this.events.push(effect);
         break;

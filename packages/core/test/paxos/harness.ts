@@ -37,6 +37,9 @@ export class PaxosHarness {
   readonly #isolated = new Set<ReplicaId>();
   /** Replicas whose writes `settle` does not sync, as if their disks had stalled. */
   readonly stalled = new Set<ReplicaId>();
+  /** Messages of these kinds go to `lost` instead of `inFlight`. */
+  readonly lostKinds = new Set<MessageKind>();
+  readonly lost: InFlightMessage[] = [];
 
   constructor(options: PaxosHarnessOptions = {}) {
     const membership = options.membership ?? group(options.replicas ?? 3);
@@ -179,7 +182,7 @@ export class PaxosHarness {
   #collectOutgoing(from: ReplicaId): void {
     for (const { to, message } of this.replica(from).outgoing.splice(0)) {
       if (this.#isolated.has(from) || this.#isolated.has(to)) continue;
-      this.inFlight.push({ from, to, message });
+      (this.lostKinds.has(message.kind) ? this.lost : this.inFlight).push({ from, to, message });
     }
   }
 }

@@ -82,13 +82,13 @@ test('the old leader does not campaign against its successor', () => {
 test('retries a failed transfer with exponential backoff (L6)', () => {
   const harness = setUpLeader();
   harness.stalled.add(1);
+  harness.lostKinds.add('timeout-now');
   const attemptTimesMs: number[] = [];
   for (let i = 0; i < 200; i += 1) {
+    const wasPaused = harness.replica(1).view.freeSlots === 0;
     harness.propose(1, `${i}`);
-    harness.nowMs += 50;
-    for (const id of [1, 2, 3]) harness.tick(id);
-    if (harness.drop('timeout-now') > 0) attemptTimesMs.push(harness.nowMs);
-    harness.settle();
+    harness.wait(50);
+    if (!wasPaused && harness.replica(1).view.freeSlots === 0) attemptTimesMs.push(harness.nowMs);
   }
   const pauses = attemptTimesMs.slice(1).map((atMs, i) => atMs - (attemptTimesMs[i] ?? 0));
   expect(attemptTimesMs.length).toBeGreaterThan(2);

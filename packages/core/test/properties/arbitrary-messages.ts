@@ -18,6 +18,7 @@ const u32 = integer(2 ** 32 - 1);
 const u64 = integer(Number.MAX_SAFE_INTEGER);
 const big64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
+const transferTarget = fc.option(fc.integer({ min: 1, max: 65_535 }), { nil: undefined });
 const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
 
 export const ballot: Arbitrary<Ballot> = fc.record({
@@ -91,6 +92,13 @@ export const message: Arbitrary<Message> = fc.oneof(
   fc.record({ kind: kind('pre-vote'), ballot }),
   fc.record({ kind: kind('pre-vote-granted'), ballot }),
   fc.record({ kind: kind('timeout-now'), ballot }),
+  fc.record({ kind: kind('transfer-request'), ballot, to: transferTarget }),
+  fc.record({
+    kind: kind('transfer-reply'),
+    ballot,
+    to: transferTarget,
+    outcome: fc.constantFrom('leading', 'not-a-member', 'unwilling', 'timeout'),
+  }),
   fc.record({ kind: kind('learn-request'), fromSlot: u64, bytesMax: u32 }),
   fc.record({
     kind: kind('learn-reply'),

@@ -20,6 +20,8 @@ const kindCodes: Record<Message['kind'], readonly [channel: number, kind: number
   'pre-vote-granted': [0, 10],
   'timeout-now': [0, 11],
   'lease-grant': [0, 12],
+  'transfer-request': [0, 13],
+  'transfer-reply': [0, 14],
   'learn-request': [1, 1],
   'learn-reply': [1, 2],
   'read-request': [2, 1],
@@ -77,6 +79,13 @@ function fieldsOf(m: Message): Buffer[] {
     case 'pre-vote-granted':
     case 'timeout-now':
       return [ballot(m.ballot)];
+    case 'transfer-request':
+      return [ballot(m.ballot), u16(m.to ?? 0)];
+    case 'transfer-reply': {
+      const outcomes =
+        'leading not-a-member not-a-voter no-other-voter disconnected unwilling behind timeout';
+      return [ballot(m.ballot), u16(m.to ?? 0), u8(outcomes.split(' ').indexOf(m.outcome))];
+    }
     case 'learn-request':
       return [u64(m.fromSlot), u32(m.bytesMax)];
     case 'learn-reply': {

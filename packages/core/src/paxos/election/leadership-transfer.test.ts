@@ -1,10 +1,11 @@
 /** Tests when a leader transfers leadership, and to which follower. */
 import { expect, test } from 'vitest';
-import { ballot, sentMessagesOf } from '../../../test/paxos/fixture.ts';
+import { ballot, group, settingsOf } from '../../../test/paxos/fixture.ts';
 import type { ReplicaId } from '../membership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import { Outbox } from '../outbox.ts';
 import { FollowerProgress } from '../follower-progress.ts';
+import type { Learner } from '../learner.ts';
 import type { Proposer } from '../proposer.ts';
 
 const stallMs = 1_000;
@@ -24,31 +25,36 @@ function createFixture(
   ownSinceMs = 0,
   learnedAtMs = Infinity,
 ) {
+  let targets: ReplicaId[] = [];
   const leader = {
     ballot: ownBallot,
     base: 6,
     learnStalledMs: (nowMs: number) => nowMs - learnedAtMs,
     localLogStalledMs: (nowMs: number) => nowMs - ownSinceMs,
     transferCandidates: () => [...followers],
+    progressOf: (id: ReplicaId) => void targets.push(id),
+    sendHeartbeat: () => {},
   };
-  const transfer = new LeadershipTransfer(leader as unknown as Proposer, stallMs);
+  const transfer = new LeadershipTransfer(settingsOf(1, { timings: { leaderStallMs: stallMs } }), {
+    proposer: leader as unknown as Proposer,
+    learner: { dispatchedThrough: 5 } as Learner,
+    membership: group(3),
+  });
+  /** Ticks, and returns the candidates of the attempt that this starts. The attempt then fails. */
   const targetsAt = (nowMs: number, isDiskFull = false): readonly ReplicaId[] => {
     const out = new Outbox();
+    targets = [];
     transfer.onTick(isDiskFull, [], nowMs, out);
-    const effects = out.drain();
-    return [2, 3].filter((id) =>
-      sentMessagesOf(effects, id).some(({ kind }) => kind === 'timeout-now'),
-    );
+    transfer.advance(nowMs, out);
+    return targets;
   };
-  return { transfer, targetsAt };
+  return { targetsAt };
 }
 
 test('transfers only after the leader’s log has stalled for longer than the limit', () => {
-  const { transfer, targetsAt } = createFixture([createFollower(2)]);
+  const { targetsAt } = createFixture([createFollower(2)]);
   expect(targetsAt(stallMs)).toEqual([]);
-  expect(transfer.isInProgress(stallMs)).toBe(false);
   expect(targetsAt(stallMs + 1)).toEqual([2]);
-  expect(transfer.isInProgress(stallMs + 2)).toBe(true);
 });
 
 test('transfers immediately when the disk is full', () => {

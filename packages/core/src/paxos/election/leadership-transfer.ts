@@ -1,42 +1,158 @@
 /**
- * Transfers leadership to a healthier member when the leader's log is stalled or full, when its
- * clock is skewed, or when it cannot learn the decided slots below `base`, the first slot that it
- * proposes in. The leader keeps leading in case the transfer fails, but does not campaign against
- * its successor.
+ * Decides when a leader transfers its leadership, and runs one `TransferAttempt` at a time. A
+ * transfer begins at a member's request, or after a value that must be the last of the ballot. It
+ * also begins when the leader's log is stalled or full, when its clock is skewed, or when it cannot
+ * learn the decided slots below `base`, the first slot that it proposes in.
  */
-import { ensures } from '@rsl/contracts';
-import type { ReplicaId } from '../membership.ts';
+import { ensures, requires } from '@rsl/contracts';
+import type { FollowerProgress } from '../follower-progress.ts';
+import type { Learner } from '../learner.ts';
+import { type Membership, peerIdsOf, type ReplicaId, votersOf } from '../membership.ts';
+import type { TransferFailure, TransferReply } from '../messages.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Proposer } from '../proposer.ts';
+import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
+import { TransferAttempt, type TransferAttemptContext } from './transfer-attempt.ts';
 
 const backoffMsMax = 60_000;
 
+export interface LeadershipTransferContext {
+  readonly proposer: Proposer;
+  readonly learner: Learner;
+  readonly membership: Membership;
+}
+
+interface RunningTransfer {
+  readonly attempt: TransferAttempt;
+  /** The requested target, or undefined if the leader may choose. */
+  readonly to: ReplicaId | undefined;
+  /** The members to notify if the attempt fails. */
+  readonly requesters: Set<ReplicaId>;
+}
+
 export class LeadershipTransfer {
+  readonly #settings: PaxosSettings;
+  readonly #membership: Membership;
   readonly #proposer: Proposer;
+  readonly #attemptContext: TransferAttemptContext;
+  readonly #otherVoters: readonly ReplicaId[];
   readonly #stallMsMax: number;
-  /** The minimum time between transfer attempts, doubled after each one. */
+  readonly #disconnected = new Set<ReplicaId>();
+  readonly #reconnectedAtMs = new Map<ReplicaId, number>();
+  #skewed: readonly ReplicaId[] = [];
+  #isDiskFull = false;
+  /** The minimum time between the leader's own attempts, doubled after each one. */
   #backoffMs: number;
   #attemptedAtMs = -Infinity;
+  #running: RunningTransfer | undefined;
+  /** When an attempt last failed after it had paused the proposals of this ballot. */
+  #resumedAtMs = -Infinity;
+  /** True if the leader must propose nothing more in this ballot. */
+  #isBallotEnded = false;
 
-  constructor(proposer: Proposer, stallMsMax: number) {
+  constructor(settings: PaxosSettings, context: LeadershipTransferContext) {
+    const { learner, membership, proposer } = context;
+    const { lease, self, timings } = settings;
+    this.#settings = settings;
+    this.#membership = membership;
     this.#proposer = proposer;
-    this.#stallMsMax = stallMsMax;
-    this.#backoffMs = stallMsMax;
+    this.#otherVoters = peerIdsOf(votersOf(membership), self);
+    this.#stallMsMax = timings.leaderStallMs;
+    this.#backoffMs = timings.leaderStallMs;
+    this.#attemptContext = {
+      proposer,
+      learner,
+      timings,
+      isDisconnected: (id) => this.#disconnected.has(id),
+      canCampaign: (id, nowMs) =>
+        nowMs - (this.#reconnectedAtMs.get(id) ?? -Infinity) >= (lease?.durationMs ?? 0),
+      rank: (followers, nowMs) => this.#rank(followers, nowMs),
+    };
   }
 
-  /** True for a while after an attempt. A higher ballot then probably belongs to the successor. */
+  get isIdle(): boolean {
+    return this.#running === undefined && !this.#isBallotEnded;
+  }
+
+  get pausesProposals(): boolean {
+    return this.#isBallotEnded || this.#running?.attempt.pausesProposals === true;
+  }
+
+  /** True if the ballot has ended without a successor, so that the leader must start a new one. */
+  get needsNewBallot(): boolean {
+    return this.#isBallotEnded && this.#running === undefined && this.#isAllDecided;
+  }
+
+  get #isAllDecided(): boolean {
+    return this.#attemptContext.learner.dispatchedThrough >= this.#proposer.proposedThrough;
+  }
+
+  /** True during and soon after a handover. A higher ballot then probably is the successor's. */
   isInProgress(nowMs: number): boolean {
-    return nowMs - this.#attemptedAtMs < this.#backoffMs;
+    if (this.#running?.attempt.hasRelinquishedLease === true) return true;
+    return nowMs - this.#resumedAtMs < this.#stallMsMax;
+  }
+
+  /** Called when the replica stops leading in its ballot, which is also how a transfer succeeds. */
+  onSteppedDown(): void {
+    this.#running = undefined;
+    this.#resumedAtMs = -Infinity;
+    this.#isBallotEnded = false;
+  }
+
+  onConnection(peer: ReplicaId, isUp: boolean, nowMs: number): void {
+    if (!this.#otherVoters.includes(peer)) return;
+    if (!isUp) this.#disconnected.add(peer);
+    else if (this.#disconnected.delete(peer)) this.#reconnectedAtMs.set(peer, nowMs);
+  }
+
+  /**
+   * Handles the request of member `from` to make `to`, or else one of `among`, the leader. Ignores
+   * a request that must wait, because the requester repeats it.
+   */
+  onRequest(
+    request: { from: ReplicaId; to: ReplicaId | undefined; among?: readonly ReplicaId[] },
+    nowMs: number,
+    out: Outbox,
+  ): void {
+    const { from, to, among = this.#otherVoters } = request;
+    const candidates = this.#otherVoters.filter((id) => (to ?? id) === id && among.includes(id));
+    if (candidates.length === 0) return this.#reply(from, to, this.#outcomeWithoutAttempt(to), out);
+    if (this.#isBallotEnded) return;
+    const running = this.#running;
+    // A probe for a lagging target is repeated for long, and must not hold up a leader's shutdown.
+    const mayReplace = to === undefined && running?.to !== undefined && !this.pausesProposals;
+    if (running === undefined || mayReplace) {
+      // Between two failed attempts, commands get as much time as one attempt may pause them.
+      if (nowMs - this.#resumedAtMs < this.#settings.timings.electionTimeoutMsMin) return;
+      this.#begin(to, candidates, nowMs, out);
+    }
+    if (this.#running?.to === to) this.#running?.requesters.add(from);
+  }
+
+  #outcomeWithoutAttempt(to: ReplicaId | undefined): TransferReply['outcome'] {
+    if (to === undefined) return 'no-other-voter';
+    if (to === this.#settings.self) return 'leading';
+    return this.#membership.members.some(({ id }) => id === to) ? 'not-a-voter' : 'not-a-member';
+  }
+
+  /** Called after the leader has proposed a value that must be the last one of its ballot. */
+  endBallot(nowMs: number, out: Outbox): void {
+    this.#isBallotEnded = true;
+    if (this.#otherVoters.length > 0) this.#begin(undefined, this.#otherVoters, nowMs, out);
   }
 
   /** Called on the leader only. `skewed` lists the members whose clocks disagree with a quorum. */
   onTick(isDiskFull: boolean, skewed: readonly ReplicaId[], nowMs: number, out: Outbox): void {
+    this.#isDiskFull = isDiskFull;
+    this.#skewed = skewed;
+    if (this.#running !== undefined) return this.#running.attempt.onTick(nowMs, out);
     const isLogStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMsMax;
     const cannotLearn = this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;
     const cannotWork = isLogStalled || isDiskFull || cannotLearn;
     if (!cannotWork && !skewed.includes(this.#proposer.ballot.proposer)) return;
-    if (this.isInProgress(nowMs)) return;
+    if (nowMs - this.#attemptedAtMs < this.#backoffMs) return;
     const candidates = this.#rankCandidates(cannotLearn ? this.#proposer.base - 1 : 0, nowMs);
     // A leader with a skewed clock still uses the quorum's time, so it is better than no progress.
     const nextLeader =
@@ -45,20 +161,79 @@ export class LeadershipTransfer {
     if (this.#attemptedAtMs > -Infinity)
       this.#backoffMs = Math.min(backoffMsMax, 2 * this.#backoffMs);
     this.#attemptedAtMs = nowMs;
-    // Give up the lease first: followers stop honoring it once they receive the next leader's 1a.
-    this.#proposer.reads?.lease.relinquish();
-    out.send(nextLeader, { kind: 'timeout-now', ballot: this.#proposer.ballot });
-    ensures(() => this.isInProgress(nowMs), 'transfer-1 one transfer runs at a time (L6)');
+    this.#begin(nextLeader, [nextLeader], nowMs, out);
   }
 
-  /** Lists the voters that have disk space and executed `executedThroughMin`, fastest first. */
+  /** Called after every input. */
+  advance(nowMs: number, out: Outbox): void {
+    const running = this.#running;
+    const failure = running?.attempt.advance(nowMs, out);
+    if (running !== undefined && failure !== undefined) this.#fail(running, failure, nowMs, out);
+  }
+
+  #begin(
+    to: ReplicaId | undefined,
+    candidates: readonly ReplicaId[],
+    nowMs: number,
+    out: Outbox,
+  ): void {
+    requires(
+      () => this.#running?.attempt.pausesProposals !== true,
+      'transfer-1 one transfer runs at a time (L6)',
+    );
+    const attempt = new TransferAttempt(this.#attemptContext, candidates, nowMs, out);
+    this.#running = { attempt, to, requesters: new Set() };
+  }
+
+  #fail(running: RunningTransfer, failure: TransferFailure, nowMs: number, out: Outbox): void {
+    const { attempt, requesters, to } = running;
+    this.#running = undefined;
+    if (attempt.pausesProposals) this.#resumedAtMs = nowMs;
+    if (attempt.hasRelinquishedLease && this.#canRegainLease(nowMs)) this.#isBallotEnded = true;
+    for (const requester of requesters) this.#reply(requester, to, failure, out);
+    ensures(
+      () => !this.pausesProposals || this.#isBallotEnded,
+      'transfer-3 after a failed transfer the leader resumes or starts a new ballot (L4)',
+    );
+  }
+
+  /** Only a new ballot can hold a lease again. It is worth starting if it will succeed at once. */
+  #canRegainLease(nowMs: number): boolean {
+    const { lease, timings } = this.#settings;
+    if (lease === undefined || this.#isDiskFull || !this.#isAllDecided) return false;
+    const hasQuorum = this.#proposer.hasQuorum(timings.electionTimeoutMsMin / 2, nowMs);
+    return hasQuorum && this.#proposer.localLogStalledMs(nowMs) === 0;
+  }
+
+  #reply(
+    requester: ReplicaId,
+    to: ReplicaId | undefined,
+    outcome: TransferReply['outcome'],
+    out: Outbox,
+  ): void {
+    const reply = { kind: 'transfer-reply', ballot: this.#proposer.ballot, to, outcome } as const;
+    if (requester === this.#settings.self) out.add(reply);
+    else out.send(requester, reply);
+  }
+
+  /** Lists the voters that have disk space and executed `executedThroughMin`, best first. */
   #rankCandidates(executedThroughMin: Slot, nowMs: number): ReplicaId[] {
     const eligible = this.#proposer
       .transferCandidates(nowMs)
       .filter(({ executedThrough }) => executedThrough >= executedThroughMin)
-      .map((progress) => ({ progress, ms: progress.ackStalledMs(nowMs) }))
-      .filter(({ progress, ms }) => !progress.isDiskFull && ms < this.#stallMsMax / 2);
-    eligible.sort((a, b) => a.ms - b.ms || b.progress.acceptedThrough - a.progress.acceptedThrough);
-    return eligible.map(({ progress }) => progress.id);
+      .filter((follower) => !follower.isDiskFull)
+      .filter((follower) => follower.ackStalledMs(nowMs) < this.#stallMsMax / 2);
+    return this.#rank(eligible, nowMs).map(({ id }) => id);
+  }
+
+  /** Prefers a correct clock, then the shortest wait for a vote, then the highest watermark. */
+  #rank(followers: readonly FollowerProgress[], nowMs: number): FollowerProgress[] {
+    const skewOf = ({ id }: FollowerProgress): number => Number(this.#skewed.includes(id));
+    return followers.toSorted(
+      (a, b) =>
+        skewOf(a) - skewOf(b) ||
+        a.ackStalledMs(nowMs) - b.ackStalledMs(nowMs) ||
+        b.acceptedThrough - a.acceptedThrough,
+    );
   }
 }

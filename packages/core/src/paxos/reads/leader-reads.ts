@@ -133,6 +133,11 @@ export class LeaderReads {
     return selfCount + others.filter((m) => (this.#lastRepliedRound.get(m) ?? -1) >= round).length;
   }
 
+  /** True if `id` has replied to heartbeat `round` or a later one. */
+  hasReplied(id: ReplicaId, round: number): boolean {
+    return (this.#lastRepliedRound.get(id) ?? 0) >= round;
+  }
+
   lastContactMs(id: ReplicaId): number {
     return this.#contactMs.get(id) ?? -Infinity;
   }

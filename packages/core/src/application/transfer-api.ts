@@ -1,0 +1,81 @@
+/** Implements `transferLeadership` and `campaign`: checks their arguments and words their errors. */
+import type { CallOptions } from '../api.ts';
+import type { Engine, TransferCall } from '../boundary.ts';
+import { AbortedError, TransferError, type TransferErrorReason } from '../errors/errors.ts';
+import { checkCallOptions, checkInteger } from '../options.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
+import { timeoutOf } from '../proposals/proposal-api.ts';
+import { unreachable } from '../unreachable.ts';
+import type { LocalApplication } from './local-application.ts';
+
+export class TransferApi {
+  readonly #application: LocalApplication;
+  readonly #engine: Engine;
+  #lastCallId = 0;
+
+  constructor(application: LocalApplication, engine: Engine) {
+    this.#application = application;
+    this.#engine = engine;
+  }
+
+  async run(
+    goal: TransferCall['goal'],
+    to: ReplicaId | undefined,
+    options: CallOptions,
+  ): Promise<ReplicaId> {
+    if (to !== undefined) checkInteger('to', to, 1, 65_535);
+    checkCallOptions(options);
+    const { signal } = options;
+    const timeoutMs = timeoutOf(options.timeoutMs);
+    this.#application.throwIfClosed();
+    if (signal?.aborted) throw new AbortedError(signal.reason);
+    const id = (this.#lastCallId += 1);
+    // The cancellation fails only if the engine has stopped, which also ends the call.
+    const cancel = (): void => void this.#engine.call('cancelTransfer', id).catch(() => {});
+    signal?.addEventListener('abort', cancel, { once: true });
+    try {
+      const outcome = await this.#engine.call('transfer', { id, goal, to, timeoutMs });
+      if ('leader' in outcome) return outcome.leader;
+      if (signal?.aborted) throw new AbortedError(signal.reason);
+      const target = to === undefined ? 'another member' : `member ${to}`;
+      const problem = this.#explain(outcome.failure, to === undefined);
+      throw new TransferError(outcome.failure, `cannot make ${target} the leader: ${problem}`);
+    } finally {
+      signal?.removeEventListener('abort', cancel);
+    }
+  }
+
+  #explain(reason: TransferErrorReason, isAnyVoter: boolean): string {
+    switch (reason) {
+      case 'not-a-member':
+        return `the group has no such member; its members are ${this.#memberIds}`;
+      case 'not-a-voter':
+        return 'it is an observer; promote it to a voter first';
+      case 'no-other-voter':
+        return 'the leader is the only voter; add a voter first';
+      case 'outsider':
+        return `this replica is not a member; make the call on one of ${this.#memberIds}`;
+      case 'disconnected':
+        return isAnyVoter
+          ? 'no other voter is connected to the leader and answers it; check that they run'
+          : 'it is not connected to the leader or does not answer; check that it runs and votes';
+      case 'unwilling': {
+        const causes = 'vetoes leading, is closing or has a full disk';
+        return `${isAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;
+      }
+      case 'behind':
+        return `${isAnyVoter ? 'no voter caught' : 'it did not catch'} up in time; retry later`;
+      case 'timeout': {
+        const advice = 'the transfer timed out but may still happen; check the leader and retry';
+        return `${advice}. ${this.#engine.describeConnections()}`;
+      }
+      default:
+        return unreachable(reason);
+    }
+  }
+
+  get #memberIds(): string {
+    const { members } = this.#engine.status();
+    return members.map(({ id }) => id).join(', ');
+  }
+}

@@ -1,0 +1,168 @@
+/**
+ * Runs the calls that move leadership: `transferLeadership`, `campaign`, and the handover before a
+ * replica closes. The protocol forgets a request when the leader or the configuration changes, and
+ * a request can be lost, so each call repeats its request until it has an outcome.
+ */
+import type { TransferCall, TransferOutcome } from '../../boundary.ts';
+import { OverloadedError } from '../../errors/errors.ts';
+import type { Timings } from '../../limits.ts';
+import { type Ballot, type LeaderView, sameBallot } from '../../paxos/ballot.ts';
+import { memberOf, type ReplicaId } from '../../paxos/membership.ts';
+import type { TransferFailure, TransferReply } from '../../paxos/messages.ts';
+import type { ReplicaView } from '../../paxos/protocol.ts';
+import { Quorum } from '../../paxos/quorum.ts';
+import type { EngineContext } from '../engine-context.ts';
+
+export type TransferCallsContext = Pick<
+  EngineContext,
+  'clock' | 'connectedPeers' | 'protocol' | 'pushInput' | 'self'
+>;
+
+interface PendingCall {
+  readonly goal: TransferCall['goal'] | 'close';
+  readonly to: ReplicaId | undefined;
+  readonly startedAtMs: number;
+  readonly deadlineMs: number;
+  readonly resolve: (outcome: TransferOutcome) => void;
+  readonly reject: (error: Error) => void;
+  /** The first leader that the call saw. */
+  firstLeader: LeaderView | undefined;
+  /** The ballot of the leader that was last asked, and when. */
+  askedBallot: Ballot | undefined;
+  askedAtMs: number;
+  /** The last failure after which the call tried again. */
+  failure: TransferFailure | undefined;
+}
+
+const callsMax = 1_024;
+/** The application numbers its calls from 1. */
+const closeCallId = 0;
+/** A closing replica waits for a successor for two election timeouts, but at most this long. */
+const closeMsMax = 1_000;
+
+/** The failures after which a call tries again until its deadline. */
+const retriedFailures: Readonly<Record<PendingCall['goal'], readonly TransferFailure[]>> = {
+  transfer: ['behind'],
+  campaign: ['behind', 'disconnected', 'timeout'],
+  close: [],
+};
+
+export class TransferCalls {
+  readonly #context: TransferCallsContext;
+  readonly #timings: Timings;
+  readonly #calls = new Map<number, PendingCall>();
+  #handover: Promise<TransferOutcome> | undefined;
+  #closedError: Error | undefined;
+
+  constructor(context: TransferCallsContext, timings: Timings) {
+    this.#context = context;
+    this.#timings = timings;
+  }
+
+  get isIdle(): boolean {
+    return this.#calls.size === 0;
+  }
+
+  add({ goal, id, timeoutMs, to }: TransferCall): Promise<TransferOutcome> {
+    if (this.#calls.size < callsMax) return this.#add(id, goal, to, timeoutMs);
+    const problem = `too many pending leadership transfers (${callsMax}); wait for one to finish`;
+    return Promise.reject(new OverloadedError('pendingTransfersMax', problem));
+  }
+
+  /** Resolves once another replica leads, or once it is clear that none will take over soon. */
+  handOver(): Promise<TransferOutcome> {
+    const timeoutMs = Math.min(closeMsMax, 2 * this.#timings.electionTimeoutMsMin);
+    return (this.#handover ??= this.#add(closeCallId, 'close', undefined, timeoutMs));
+  }
+
+  /** Stops repeating the call's request. An attempt that the leader has begun may still succeed. */
+  cancel(id: number): void {
+    this.#settle(id, { failure: 'timeout' });
+  }
+
+  /** Called in each pass of the engine's loop, after the protocol has handled the inputs. */
+  advance(): void {
+    if (this.#calls.size === 0) return;
+    const nowMs = this.#context.clock.nowMs();
+    const view = this.#context.protocol()?.view;
+    for (const [id, call] of this.#calls) {
+      call.firstLeader ??= view?.leader;
+      const outcome = view && this.#outcomeOf(call, view, nowMs);
+      if (outcome !== undefined) this.#settle(id, outcome);
+      else if (nowMs >= call.deadlineMs) this.#settle(id, { failure: call.failure ?? 'timeout' });
+      else if (view !== undefined) this.#requestIfDue(call, view.leader?.ballot, nowMs);
+    }
+  }
+
+  onReply({ ballot, outcome, to }: TransferReply): void {
+    for (const [id, call] of this.#calls) {
+      const wasAsked = call.askedBallot !== undefined && sameBallot(call.askedBallot, ballot);
+      if (!wasAsked || call.to !== to) continue;
+      if (outcome === 'leading') this.#settle(id, { leader: ballot.proposer });
+      else if (retriedFailures[call.goal].includes(outcome)) call.failure = outcome;
+      else this.#settle(id, { failure: outcome });
+    }
+  }
+
+  close(error: Error): void {
+    this.#closedError = error;
+    for (const { reject } of this.#calls.values()) reject(error);
+    this.#calls.clear();
+  }
+
+  #add(
+    id: number,
+    goal: PendingCall['goal'],
+    to: ReplicaId | undefined,
+    timeoutMs: number,
+  ): Promise<TransferOutcome> {
+    if (this.#closedError !== undefined) return Promise.reject(this.#closedError);
+    const startedAtMs = this.#context.clock.nowMs();
+    const deadlineMs = startedAtMs + timeoutMs;
+    const firstLeader = this.#context.protocol()?.view.leader;
+    const progress = { askedBallot: undefined, askedAtMs: -Infinity, failure: undefined };
+    return new Promise((resolve, reject) => {
+      const call = { goal, to, startedAtMs, deadlineMs, firstLeader, resolve, reject };
+      this.#calls.set(id, { ...call, ...progress });
+    });
+  }
+
+  #outcomeOf(call: PendingCall, view: ReplicaView, nowMs: number): TransferOutcome | undefined {
+    const { leader, membership } = view;
+    const { self } = this.#context;
+    if (leader !== undefined && this.#isWanted(leader, call)) return { leader: leader.id };
+    if (call.goal === 'close' && !this.#mayFindSuccessor(call, view))
+      return { failure: 'disconnected' };
+    // A replica that has just been added needs a moment to learn that it is a member.
+    const isOverdue = nowMs - call.startedAtMs >= this.#timings.electionTimeoutMsMin;
+    if (isOverdue && !memberOf(membership, self.id, self.store)) return { failure: 'outsider' };
+    return undefined;
+  }
+
+  /** The first leader may be long dead, so it counts only if it confirms that it leads. */
+  #isWanted(leader: LeaderView, { firstLeader = leader, goal, to }: PendingCall): boolean {
+    if (goal === 'close') return leader.id !== this.#context.self.id;
+    if (to === undefined) return leader.id !== firstLeader.id;
+    return leader.id === to && !sameBallot(leader.ballot, firstLeader.ballot);
+  }
+
+  #mayFindSuccessor({ askedAtMs }: PendingCall, { membership, role }: ReplicaView): boolean {
+    if (askedAtMs === -Infinity && role !== 'phase1' && role !== 'phase2') return false;
+    const connected = [this.#context.self, ...this.#context.connectedPeers()];
+    return new Quorum(membership).isMetBy(new Set(connected.map(({ id }) => id)));
+  }
+
+  #requestIfDue(call: PendingCall, ballot: Ballot | undefined, nowMs: number): void {
+    const { askedBallot } = call;
+    const isNewLeader = ballot !== undefined && !(askedBallot && sameBallot(askedBallot, ballot));
+    if (!isNewLeader && nowMs - call.askedAtMs < this.#timings.heartbeatMs) return;
+    call.askedBallot = ballot ?? askedBallot;
+    call.askedAtMs = nowMs;
+    this.#context.pushInput({ kind: 'transfer', to: call.to });
+  }
+
+  #settle(id: number, outcome: TransferOutcome): void {
+    this.#calls.get(id)?.resolve(outcome);
+    this.#calls.delete(id);
+  }
+}

@@ -1,0 +1,150 @@
+/**
+ * One attempt by a leader to hand over to another voter. The attempt has three stages:
+ *
+ * 1. Probe. The leader keeps proposing until a candidate has answered a new heartbeat and holds
+ *    what was decided when the attempt began. A dead or lagging candidate thus pauses no command.
+ * 2. Drain. The leader takes no new slots until its proposals are decided and the target has them.
+ * 3. Hand over. The leader gives up its lease and sends `timeout-now`.
+ *
+ * The probe may take one election timeout, and the other two stages together another.
+ */
+import { ensures } from '@rsl/contracts';
+import type { Timings } from '../../limits.ts';
+import type { FollowerProgress } from '../follower-progress.ts';
+import type { Learner } from '../learner.ts';
+import type { ReplicaId } from '../membership.ts';
+import type { TransferFailure } from '../messages.ts';
+import type { Outbox } from '../outbox.ts';
+import type { Proposer } from '../proposer.ts';
+import type { Slot } from '../slot.ts';
+
+export interface TransferAttemptContext {
+  readonly proposer: Proposer;
+  readonly learner: Learner;
+  readonly timings: Timings;
+  isDisconnected(id: ReplicaId): boolean;
+  /** False while the member may still be bound by a lease that it granted before a restart. */
+  canCampaign(id: ReplicaId, nowMs: number): boolean;
+  /** Sorts followers by how well they would lead, best first. */
+  rank(followers: readonly FollowerProgress[], nowMs: number): readonly FollowerProgress[];
+}
+
+export class TransferAttempt {
+  readonly #context: TransferAttemptContext;
+  readonly #candidates: readonly FollowerProgress[];
+  readonly #startedAtMs: number;
+  /** The round of the attempt's first heartbeat. Replies to earlier rounds may be outdated. */
+  readonly #round: number;
+  /** A candidate must have accepted and executed this slot before the leader pauses for it. */
+  readonly #requiredThrough: Slot;
+  #target: FollowerProgress | undefined;
+  #pausedAtMs: number | undefined;
+  /** When the current target was last sent `timeout-now`. */
+  #sentAtMs: number | undefined;
+  #hasRelinquishedLease = false;
+
+  constructor(
+    context: TransferAttemptContext,
+    candidates: readonly ReplicaId[],
+    nowMs: number,
+    out: Outbox,
+  ) {
+    const { learner, proposer } = context;
+    this.#context = context;
+    this.#candidates = candidates.flatMap((id) => proposer.progressOf(id) ?? []);
+    this.#startedAtMs = nowMs;
+    this.#requiredThrough = Math.max(learner.dispatchedThrough, proposer.base - 1);
+    proposer.sendHeartbeat(nowMs, out);
+    this.#round = proposer.reads?.round ?? 0;
+  }
+
+  /** True from the second stage on. */
+  get pausesProposals(): boolean {
+    return this.#pausedAtMs !== undefined;
+  }
+
+  /** True if `timeout-now` was sent, so that a target may campaign even after a failure. */
+  get hasRelinquishedLease(): boolean {
+    return this.#hasRelinquishedLease;
+  }
+
+  /** Followers report their progress only in replies to heartbeats, so send one on every tick. */
+  onTick(nowMs: number, out: Outbox): void {
+    if (this.#sentAtMs === undefined) this.#context.proposer.sendHeartbeat(nowMs, out);
+  }
+
+  /** Called after every input. Returns the reason if the attempt has failed. */
+  advance(nowMs: number, out: Outbox): TransferFailure | undefined {
+    const { electionTimeoutMsMin, heartbeatMs } = this.#context.timings;
+    if (this.#target === undefined || this.#obstacleOf(this.#target) !== undefined) {
+      this.#sentAtMs = undefined;
+      this.#target = this.#chooseTarget(nowMs);
+    }
+    if (this.#target === undefined) return this.#probeFailure(nowMs);
+    this.#pausedAtMs ??= nowMs;
+    const pausedMs = nowMs - this.#pausedAtMs;
+    if (pausedMs >= electionTimeoutMsMin) return 'timeout';
+    const isDue = nowMs - (this.#sentAtMs ?? -Infinity) >= heartbeatMs;
+    if (isDue && this.#isDrained(this.#target, pausedMs)) this.#handOver(this.#target, nowMs, out);
+    return undefined;
+  }
+
+  /** Waits up to one heartbeat interval for the best candidate, and then takes any that is ready. */
+  #chooseTarget(nowMs: number): FollowerProgress | undefined {
+    const { rank, timings } = this.#context;
+    const viable = this.#candidates.filter((follower) => this.#obstacleOf(follower) === undefined);
+    const isPatient = nowMs - this.#startedAtMs < timings.heartbeatMs;
+    const choices = rank(viable, nowMs).slice(0, isPatient ? 1 : undefined);
+    return choices.find((follower) => this.#isReady(follower, nowMs));
+  }
+
+  #probeFailure(nowMs: number): TransferFailure | undefined {
+    const obstacles = this.#candidates.map((follower) => this.#obstacleOf(follower));
+    if (!obstacles.includes(undefined))
+      return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';
+    if (nowMs - this.#startedAtMs < this.#context.timings.electionTimeoutMsMin) return undefined;
+    const isAnyBehind = this.#candidates.some(
+      (follower, i) => obstacles[i] === undefined && this.#hasAnswered(follower),
+    );
+    return isAnyBehind ? 'behind' : 'disconnected';
+  }
+
+  #obstacleOf(follower: FollowerProgress): TransferFailure | undefined {
+    if (this.#context.isDisconnected(follower.id)) return 'disconnected';
+    return this.#hasAnswered(follower) && follower.isDiskFull ? 'unwilling' : undefined;
+  }
+
+  #hasAnswered({ id }: FollowerProgress): boolean {
+    return this.#context.proposer.reads?.hasReplied(id, this.#round) === true;
+  }
+
+  #isReady(follower: FollowerProgress, nowMs: number): boolean {
+    if (!this.#hasAnswered(follower) || !this.#context.canCampaign(follower.id, nowMs))
+      return false;
+    return Math.min(follower.acceptedThrough, follower.executedThrough) >= this.#requiredThrough;
+  }
+
+  /** Undecided slots delay the handover for half of its time. The target's phase 1 adopts them. */
+  #isDrained({ acceptedThrough }: FollowerProgress, pausedMs: number): boolean {
+    const { learner, proposer, timings } = this.#context;
+    if (acceptedThrough < learner.dispatchedThrough) return false;
+    const isAllDecided = learner.dispatchedThrough >= proposer.proposedThrough;
+    return isAllDecided || pausedMs >= timings.electionTimeoutMsMin / 2;
+  }
+
+  #handOver({ id }: FollowerProgress, nowMs: number, out: Outbox): void {
+    const { proposer } = this.#context;
+    // A target that has not learned the last decisions would have to fetch them as leader.
+    proposer.onTurnEnd(out);
+    // Followers stop honoring the lease once they receive the target's 1a. The message may arrive
+    // long after this attempt has failed, so the lease ends for the rest of the ballot.
+    proposer.reads?.lease.relinquish();
+    out.send(id, { kind: 'timeout-now', ballot: proposer.ballot });
+    this.#sentAtMs = nowMs;
+    this.#hasRelinquishedLease = true;
+    ensures(
+      () => proposer.reads?.lease.requestedMs === 0,
+      'transfer-2 the lease is relinquished before timeout-now is sent (L4)',
+    );
+  }
+}
