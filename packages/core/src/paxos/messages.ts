@@ -13,6 +13,7 @@
  */
 import type { Ballot } from './ballot.ts';
 import type { Standing } from './election/policy.ts';
+import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
@@ -145,6 +146,32 @@ export interface TimeoutNow {
   readonly ballot: Ballot;
 }
 
+/** Asks the leader of `ballot` to transfer leadership to `to`, or to a voter of its choice. */
+export interface TransferRequest {
+  readonly kind: 'transfer-request';
+  readonly ballot: Ballot;
+  readonly to: ReplicaId | undefined;
+}
+
+/** Why a leader did not hand over. With `timeout`, the target may still take over. */
+export type TransferFailure =
+  | 'not-a-member'
+  | 'not-a-voter'
+  | 'no-other-voter'
+  | 'disconnected'
+  | 'unwilling'
+  | 'behind'
+  | 'timeout';
+
+/** Answers a transfer-request that caused no change of leader. */
+export interface TransferReply {
+  readonly kind: 'transfer-reply';
+  readonly ballot: Ballot;
+  readonly to: ReplicaId | undefined;
+  /** `leading` means that the sender is the requested target. */
+  readonly outcome: TransferFailure | 'leading';
+}
+
 /** Requests the decided values from `fromSlot` on. May be sent to any replica. */
 export interface LearnRequest {
   readonly kind: 'learn-request';
@@ -185,6 +212,8 @@ export type VolatileMessage =
   | PreVoteRequest
   | PreVoteGranted
   | TimeoutNow
+  | TransferRequest
+  | TransferReply
   | LearnRequest
   | LearnReply
   | ReadRequest
