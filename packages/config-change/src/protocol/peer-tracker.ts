@@ -27,11 +27,15 @@ export class PeerTracker {
   readonly #peers = new Map<ReplicaId, PeerState>();
   readonly #connected = new Set<ReplicaId>();
   readonly #nonMembers = new Set<ReplicaId>();
-  /** A peer that is silent for this long is considered down. */
-  readonly peerTimeoutMs: number;
+  readonly #timings: Pick<Timings, 'electionTimeoutMsMin'>;
 
-  constructor({ electionTimeoutMsMin }: Pick<Timings, 'electionTimeoutMsMin'>) {
-    this.peerTimeoutMs = Math.max(peerTimeoutMsMin, electionTimeoutMsMin);
+  constructor(timings: Pick<Timings, 'electionTimeoutMsMin'>) {
+    this.#timings = timings;
+  }
+
+  /** A peer that is silent for this long is considered down. It follows `setElectionTimeout`. */
+  get peerTimeoutMs(): number {
+    return Math.max(peerTimeoutMsMin, this.#timings.electionTimeoutMsMin);
   }
 
   recordContact(id: ReplicaId, nowMs: number): PeerState {

@@ -60,7 +60,7 @@ export class TransferApi {
           ? 'no other voter is connected to the leader and answers it; check that they run'
           : 'it is not connected to the leader or does not answer; check that it runs and votes';
       case 'unwilling': {
-        const causes = 'vetoes leading, is closing or has a full disk';
+        const causes = 'is vetoed (canLead), has a full disk, or is refused votes by the leader';
         return `${isAnyVoter ? 'every other reachable voter' : 'it'} ${causes}`;
       }
       case 'behind':

@@ -89,8 +89,9 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       return fields.u64(message.decidedThrough);
     case 'pre-vote':
     case 'pre-vote-granted':
-    case 'timeout-now':
       return;
+    case 'timeout-now':
+      return fields.u8(message.isOperatorChoice ? 1 : 0);
     case 'transfer-request':
       return fields.u16(message.to ?? 0);
     case 'transfer-reply':
@@ -157,8 +158,9 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
       return { kind, ballot: fields.ballot(), base: fields.slot(), decidedThrough: fields.slot() };
     case 'pre-vote':
     case 'pre-vote-granted':
-    case 'timeout-now':
       return { kind, ballot: fields.ballot() };
+    case 'timeout-now':
+      return readTimeoutNow(fields);
     case 'transfer-request':
       return { kind, ballot: fields.ballot(), to: readTarget(fields) };
     case 'transfer-reply':
@@ -228,6 +230,11 @@ function readHeartbeatReply(fields: ByteReader): HeartbeatReply {
   const priority = fields.i16();
   const canLead = fields.u8() === 1;
   return { ...reply, standing: { priority, canLead, isLogStalled: fields.u8() === 1 } };
+}
+
+function readTimeoutNow(fields: ByteReader): Message {
+  const message = { kind: 'timeout-now', ballot: fields.ballot() } as const;
+  return fields.u8() === 1 ? { ...message, isOperatorChoice: true } : message;
 }
 
 /** No replica has ID 0, which stands for a target that the leader chooses. */

@@ -46,6 +46,11 @@ export class GroupCommit {
     return !this.#needsFlush && this.#appendsInFlight === 0;
   }
 
+  /** The number of the oldest append that is not durable yet, if any. */
+  get oldestPendingAppend(): number | undefined {
+    return this.#appendsInFlight === 0 ? undefined : this.appends - this.#appendsInFlight + 1;
+  }
+
   /** Queues records for the next `flush`, and messages to send once the records are durable. */
   add(records: readonly LogRecord[], sends: readonly Send<DurableMessage>[]): void {
     for (const record of records) {

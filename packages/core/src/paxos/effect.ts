@@ -81,5 +81,7 @@ export type Effect =
   | { readonly kind: 'following'; readonly leader: ReplicaId | undefined }
   /** The leader's answer to a `transfer` input that caused no change of leader. */
   | TransferReply
+  /** The leader is stepping down, because it could not get this slot decided. */
+  | { readonly kind: 'stalled'; readonly slot: Slot }
   /** The protocol ignored a message that would violate safety. The engine counts and logs this. */
   | { readonly kind: 'alarm'; readonly reason: string };

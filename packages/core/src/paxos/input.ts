@@ -73,6 +73,8 @@ export type Input =
       readonly kind: 'transfer';
       readonly to: ReplicaId | undefined;
       readonly among?: readonly ReplicaId[];
+      /** A caller asked for this transfer, so priorities must not undo it. */
+      readonly isOperatorChoice?: boolean;
     }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }

@@ -144,6 +144,8 @@ export interface PreVoteGranted {
 export interface TimeoutNow {
   readonly kind: 'timeout-now';
   readonly ballot: Ballot;
+  /** Present if a caller asked for the transfer, so that priorities must not undo it. */
+  readonly isOperatorChoice?: true;
 }
 
 /** Asks the leader of `ballot` to transfer leadership to `to`, or to a voter of its choice. */

@@ -15,6 +15,7 @@ import type { Election } from './election/election.ts';
 import { LeadershipTransfer } from './election/leadership-transfer.ts';
 import type { ElectionPolicy } from './election/policy.ts';
 import { PreVote } from './election/pre-vote.ts';
+import { Succession } from './election/succession.ts';
 import type { Willingness } from './election/willingness.ts';
 import type { Executor } from './executor.ts';
 import { IdleCheck } from './idle-check.ts';
@@ -23,7 +24,7 @@ import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
-import type { Heartbeat, LearnReply, Message, Nack, Phase1a } from './messages.ts';
+import type { Heartbeat, LearnReply, Message, Nack, Phase1a, TimeoutNow } from './messages.ts';
 import { Outbox } from './outbox.ts';
 import type { Proposer } from './proposer.ts';
 import type { Protocol, ReplicaView, RestoredState, Role } from './protocol.ts';
@@ -50,6 +51,7 @@ export class MultiPaxos implements Protocol {
   readonly #decidedThroughWriter: DecidedThroughWriter;
   readonly #logCatchUp: LogCatchUp;
   readonly #transfer: LeadershipTransfer;
+  readonly #succession: Succession;
   readonly #preVote: PreVote;
   readonly #idleCheck: IdleCheck;
   readonly #out = new Outbox();
@@ -87,6 +89,7 @@ export class MultiPaxos implements Protocol {
     this.#decidedThroughWriter = new DecidedThroughWriter(settings, this.executor, nowMs);
     this.#logCatchUp = new LogCatchUp(settings, { ...roles, membership });
     this.#transfer = new LeadershipTransfer(settings, { ...roles, membership });
+    this.#succession = new Succession(settings, membership, roles, this.#transfer);
     this.#idleCheck = new IdleCheck({
       ...roles,
       decidedThroughWriter: this.#decidedThroughWriter,
@@ -113,6 +116,7 @@ export class MultiPaxos implements Protocol {
   }
 
   get isIdle(): boolean {
+    if (!this.#succession.isIdle) return false;
     return this.#idleCheck.isIdle(this.#leader) && !this.#isDiskFull && this.#transfer.isIdle;
   }
 
@@ -251,10 +255,13 @@ export class MultiPaxos implements Protocol {
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
     if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
     this.#transfer.onTick(this.#isDiskFull, this.#skewedMembers, nowMs, this.#out);
+    if (this.#succession.onTick(this.#isDiskFull, nowMs, this.#out)) return this.#stepDown(nowMs);
     this.proposer.onTick(nowMs, this.#out);
   }
 
   #onPolicy(policy: ElectionPolicy, nowMs: number): void {
+    if (policy.priority !== this.willingness.priority)
+      this.#succession.priorities.forgetOperatorChoice();
     this.willingness.setPolicy(policy);
     if (policy.electionTimeoutMsMin !== this.#adjustableTimings.electionTimeoutMsMin) {
       this.#adjustableTimings.electionTimeoutMsMin = policy.electionTimeoutMsMin;
@@ -327,10 +334,10 @@ export class MultiPaxos implements Protocol {
         if (this.#mayVote() && this.#preVote.onGranted(from, message.ballot)) this.#campaign(nowMs);
         return;
       case 'timeout-now':
-        return this.#onTimeoutNow(message.ballot, nowMs);
+        return this.#onTimeoutNow(message, nowMs);
       case 'transfer-request':
         if (!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)) return;
-        return this.#transfer.onRequest({ from, to: message.to }, nowMs, this.#out);
+        return this.#onTransferRequest({ from, to: message.to, isOperatorChoice: true }, nowMs);
       case 'transfer-reply':
         return this.#out.add(message);
       case '1a':
@@ -391,8 +398,7 @@ export class MultiPaxos implements Protocol {
   #onTransfer(request: Input & { kind: 'transfer' }, nowMs: number): void {
     const { self } = this.#settings;
     const { to } = request;
-    if (this.proposer.isLeading)
-      return this.#transfer.onRequest({ ...request, from: self }, nowMs, this.#out);
+    if (this.proposer.isLeading) return this.#onTransferRequest({ ...request, from: self }, nowMs);
     const mayCampaign = to === self && this.#mayVote() && !this.proposer.isCandidate;
     if (mayCampaign && this.election.wouldGrantPreVote(nowMs)) return this.#startPreVote(nowMs);
     if (this.#leader === undefined) return;
@@ -401,8 +407,9 @@ export class MultiPaxos implements Protocol {
   }
 
   /** Campaigns without a pre-vote, because the current leader requested the transfer. */
-  #onTimeoutNow(ballot: Ballot, nowMs: number): void {
+  #onTimeoutNow({ ballot, isOperatorChoice }: TimeoutNow, nowMs: number): void {
     const isFromLeader = this.#leader !== undefined && sameBallot(this.#leader.ballot, ballot);
+    if (isFromLeader && isOperatorChoice) this.#succession.priorities.onChosenByOperator();
     if (isFromLeader && this.#mayVote() && !this.#isDiskFull) this.#campaign(nowMs, ballot);
   }
 
@@ -422,6 +429,7 @@ export class MultiPaxos implements Protocol {
     if (this.proposer.isCandidate) this.election.extendCampaignDeadline(nowMs);
     if (!this.proposer.on1b(from, message, nowMs, this.#out)) return;
     this.election.onElected();
+    this.#succession.onElected();
     const { ballot } = this.proposer;
     this.#leader = { id: this.#settings.self, ballot };
     this.#out.add({ kind: 'leading', ballot });
@@ -451,6 +459,7 @@ export class MultiPaxos implements Protocol {
       return this.#out.send(from, { kind: 'nack', ballot, promised: this.acceptor.promised });
     }
     this.#onLeaderContact(from, ballot, nowMs);
+    this.#succession.priorities.onHeartbeat(from, nowMs);
     this.#updateLeader({ id: from, ballot });
     this.learner.onLeaderDecided(ballot, base, decidedThrough);
     // A replica that withholds its votes still follows, so only a lost quorum deposes the leader.

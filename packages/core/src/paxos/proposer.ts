@@ -290,15 +290,27 @@ export class Proposer implements LeaderState {
     return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
   }
 
+  /** The oldest slot that this leader has proposed and that is not decided, with its value. */
+  get oldestUndecided(): readonly [Slot, Value] | undefined {
+    return this.#proposed.entries().next().value;
+  }
+
   /** The voters that could become leader: they replied recently and hold every dispatched slot. */
   transferCandidates(nowMs: number): FollowerProgress[] {
-    const { learner, quorum, settings } = this.#options;
+    const { learner } = this.#options;
+    return this.responsiveVoters(nowMs).filter(
+      ({ acceptedThrough }) => acceptedThrough >= learner.dispatchedThrough,
+    );
+  }
+
+  /** The other voters that have replied within the last election timeout. */
+  responsiveVoters(nowMs: number): FollowerProgress[] {
+    const { quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
     return this.#followers.all.filter(
-      ({ id, hasReplied, acceptedThrough }) =>
+      ({ id, hasReplied }) =>
         quorum.voters.includes(id) &&
         hasReplied &&
-        acceptedThrough >= learner.dispatchedThrough &&
         nowMs - (this.#reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin,
     );
   }

@@ -50,11 +50,13 @@ const retriedFailures: Readonly<Record<PendingCall['goal'], readonly TransferFai
 export class TransferCalls {
   readonly #context: TransferCallsContext;
   readonly #timings: Timings;
+  readonly #canLead: () => boolean;
   readonly #calls = new Map<number, PendingCall>();
   #handover: Promise<TransferOutcome> | undefined;
   #closedError: Error | undefined;
 
-  constructor(context: TransferCallsContext, timings: Timings) {
+  constructor(context: TransferCallsContext, timings: Timings, canLead: () => boolean) {
+    this.#canLead = canLead;
     this.#context = context;
     this.#timings = timings;
   }
@@ -133,6 +135,10 @@ export class TransferCalls {
     if (leader !== undefined && this.#isWanted(leader, call)) return { leader: leader.id };
     if (call.goal === 'close' && !this.#mayFindSuccessor(call, view))
       return { failure: 'disconnected' };
+    // The `canLead` hook is asked once per heartbeat interval, and may just have changed its mind.
+    const isVetoed = call.to === self.id && !this.#canLead();
+    if (isVetoed && nowMs - call.startedAtMs >= 2 * this.#timings.heartbeatMs)
+      return { failure: 'unwilling' };
     // A replica that has just been added needs a moment to learn that it is a member.
     const isOverdue = nowMs - call.startedAtMs >= this.#timings.electionTimeoutMsMin;
     if (isOverdue && !memberOf(membership, self.id, self.store)) return { failure: 'outsider' };
@@ -158,7 +164,7 @@ export class TransferCalls {
     if (!isNewLeader && nowMs - call.askedAtMs < this.#timings.heartbeatMs) return;
     call.askedBallot = ballot ?? askedBallot;
     call.askedAtMs = nowMs;
-    this.#context.pushInput({ kind: 'transfer', to: call.to });
+    this.#context.pushInput({ kind: 'transfer', to: call.to, isOperatorChoice: call.goal !== 'close' });
   }
 
   #settle(id: number, outcome: TransferOutcome): void {

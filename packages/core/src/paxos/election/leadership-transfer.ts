@@ -14,6 +14,7 @@ import type { Proposer } from '../proposer.ts';
 import type { PaxosSettings } from '../settings.ts';
 import type { Slot } from '../slot.ts';
 import { TransferAttempt, type TransferAttemptContext } from './transfer-attempt.ts';
+import type { Willingness } from './willingness.ts';
 
 const backoffMsMax = 60_000;
 
@@ -21,6 +22,7 @@ export interface LeadershipTransferContext {
   readonly proposer: Proposer;
   readonly learner: Learner;
   readonly membership: Membership;
+  readonly willingness: Willingness;
 }
 
 interface RunningTransfer {
@@ -35,6 +37,7 @@ export class LeadershipTransfer {
   readonly #settings: PaxosSettings;
   readonly #membership: Membership;
   readonly #proposer: Proposer;
+  readonly #willingness: Willingness;
   readonly #attemptContext: TransferAttemptContext;
   readonly #otherVoters: readonly ReplicaId[];
   readonly #stallMsMax: number;
@@ -57,6 +60,7 @@ export class LeadershipTransfer {
     this.#settings = settings;
     this.#membership = membership;
     this.#proposer = proposer;
+    this.#willingness = context.willingness;
     this.#otherVoters = peerIdsOf(votersOf(membership), self);
     this.#stallMsMax = timings.leaderStallMs;
     this.#backoffMs = timings.leaderStallMs;
@@ -65,6 +69,7 @@ export class LeadershipTransfer {
       learner,
       timings,
       isDisconnected: (id) => this.#disconnected.has(id),
+      isWilling: (follower) => this.#isWilling(follower),
       canCampaign: (id, nowMs) =>
         nowMs - (this.#reconnectedAtMs.get(id) ?? -Infinity) >= (lease?.durationMs ?? 0),
       rank: (followers, nowMs) => this.#rank(followers, nowMs),
@@ -112,7 +117,7 @@ export class LeadershipTransfer {
    * a request that must wait, because the requester repeats it.
    */
   onRequest(
-    request: { from: ReplicaId; to: ReplicaId | undefined; among?: readonly ReplicaId[] },
+    request: { from: ReplicaId; to: ReplicaId | undefined; among?: readonly ReplicaId[]; isOperatorChoice?: boolean },
     nowMs: number,
     out: Outbox,
   ): void {
@@ -128,12 +133,37 @@ export class LeadershipTransfer {
       if (nowMs - this.#resumedAtMs < this.#settings.timings.electionTimeoutMsMin) return;
       this.#begin(to, candidates, nowMs, out);
     }
-    if (this.#running?.to === to) this.#running?.requesters.add(from);
+    if (this.#running === undefined || this.#running.to !== to) return;
+    this.#running.requesters.add(from);
+    if (request.isOperatorChoice === true) this.#running.attempt.isOperatorChoice = true;
+  }
+
+  /** Begins a transfer to `to`, or to the best voter, that nobody has requested. */
+  offer(to: ReplicaId | undefined, nowMs: number, out: Outbox): void {
+    const candidates = to === undefined ? this.#otherVoters : [to];
+    if (candidates.length > 0) this.#begin(to, candidates, nowMs, out);
+  }
+
+  /** The voters that answer the leader and would take over, best first. */
+  willingVoters(nowMs: number): FollowerProgress[] {
+    const responsive = this.#proposer.responsiveVoters(nowMs);
+    return this.#rank(responsive.filter((follower) => this.#isWilling(follower)), nowMs);
+  }
+
+  /** The willing voters that are connected, vote promptly and have a correct clock, best first. */
+  healthyVoters(nowMs: number): FollowerProgress[] {
+    return this.willingVoters(nowMs)
+      .filter(({ id }) => !this.#disconnected.has(id) && !this.#skewed.includes(id))
+      .filter((voter) => !voter.standing.isLogStalled && voter.ackStalledMs(nowMs) < this.#stallMsMax / 2);
+  }
+
+  #isWilling({ id, isDiskFull, standing }: FollowerProgress): boolean {
+    return standing.canLead && !isDiskFull && !this.#willingness.withholdsVotesFrom(id);
   }
 
   #outcomeWithoutAttempt(to: ReplicaId | undefined): TransferReply['outcome'] {
     if (to === undefined) return 'no-other-voter';
-    if (to === this.#settings.self) return 'leading';
+    if (to === this.#settings.self) return this.#willingness.canLead ? 'leading' : 'unwilling';
     return this.#membership.members.some(({ id }) => id === to) ? 'not-a-voter' : 'not-a-member';
   }
 
@@ -216,22 +246,24 @@ export class LeadershipTransfer {
     else out.send(requester, reply);
   }
 
-  /** Lists the voters that have disk space and executed `executedThroughMin`, best first. */
+  /** Lists the willing voters that have executed `executedThroughMin`, best first. */
   #rankCandidates(executedThroughMin: Slot, nowMs: number): ReplicaId[] {
     const eligible = this.#proposer
       .transferCandidates(nowMs)
       .filter(({ executedThrough }) => executedThrough >= executedThroughMin)
-      .filter((follower) => !follower.isDiskFull)
+      .filter((follower) => this.#isWilling(follower))
       .filter((follower) => follower.ackStalledMs(nowMs) < this.#stallMsMax / 2);
     return this.#rank(eligible, nowMs).map(({ id }) => id);
   }
 
-  /** Prefers a correct clock, then the shortest wait for a vote, then the highest watermark. */
+  /** Ranks by a correct clock, a working log, priority, the wait for a vote, and the watermark. */
   #rank(followers: readonly FollowerProgress[], nowMs: number): FollowerProgress[] {
     const skewOf = ({ id }: FollowerProgress): number => Number(this.#skewed.includes(id));
     return followers.toSorted(
       (a, b) =>
         skewOf(a) - skewOf(b) ||
+        Number(a.standing.isLogStalled) - Number(b.standing.isLogStalled) ||
+        b.standing.priority - a.standing.priority ||
         a.ackStalledMs(nowMs) - b.ackStalledMs(nowMs) ||
         b.acceptedThrough - a.acceptedThrough,
     );

@@ -10,8 +10,11 @@ export interface ElectionPolicy {
   readonly priority: number;
   /** If false, this replica never campaigns, and hands over if it leads. It still votes. */
   readonly canLead: boolean;
-  /** The members that get no pre-vote, promise, vote, heartbeat reply or lease from this one. */
-  readonly withholdsVotesFrom: readonly ReplicaId[];
+  /**
+   * The members that get no pre-vote, promise, vote, heartbeat reply or lease from this replica.
+   * `all` stands for every other member.
+   */
+  readonly withholdsVotesFrom: readonly ReplicaId[] | 'all';
   /** Replaces the timing of the same name. */
   readonly electionTimeoutMsMin: number;
 }
@@ -25,3 +28,14 @@ export interface Standing {
 }
 
 export const defaultStanding: Standing = { priority: 0, canLead: true, isLogStalled: false };
+
+type Refusals = Pick<ElectionPolicy, 'canLead' | 'withholdsVotesFrom'>;
+
+export function withholdsVotes(policy: Refusals, self: ReplicaId, from: ReplicaId): boolean {
+  const { withholdsVotesFrom } = policy;
+  return withholdsVotesFrom === 'all' ? from !== self : withholdsVotesFrom.includes(from);
+}
+
+/** A candidate needs its own vote, so withholding that vote is a veto too. */
+export const canLead = (policy: Refusals, self: ReplicaId): boolean =>
+  policy.canLead && !withholdsVotes(policy, self, self);

@@ -31,6 +31,7 @@ export class PriorityTracker {
   readonly #passedOver = new Map<ReplicaId, number | undefined>();
   /** Two samples of the leader's progress. A follower that has executed the older is caught up. */
   #samples = { older: 0 as Slot, newer: 0 as Slot, atMs: -Infinity };
+  #lastLeader: ReplicaId | undefined;
   /** True if a handover may become due without further input, so the timers must keep running. */
   isWaiting = false;
 
@@ -42,6 +43,7 @@ export class PriorityTracker {
   }
 
   onElected(): void {
+    this.#lastLeader = this.#settings.self;
     this.#healthySinceMs.clear();
     this.#samples = { older: 0, newer: this.#proposer.base - 1, atMs: -Infinity };
   }
@@ -58,8 +60,15 @@ export class PriorityTracker {
     this.#passedOver.clear();
   }
 
+  /** Called on a follower for each heartbeat of its leader. */
+  onHeartbeat(leader: ReplicaId, nowMs: number): void {
+    if (this.#passedOver.size > 0) this.forgetOperatorChoice();
+    if (leader !== this.#lastLeader) this.#onTerm(leader, nowMs);
+    this.#lastLeader = leader;
+  }
+
   /** Called when peer `id` has become the leader, or was asked to because of its priority. */
-  onTerm(id: ReplicaId, nowMs: number): void {
+  #onTerm(id: ReplicaId, nowMs: number): void {
     const history = this.#histories.get(id);
     if (history === undefined) return;
     const sinceTimeouts = (nowMs - history.lastTermAtMs) / this.#timeoutMs;
@@ -93,7 +102,7 @@ export class PriorityTracker {
     const chosen = ready.find(({ id }) => this.#hasPassedProbation(id, nowMs))?.id;
     if (chosen === undefined) return undefined;
     this.#healthySinceMs.delete(chosen);
-    this.onTerm(chosen, nowMs);
+    this.#onTerm(chosen, nowMs);
     return chosen;
   }
 
@@ -103,7 +112,7 @@ export class PriorityTracker {
       const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);
       if (silentMs >= this.#timeoutMs || progress?.standing.canLead === false)
         this.#passedOver.delete(id);
-      if (progress?.hasStanding !== true) continue;
+      if (progress === undefined || this.#proposer.reads?.hasReplied(id, 1) !== true) continue;
       const { priority } = progress.standing;
       // A new priority is a new instruction from the operator, which takes effect promptly.
       if (priority !== (history.priority ?? priority)) history.probationTimeouts = 0;

@@ -23,6 +23,8 @@ export interface TransferAttemptContext {
   readonly learner: Learner;
   readonly timings: Timings;
   isDisconnected(id: ReplicaId): boolean;
+  /** False if the follower is vetoed or has a full disk, or if the leader would not vote for it. */
+  isWilling(follower: FollowerProgress): boolean;
   /** False while the member may still be bound by a lease that it granted before a restart. */
   canCampaign(id: ReplicaId, nowMs: number): boolean;
   /** Sorts followers by how well they would lead, best first. */
@@ -42,6 +44,8 @@ export class TransferAttempt {
   /** When the current target was last sent `timeout-now`. */
   #sentAtMs: number | undefined;
   #hasRelinquishedLease = false;
+  /** Set once a caller has asked for this transfer, so that priorities do not undo it. */
+  isOperatorChoice = false;
 
   constructor(
     context: TransferAttemptContext,
@@ -100,6 +104,9 @@ export class TransferAttempt {
 
   #probeFailure(nowMs: number): TransferFailure | undefined {
     const obstacles = this.#candidates.map((follower) => this.#obstacleOf(follower));
+    // Each heartbeat interval, a member asks its `canLead` hook, which may just have changed.
+    const isVetoRecent = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
+    if (isVetoRecent && this.#candidates.some(({ standing }) => !standing.canLead)) return undefined;
     if (!obstacles.includes(undefined))
       return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';
     if (nowMs - this.#startedAtMs < this.#context.timings.electionTimeoutMsMin) return undefined;
@@ -111,7 +118,8 @@ export class TransferAttempt {
 
   #obstacleOf(follower: FollowerProgress): TransferFailure | undefined {
     if (this.#context.isDisconnected(follower.id)) return 'disconnected';
-    return this.#hasAnswered(follower) && follower.isDiskFull ? 'unwilling' : undefined;
+    const isUnwilling = this.#hasAnswered(follower) && !this.#context.isWilling(follower);
+    return isUnwilling ? 'unwilling' : undefined;
   }
 
   #hasAnswered({ id }: FollowerProgress): boolean {
@@ -139,7 +147,8 @@ export class TransferAttempt {
     // Followers stop honoring the lease once they receive the target's 1a. The message may arrive
     // long after this attempt has failed, so the lease ends for the rest of the ballot.
     proposer.reads?.lease.relinquish();
-    out.send(id, { kind: 'timeout-now', ballot: proposer.ballot });
+    const choice = this.isOperatorChoice && { isOperatorChoice: true as const };
+    out.send(id, { kind: 'timeout-now', ballot: proposer.ballot, ...choice });
     this.#sentAtMs = nowMs;
     this.#hasRelinquishedLease = true;
     ensures(

@@ -4,7 +4,7 @@ import type { Executor } from '../executor.ts';
 import type { Learner } from '../learner.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { PaxosSettings } from '../settings.ts';
-import { defaultStanding, type ElectionPolicy, priorityMax, type Standing } from './policy.ts';
+import { canLead, defaultStanding, type ElectionPolicy, priorityMax, type Standing, withholdsVotes } from './policy.ts';
 
 export class Willingness {
   readonly #self: ReplicaId;
@@ -34,13 +34,12 @@ export class Willingness {
     return this.#policy.priority;
   }
 
-  /** A candidate needs its own vote, so withholding that vote is a veto too. */
   get canLead(): boolean {
-    return this.#policy.canLead && !this.withholdsVotesFrom(this.#self);
+    return canLead(this.#policy, this.#self);
   }
 
   withholdsVotesFrom(id: ReplicaId): boolean {
-    return this.#policy.withholdsVotesFrom.includes(id);
+    return withholdsVotes(this.#policy, this.#self, id);
   }
 
   /** Ranks this replica below every other one until `untilMs`. It can still be elected. */

@@ -1,0 +1,89 @@
+/**
+ * Ends a term for the reasons that come from the election settings or from a lack of progress: the
+ * leader is vetoed, a voter has a higher priority, or the oldest slot stays undecided.
+ */
+import { type Membership, peerIdsOf } from '../membership.ts';
+import type { Outbox } from '../outbox.ts';
+import { Quorum } from '../quorum.ts';
+import type { Roles } from '../roles.ts';
+import type { PaxosSettings } from '../settings.ts';
+import type { LeadershipTransfer } from './leadership-transfer.ts';
+import { PriorityTracker } from './priority-tracker.ts';
+import { StallDetector } from './stall-detector.ts';
+
+/** A vetoed leader looks for a successor for this many election timeouts, then steps down. */
+const vetoGraceTimeouts = 2;
+
+export class Succession {
+  readonly priorities: PriorityTracker;
+  readonly #settings: PaxosSettings;
+  readonly #roles: Roles;
+  readonly #transfer: LeadershipTransfer;
+  readonly #stallDetector: StallDetector;
+  #vetoedSinceMs: number | undefined;
+
+  constructor(
+    settings: PaxosSettings,
+    membership: Membership,
+    roles: Roles,
+    transfer: LeadershipTransfer,
+  ) {
+    this.#settings = settings;
+    this.#roles = roles;
+    this.#transfer = transfer;
+    const peers = peerIdsOf(membership.members, settings.self);
+    this.priorities = new PriorityTracker(settings, roles.proposer, peers);
+    this.#stallDetector = new StallDetector(settings, roles.proposer, new Quorum(membership));
+  }
+
+  get isIdle(): boolean {
+    return !this.#roles.proposer.isLeading || !this.priorities.isWaiting;
+  }
+
+  onElected(): void {
+    this.#vetoedSinceMs = undefined;
+    this.priorities.onElected();
+  }
+
+  /** Called on each tick of the leader. Returns true if the leader must step down in this step. */
+  onTick(isDiskFull: boolean, nowMs: number, out: Outbox): boolean {
+    const { learner, willingness } = this.#roles;
+    if (this.#isStalled(isDiskFull, nowMs)) {
+      this.#abandonTerm(nowMs, out);
+      return true;
+    }
+    if (!willingness.canLead) return this.#onVetoedTick(nowMs, out);
+    this.#vetoedSinceMs = undefined;
+    if (!this.#transfer.isIdle) return false;
+    const leader = { priority: willingness.priority, dispatchedThrough: learner.dispatchedThrough };
+    const preferred = this.priorities.choose(this.#transfer.healthyVoters(nowMs), leader, nowMs);
+    if (preferred !== undefined) this.#transfer.offer(preferred, nowMs, out);
+    return false;
+  }
+
+  #isStalled(isDiskFull: boolean, nowMs: number): boolean {
+    const logStalledMs = this.#roles.proposer.localLogStalledMs(nowMs);
+    const canWrite = !isDiskFull && logStalledMs < this.#settings.timings.leaderStallMs / 2;
+    return this.#stallDetector.isStalled(canWrite, nowMs);
+  }
+
+  /**
+   * A regular transfer waits for votes, which this leader does not get. It names a successor all
+   * the same, or it could win the next election. Stepping down in this step also ends its lease.
+   */
+  #abandonTerm(nowMs: number, out: Outbox): void {
+    const { proposer, willingness } = this.#roles;
+    willingness.demote(this.#stallDetector.onSteppedDown(nowMs));
+    const [successor] = this.#transfer.willingVoters(nowMs);
+    out.add({ kind: 'stalled', slot: proposer.oldestUndecided?.[0] ?? 0 });
+    if (successor) out.send(successor.id, { kind: 'timeout-now', ballot: proposer.ballot });
+  }
+
+  #onVetoedTick(nowMs: number, out: Outbox): boolean {
+    this.#vetoedSinceMs ??= nowMs;
+    const graceMs = vetoGraceTimeouts * this.#settings.timings.electionTimeoutMsMin;
+    if (nowMs - this.#vetoedSinceMs >= graceMs) return true;
+    if (this.#transfer.isIdle) this.#transfer.offer(undefined, nowMs, out);
+    return false;
+  }
+}
