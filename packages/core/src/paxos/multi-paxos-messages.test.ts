@@ -248,10 +248,8 @@ test('a leader does not campaign against the target of its transfer (L3)', () =>
   leader.receive(2, { kind: '2b', ballot: firstBallot, through: 0, payload: 0n });
   replyToHeartbeats(leader.receive, leader.step({ kind: 'tick' }, 100), 100);
   leader.step({ kind: 'storage', isDiskFull: true }, 100);
-  const transfers = filterByKind(
-    sentMessagesOf(leader.step({ kind: 'tick' }, 110), 2),
-    'timeout-now',
-  );
+  const effects = replyToHeartbeats(leader.receive, leader.step({ kind: 'tick' }, 110), 110);
+  const transfers = filterByKind(sentMessagesOf(effects, 2), 'timeout-now');
   expect(transfers).toHaveLength(1);
   leader.receive(2, { kind: 'nack', ballot: firstBallot, promised: ballot(2, 2) }, 120);
   expect(leader.paxos.view.role).toBe('follower');

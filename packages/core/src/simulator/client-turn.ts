@@ -1,5 +1,5 @@
 /** The API that a workload uses to call a simulated replica. Every result goes to the checkers. */
-import type { CallOptions, ReadLevel, Replica } from '../api.ts';
+import type { ProposeOptions, ReadLevel, Replica } from '../api.ts';
 import { RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
@@ -81,10 +81,11 @@ export class ClientTurn {
   }
 
   /** Proposes one command and returns its result. */
-  propose(command: Uint8Array, options: CallOptions = {}): Promise<Uint8Array> {
+  propose(command: Uint8Array, options: ProposeOptions = {}): Promise<Uint8Array> {
     const { nextCommandId } = this.#options;
-    const { outcomes, reads } = this.#options.checkers;
+    const { outcomes, placement, reads } = this.#options.checkers;
     const id = nextCommandId();
+    if (options.exclusive === true || options.last === true) placement.onExclusiveProposed(id);
     const { timeoutMs = defaultTimeoutMs } = options;
     return this.#trackCall(`command ${id}`, timeoutMs, async () => {
       const bytes = withCommandId(id, command);

@@ -15,7 +15,7 @@ export interface DigestWorkloadOptions {
 
 /** Mixes the ordinary calls with the commands that the enabled kinds of faults need. */
 export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
-  const { limitsChange, throwingCommand, versionChange } = options.faultProfile;
+  const { exclusiveCommand, limitsChange, throwingCommand, versionChange } = options.faultProfile;
   return async (turn) => {
     const { random } = turn;
     if (throwingCommand > 0 && random.chance(2 * throwingCommand)) {
@@ -28,6 +28,8 @@ export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
       await turn.propose(
         Buffer.alloc(largeCommandBytesMax / random.pick([1, 1, 8]) - commandIdBytes),
       );
+    } else if (exclusiveCommand > 0 && random.chance(4 * exclusiveCommand)) {
+      await proposeExclusive(turn);
     } else await makeOrdinaryCall(turn);
   };
 }
@@ -60,6 +62,16 @@ const makeOrdinaryCall: Workload = async (turn) => {
   else if (roll < 99) await turn.proposeMany(randomCommands(turn, 1 + random.nextInt(4)));
   else await turn.proposeMany(randomCommands(turn, 20 + random.nextInt(60)));
 };
+
+/** Proposes the command between others, which would otherwise share its batch. */
+async function proposeExclusive(turn: ClientTurn): Promise<void> {
+  const options = turn.random.chance(20) ? { last: true } : { exclusive: true };
+  await Promise.all([
+    turn.proposeMany(randomCommands(turn, 2)),
+    turn.propose(randomCommand(turn), options),
+    turn.proposeMany(randomCommands(turn, 2)),
+  ]);
+}
 
 /** Aborts a proposal, either before or after the command has been sent. */
 async function proposeAndAbort(turn: ClientTurn): Promise<void> {

@@ -20,6 +20,7 @@ import { LossBudget } from './faults/loss-budget.ts';
 import { MembershipFaults } from './faults/membership-faults.ts';
 import { NetworkFaults } from './faults/network-faults.ts';
 import { ProcessFaults } from './faults/process-faults.ts';
+import { TransferFaults } from './faults/transfer-faults.ts';
 import { LeaderChurnFaults } from './faults/leader-churn-faults.ts';
 import { MemoryNetwork } from '../testing/memory-transport.ts';
 import {
@@ -117,6 +118,10 @@ export interface SimulationReport {
   readonly quiescentSamples: number;
   /** Membership changes that completed. */
   readonly membershipChanges: number;
+  /** Calls of `transferLeadership` and `campaign` that succeeded. */
+  readonly transfers: number;
+  /** Exclusive and last commands that executed. */
+  readonly exclusiveCommands: number;
   /** The number of voters in each configuration, oldest first. */
   readonly voterCounts: readonly number[];
   /** The group's application version at the end. */
@@ -167,6 +172,7 @@ export class Simulation {
   readonly #diskFaults: DiskFaults;
   readonly #leaderChurn: LeaderChurnFaults;
   readonly #membershipFaults: MembershipFaults;
+  readonly #transferFaults: TransferFaults;
   readonly #clockFaults: ClockFaults;
   readonly #upgradeFaults: UpgradeFaults;
   readonly #divergenceFaults: DivergenceFaults;
@@ -215,6 +221,7 @@ export class Simulation {
     const group = { activeProcesses: processes, allProcesses, configurations, addressOf };
     this.#membershipFaults = new MembershipFaults({ ...group, faultContext, onDiskReplaced });
     this.#clockFaults = new ClockFaults(faultContext, checkers.time, timings);
+    this.#transferFaults = new TransferFaults(faultContext, checkers, this.#random.fork('moves'));
     this.#upgradeFaults = new UpgradeFaults(faultContext, checkers);
     this.#divergenceFaults = this.#createDivergenceFaults(statusIntervalMs);
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
@@ -508,6 +515,7 @@ export class Simulation {
     if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
     this.#processFaults.tick();
+    this.#transferFaults.tick();
     this.#clockFaults.tick();
     this.#upgradeFaults.tick();
     // Replicas that diverge use up the failures that a quorum tolerates.
@@ -566,6 +574,8 @@ export class Simulation {
       retried: this.#localClients.retried,
       quiescentSamples: this.#idlePhase.quiescentSamples,
       membershipChanges: this.#membershipFaults.completedChanges,
+      transfers: this.#transferFaults.completedCount,
+      exclusiveCommands: this.checkers.placement.executedCount,
       voterCounts: this.checkers.decisions.configurations.map((m) => votersOf(m).length),
       version: this.checkers.versions.version,
       incompatibleStops: this.#upgradeFaults.incompatibleStops,

@@ -22,6 +22,7 @@ test('a leader that is transferring leadership steps down on a nack (L3, L4)', (
   harness.step(1, { kind: 'storage', isDiskFull: true });
   harness.nowMs += 10;
   harness.tick(1);
+  for (const from of [2, 3]) harness.replyToHeartbeat(from, 1);
   const [timeoutNow] = harness.findMessages('timeout-now');
   expect(timeoutNow?.message).toMatchObject({ ballot: leaderBallot });
   harness.inject(3, 1, {

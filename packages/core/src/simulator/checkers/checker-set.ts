@@ -4,6 +4,7 @@ import { AgreementChecker, type ExecutedBatch } from './agreement.ts';
 import { CallChecker } from './calls.ts';
 import { DecisionChecker } from './decisions.ts';
 import { OutcomeChecker } from './outcomes.ts';
+import { PlacementChecker } from './placement.ts';
 import { ReadChecker } from './reads.ts';
 import { DurabilityChecker } from './durability.ts';
 import { SnapshotChecker } from './snapshots.ts';
@@ -14,6 +15,7 @@ import type { SimProcess } from '../process.ts';
 export class CheckerSet {
   readonly agreement = new AgreementChecker();
   readonly outcomes = new OutcomeChecker();
+  readonly placement = new PlacementChecker();
   readonly reads = new ReadChecker();
   readonly calls = new CallChecker();
   readonly decisions = new DecisionChecker();
@@ -53,6 +55,7 @@ export class CheckerSet {
       const quorum = this.decisions.quorumAt(executed.slot);
       this.time.onExecuted(executed, quorum);
       this.versions.onExecuted(executed, quorum);
+      this.placement.onExecuted(executed.slot, commands);
       for (const [offset, command] of commands.entries()) {
         this.outcomes.onExecuted(command, { slot: executed.slot, offset });
       }
@@ -61,6 +64,11 @@ export class CheckerSet {
 
   onFrame(process: SimProcess, frame: Uint8Array): void {
     this.runGuarded(() => this.#durability.onFrame(process.id, process, frame));
+  }
+
+  /** True if the replica has acted as a leader at some point of the run. */
+  hasSentHeartbeat(id: number): boolean {
+    return this.#durability.leaders.has(id);
   }
 
   /** Runs a check. A failure goes to `onFailure`, and is not thrown into the code under test. */
@@ -80,6 +88,7 @@ export class CheckerSet {
       record.membership.number > this.decisions.configurations.length;
     if (record.kind === 'promise') this.decisions.checkVoter(id, store, record.ballot);
     if (record.kind === 'vote') this.decisions.checkVoter(id, store, record.vote.ballot);
+    if (record.kind === 'vote') this.placement.onVote(record.slot, record.vote);
     this.decisions.onPersisted(id, record);
     if (isNewConfiguration) this.onNewConfiguration(process);
   }

@@ -39,6 +39,8 @@ export class DurabilityChecker {
   readonly #highest2bs = new Map<number, Highest2b>();
   /** The lease duration that each ballot's heartbeats request. */
   readonly #leaseDurationsMs = new Map<string, number>();
+  /** The members that have sent a heartbeat. */
+  readonly leaders = new Set<number>();
   #cachedKey = { ballot: zeroBallot, key: formatBallot(zeroBallot) };
 
   constructor(decisions: DecisionChecker) {
@@ -67,6 +69,7 @@ export class DurabilityChecker {
       case 'lease-grant':
         return this.#checkGrant(from, disk, message.ballot);
       case 'heartbeat':
+        this.leaders.add(from);
         if (message.leaseMs > 0)
           this.#leaseDurationsMs.set(this.#ballotKey(message.ballot), message.leaseMs);
         this.#firstProposedSlots.set(this.#ballotKey(message.ballot), message.base);

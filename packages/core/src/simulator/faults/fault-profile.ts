@@ -51,6 +51,9 @@ export const faultKinds = {
   versionChange: 'replicas restart with a newer or an older application version',
   throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
   divergence: 'some replicas get another result, error or decided value than the others',
+  leadershipTransfer: 'a replica calls transferLeadership or campaign',
+  gracefulRestart: 'a replica transfers leadership if it leads, shuts down and restarts',
+  exclusiveCommand: 'a command must be alone in its slot, or the last one of its leader',
 } as const;
 
 /** The name of a kind of fault. */
@@ -73,6 +76,7 @@ const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
   'throwingCommand',
   'divergence',
+  'exclusiveCommand',
 ];
 
 export const hasDataLossFaults = (profile: FaultProfile): boolean =>

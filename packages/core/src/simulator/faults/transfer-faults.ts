@@ -1,0 +1,90 @@
+/** Moves leadership on purpose: by `transferLeadership`, by `campaign`, and by closing a replica. */
+import { RslError } from '../../errors/errors.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import { check } from '../checkers/check.ts';
+import type { CheckerSet } from '../checkers/checker-set.ts';
+import { callDeadlineMs } from '../client-turn.ts';
+import type { SimProcess } from '../process.ts';
+import type { FaultContext } from './fault-context.ts';
+
+const expectedErrorCodes: ReadonlySet<string> = new Set(['RSL_TRANSFER_FAILED', 'RSL_CLOSED']);
+/** The longest time that a closing replica may wait for a successor. */
+const closeMsMax = 1_000;
+
+export class TransferFaults {
+  readonly #context: FaultContext;
+  readonly #checkers: CheckerSet;
+  readonly #random: SeededRandom;
+  /** The calls of `transferLeadership` and `campaign` that succeeded. */
+  completedCount = 0;
+
+  constructor(context: FaultContext, checkers: CheckerSet, random: SeededRandom) {
+    this.#context = context;
+    this.#checkers = checkers;
+    this.#random = random;
+  }
+
+  tick(): void {
+    const context = this.#context;
+    const random = this.#random;
+    if (context.shouldInject('leadershipTransfer', random)) {
+      // Two calls at once compete for the same leader.
+      for (let calls = random.pick([1, 1, 2]); calls > 0; calls -= 1)
+        this.#transfer(random.pick(context.processes));
+    }
+    if (context.shouldInject('gracefulRestart', random)) this.#close(context.pickVictim());
+  }
+
+  #transfer(caller: SimProcess): void {
+    const { id, replica } = caller;
+    if (replica === undefined) return;
+    const random = this.#random;
+    this.#context.recordFault('leadershipTransfer', id);
+    const to = random.pick([undefined, id, random.pick(this.#context.allProcesses).id]);
+    const timeoutMs = random.pick([20, 500, 3_000]);
+    const call =
+      to === id && random.chance(70)
+        ? replica.campaign({ timeoutMs }).then(() => id)
+        : replica.transferLeadership(to, { timeoutMs });
+    const end = this.#track(caller, `a transfer to ${to}`, timeoutMs);
+    const onLeader = (leader: number): void => {
+      check(leader === (to ?? leader), () => `a transfer to ${to} resolved with ${leader}`);
+      // A leader that is the only member has no one to send heartbeats to.
+      const hasLed = leader === id || this.#checkers.hasSentHeartbeat(leader);
+      check(hasLed, () => `a transfer resolved with ${leader}, which has never led`);
+      this.completedCount += 1;
+    };
+    const onError = (error: unknown): void => {
+      const isExpected = error instanceof RslError && expectedErrorCodes.has(error.code);
+      check(isExpected, () => `a transfer to ${to} failed with ${String(error)}`);
+    };
+    const settle = (run: () => void): void => {
+      end();
+      this.#checkers.runGuarded(run);
+    };
+    call.then(
+      (leader) => settle(() => onLeader(leader)),
+      (error: unknown) => settle(() => onError(error)),
+    );
+  }
+
+  #close(victim: SimProcess): void {
+    if (victim.replica === undefined) return;
+    this.#context.recordFault('gracefulRestart', victim.id);
+    const end = this.#track(victim, 'a graceful close', closeMsMax);
+    void victim.close({ transfer: true }).then(end);
+  }
+
+  /** Registers a call, so that the checkers detect a hang. Returns a function that ends it. */
+  #track(process: SimProcess, description: string, timeoutMs: number): () => void {
+    const { calls } = this.#checkers;
+    const deadlineMs = this.#context.world.nowMs + callDeadlineMs(timeoutMs);
+    const call = calls.begin({ description, deadlineMs });
+    const end = (): void => {
+      calls.end(call);
+      process.exitListeners.delete(end);
+    };
+    process.exitListeners.add(end);
+    return end;
+  }
+}
