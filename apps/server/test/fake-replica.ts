@@ -90,6 +90,10 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     return this.#execute([command])[0] as Uint8Array;
   }
 
+  setLeaderCookie(): void {}
+
+  setVotePayload(): void {}
+
   openSession(): never {
     throw new Error('the fake replica does not support sessions');
   }
@@ -159,6 +163,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       },
       isQuiescent: false,
       leader: 1,
+      leaderCookie: undefined,
       ballot: { configuration: 1, round: 1, proposer: 1 },
       configuration: 1,
       peers: [],

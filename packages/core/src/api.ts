@@ -58,6 +58,11 @@ export interface ReplicaOptions<C, R> {
    * Defaults to `stateMachine.version`: the group then moves up as soon as all voters support it.
    */
   readonly groupVersionMax?: number;
+  /**
+   * Text that the other members see while this replica leads, such as the address of its service:
+   * at most 1,024 bytes of UTF-8. See `setLeaderCookie`.
+   */
+  readonly leaderCookie?: string;
   /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
   readonly lease?: LeaseOptions;
   /**
@@ -135,6 +140,31 @@ export interface MemberStatus extends PeerStatus {
   readonly role: 'voter' | 'observer';
   /** The highest application version that the member allows. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
+  /** Present only in the status of the leader. */
+  readonly health?: MemberHealth;
+}
+
+/**
+ * How well a member keeps up, as the leader sees it. The leader's own entry has only
+ * `executedThrough` and `votePayload`; its counts are 0.
+ */
+export interface MemberHealth {
+  /** Lost connections and failed attempts since it was last connected, if the transport counts. */
+  readonly connectionFailures: number;
+  /** The time since the last of those failures. */
+  readonly lastFailureAgeMs: number | undefined;
+  /** The bytes that wait in the leader's send queues for the member. */
+  readonly queuedBytes: number;
+  /** Slots that the leader has sent to this voter, and has no vote for yet. */
+  readonly slotsOutstanding: number;
+  /** The highest slot that this leader has sent it, and the time since the last proposal sent. */
+  readonly lastSend: { readonly slot: Slot; readonly ageMs: number } | undefined;
+  /** The highest slot that it has acknowledged to this leader, and the time since it did. */
+  readonly lastVote: { readonly slot: Slot; readonly ageMs: number } | undefined;
+  /** The last slot that it reported as executed. Undefined until it has replied. */
+  readonly executedThrough: Slot | undefined;
+  /** Its latest `setVotePayload` value, in decimal digits. Undefined until it has replied. */
+  readonly votePayload: string | undefined;
 }
 
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
@@ -184,6 +214,8 @@ export interface ReplicaStatus {
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
+  /** The cookie of `leader`, if it has one. A replica that is not a member yet sees none. */
+  readonly leaderCookie: string | undefined;
   readonly ballot: Ballot;
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
@@ -281,8 +313,13 @@ export interface ReplicaEvents {
   leading: [leadership: Leadership];
   /** The leader has executed every slot that earlier leaders may have decided. */
   recovered: [leadership: Leadership];
-  /** This replica is not the leader. `leader` is undefined if no leader is known. */
-  following: [event: { readonly leader: ReplicaId | undefined }];
+  /**
+   * This replica is not the leader. `leader` is undefined if no leader is known. `cookie` is that
+   * leader's `leaderCookie`, and the event is emitted again whenever the cookie changes.
+   */
+  following: [
+    event: { readonly leader: ReplicaId | undefined; readonly cookie?: string | undefined },
+  ];
   /** The group was bootstrapped, or this replica learned of a configuration. */
   configuration: [event: { readonly membership: Membership }];
   peer: [event: { readonly id: ReplicaId; readonly up: boolean }];
@@ -467,6 +504,18 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * call resolves once it has run on this one. Rejects with RSL_CLOCKS_DISAGREE, or like `propose`.
    */
   resetTime(options?: CallOptions): Promise<void>;
+  /**
+   * Replaces this replica's `leaderCookie`; undefined or an empty string removes it. If this
+   * replica leads, the members see the change with the next heartbeat. The cookie is neither stored
+   * nor replicated. Throws RSL_INVALID_OPTION beyond 1,024 bytes of UTF-8.
+   */
+  setLeaderCookie(cookie: string | undefined): void;
+  /**
+   * Sets a number from 0 to 2^64 − 1 that the leader shows in this member's `health`, such as its
+   * load. It is 0 after each start. It travels with every vote and every reply to a heartbeat; an
+   * observer reports it every `statusIntervalMs`. Throws RSL_INVALID_OPTION.
+   */
+  setVotePayload(payload: bigint | number): void;
   /** Returns the current status. Also works after the replica has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */

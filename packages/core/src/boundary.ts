@@ -12,6 +12,7 @@ import type { DivergenceFinding, RslError } from './errors/errors.ts';
 import type { EmitEvent } from './events.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ReadId } from './paxos/input.ts';
+import type { UserData } from './paxos/settings.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Value } from './paxos/value.ts';
 import type { LayerResponse, LayerRequest } from './ports/layer.ts';
@@ -96,6 +97,8 @@ export interface EngineCalls {
     members: readonly PeerAddress[],
     timeoutMs: number,
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
+  /** Changes the given values, which later messages then carry. */
+  setUserData(values: Partial<UserData>): Promise<void>;
 }
 
 /** The engine, as seen by the application. */

@@ -55,6 +55,8 @@ export interface LeadershipMessage extends DiagnosticSource {
   readonly leader: ReplicaId | undefined;
   /** Undefined while following. */
   readonly ballot: Ballot | undefined;
+  /** While following: the leader's cookie, if it has one. */
+  readonly cookie?: string | undefined;
 }
 
 /** A message on `rsl:membership`: the replica started in a configuration, or entered a new one. */

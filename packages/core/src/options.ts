@@ -1,5 +1,6 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { applicationVersionMax } from './codec/group-settings.ts';
+import { leaderCookieBytesMax } from './codec/message-codec.ts';
 import type { CallOptions, LeaseOptions, ReadLevel, ReplicaOptions } from './api.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
@@ -37,6 +38,8 @@ export interface Support {
   readonly layers: readonly string[];
   /** Whether a layer truncates the log. This one is not reported. */
   readonly truncatesLog?: boolean;
+  /** The initial leader cookie. A replica sends it only while it campaigns or leads. */
+  readonly leaderCookie?: string | undefined;
 }
 
 export interface ResolvedOptions {
@@ -62,6 +65,7 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   unskip: true,
   layers: true,
   groupVersionMax: true,
+  leaderCookie: true,
   lease: true,
   isolation: true,
   logger: true,
@@ -133,7 +137,20 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   checkInteger('groupVersionMax', groupVersionMax, 1, applicationVersion);
   const truncatesLog = layers.some((layer) => layer.truncatesLog === true);
   const names = layers.map(({ name }) => name);
-  return { applicationVersion, groupVersionMax, layers: names, truncatesLog };
+  const leaderCookie = resolveLeaderCookie(options.leaderCookie);
+  return { applicationVersion, groupVersionMax, layers: names, truncatesLog, leaderCookie };
+}
+
+/** Returns undefined for no cookie, which an empty string also means. */
+export function resolveLeaderCookie(cookie: unknown): string | undefined {
+  if (cookie === undefined || cookie === '') return undefined;
+  if (typeof cookie !== 'string')
+    throw new InvalidOptionError('leaderCookie', `expected a string, got ${typeof cookie}`);
+  const bytes = Buffer.from(cookie);
+  // Decoding replaces unpaired surrogates, so that the leader shows the same text as its followers.
+  if (bytes.length <= leaderCookieBytesMax) return bytes.toString();
+  const reason = `expected at most ${leaderCookieBytesMax} bytes of UTF-8, got ${bytes.length}`;
+  throw new InvalidOptionError('leaderCookie', reason);
 }
 
 export function checkGroup(group: unknown): void {

@@ -29,6 +29,7 @@ import type { Engine } from './boundary.ts';
 import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
+import { VotePayloadSender } from './application/vote-payload-sender.ts';
 import type { Limits } from './limits.ts';
 import type { BundleTarget } from './machine/bundles/call-bundler.ts';
 import {
@@ -38,6 +39,7 @@ import {
   checkPeers,
   checkReadLevel,
   noOptions,
+  resolveLeaderCookie,
 } from './options.ts';
 import type { StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
@@ -78,6 +80,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #proposalApi: ProposalApi<C, R>;
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
+  readonly #votePayload: VotePayloadSender;
   readonly relay: SessionRelay;
   #closing: Promise<void> | undefined;
 
@@ -89,6 +92,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#context = context;
     const { application, codec } = context;
     this.#clock = context.clock;
+    this.#votePayload = new VotePayloadSender(context.engine);
     this.#proposalApi = new ProposalApi({
       target: application,
       codec,
@@ -208,6 +212,16 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     const encode = (): Uint8Array => encodeControl({ kind: 'reset-time' });
     const tag = (): SessionTag => ({ session: controlMarker });
     return this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
+  }
+
+  setLeaderCookie(cookie: string | undefined): void {
+    const leaderCookie = resolveLeaderCookie(cookie);
+    // The call fails only if the replica has stopped, and then it sends no more heartbeats.
+    this.#context.engine.call('setUserData', { leaderCookie }).catch(() => {});
+  }
+
+  setVotePayload(payload: bigint | number): void {
+    this.#votePayload.set(payload);
   }
 
   status(): ReplicaStatus {

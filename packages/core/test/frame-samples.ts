@@ -25,7 +25,7 @@ export const envelope: Envelope = {
 
 const ballot: Ballot = { configuration: 7, round: 258, proposer: 3 };
 const lowerBallot: Ballot = { configuration: 7, round: 257, proposer: 2 };
-const cookie = Uint8Array.of(0xc0, 0x0c, 0x1e);
+const cookie = 'db1:80';
 const commands = ['one', '', 'three'].map((text) => new TextEncoder().encode(text));
 
 const origin = { origin: 2, runId: 2 ** 40 + 5 };
@@ -84,10 +84,18 @@ export const messages: readonly Message[] = [
       { slot: 19, state: 'lost', ballot: lowerBallot },
     ],
   },
-  { kind: '2a', ballot, base: 17, slot: 21, decidedThrough: 20, cookie, value: batch },
+  { kind: '2a', ballot, base: 17, slot: 21, decidedThrough: 20, value: batch },
   { kind: '2b', ballot, through: 21, payload: 0x0102_0304_0506_0708n },
   { kind: 'nack', ballot: lowerBallot, promised: ballot },
-  { kind: 'heartbeat', ballot, base: 17, decidedThrough: 20, round: 2 ** 33 + 1, leaseMs: 250 },
+  {
+    kind: 'heartbeat',
+    ballot,
+    base: 17,
+    decidedThrough: 20,
+    round: 2 ** 33 + 1,
+    leaseMs: 250,
+    cookie,
+  },
   { kind: 'lease-grant', ballot, round: 2 ** 33 + 1 },
   { kind: 'heartbeat-reply', ballot, round: 2 ** 33 + 1, executedThrough: 19, isDiskFull: true },
   { kind: 'decided', ballot, base: 17, decidedThrough: 21 },
@@ -124,6 +132,8 @@ export const engineMessages: readonly EngineMessage[] = [
     membersMax: 31,
     firstSlot: 5,
     unsentFrameBytes: 2 ** 24 + 7,
+    executedThrough: 2 ** 33 + 4,
+    votePayload: 0x0807_0605_0403_0201n,
     layers: ['snapshot', 'config-change'],
     checksums,
   },

@@ -151,6 +151,10 @@ export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitt
   openSession(options?: SessionOptions): Promise<NodeSession<M>>;
   /** Streams the executed commands in order; see `Replica.executed`. */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<CommandOf<M>>>;
+  /** Replaces the `leaderCookie` option; see `Replica.setLeaderCookie`. */
+  setLeaderCookie(cookie: string | undefined): void;
+  /** Sets the number that the leader shows for this node; see `Replica.setVotePayload`. */
+  setVotePayload(payload: bigint | number): void;
   /** Returns the current status. Also works after the node has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */

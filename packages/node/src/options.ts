@@ -22,6 +22,7 @@ const sharedOptionNames: OptionNames<SharedReplicaOptions> = {
   skip: true,
   unskip: true,
   groupVersionMax: true,
+  leaderCookie: true,
   lease: true,
   isolation: true,
   logger: true,

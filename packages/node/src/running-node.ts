@@ -65,6 +65,14 @@ export class RunningNode extends NodeEventEmitter {
     return this.replica.executed(options);
   }
 
+  setLeaderCookie(cookie: string | undefined): void {
+    this.replica.setLeaderCookie(cookie);
+  }
+
+  setVotePayload(payload: bigint | number): void {
+    this.replica.setVotePayload(payload);
+  }
+
   status(): ReplicaStatus {
     return this.replica.status();
   }

@@ -93,7 +93,6 @@ test('an early 1a from a non-member is ignored', () => {
     fromSlot: 1,
     releasedLeaseBallot: zero,
     bytesMax: 1_000_000,
-    cookie: new Uint8Array(),
   } as const;
   const envelope = {
     from: 4,

@@ -47,7 +47,6 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       fields.u64(message.base); // The first slot that the leader proposes in this ballot.
       fields.u64(message.slot);
       fields.u64(message.decidedThrough);
-      writeCookie(message.cookie, fields);
       return out.value(message.value);
     case '2b':
       fields.u64(message.through);
@@ -58,7 +57,8 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       fields.u64(message.base);
       fields.u64(message.decidedThrough);
       fields.u64(message.round);
-      return fields.u32(message.leaseMs);
+      fields.u32(message.leaseMs);
+      return writeCookie(message.cookie, fields);
     case 'lease-grant':
       return fields.u64(message.round);
     case 'heartbeat-reply':
@@ -116,7 +116,6 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
         base: fields.slot(),
         slot: fields.slot(),
         decidedThrough: fields.slot(),
-        cookie: readCookie(fields),
         value: values.next(fields),
       };
     case '2b':
@@ -179,7 +178,8 @@ function readHeartbeat(fields: ByteReader): Message {
   const base = fields.slot();
   const decidedThrough = fields.slot();
   const round = fields.u64();
-  return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs: fields.u32() };
+  const [leaseMs, cookie] = [fields.u32(), readCookie(fields)];
+  return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs, cookie };
 }
 
 function readReadReply(fields: ByteReader): Message {
@@ -253,10 +253,22 @@ function readCount(fields: ByteReader, itemBytesMin: number): number {
   return count;
 }
 
-/** A cookie is an opaque field in a 1a or 2a. The wire format reserves it; it is always empty. */
-function writeCookie(bytes: Uint8Array, fields: ByteWriter): void {
+/** The size of a leader cookie in bytes of UTF-8. Every heartbeat carries it, so it is small. */
+export const leaderCookieBytesMax = 1_024;
+
+function writeCookie(cookie: string | undefined, fields: ByteWriter): void {
+  if (cookie === undefined) return fields.u16(0);
+  const bytes = Buffer.from(cookie);
   fields.u16(bytes.length);
   fields.raw(bytes);
 }
 
-const readCookie = (fields: ByteReader): Uint8Array => fields.copy(fields.u16());
+function readCookie(fields: ByteReader): string | undefined {
+  const length = fields.u16();
+  if (length === 0) return undefined;
+  if (length > leaderCookieBytesMax) throw new FrameError(`a leader cookie has ${length} bytes`);
+  const bytes = Buffer.from(fields.raw(length));
+  const cookie = bytes.toString();
+  if (!bytes.equals(Buffer.from(cookie))) throw new FrameError('a leader cookie is not UTF-8');
+  return cookie;
+}

@@ -46,6 +46,9 @@ export interface StatusReply extends Capabilities {
   readonly firstSlot: Slot;
   /** The size of the largest frame that exceeded the requester's `frameBytesMax`; 0 if none. */
   readonly unsentFrameBytes: number;
+  /** A voter also reports these two in its replies to heartbeats, but an observer sends none. */
+  readonly executedThrough: Slot;
+  readonly votePayload: bigint;
   /** Omitted if the requester already has the latest checksums. */
   readonly checksums: ChecksumHistory | undefined;
 }
@@ -71,6 +74,8 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u32(reply.membersMax);
   out.u64(reply.firstSlot);
   out.u64(reply.unsentFrameBytes);
+  out.u64(reply.executedThrough);
+  out.big64(reply.votePayload);
   out.u8(reply.layers.length);
   for (const name of reply.layers) {
     const bytes = Buffer.from(name);
@@ -94,6 +99,8 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     membersMax: reader.u32(),
     firstSlot: reader.u64(),
     unsentFrameBytes: reader.u64(),
+    executedThrough: reader.u64(),
+    votePayload: reader.big64(),
     layers: Array.from({ length: reader.u8() }, readName),
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
   };

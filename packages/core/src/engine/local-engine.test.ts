@@ -181,6 +181,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     runId: 1,
     detectSuspends: true,
     support: { applicationVersion: 1, groupVersionMax: 1, layers: [] },
+    userData: { leaderCookie: undefined, votePayload: 0n },
   });
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
   engine.start(() => endpoint, recovered.restored);
@@ -227,7 +228,6 @@ const phase2a = (slot: number): Message => ({
   slot,
   value,
   decidedThrough: 0,
-  cookie: new Uint8Array(0),
 });
 const heartbeat: Message = {
   kind: 'heartbeat',

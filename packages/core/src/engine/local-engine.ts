@@ -6,7 +6,7 @@
  * that its log is not an older copy. A *store ID* is the random ID of one incarnation of that log.
  */
 import { requires } from '@rsl/contracts';
-import type { PeerStatus } from '../api.ts';
+import type { MemberStatus, PeerStatus } from '../api.ts';
 import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
@@ -46,6 +46,7 @@ import { foreignConfigurationOf, routeFrame } from './inbound.ts';
 import { describeConnections, peerStatusOf } from './members/connection-report.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 import { checkMemberCount } from './members/member-count.ts';
+import { memberHealthOf } from './members/member-health.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
 import { carriesValues, Outbound } from './outbound.ts';
@@ -74,6 +75,8 @@ export interface LocalEngineOptions extends Instrumentation {
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
   readonly support: Support;
+  /** The engine changes these values, and the protocol reads them. */
+  readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
 }
 
 export class LocalEngine implements Engine, TransportEvents {
@@ -258,6 +261,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #calls: EngineCalls = {
     bootstrap: (members, timeoutMs) =>
       this.#bootstrapper.bootstrap(members, this.#clock.nowMs() + timeoutMs),
+    setUserData: async (values) => void Object.assign(this.#options.userData, values),
   };
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
@@ -502,7 +506,7 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'following':
         application.leadership.end();
         metrics.onLeadershipLost();
-        return application.emit('following', { leader: effect.leader });
+        return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
       case 'alarm':
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
@@ -656,14 +660,11 @@ export class LocalEngine implements Engine, TransportEvents {
       alarms: this.#memberMonitor.alarms,
       isQuiescent: this.#quiescence.isQuiescent,
       leader: view?.leader?.id,
+      leaderCookie:
+        view?.role === 'phase2' ? this.#options.userData.leaderCookie : view?.leader?.cookie,
       ballot: view?.promised ?? zeroBallot,
       configuration: membership.number,
-      members: membership.members.map((member) => {
-        const { id, role, store } = member;
-        const applicationVersion =
-          this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-        return { ...this.#peerStatus(member), store, role, applicationVersion };
-      }),
+      members: membership.members.map((member) => this.#memberStatus(member, view)),
       peers: (membership.members.length > 0 ? [] : this.#dialedPeers).map((peer) =>
         this.#peerStatus(peer),
       ),
@@ -682,6 +683,18 @@ export class LocalEngine implements Engine, TransportEvents {
   #connect(peers: readonly PeerAddress[]): void {
     this.#dialedPeers = peers.slice(0, this.#options.limits.membersMax); // Bounds the status.
     this.#endpoint?.setPeers(peers);
+  }
+
+  #memberStatus(member: Member, view: ReplicaView | undefined): MemberStatus {
+    const { id, role, store } = member;
+    const { self, userData } = this.#options;
+    const applicationVersion = this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
+    const status = { ...this.#peerStatus(member), store, role, applicationVersion };
+    if (view?.role !== 'phase2' || this.#stopped) return status;
+    const own = { executedThrough: this.executedThrough, votePayload: userData.votePayload };
+    const reported = id === self ? own : this.#memberMonitor.lastReplyOf(id);
+    const sources = { view, endpoint: this.#endpoint, reported, nowMs: this.#clock.nowMs() };
+    return { ...status, health: memberHealthOf(member, sources) };
   }
 
   #peerStatus(peer: PeerAddress | Member): PeerStatus {

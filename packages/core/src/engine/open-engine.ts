@@ -109,12 +109,13 @@ export function createEngine(
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
   const { created: isNewStore, store: storeId } = recovered.info;
+  const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
   const makePaxos: ProtocolFactory = (membership, restored) => {
     // The log's first slots are gone and no snapshot replaces them. A snapshot layer would have
     // fetched one before this call, so none is installed. Starting from empty state would diverge.
     if (restored.isAwaitingSnapshot) throw missingSnapshotLayerError(1, restored.firstSlot);
     checkLostVotes(membership, restored, storeId, context);
-    const baseSettings = { self, store: storeId, limits, timings, random };
+    const baseSettings = { self, store: storeId, limits, timings, random, userData };
     const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
     return new MultiPaxos(membership, restored, settings, clock.nowMs());
   };
@@ -145,6 +146,7 @@ export function createEngine(
     makeProtocol,
     detectSuspends,
     support,
+    userData,
   });
   return engine;
 }

@@ -80,6 +80,14 @@ export class LanesEndpoint implements Endpoint {
     return errors.length === 0 ? undefined : errors.join('; ');
   }
 
+  /** Reports the lane with more failures, because the peer is down if either lane is. */
+  connectionFailures(peer: ReplicaId): { count: number; lastAgeMs: number } | undefined {
+    if (this.#routes.get(peer)?.activePeer !== undefined) return undefined;
+    const votes = this.#endpoints.votes.connectionFailures?.(peer);
+    const bulk = this.#endpoints.bulk.connectionFailures?.(peer);
+    return (bulk?.count ?? 0) > (votes?.count ?? 0) ? bulk : votes;
+  }
+
   close(): void {
     this.detach();
     this.#endpoints.votes.close();

@@ -138,8 +138,7 @@ test('acknowledges a repeated 2a without writing another record', () => {
 });
 
 test('sends the application payload with every 2b', () => {
-  const { acceptor, out } = createFixture();
-  acceptor.payload = 42n;
+  const { acceptor, out } = createFixture({ userData: { votePayload: 42n } });
   acceptor.acknowledge(ballot(1, 1), 1, out);
   expect(filterByKind(durableMessagesOf(out.drain(), 1), '2b')).toMatchObject([
     { payload: 42n, through: 0 },

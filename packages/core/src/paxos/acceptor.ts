@@ -14,6 +14,7 @@ import type { LogRecord } from './log-record.ts';
 import type { ReplicaId } from './membership.ts';
 import type { DurableMessage, Phase1a, Phase1b, Phase2a, SlotReport } from './messages.ts';
 import type { Outbox } from './outbox.ts';
+import type { UserData } from './settings.ts';
 import type { Slot } from './slot.ts';
 import { sameValue, type Value } from './value.ts';
 import type { Vote } from './vote.ts';
@@ -32,6 +33,7 @@ export interface AcceptorOptions {
   readonly voteAheadSlotsMax: number;
   readonly replyValueBytesMax: number;
   readonly learner: Learner;
+  readonly userData?: Pick<UserData, 'votePayload'> | undefined;
 }
 
 export class Acceptor {
@@ -45,8 +47,6 @@ export class Acceptor {
   #forgottenThrough = 0;
   /** The last result of `watermark()`. The next call resumes its scan from there. */
   #lastWatermark = { ballot: zeroBallot, base: 0, through: 0 };
-  /** 64 bits that every 2b carries to the leader. Paxos does not interpret them. */
-  payload = 0n;
 
   constructor(options: AcceptorOptions) {
     this.#options = options;
@@ -300,7 +300,8 @@ export class Acceptor {
 
   #create2b(ballot: Ballot, base: Slot): Send<DurableMessage> {
     const through = this.watermark(ballot, base);
-    return { to: ballot.proposer, message: { kind: '2b', ballot, through, payload: this.payload } };
+    const payload = this.#options.userData?.votePayload ?? 0n;
+    return { to: ballot.proposer, message: { kind: '2b', ballot, through, payload } };
   }
 
   /** Builds a 1b that reports the slots from `fromSlot` on, up to `bytesMax` bytes of values. */

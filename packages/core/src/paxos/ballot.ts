@@ -16,6 +16,8 @@ export interface Ballot {
 export interface LeaderView {
   readonly id: ReplicaId;
   readonly ballot: Ballot;
+  /** The leader cookie in the latest heartbeat. Unset on the leader itself. */
+  readonly cookie?: string | undefined;
 }
 
 /** Lower than every ballot that a proposer can use. */

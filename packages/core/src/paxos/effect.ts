@@ -78,6 +78,11 @@ export type Effect =
   | { readonly kind: 'leading'; readonly ballot: Ballot }
   /** The leader has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
-  | { readonly kind: 'following'; readonly leader: ReplicaId | undefined }
+  /** This replica stopped leading, or its leader or that leader's cookie changed. */
+  | {
+      readonly kind: 'following';
+      readonly leader: ReplicaId | undefined;
+      readonly cookie?: string | undefined;
+    }
   /** The protocol ignored a message that would violate safety. The engine counts and logs this. */
   | { readonly kind: 'alarm'; readonly reason: string };

@@ -5,17 +5,32 @@ import type { Slot } from './slot.ts';
 
 const resendMsMax = 2_000;
 
-export class FollowerProgress {
+/** What the leader knows about one follower, for its status. Times are monotonic. */
+export interface FollowerView {
+  readonly acceptedThrough: Slot;
+  /** When `acceptedThrough` last advanced. Undefined if it has not in this ballot. */
+  readonly acceptedAtMs: number | undefined;
+  /** The highest slot that was sent, and when the last 2a was sent, even if it was a resend. */
+  readonly sentThrough: Slot;
+  readonly sentAtMs: number | undefined;
+  readonly executedThrough: Slot;
+  /** The vote payload in the latest 2b, if one has arrived in this ballot. */
+  readonly payload: bigint | undefined;
+}
+
+export class FollowerProgress implements FollowerView {
   readonly id: ReplicaId;
   /** The follower's watermark: it has durably accepted this ballot's proposals up to this slot. */
   acceptedThrough: Slot;
+  acceptedAtMs: number | undefined;
   nextSlot: Slot; // The next slot to send.
+  sentThrough: Slot = 0;
+  sentAtMs: number | undefined;
   executedThrough: Slot = 0;
   isDiskFull = false;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
   hasReplied = false;
-  /** Opaque application data (64 bits) from the follower's latest 2b. Paxos does not use it. */
-  payload = 0n;
+  payload: bigint | undefined;
   readonly #resendMsMin: number;
   #resendTimeoutMs: number;
   #resendTimerStartMs: number;
@@ -37,6 +52,7 @@ export class FollowerProgress {
     if (through <= this.acceptedThrough) return;
     const before = old(() => this.acceptedThrough);
     this.acceptedThrough = through;
+    this.acceptedAtMs = nowMs;
     ensures(() => this.acceptedThrough > before, 'progress-5 the watermark only increases (P6)');
     this.nextSlot = Math.max(this.nextSlot, through + 1);
     this.#resendTimeoutMs = this.#resendMsMin;
@@ -53,6 +69,8 @@ export class FollowerProgress {
     if (this.nextSlot === this.acceptedThrough + 1) this.#resendTimerStartMs = nowMs;
     this.#outstandingSinceMs ??= nowMs;
     this.nextSlot = slot + 1;
+    if (slot > this.sentThrough) this.sentThrough = slot;
+    this.sentAtMs = nowMs;
   }
 
   /** How long the leader has waited for the watermark to advance, or 0 if it is not waiting. */

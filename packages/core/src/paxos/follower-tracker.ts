@@ -14,8 +14,6 @@ export interface LeaderState {
   /** The first slot that the leader proposes in this ballot. */
   readonly base: Slot;
   readonly proposedThrough: Slot;
-  /** A reserved field of the 2a message. Always empty. */
-  readonly cookie: Uint8Array;
   /** The value proposed or decided in `slot`, if it is in memory. */
   valueAt(slot: Slot): Value | undefined;
 }
@@ -47,6 +45,10 @@ export class FollowerTracker {
     return [...this.#progress.values()];
   }
 
+  get byId(): ReadonlyMap<ReplicaId, FollowerProgress> {
+    return this.#progress;
+  }
+
   get(id: ReplicaId): FollowerProgress | undefined {
     return this.#progress.get(id);
   }
@@ -75,7 +77,7 @@ export class FollowerTracker {
 
   /** Sends unsent slots, up to the first value not in memory, which the follower must request. */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
-    const { ballot, base, cookie, proposedThrough } = this.#leader;
+    const { ballot, base, proposedThrough } = this.#leader;
     const { slotsInFlightMax } = this.#settings.limits;
     const last = Math.min(proposedThrough, progress.acceptedThrough + 2 * slotsInFlightMax);
     while (progress.nextSlot <= last) {
@@ -84,8 +86,7 @@ export class FollowerTracker {
       if (value === undefined) return;
       progress.markSent(slot, nowMs);
       const decidedThrough = this.#learner.dispatchedThrough;
-      const message = { kind: '2a', ballot, base, slot, value, decidedThrough, cookie } as const;
-      out.send(progress.id, message);
+      out.send(progress.id, { kind: '2a', ballot, base, slot, value, decidedThrough });
     }
   }
 }

@@ -32,8 +32,8 @@ export interface Phase1a {
   readonly releasedLeaseBallot: Ballot;
   /** The most bytes of values that the sender wants in one 1b. A 1b holds at least one value. */
   readonly bytesMax: number;
-  /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
-  readonly cookie: Uint8Array;
+  /** The sender's leader cookie, if it has one: text that Paxos does not interpret. */
+  readonly cookie?: string | undefined;
 }
 
 /** A promise. A large one is split into parts and counts only when all parts have arrived. */
@@ -83,8 +83,6 @@ export interface Phase2a {
   readonly slot: Slot;
   readonly value: Value;
   readonly decidedThrough: Slot;
-  /** Reserved and always empty, as in a 1a. */
-  readonly cookie: Uint8Array;
 }
 
 /** Rejects a message because the acceptor has promised a higher ballot. */
@@ -105,6 +103,8 @@ export interface Heartbeat {
   readonly round: number;
   /** The requested lease duration in milliseconds, or 0 for no lease. */
   readonly leaseMs: number;
+  /** The sender's leader cookie, as in a 1a. */
+  readonly cookie?: string | undefined;
 }
 
 /** Announces decisions between heartbeats, so that followers execute promptly. Gets no reply. */

@@ -101,6 +101,7 @@ export class MultiPaxos implements Protocol {
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
       freeSlots: this.#freeSlots(),
+      followers: proposer.followers,
     };
   }
 
@@ -258,7 +259,8 @@ export class MultiPaxos implements Protocol {
     this.#preVote.end();
     const isNewLeader = this.#leader?.id !== leader?.id;
     this.#leader = leader;
-    if (wasLeading || isNewLeader) this.#out.add({ kind: 'following', leader: leader?.id });
+    if (wasLeading || isNewLeader)
+      this.#out.add({ kind: 'following', leader: leader?.id, cookie: leader?.cookie });
   }
 
   /** Called for a message from a leader whose ballot is not below our promised ballot. */
@@ -384,7 +386,7 @@ export class MultiPaxos implements Protocol {
       return this.#out.send(from, { kind: 'nack', ballot, promised: this.acceptor.promised });
     }
     this.#onLeaderContact(from, ballot, nowMs);
-    this.#updateLeader({ id: from, ballot });
+    this.#updateLeader({ id: from, ballot, cookie: message.cookie });
     this.learner.onLeaderDecided(ballot, base, decidedThrough);
     if (!this.#mayVote()) return;
     const { executedThrough } = this.executor;
@@ -397,14 +399,19 @@ export class MultiPaxos implements Protocol {
   /** Non-voters may receive no heartbeats, so they learn the leader from a peer's hint instead. */
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logCatchUp.onDecidedHint(from, through);
-    if (leader !== undefined && !this.#isVoter) this.#updateLeader(leader);
+    if (leader === undefined || this.#isVoter) return;
+    // A hint carries no cookie, so it must not erase the one from that leader's heartbeats.
+    const cookie = this.#leader?.id === leader.id ? this.#leader.cookie : undefined;
+    this.#updateLeader({ ...leader, cookie });
   }
 
   #updateLeader(leader: LeaderView): void {
     const previous = this.#leader;
     if (compareBallots(leader.ballot, previous?.ballot ?? zeroBallot) < 0) return;
     this.#leader = leader;
-    if (previous?.id !== leader.id) this.#out.add({ kind: 'following', leader: leader.id });
+    const { cookie, id } = leader;
+    if (previous?.id !== id || previous.cookie !== cookie)
+      this.#out.add({ kind: 'following', leader: id, cookie });
   }
 
   #onLearnReply(from: ReplicaId, reply: LearnReply, nowMs: number): void {

@@ -50,8 +50,6 @@ export class Proposer implements LeaderState {
   /** The highest `decidedThrough` that a message has announced to the followers. */
   #announcedThrough: Slot = 0;
   #lastLearnedAtMs = 0;
-  /** Opaque data to include in every 1a and 2a. */
-  cookie: Uint8Array = new Uint8Array(0);
 
   constructor(options: ProposerOptions) {
     this.#options = options;
@@ -121,7 +119,8 @@ export class Proposer implements LeaderState {
     const firstSlot = Math.max(membership.firstSlot, acceptor.firstSlot);
     const fromSlot = Math.max(learner.dispatchedThrough + 1, firstSlot);
     const bytesMax = settings.limits.replyValueBytesMax;
-    const request = { ballot, fromSlot, bytesMax, cookie: this.cookie, releasedLeaseBallot };
+    const cookie = settings.userData?.leaderCookie;
+    const request = { ballot, fromSlot, bytesMax, cookie, releasedLeaseBallot };
     this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#peers }, out);
     ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5 the ballot is new (P1)');
     ensures(
@@ -325,6 +324,7 @@ export class Proposer implements LeaderState {
       decidedThrough: this.#options.learner.dispatchedThrough,
       round: this.#reads?.nextRound(nowMs) ?? 0,
       leaseMs: this.#reads?.lease.requestedMs ?? 0,
+      cookie: this.#options.settings.userData?.leaderCookie,
     };
     this.#heartbeatAtMs = nowMs;
     this.#announcedThrough = message.decidedThrough;
@@ -347,6 +347,11 @@ export class Proposer implements LeaderState {
     this.#proposed.clear();
     this.#followers.clear();
     this.#ownWatermark = 0;
+  }
+
+  /** Empty unless this replica leads. */
+  get followers(): ReadonlyMap<ReplicaId, FollowerProgress> {
+    return this.#followers.byId;
   }
 
   progressOf(id: ReplicaId): FollowerProgress | undefined {

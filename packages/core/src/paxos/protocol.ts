@@ -1,6 +1,7 @@
 /** The interface through which the engine, which does all of the I/O, drives the protocol. */
 import { type Ballot, type LeaderView, zeroBallot } from './ballot.ts';
 import type { Effect } from './effect.ts';
+import type { FollowerView } from './follower-progress.ts';
 import type { Input } from './input.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
 import type { Slot } from './slot.ts';
@@ -45,6 +46,8 @@ export interface ReplicaView {
   readonly proposedThrough: Slot;
   /** The number of slots that may be proposed now; 0 if the replica is not the leader. */
   readonly freeSlots: number;
+  /** The other members, while this replica leads. */
+  readonly followers?: ReadonlyMap<ReplicaId, FollowerView>;
 }
 
 /** The protocol state recovered from the log at startup. */

@@ -66,6 +66,7 @@ export function createRoles(
     voteAheadSlotsMax,
     replyValueBytesMax,
     learner,
+    userData: settings.userData,
   });
   const proposer = new Proposer({ settings, membership, quorum, acceptor, learner });
   const { electionTimeoutMsMin } = timings;

@@ -4,6 +4,14 @@ import type { ReplicaId, StoreId } from './membership.ts';
 import type { Random } from './random.ts';
 import type { LeaseTerms } from './reads/lease.ts';
 
+/** Values that the user may change at any time. Paxos sends them, but does not interpret them. */
+export interface UserData {
+  /** Sent in every 1a and heartbeat. */
+  readonly leaderCookie: string | undefined;
+  /** Sent in every 2b. */
+  readonly votePayload: bigint;
+}
+
 /** The identity, tuning and source of randomness of a `MultiPaxos` instance. */
 export interface PaxosSettings {
   readonly self: ReplicaId;
@@ -11,6 +19,7 @@ export interface PaxosSettings {
   readonly limits: Limits;
   readonly timings: Timings;
   readonly random: Random;
+  readonly userData?: UserData;
   /** The lease to request when leading. A replica grants leases to others even if this is unset. */
   readonly lease?: LeaseTerms;
 }

@@ -59,6 +59,7 @@ export class EngineEventQueue {
 export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
   const lastEndIndex = events.findLastIndex(({ kind }) => kind === 'leadership-ended');
   const lastDivergenceIndex = events.findLastIndex(({ kind }) => kind === 'divergence');
+  const lastFollowingIndex = events.findLastIndex(({ kind }) => kind === 'following');
   const lastAlarmsIndex = events.findLastIndex(({ kind }) => kind === 'alarms');
   const lastIndexByPeer = new Map(
     events.flatMap((event, index) => (event.kind === 'peer' ? [[event.payload.id, index]] : [])),
@@ -73,6 +74,8 @@ export function coalesceEvents(events: readonly EngineEvent[]): EngineEvent[] {
         return index === lastDivergenceIndex;
       case 'alarms':
         return index === lastAlarmsIndex;
+      case 'following': // One is emitted for each change of the leader's cookie.
+        return index === lastFollowingIndex && index >= lastEndIndex;
       case 'configuration':
         return true;
       default:

@@ -118,7 +118,11 @@ export class EngineProxy implements Engine {
     if (this.#stopped === undefined) return status;
     const { failure } = this.#stopped;
     const reason = failure && { code: failure.code, message: failure.message };
-    const members = status.members.map((m) => ({ ...m, connected: m.id === this.#options.self }));
+    const { self } = this.#options;
+    const members = status.members.map(({ health: _, ...m }) => ({
+      ...m,
+      connected: m.id === self,
+    }));
     return { ...status, state: 'stopped', reason, members };
   }
 

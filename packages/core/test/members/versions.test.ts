@@ -206,6 +206,8 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   membersMax: 31,
   firstSlot: 1,
   unsentFrameBytes: 0,
+  executedThrough: 0,
+  votePayload: 0n,
   layers: ['snapshot'],
   checksums: undefined,
 });

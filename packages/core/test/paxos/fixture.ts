@@ -76,15 +76,12 @@ export const settingsOf = (
   ...(lease === undefined ? {} : { lease }),
 });
 
-export const noCookie = new Uint8Array(0);
-
 export const phase1a = (ballot: Ballot, fromSlot: Slot = 1): Phase1a => ({
   kind: '1a',
   bytesMax: defaultLimits.replyValueBytesMax,
   ballot,
   fromSlot,
   releasedLeaseBallot: zeroBallot,
-  cookie: noCookie,
 });
 
 export const phase1b = (ballot: Ballot, overrides: Partial<Phase1b> = {}): Phase1b => ({
@@ -110,7 +107,6 @@ export const phase2a = (
   slot,
   value: typeof text === 'string' ? batch(text) : text,
   decidedThrough: 0,
-  cookie: noCookie,
   ...overrides,
 });
 

@@ -18,6 +18,7 @@ const u32 = integer(2 ** 32 - 1);
 const u64 = integer(Number.MAX_SAFE_INTEGER);
 const big64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
+const cookie = fc.option(fc.string({ unit: 'binary', minLength: 1 }), { nil: undefined });
 const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
 
 export const ballot: Arbitrary<Ballot> = fc.record({
@@ -57,7 +58,7 @@ export const message: Arbitrary<Message> = fc.oneof(
     fromSlot: u64,
     releasedLeaseBallot: ballot,
     bytesMax: u32,
-    cookie: bytes(200),
+    cookie,
   }),
   phase1b,
   fc.record({
@@ -66,7 +67,6 @@ export const message: Arbitrary<Message> = fc.oneof(
     base: u64,
     slot: u64,
     decidedThrough: u64,
-    cookie: bytes(200),
     value,
   }),
   fc.record({ kind: kind('2b'), ballot, through: u64, payload: big64 }),
@@ -78,6 +78,7 @@ export const message: Arbitrary<Message> = fc.oneof(
     decidedThrough: u64,
     round: u64,
     leaseMs: u32,
+    cookie,
   }),
   fc.record({ kind: kind('lease-grant'), ballot, round: u64 }),
   fc.record({
@@ -132,6 +133,8 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     membersMax: u32,
     firstSlot: u64,
     unsentFrameBytes: u64,
+    executedThrough: u64,
+    votePayload: big64,
     layers: fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }),
     checksums: fc.option(checksumHistory, { nil: undefined }),
   }),

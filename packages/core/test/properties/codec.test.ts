@@ -130,8 +130,8 @@ test(
 
 /** A lower bound on the encoded size of a message, in bytes. */
 function minEncodedBytes(input: Message): number {
-  if (input.kind === '1a') return input.cookie.length;
-  if (input.kind === '2a') return input.cookie.length + input.value.bytes.length;
+  if (input.kind === '1a' || input.kind === 'heartbeat') return input.cookie?.length ?? 0;
+  if (input.kind === '2a') return input.value.bytes.length;
   if (input.kind === 'learn-reply') return input.values.reduce((sum, v) => sum + v.bytes.length, 0);
   if (input.kind !== '1b') return 0;
   return input.reports.reduce((sum, r) => sum + (r.state === 'lost' ? 1 : r.value.bytes.length), 0);

@@ -37,7 +37,8 @@ function littleEndian(n: bigint, bytes: number): Buffer {
 
 const ballot = ({ configuration, round, proposer }: Ballot): Buffer =>
   Buffer.concat([u32(configuration), u32(round), u16(proposer)]);
-const cookie = (bytes: Uint8Array): Buffer => Buffer.concat([u16(bytes.length), bytes]);
+const cookie = (text = ''): Buffer =>
+  Buffer.concat([u16(Buffer.byteLength(text)), Buffer.from(text)]);
 const value = ({ bytes }: Value): Buffer => Buffer.concat([u32(bytes.length), u32(crc32(bytes))]);
 
 function fieldsOf(m: Message): Buffer[] {
@@ -59,14 +60,21 @@ function fieldsOf(m: Message): Buffer[] {
     }
     case '2a': {
       const slots = [u64(m.base), u64(m.slot), u64(m.decidedThrough)];
-      return [ballot(m.ballot), ...slots, cookie(m.cookie), value(m.value)];
+      return [ballot(m.ballot), ...slots, value(m.value)];
     }
     case '2b':
       return [ballot(m.ballot), u64(m.through), u64(m.payload)];
     case 'nack':
       return [ballot(m.ballot), ballot(m.promised)];
     case 'heartbeat':
-      return [ballot(m.ballot), u64(m.base), u64(m.decidedThrough), u64(m.round), u32(m.leaseMs)];
+      return [
+        ballot(m.ballot),
+        u64(m.base),
+        u64(m.decidedThrough),
+        u64(m.round),
+        u32(m.leaseMs),
+        cookie(m.cookie),
+      ];
     case 'lease-grant':
       return [ballot(m.ballot), u64(m.round)];
     case 'heartbeat-reply':

@@ -29,6 +29,8 @@ interface Attempt {
 export interface DialerSubscriber {
   /** Called once per `requestLink`. */
   onLinkReady(link: Link): void;
+  /** Called for each attempt that fails while the subscriber is waiting. */
+  onDialFailed?(): void;
 }
 
 export interface DialerOwner {
@@ -104,6 +106,7 @@ export class Dialer implements ConnectionOwner {
   onLinkClosed(link: Link, outcome: 'stable' | 'failed', reason: string): void {
     if (link !== this.#link) return;
     this.#lastError = link.wasUp ? undefined : `the handshake failed (${reason})`;
+    if (!link.wasUp) for (const subscriber of this.#waiters) subscriber.onDialFailed?.();
     this.#link = undefined;
     if (outcome === 'stable') this.#backoff.reset();
     this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
@@ -187,6 +190,7 @@ export class Dialer implements ConnectionOwner {
     if (attempt === undefined) return;
     this.close();
     this.#lastError = reason;
+    for (const subscriber of this.#waiters) subscriber.onDialFailed?.();
     this.#nextDialMs = this.#nowMs + this.#backoff.nextDelayMs();
     const { log } = this.#owner.linkDeps.context;
     const { remote } = attempt.connection;

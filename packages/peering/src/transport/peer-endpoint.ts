@@ -88,6 +88,10 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     return peer?.isUp === true ? undefined : (this.#addressErrors.get(id) ?? peer?.lastError);
   }
 
+  connectionFailures(id: ReplicaId): { count: number; lastAgeMs: number } | undefined {
+    return this.#peers.get(id)?.failures;
+  }
+
   close(): void {
     if (this.#closed) return;
     this.#closed = true;

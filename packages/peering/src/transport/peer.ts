@@ -65,6 +65,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #nextJoinMs = 0;
   /** Why the last join failed or the last channel closed. */
   #lastError: string | undefined;
+  /** The failures since the peer was last up. */
+  readonly #failures = { count: 0, lastAtMs: 0 };
   #closed = false;
 
   constructor(id: ReplicaId, owner: PeerOwner) {
@@ -113,6 +115,20 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   /** Why the peer is down. A dialer's error is more recent, because a join needs a link. */
   get lastError(): string | undefined {
     return this.#dialer?.lastError ?? this.#lastError;
+  }
+
+  get failures(): { count: number; lastAgeMs: number } | undefined {
+    const { count, lastAtMs } = this.#failures;
+    return this.isUp || count === 0 ? undefined : { count, lastAgeMs: this.#nowMs - lastAtMs };
+  }
+
+  onDialFailed(): void {
+    this.#countFailure();
+  }
+
+  #countFailure(): void {
+    this.#failures.count += 1;
+    this.#failures.lastAtMs = this.#nowMs;
   }
 
   get needsTick(): boolean {
@@ -289,6 +305,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #scheduleRetry(reason: string): void {
     const { context, local } = this.#owner;
     this.#lastError = reason;
+    this.#countFailure();
     this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
     context.log.debug(
       { group: local.group, peer: this.id, reason },
@@ -372,6 +389,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     const identity = this.#identity;
     this.#identity = undefined;
     this.#lastError = `the connection was lost (${reason})`;
+    if (identity !== undefined) this.#failures.count = 0;
+    this.#countFailure();
     if (channel.wasUp && identity !== undefined) {
       const { context, local } = this.#owner;
       context.log.info({ group: local.group, peer: this.id, reason }, 'peer is down');

@@ -85,7 +85,6 @@ test('ignores peers, rejects proposals and requests a snapshot while it has no s
         fromSlot: 1,
         releasedLeaseBallot: ballot(0),
         bytesMax: 1_000_000,
-        cookie: new Uint8Array(),
       },
     },
     { kind: 'message', from: 1, message: { kind: 'learn-request', fromSlot: 21, bytesMax: 100 } },

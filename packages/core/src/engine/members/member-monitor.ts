@@ -19,6 +19,7 @@ import {
 } from '../../paxos/membership.ts';
 import type { Message } from '../../paxos/messages.ts';
 import { Quorum } from '../../paxos/quorum.ts';
+import type { UserData } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { GroupView } from '../batcher.ts';
 import type { EngineContext } from '../engine-context.ts';
@@ -47,6 +48,7 @@ export interface MemberMonitorOptions {
   /** The random ID that this replica chose at startup. */
   readonly runId: number;
   readonly support: Support;
+  readonly userData: UserData;
   readonly limits: Limits;
   readonly timings: Timings;
   readonly recovered: Pick<RecoveredState, 'difference'>;
@@ -199,6 +201,10 @@ export class MemberMonitor implements GroupView {
     return this.#statuses.get(id)?.reply;
   }
 
+  lastReplyOf(id: ReplicaId): StatusReply | undefined {
+    return this.#statuses.get(id)?.reply;
+  }
+
   /** Returns false if a frame is too large for either end. A peer learns so from the next reply. */
   admitFrame(to: ReplicaId, bytes: number, kind: Message['kind']): boolean {
     const canSend = bytes <= this.#capabilities.frameBytesMax;
@@ -308,8 +314,8 @@ export class MemberMonitor implements GroupView {
   }
 
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
-    const { application, runId } = this.#options;
-    const { checksums, settings } = application.progress;
+    const { application, runId, userData } = this.#options;
+    const { checksums, executedThrough, settings } = application.progress;
     // A joining peer ignores requests until it has a configuration, so ask it again at once. If it
     // is too old, it stops as soon as it starts to catch up, and a leader must learn the reason.
     const poll = this.#polls.get(from);
@@ -326,6 +332,8 @@ export class MemberMonitor implements GroupView {
       settings,
       firstSlot: this.#context.log.info().firstSlot,
       unsentFrameBytes: this.#polls.get(from)?.unsentFrameBytes ?? 0,
+      executedThrough,
+      votePayload: userData.votePayload,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
     });
   }

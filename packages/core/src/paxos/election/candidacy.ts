@@ -14,8 +14,8 @@ export interface CandidacyOptions {
   readonly ballot: Ballot;
   readonly fromSlot: Slot;
   readonly others: readonly ReplicaId[];
-  /** Opaque data to include in every 1a. */
-  readonly cookie: Uint8Array;
+  /** The leader cookie to include in every 1a. */
+  readonly cookie?: string | undefined;
   /** The ballot of a leader that gave up its lease, so acceptors need not wait for it to expire. */
   readonly releasedLeaseBallot: Ballot;
   /** The most bytes of values to request in one 1b. */

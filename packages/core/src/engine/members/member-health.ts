@@ -1,0 +1,40 @@
+/** Builds the leader's report on the health of each member, for the replica's status. */
+import type { MemberHealth } from '../../api.ts';
+import type { StatusReply } from '../../codec/status-codec.ts';
+import type { Member } from '../../paxos/membership.ts';
+import type { ReplicaView } from '../../paxos/protocol.ts';
+import type { Slot } from '../../paxos/slot.ts';
+import type { Endpoint } from '../../ports/transport.ts';
+
+export interface HealthSources {
+  /** The state of the protocol, which must be leading. */
+  readonly view: ReplicaView;
+  readonly endpoint: Endpoint | undefined;
+  /** The member's last reply to a status request. For the leader itself, its current values. */
+  readonly reported: Pick<StatusReply, 'executedThrough' | 'votePayload'> | undefined;
+  readonly nowMs: number;
+}
+
+export function memberHealthOf({ id }: Member, sources: HealthSources): MemberHealth {
+  const { endpoint, nowMs, reported, view } = sources;
+  const follower = view.followers?.get(id);
+  const { acceptedThrough = 0, sentThrough = 0 } = follower ?? {};
+  const activity = (slot: Slot, atMs: number | undefined): MemberHealth['lastSend'] =>
+    atMs === undefined ? undefined : { slot, ageMs: wholeMs(nowMs - atMs) };
+  const failures = follower && endpoint?.connectionFailures?.(id);
+  // A member that does not vote, such as an observer, is sent proposals but acknowledges none.
+  const isVoting = follower?.payload !== undefined;
+  const isObserver = view.membership.members.some((m) => m.id === id && m.role === 'observer');
+  return {
+    connectionFailures: failures?.count ?? 0,
+    lastFailureAgeMs: failures && wholeMs(failures.lastAgeMs),
+    queuedBytes: (follower && endpoint?.queuedBytes(id)) ?? 0,
+    slotsOutstanding: isObserver ? 0 : Math.max(0, sentThrough - acceptedThrough),
+    lastSend: activity(sentThrough, follower?.sentAtMs),
+    lastVote: activity(acceptedThrough, follower?.acceptedAtMs),
+    executedThrough: isVoting ? follower.executedThrough : reported?.executedThrough,
+    votePayload: (isVoting ? follower.payload : reported?.votePayload)?.toString(),
+  };
+}
+
+const wholeMs = (ms: number): number => Math.max(0, Math.round(ms));
