@@ -157,6 +157,10 @@ export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitt
   transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
   /** Resolves once this node leads; see `Replica.campaign`. */
   campaign(options?: CallOptions): Promise<void>;
+  /** Replaces the `leaderCookie` option; see `Replica.setLeaderCookie`. */
+  setLeaderCookie(cookie: string | undefined): void;
+  /** Sets the number that the leader shows for this node; see `Replica.setVotePayload`. */
+  setVotePayload(payload: bigint | number): void;
   /** Returns the current status. Also works after the node has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
