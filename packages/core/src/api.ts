@@ -1,9 +1,11 @@
 /** The public interface of a replica: its options, methods, status, metrics and events. */
 import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from './codec/group-settings.ts';
+import type { ElectionControls, ElectionOptions } from './election-api.ts';
 import type { RslError } from './errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
+import type { ElectionStatus } from './paxos/election/policy.ts';
 import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Clock } from './ports/clock.ts';
@@ -17,7 +19,7 @@ import type { PeerAddress, Transport } from './ports/transport.ts';
 import type { SessionId } from './sessions/session-key.ts';
 
 /** Options for `startReplica`. Only the first five are required. */
-export interface ReplicaOptions<C, R> {
+export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** The name of the group, 1 to 128 bytes of UTF-8. Must be the same on every member. */
   readonly group: string;
   /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
@@ -158,6 +160,8 @@ export interface MemberStatus extends PeerStatus {
   readonly role: 'voter' | 'observer';
   /** The highest application version that the member allows. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
+  /** As of its last reply, so up to `statusIntervalMs` old. Undefined until it has replied. */
+  readonly election: ElectionStatus | undefined;
   /** Present only in the status of the leader. */
   readonly health?: MemberHealth;
 }
@@ -234,6 +238,10 @@ export interface ReplicaStatus {
   readonly leader: ReplicaId | undefined;
   /** The cookie of `leader`, if it has one. A replica that is not a member yet sees none. */
   readonly leaderCookie: string | undefined;
+  /** Set while there is no leader because of vetoes or withheld votes. It names the members. */
+  readonly noLeaderReason: string | undefined;
+  /** This replica's election settings, including the answers of its hooks. */
+  readonly election: ElectionStatus;
   readonly ballot: Ballot;
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
@@ -457,7 +465,9 @@ export interface ExecutedStreamOptions {
 }
 
 /** A running replica. Call its methods only from the thread that started it. */
-export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<ReplicaEvents> {
+export interface Replica<C = Uint8Array, R = Uint8Array>
+  extends EventEmitter<ReplicaEvents>,
+    ElectionControls {
   readonly id: ReplicaId;
   /** The limits in effect, including defaults. */
   readonly limits: Limits;

@@ -11,6 +11,7 @@ import type { ScratchBuffer } from './codec/scratch-buffer.ts';
 import type { DivergenceFinding, RslError, TransferErrorReason } from './errors/errors.ts';
 import type { EmitEvent } from './events.ts';
 import type { Ballot } from './paxos/ballot.ts';
+import type { ElectionPolicy } from './paxos/election/policy.ts';
 import type { ReadId } from './paxos/input.ts';
 import type { ReplicaId } from './paxos/membership.ts';
 import type { UserData } from './paxos/settings.ts';
@@ -118,6 +119,12 @@ export interface EngineCalls {
   ): Promise<'bootstrapped' | 'already-bootstrapped'>;
   /** Changes the given values, which later messages then carry. */
   setUserData(values: Partial<UserData>): Promise<void>;
+  setElectionPolicy(policy: ElectionPolicy): Promise<void>;
+  /**
+   * Resolves when a leader asks this replica to take over. The engine holds that request back until
+   * the next such call, or for one heartbeat interval, so that the caller can update the policy.
+   */
+  awaitHandover(): Promise<void>;
 }
 
 /** The engine, as seen by the application. */

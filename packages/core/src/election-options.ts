@@ -1,5 +1,6 @@
 /** Validates the election settings, at startup and at run time. Throws InvalidOptionError. */
-import type { ElectionOptions, LeaseOptions } from './api.ts';
+import type { LeaseOptions } from './api.ts';
+import type { ElectionOptions } from './election-api.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import type { Timings } from './limits.ts';
 import { type ElectionPolicy, priorityMax } from './paxos/election/policy.ts';
@@ -15,7 +16,10 @@ const isIntegerIn = (value: unknown, min: number, max: number): boolean =>
 export function resolveElectionPolicy(options: ElectionOptions, timings: Timings): ElectionPolicy {
   const { acceptLeader, canLead = true, priority = 0 } = options;
   if (typeof canLead !== 'function' && typeof canLead !== 'boolean')
-    throw new InvalidOptionError('canLead', `expected a boolean or a function, got ${typeof canLead}`);
+    throw new InvalidOptionError(
+      'canLead',
+      `expected a boolean or a function, got ${typeof canLead}`,
+    );
   if (acceptLeader !== undefined && typeof acceptLeader !== 'function')
     throw new InvalidOptionError('acceptLeader', `expected a function, got ${typeof acceptLeader}`);
   return {

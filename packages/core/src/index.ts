@@ -3,6 +3,8 @@
  *
  * @module @rsl/core
  */
+export type { ElectionControls, ElectionOptions, LeaderCandidate } from './election-api.ts';
+export type { ElectionStatus } from './paxos/election/policy.ts';
 export * from './api.ts';
 export type { GroupSettings } from './codec/group-settings.ts';
 export type {

@@ -9,6 +9,7 @@ import type {
   ReplicaOptions,
 } from './api.ts';
 import type { Placement } from './codec/segment.ts';
+import { resolveElectionPolicy } from './election-options.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
   defaultLimits,
@@ -20,6 +21,7 @@ import {
   type SlowThresholds,
   type Timings,
 } from './limits.ts';
+import type { ElectionPolicy } from './paxos/election/policy.ts';
 import { leaseMsMax, leaseMsMin } from './paxos/reads/lease.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Layer } from './ports/layer.ts';
@@ -55,6 +57,7 @@ export interface ResolvedOptions {
   readonly slow: SlowThresholds;
   readonly skips: SkipOptions;
   readonly support: Support;
+  readonly policy: ElectionPolicy;
 }
 
 export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> = {
@@ -74,6 +77,9 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   groupVersionMax: true,
   leaderCookie: true,
   lease: true,
+  priority: true,
+  canLead: true,
+  acceptLeader: true,
   isolation: true,
   logger: true,
   clock: true,
@@ -145,7 +151,8 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   const support = resolveSupport(options);
   const skips = resolveSkips(options.skip ?? [], options.unskip ?? []);
   checkStateMachine(options.stateMachine);
-  return { limits, timings, slow, skips, support };
+  const policy = resolveElectionPolicy(options, timings);
+  return { limits, timings, slow, skips, support, policy };
 }
 
 function checkStateMachine(machine: object): void {

@@ -26,6 +26,7 @@ import { ReplicaEmitter, type ReplicaEventQueue } from './events.ts';
 import { ProposalApi, type SessionTag } from './proposals/proposal-api.ts';
 import { controlMarker } from './proposals/proposal-ring.ts';
 import { encodeControl } from './sessions/control.ts';
+import { ElectionSettings } from './application/election-settings.ts';
 import { streamExecutedSlots } from './application/executed-stream.ts';
 import type { Engine } from './boundary.ts';
 import type { LocalApplication } from './application/local-application.ts';
@@ -33,7 +34,7 @@ import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
 import { TransferApi } from './application/transfer-api.ts';
 import { VotePayloadSender } from './application/vote-payload-sender.ts';
-import type { Limits } from './limits.ts';
+import type { Limits, Timings } from './limits.ts';
 import type { BundleTarget } from './machine/bundles/call-bundler.ts';
 import {
   callOptionNames,
@@ -45,6 +46,7 @@ import {
   noOptions,
   resolveLeaderCookie,
 } from './options.ts';
+import type { ElectionPolicy } from './paxos/election/policy.ts';
 import type { ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Clock } from './ports/clock.ts';
@@ -72,6 +74,8 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
   readonly events: ReplicaEventQueue;
   readonly codec: CommandCodec<C, R>;
   readonly limits: Limits;
+  readonly timings: Timings;
+  readonly policy: ElectionPolicy;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly source: DiagnosticSource;
@@ -84,6 +88,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #context: RunningReplicaContext<C, R>;
   readonly #proposalApi: ProposalApi<C, R>;
   readonly #transferApi: TransferApi;
+  readonly #election: ElectionSettings;
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
   readonly #votePayload: VotePayloadSender;
@@ -108,6 +113,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       startSample: (count) => application.metrics.sample(count),
     });
     this.#transferApi = new TransferApi(application, context.engine);
+    const throwIfClosed = (): void => application.throwIfClosed();
+    this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
   }
 
@@ -239,6 +246,22 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#votePayload.set(payload);
   }
 
+  setPriority(priority: number): Promise<void> {
+    return this.#election.setPriority(priority);
+  }
+
+  setCanLead(canLead: boolean): Promise<void> {
+    return this.#election.setCanLead(canLead);
+  }
+
+  withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void> {
+    return this.#election.withholdVotes(from);
+  }
+
+  setElectionTimeout(timeoutMs: number): Promise<void> {
+    return this.#election.setElectionTimeout(timeoutMs);
+  }
+
   status(): ReplicaStatus {
     const { application, engine, store } = this.#context;
     const { executedThrough, settings, timeMs } = application.progress;
@@ -280,6 +303,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   async #close(): Promise<void> {
     const { application, close, engine } = this.#context;
+    this.#election.close();
     const { ballot, state } = engine.status();
     // A candidate that has begun phase 1 has deposed the leader, so it too must find a successor.
     if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {

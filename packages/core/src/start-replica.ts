@@ -62,7 +62,17 @@ export async function startReplicaWith<C, R>(
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
   const sides = await start(options, resolved, context, events);
   const codec = stateMachine.codec ?? rawCodec<C, R>();
-  return new RunningReplica(options, { ...sides, events, codec, limits, clock, logger, source });
+  const { policy, timings } = resolved;
+  const settings = { limits, policy, timings };
+  return new RunningReplica(options, {
+    ...sides,
+    ...settings,
+    events,
+    codec,
+    clock,
+    logger,
+    source,
+  });
 }
 
 /** Runs both sides on this thread, where they call each other directly. */
@@ -73,7 +83,7 @@ async function startInline<C, R>(
   events: ReplicaEventQueue,
 ): Promise<ReplicaSides> {
   const { self, limits, clock, logger } = context;
-  const { timings, skips, support } = resolved;
+  const { timings, skips, support, policy } = resolved;
   const { layers = [], stateMachine, lease, peers = [] } = options;
   const resources = await openEngineResources({ ...options, layers }, context, skips);
   let applicationLayers: ApplicationLayers | undefined;
@@ -100,7 +110,7 @@ async function startInline<C, R>(
       engine: () => engine,
     });
     const deps = { ...instrumentation, application };
-    const engineOptions = { timings, peers, lease, runId, support };
+    const engineOptions = { timings, peers, lease, runId, support, policy };
     const engine = createEngine(engineOptions, context, resources, deps);
     applicationLayers = await ApplicationLayers.open(layers, context, {
       ...application.layerServices,

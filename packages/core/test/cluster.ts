@@ -1,6 +1,7 @@
 /** An in-process cluster with simulated time and in-memory ports, for end-to-end tests. */
 import { afterAll } from 'vitest';
 import {
+  type ElectionOptions,
   type LeaseOptions,
   type Limits,
   type Logger,
@@ -35,6 +36,7 @@ export interface ClusterOptions {
   readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
   readonly lease?: LeaseOptions;
+  readonly election?: (id: number) => ElectionOptions;
   readonly machine?: (id: number) => StateMachine;
   readonly logger?: Logger;
   readonly clientNetwork?: MemoryClientNetwork;
@@ -93,6 +95,7 @@ export class Cluster {
       peers: this.members.filter((m) => m.id !== id),
       limits: this.#options.limits ?? {},
       timings: this.#options.timings ?? {},
+      ...this.#options.election?.(id),
       skip: this.skip,
       unskip: this.unskip,
       layers: this.#options.layers?.(id) ?? [],

@@ -6,6 +6,7 @@ import type {
   CloseOptions,
   CommandCodec,
   Commands,
+  ElectionControls,
   ExecutedSlot,
   ExecutedStreamOptions,
   Factory,
@@ -132,7 +133,9 @@ export type CommandsOf<M> = M extends Machine ? Commands<M> : Record<never, neve
 export type QueriesOf<M> = M extends Machine ? Queries<M> : Record<never, never>;
 
 /** A running member of a group, as in `RslNode<typeof bank>`. */
-export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitter<NodeEvents> {
+export interface RslNode<M extends NodeMachine = NodeMachine>
+  extends ElectionControls,
+    EventEmitter<NodeEvents> {
   readonly id: ReplicaId;
   /**
    * One function for each command of the machine. A call works on any node, and waits for a leader

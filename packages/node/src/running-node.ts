@@ -83,6 +83,22 @@ export class RunningNode extends NodeEventEmitter {
     this.replica.setVotePayload(payload);
   }
 
+  setPriority(priority: number): Promise<void> {
+    return this.replica.setPriority(priority);
+  }
+
+  setCanLead(canLead: boolean): Promise<void> {
+    return this.replica.setCanLead(canLead);
+  }
+
+  withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void> {
+    return this.replica.withholdVotes(from);
+  }
+
+  setElectionTimeout(timeoutMs: number): Promise<void> {
+    return this.replica.setElectionTimeout(timeoutMs);
+  }
+
   status(): ReplicaStatus {
     return this.replica.status();
   }

@@ -16,6 +16,11 @@ export function parseBoundedInteger(text: string, min: number, max: number, hint
 
 export const parseReplicaId = (text: string): number => parseBoundedInteger(text, 1, 65_535);
 
+export function parsePriority(text: string): number {
+  if (/^-?\d+$/.test(text) && Math.abs(Number(text)) <= 1_000) return Number(text) || 0;
+  throw new InvalidArgumentError('Expected an integer from -1000 to 1000.');
+}
+
 export const parseSlot = (text: string): number =>
   parseBoundedInteger(text, 0, Number.MAX_SAFE_INTEGER, ' (a slot)');
 

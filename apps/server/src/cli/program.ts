@@ -9,6 +9,7 @@ import {
   parseBoundedInteger,
   parseGroupName,
   parseHostPort,
+  parsePriority,
   parseReplicaId,
 } from '../cli-common/option-parsers.ts';
 import { addInspectCommands, type InspectActions } from '../inspect/inspect-command.ts';
@@ -128,6 +129,13 @@ function addReplicaOptions(command: Command): Command {
     .addOption(
       new Option('--log-format <format>', 'log format').choices(['json', 'pretty']).default('json'),
     );
+  command
+    .option(
+      '--priority <n>',
+      'the healthy voter with the highest one leads; -1000 to 1000 (default: 0)',
+      parsePriority,
+    )
+    .option('--veto', 'vote, but do not lead until `rsl-server leader veto off`');
   for (const { flags, min, max, defaultValue, description } of Object.values(numberOptions)) {
     const hint = ` (default: ${defaultValue})`;
     const parse = (text: string): number => parseBoundedInteger(text, min, max, hint);

@@ -42,6 +42,10 @@ export interface StartSettings {
   /** Keeps the group at or below this application version, so that a rollback stays possible. */
   readonly groupVersionMax?: number;
   readonly lease?: LeaseOptions;
+  /** The healthy voter with the highest priority becomes the leader. Defaults to 0. */
+  readonly priority?: number;
+  /** Start vetoed: vote, but do not lead until `rsl-server leader veto off`. */
+  readonly veto?: boolean;
   /** With `thread`, the protocol, log and transport run on a worker thread. */
   readonly isolation: 'inline' | 'thread';
   readonly logLevel: string;

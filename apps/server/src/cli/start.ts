@@ -87,6 +87,8 @@ function openNode(
     },
     timings: scaleTimings(settings.electionTimeoutMs),
     slow: scaleSlowThresholds(settings.electionTimeoutMs),
+    priority: settings.priority ?? 0,
+    canLead: settings.veto !== true,
     isolation: settings.isolation,
     ...(groupVersionMax === undefined ? {} : { groupVersionMax }),
     ...(lease === undefined ? {} : { lease }),

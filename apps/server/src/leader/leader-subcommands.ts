@@ -1,6 +1,7 @@
 /** The subcommands of `rsl-server leader` and RSL.LEADER, which share this one definition. */
 import type { Replica } from '@rsl/core';
 import { parseReplicaId } from '../cli-common/option-parsers.ts';
+import { electionSubcommands } from './election-subcommands.ts';
 
 /** Runs on the server. The result is sent to the client as JSON. */
 export type LeaderOperation = (replica: Replica, timeoutMs: number) => object | Promise<object>;
@@ -18,9 +19,10 @@ export const leaderSubcommands: Readonly<Record<string, LeaderSubcommand>> = {
     description: 'Prints the leader that this server follows, or null if it knows none.',
     argNames: [],
     parse: () => (replica) => {
-      const { ballot, leader = null, members, self, state } = replica.status();
+      const { ballot, leader = null, members, noLeaderReason, self, state } = replica.status();
       const addresses = members.find(({ id }) => id === leader)?.addresses ?? null;
-      return { leader, addresses, ballot, self, state };
+      const elections = members.map(({ election, id }) => ({ id, ...election }));
+      return { leader, addresses, ballot, self, state, noLeaderReason, members: elections };
     },
   },
   transfer: {
@@ -41,4 +43,5 @@ export const leaderSubcommands: Readonly<Record<string, LeaderSubcommand>> = {
       return { leader: replica.id };
     },
   },
+  ...electionSubcommands,
 };

@@ -322,14 +322,14 @@ function readCount(fields: ByteReader, itemBytesMin: number): number {
 /** The size of a leader cookie in bytes of UTF-8. Every heartbeat carries it, so it is small. */
 export const leaderCookieBytesMax = 1_024;
 
-function writeCookie(cookie: string | undefined, fields: ByteWriter): void {
+export function writeCookie(cookie: string | undefined, fields: ByteWriter): void {
   if (cookie === undefined) return fields.u16(0);
   const bytes = Buffer.from(cookie);
   fields.u16(bytes.length);
   fields.raw(bytes);
 }
 
-function readCookie(fields: ByteReader): string | undefined {
+export function readCookie(fields: ByteReader): string | undefined {
   const length = fields.u16();
   if (length === 0) return undefined;
   if (length > leaderCookieBytesMax) throw new FrameError(`a leader cookie has ${length} bytes`);

@@ -3,10 +3,12 @@
  * checksums. Replicas of all versions must be able to read a status, so that they can report what
  * differs. A later version may therefore only append fields, which this version ignores.
  */
+import type { ElectionStatus } from '../paxos/election/policy.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
 import { ChecksumHistory } from './checksum-history.ts';
 import { type GroupSettings, readGroupSettings, writeGroupSettings } from './group-settings.ts';
+import { readCookie, writeCookie } from './message-codec.ts';
 
 /** Identifies a request. The reply echoes it, so that the requester can bound the delay. */
 export interface StatusRequestId {
@@ -49,6 +51,8 @@ export interface StatusReply extends Capabilities {
   /** A voter also reports these two in its replies to heartbeats, but an observer sends none. */
   readonly executedThrough: Slot;
   readonly votePayload: bigint;
+  /** Omitted unless the requester is a member. */
+  readonly election: ElectionStatus | undefined;
   /** Omitted if the requester already has the latest checksums. */
   readonly checksums: ChecksumHistory | undefined;
 }
@@ -84,7 +88,26 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   }
   out.u8(reply.checksums === undefined ? 0 : 1);
   reply.checksums?.write(out);
+  out.u8(reply.election === undefined ? 0 : 1);
+  if (reply.election !== undefined) writeElection(reply.election, out);
 }
+
+function writeElection(election: ElectionStatus, out: ByteWriter): void {
+  out.i16(election.priority);
+  out.u8(election.canLead ? 1 : 0);
+  out.u32(election.electionTimeoutMsMin);
+  out.u16(election.withholdsVotesFrom.length);
+  for (const id of election.withholdsVotesFrom) out.u16(id);
+  writeCookie(election.leaderCookie, out);
+}
+
+const readElection = (reader: ByteReader): ElectionStatus => ({
+  priority: reader.i16(),
+  canLead: reader.u8() === 1,
+  electionTimeoutMsMin: reader.u32(),
+  withholdsVotesFrom: Array.from({ length: reader.u16() }, () => reader.u16()),
+  leaderCookie: readCookie(reader),
+});
 
 export function readStatusReply(reader: ByteReader): StatusReply {
   const readName = (): string => Buffer.from(reader.raw(reader.u16())).toString();
@@ -103,6 +126,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     votePayload: reader.big64(),
     layers: Array.from({ length: reader.u8() }, readName),
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
+    election: reader.u8() === 1 ? readElection(reader) : undefined,
   };
   reader.skip(reader.remaining);
   return reply;

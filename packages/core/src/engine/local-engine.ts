@@ -43,6 +43,8 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { foreignConfigurationOf, routeFrame } from './inbound.ts';
+import { ElectionControl, type ElectionState } from './leadership/election-control.ts';
+import { explainMissingLeader } from './leadership/election-report.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
 import { describeConnections, peerStatusOf } from './members/connection-report.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
@@ -78,6 +80,7 @@ export interface LocalEngineOptions extends Instrumentation {
   readonly support: Support;
   /** The engine changes these values, and the protocol reads them. */
   readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
+  readonly election: ElectionState;
 }
 
 export class LocalEngine implements Engine, TransportEvents {
@@ -100,6 +103,7 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #membershipTracker: MembershipTracker;
   readonly #quiescence: Quiescence;
   readonly #transferCalls: TransferCalls;
+  readonly #election: ElectionControl;
   readonly #suspendDetector: SuspendDetector | undefined;
   readonly #connected = new Map<ReplicaId, PeerIdentity>();
   #endpoint: Endpoint | undefined;
@@ -146,7 +150,8 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership, options.peers);
     this.#membershipTracker = new MembershipTracker(context);
     this.#quiescence = new Quiescence(context, timings);
-    this.#transferCalls = new TransferCalls(context, timings);
+    this.#election = new ElectionControl(context, options.election, this.#groupCommit);
+    this.#transferCalls = new TransferCalls(context, timings, () => this.#election.canLead);
     this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
   }
 
@@ -267,6 +272,8 @@ export class LocalEngine implements Engine, TransportEvents {
     handOver: () => this.#transferCalls.handOver(),
     bootstrap: (members, timeoutMs) =>
       this.#bootstrapper.bootstrap(members, this.#clock.nowMs() + timeoutMs),
+    setElectionPolicy: (policy) => this.#election.setPolicy(policy),
+    awaitHandover: () => this.#election.awaitHandover(),
     setUserData: async (values) => void Object.assign(this.#options.userData, values),
   };
 
@@ -295,7 +302,8 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#isLogFull() && carriesValues(routed.message))
       return counters.increment('framesDroppedLogFull');
     this.#quiescence.onPaxosMessage(from.id, routed.message.kind);
-    this.#inputs.push({ kind: 'message', from: from.id, message: routed.message });
+    const input = { kind: 'message', from: from.id, message: routed.message } as const;
+    if (!this.#election.holdsBack(input)) this.#inputs.push(input);
     this.#scheduleTurn();
   }
 
@@ -427,6 +435,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
     this.#rollbackDetector.onTick(nowMs);
     this.#memberMonitor.onTick(nowMs);
+    this.#election.onTick(nowMs);
     const acceptsCommands = !this.#isLogFull() && !this.#diskSpace.isLow;
     this.#batcher.onTick(this.#protocol, acceptsCommands, nowMs);
     const logInfo = this.#options.log.info();
@@ -516,6 +525,8 @@ export class LocalEngine implements Engine, TransportEvents {
         return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
       case 'transfer-reply':
         return this.#transferCalls.onReply(effect);
+      case 'stalled':
+        return this.#election.onStalled(effect.slot);
       case 'alarm':
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
@@ -665,6 +676,7 @@ export class LocalEngine implements Engine, TransportEvents {
     const view = this.#protocol?.view;
     const failure = this.#failure;
     const { membership } = this.#membershipTracker;
+    const members = membership.members.map((member) => this.#memberStatus(member, view));
     return {
       state: this.#stopped ? 'stopped' : stateOf(view),
       reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
@@ -673,9 +685,11 @@ export class LocalEngine implements Engine, TransportEvents {
       leader: view?.leader?.id,
       leaderCookie:
         view?.role === 'phase2' ? this.#options.userData.leaderCookie : view?.leader?.cookie,
+      noLeaderReason: view?.leader === undefined ? explainMissingLeader(members) : undefined,
+      election: this.#memberMonitor.ownElection,
       ballot: view?.promised ?? zeroBallot,
       configuration: membership.number,
-      members: membership.members.map((member) => this.#memberStatus(member, view)),
+      members,
       peers: (membership.members.length > 0 ? [] : this.#dialedPeers).map((peer) =>
         this.#peerStatus(peer),
       ),
@@ -700,7 +714,8 @@ export class LocalEngine implements Engine, TransportEvents {
     const { id, role, store } = member;
     const { self, userData } = this.#options;
     const applicationVersion = this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-    const status = { ...this.#peerStatus(member), store, role, applicationVersion };
+    const election = this.#memberMonitor.electionOf(id);
+    const status = { ...this.#peerStatus(member), store, role, applicationVersion, election };
     if (view?.role !== 'phase2' || this.#stopped) return status;
     const own = { executedThrough: this.executedThrough, votePayload: userData.votePayload };
     const reported = id === self ? own : this.#memberMonitor.lastReplyOf(id);

@@ -3,6 +3,7 @@ import type { LeaseOptions } from '../api.ts';
 import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import type { Timings } from '../limits.ts';
 import type { SkipOptions, Support } from '../options.ts';
+import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
 import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
@@ -98,16 +99,20 @@ export interface EngineOptions {
   /** A random 48-bit number that identifies this run of the replica. */
   readonly runId: number;
   readonly support: Support;
+  readonly policy: ElectionPolicy;
 }
 
 /** Creates an engine that runs Multi-Paxos wrapped in the layers. Call `startEngine` next. */
 export function createEngine(
-  { timings, peers, lease, runId, support }: EngineOptions,
+  options: EngineOptions,
   context: OpenContext,
   { layers, log, recovered }: EngineResources,
   deps: Instrumentation & { readonly application: Application },
 ): LocalEngine {
   const { group, self, limits, clock, random, logger } = context;
+  const { peers, lease, runId, support } = options;
+  const timings = { ...options.timings };
+  const election = { policy: options.policy, timings };
   const { created: isNewStore, store: storeId } = recovered.info;
   const userData = { leaderCookie: support.leaderCookie, votePayload: 0n };
   const makePaxos: ProtocolFactory = (membership, restored) => {
@@ -117,7 +122,12 @@ export function createEngine(
     checkLostVotes(membership, restored, storeId, context);
     const baseSettings = { self, store: storeId, limits, timings, random, userData };
     const settings = lease === undefined ? baseSettings : { ...baseSettings, lease };
-    return new MultiPaxos(membership, restored, settings, clock.nowMs());
+    return new MultiPaxos(
+      membership,
+      restored,
+      { ...settings, policy: election.policy },
+      clock.nowMs(),
+    );
   };
   const randomInt = (limit: number): number => random.nextInt(limit);
   const capabilitiesOf: LayerContext['capabilitiesOf'] = (id) => engine.capabilitiesOf(id);
@@ -147,6 +157,7 @@ export function createEngine(
     detectSuspends,
     support,
     userData,
+    election,
   });
   return engine;
 }

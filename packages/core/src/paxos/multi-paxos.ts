@@ -402,10 +402,18 @@ export class MultiPaxos implements Protocol {
     const { to } = request;
     if (this.proposer.isLeading) return this.#onTransferRequest({ ...request, from: self }, nowMs);
     const mayCampaign = to === self && this.#mayVote() && !this.proposer.isCandidate;
-    if (mayCampaign && this.election.wouldGrantPreVote(nowMs)) return this.#startPreVote(nowMs);
+    if (mayCampaign && this.willingness.canLead && this.election.wouldGrantPreVote(nowMs)) {
+      this.#succession.priorities.onChosenByOperator();
+      return this.#startPreVote(nowMs);
+    }
     if (this.#leader === undefined) return;
     const { ballot, id } = this.#leader;
     this.#out.send(id, { kind: 'transfer-request', ballot, to });
+  }
+
+  #onTransferRequest(request: Parameters<LeadershipTransfer['onRequest']>[0], nowMs: number): void {
+    if (request.to === this.#settings.self) this.#succession.priorities.onChosenByOperator();
+    this.#transfer.onRequest(request, nowMs, this.#out);
   }
 
   /** Campaigns without a pre-vote, because the current leader requested the transfer. */

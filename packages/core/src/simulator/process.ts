@@ -4,6 +4,7 @@
  */
 import { inspect } from 'node:util';
 import type { CloseOptions, LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
+import type { ElectionOptions } from '../election-api.ts';
 import type { RslErrorCode } from '../errors/errors.ts';
 import { defaultLimits, type Limits, type Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -111,6 +112,8 @@ export class SimProcess {
   /** The limits and the application version that the next start uses. */
   nextLimits: Limits;
   nextVersion = 1;
+  /** The priority and the hooks that the next start uses. */
+  electionOptions: ElectionOptions = {};
   readonly machineClock: MachineClock;
   readonly #options: SimProcessOptions;
   disk = new MemoryDisk();
@@ -190,6 +193,7 @@ export class SimProcess {
     const launch = (options: ReplicaOptions<Uint8Array, Uint8Array>): Promise<Replica> =>
       useWorker ? startReplicaWithInProcessWorker(options, clock) : startReplica(options);
     launch({
+      ...this.electionOptions,
       limits: this.limits,
       timings,
       clock: applicationClock,

@@ -13,6 +13,7 @@ import { createDigestWorkload } from './digest-workload.ts';
 import { type Deviation, deviationOf, SimMachine } from './sim-machine.ts';
 import { ClockFaults } from './faults/clock-faults.ts';
 import { type DivergenceCounts, DivergenceFaults } from './faults/divergence-faults.ts';
+import { ElectionFaults } from './faults/election-faults.ts';
 import { UpgradeFaults } from './faults/upgrade-faults.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
 import { faultIntervalMs, FaultContext, type RunUntil } from './faults/fault-context.ts';
@@ -174,6 +175,7 @@ export class Simulation {
   readonly #membershipFaults: MembershipFaults;
   readonly #transferFaults: TransferFaults;
   readonly #clockFaults: ClockFaults;
+  readonly #electionFaults: ElectionFaults;
   readonly #upgradeFaults: UpgradeFaults;
   readonly #divergenceFaults: DivergenceFaults;
   readonly checkers: CheckerSet;
@@ -227,6 +229,13 @@ export class Simulation {
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
     for (const process of allProcesses) checkers.attachDisks(process);
     const shared = { world, processes, checkers, onFailure: (error: unknown) => this.fail(error) };
+    const electionRandom = this.#random.fork('elections');
+    this.#electionFaults = new ElectionFaults(
+      faultContext,
+      timings,
+      electionRandom,
+      shared.onFailure,
+    );
     this.#localClients = new LocalClients({ ...shared, workload });
     this.#externalClients = new ExternalClients({
       ...shared,
@@ -344,6 +353,7 @@ export class Simulation {
     this.#processFaults.heal();
     this.#diskFaults.heal();
     this.#clockFaults.heal();
+    this.#electionFaults.heal();
     for (const process of this.processes) if (!process.isUp) process.start();
   }
 
@@ -508,6 +518,8 @@ export class Simulation {
     if (!sender.isUp) return [];
     this.#trace.recordFrame(from, to, this.world.nowMs, frame);
     this.checkers.onFrame(sender, frame);
+    this.checkers.runGuarded(() => this.#electionFaults.checkFrame(sender, to, frame));
+    if (this.#electionFaults.isLost(from, to, frame)) return [];
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }
 
@@ -517,6 +529,7 @@ export class Simulation {
     this.#processFaults.tick();
     this.#transferFaults.tick();
     this.#clockFaults.tick();
+    this.#electionFaults.tick();
     this.#upgradeFaults.tick();
     // Replicas that diverge use up the failures that a quorum tolerates.
     if (!this.#divergenceFaults.hasStarted) {

@@ -102,14 +102,8 @@ export class EngineWorker {
       this.#resources = resources;
       const { restored, info, membership, difference } = resources.recovered;
       this.#slotFeed = this.#createSlotFeed(resources);
-      const { timings, peers, lease, runId, support } = data;
       const deps = { ...this.#instrumentation, application: this.#application };
-      this.#engine = createEngine(
-        { timings, peers, lease, runId, support },
-        this.#context,
-        resources,
-        deps,
-      );
+      this.#engine = createEngine(data, this.#context, resources, deps);
       this.#events.flush();
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
@@ -220,7 +214,11 @@ export class EngineWorker {
     const { send } = this.#options;
     const outcome: Promise<unknown> | undefined = this.#engine?.call(name, ...args);
     outcome?.then(
-      (result) => send({ kind: 'call-resolved', callId, result }),
+      (result) => {
+        // Publish first, so that the caller sees a status that reflects the call.
+        if (this.#isRunning) this.#publishStatus();
+        send({ kind: 'call-resolved', callId, result });
+      },
       (error: unknown) => send({ kind: 'call-rejected', callId, error: serializeError(error) }),
     );
   }

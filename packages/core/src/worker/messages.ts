@@ -10,6 +10,7 @@ import type { Limits, SlowThresholds, Timings } from '../limits.ts';
 import type { SkipPlan } from '../engine/skipped-slots.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { Ballot } from '../paxos/ballot.ts';
+import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { RecordedDifference } from '../paxos/log-record.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -56,6 +57,7 @@ export interface EngineThreadData {
   /** A random number that changes each time the replica starts. */
   readonly runId: number;
   readonly support: Support;
+  readonly policy: ElectionPolicy;
 }
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';

@@ -82,9 +82,10 @@ export async function startWorkerEngine<C, R>(
 
 function createEngineData<C, R>(
   { peers = [], lease }: ReplicaOptions<C, R>,
-  { limits, skips, slow, support, timings }: ResolvedOptions,
+  resolved: ResolvedOptions,
   { group, self, random }: OpenContext,
 ): EngineStartupData {
+  const { limits } = resolved;
   const shared = {
     slots: allocateRing(limits.slotRingBytesMax),
     // Twice the limit on queued commands, as this ring also carries progress reports and reads.
@@ -93,5 +94,5 @@ function createEngineData<C, R>(
     releasedBytes: new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT), // A flow control counter.
   };
   const runId = random.nextInt(2 ** 47);
-  return { shared, group, self, limits, skips, slow, timings, peers, lease, runId, support };
+  return { ...resolved, shared, group, self, peers, lease, runId };
 }

@@ -20,6 +20,7 @@ const big64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
 const transferTarget = fc.option(fc.integer({ min: 1, max: 65_535 }), { nil: undefined });
 const cookie = fc.option(fc.string({ unit: 'binary', minLength: 1 }), { nil: undefined });
+const priority = fc.integer({ min: -32_768, max: 32_767 });
 const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
 
 export const ballot: Arbitrary<Ballot> = fc.record({
@@ -93,6 +94,15 @@ export const message: Arbitrary<Message> = fc.oneof(
   fc.record({ kind: kind('pre-vote'), ballot }),
   fc.record({ kind: kind('pre-vote-granted'), ballot }),
   fc.record({ kind: kind('timeout-now'), ballot }),
+  fc.record({ kind: kind('timeout-now'), ballot, isOperatorChoice: fc.constant(true as const) }),
+  fc.record({
+    kind: kind('heartbeat-reply'),
+    ballot,
+    round: u64,
+    executedThrough: u64,
+    isDiskFull: fc.boolean(),
+    standing: fc.record({ priority, canLead: fc.boolean(), isLogStalled: fc.boolean() }),
+  }),
   fc.record({ kind: kind('transfer-request'), ballot, to: transferTarget }),
   fc.record({
     kind: kind('transfer-reply'),
@@ -132,6 +142,16 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
   fc.record({ kind: kind('status-request'), id: requestId, checksumsThrough: u64 }),
   fc.record({
     kind: kind('status-reply'),
+    election: fc.option(
+      fc.record({
+        priority,
+        canLead: fc.boolean(),
+        withholdsVotesFrom: fc.array(integer(65_535)),
+        electionTimeoutMsMin: u32,
+        leaderCookie: cookie,
+      }),
+      { nil: undefined },
+    ),
     requestId,
     runId: u64,
     wallMs: u64,

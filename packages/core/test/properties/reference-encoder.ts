@@ -80,13 +80,14 @@ function fieldsOf(m: Message): Buffer[] {
     case 'lease-grant':
       return [ballot(m.ballot), u64(m.round)];
     case 'heartbeat-reply':
-      return [ballot(m.ballot), u64(m.round), u64(m.executedThrough), u8(m.isDiskFull ? 1 : 0)];
+      return [ballot(m.ballot), u64(m.round), u64(m.executedThrough), ...replyFlagsAndStanding(m)];
     case 'decided':
       return [ballot(m.ballot), u64(m.base), u64(m.decidedThrough)];
     case 'pre-vote':
     case 'pre-vote-granted':
-    case 'timeout-now':
       return [ballot(m.ballot)];
+    case 'timeout-now':
+      return [ballot(m.ballot), u8(m.isOperatorChoice ? 1 : 0)];
     case 'transfer-request':
       return [ballot(m.ballot), u16(m.to ?? 0)];
     case 'transfer-reply': {
@@ -137,4 +138,11 @@ export function recomputeChecksum(frame: Uint8Array): Uint8Array {
   const head = bytes.subarray(0, Math.min(bytes.length, bytes.readUInt32LE(24)));
   bytes.writeUInt32LE(crc32(head.subarray(8), crc32(head.subarray(0, 4))), 4);
   return Uint8Array.from(bytes);
+}
+
+function replyFlagsAndStanding({ isDiskFull, standing }: Message & { kind: 'heartbeat-reply' }) {
+  if (standing === undefined) return [u8(Number(isDiskFull))];
+  const { canLead, isLogStalled, priority } = standing;
+  const flags = u8(2 + Number(isDiskFull));
+  return [flags, u16(priority & 0xffff), u8(Number(canLead)), u8(Number(isLogStalled))];
 }

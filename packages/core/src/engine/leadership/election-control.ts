@@ -3,8 +3,9 @@
  * a stalled log, which explains to a leader why this replica's votes are late.
  */
 import type { Timings } from '../../limits.ts';
-import type { ElectionPolicy } from '../../paxos/election/policy.ts';
+import { canLead, type ElectionPolicy } from '../../paxos/election/policy.ts';
 import type { Input } from '../../paxos/input.ts';
+import type { Slot } from '../../paxos/slot.ts';
 import type { EngineContext } from '../engine-context.ts';
 import type { GroupCommit } from '../group-commit.ts';
 
@@ -15,7 +16,10 @@ export interface ElectionState {
   readonly timings: Timings & { electionTimeoutMsMin: number };
 }
 
-type ElectionControlContext = Pick<EngineContext, 'clock' | 'logger' | 'pushInput' | 'wake'>;
+type ElectionControlContext = Pick<
+  EngineContext,
+  'clock' | 'counters' | 'logger' | 'pushInput' | 'self'
+>;
 
 export class ElectionControl {
   readonly #context: ElectionControlContext;
@@ -31,6 +35,10 @@ export class ElectionControl {
     this.#context = context;
     this.#state = state;
     this.#groupCommit = groupCommit;
+  }
+
+  get canLead(): boolean {
+    return canLead(this.#state.policy, this.#context.self.id);
   }
 
   /** Resolves once the protocol has the policy. The caller must have scheduled a turn. */
@@ -75,6 +83,12 @@ export class ElectionControl {
     if (isLogStalled || this.#isLogStalled)
       this.#context.pushInput({ kind: 'log-stall', isLogStalled });
     this.#isLogStalled = isLogStalled;
+  }
+
+  onStalled(slot: Slot): void {
+    this.#context.counters.increment('stalledTerms');
+    const message = 'stepping down because a slot stays undecided; check the network to the peers';
+    this.#context.logger.warn({ slot }, message);
   }
 
   #releaseHandover(): void {

@@ -1,6 +1,11 @@
 /** Describes the members' election settings, and how they leave a group without a leader. */
-import type { ElectionStatus, MemberStatus } from '../../api.ts';
-import { canLead, type ElectionPolicy, withholdsVotes } from '../../paxos/election/policy.ts';
+import type { MemberStatus } from '../../api.ts';
+import {
+  canLead,
+  type ElectionPolicy,
+  type ElectionStatus,
+  withholdsVotes,
+} from '../../paxos/election/policy.ts';
 import type { Membership, ReplicaId } from '../../paxos/membership.ts';
 import { quorumSizeOf } from '../../paxos/quorum.ts';
 

@@ -164,7 +164,11 @@ export class TransferCalls {
     if (!isNewLeader && nowMs - call.askedAtMs < this.#timings.heartbeatMs) return;
     call.askedBallot = ballot ?? askedBallot;
     call.askedAtMs = nowMs;
-    this.#context.pushInput({ kind: 'transfer', to: call.to, isOperatorChoice: call.goal !== 'close' });
+    this.#context.pushInput({
+      kind: 'transfer',
+      to: call.to,
+      isOperatorChoice: call.goal !== 'close',
+    });
   }
 
   #settle(id: number, outcome: TransferOutcome): void {

@@ -38,8 +38,11 @@ export function listConnections(peers: readonly PeerStatus[], self: ReplicaId): 
 }
 
 /** Returns sentences that say whether the group exists and which replicas are connected. */
-export function describeConnections({ members, peers }: EngineStatus, self: ReplicaId): string {
-  if (members.length > 0) return `The members are:${listConnections(members, self)}`;
+export function describeConnections(status: EngineStatus, self: ReplicaId): string {
+  const { members, noLeaderReason, peers } = status;
+  const reason =
+    noLeaderReason === undefined ? '' : `There is no leader, because ${noLeaderReason}. `;
+  if (members.length > 0) return `${reason}The members are:${listConnections(members, self)}`;
   const problem = 'The group has not been bootstrapped';
   if (peers.length === 0) return `${problem}; call bootstrap with its members first`;
   const alternative = 'or this replica has not joined it yet. A bootstrap needs every member';

@@ -7,6 +7,7 @@ import type { Alarm } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
+import type { ElectionStatus } from '../../paxos/election/policy.ts';
 import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
 import type { Support } from '../../options.ts';
@@ -23,6 +24,8 @@ import type { UserData } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { GroupView } from '../batcher.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { ElectionState } from '../leadership/election-control.ts';
+import { electionStatusOf } from '../leadership/election-report.ts';
 import type { RecoveredState } from '../recovery.ts';
 import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
@@ -49,6 +52,7 @@ export interface MemberMonitorOptions {
   readonly runId: number;
   readonly support: Support;
   readonly userData: UserData;
+  readonly election: Pick<ElectionState, 'policy'>;
   readonly limits: Limits;
   readonly timings: Timings;
   readonly recovered: Pick<RecoveredState, 'difference'>;
@@ -201,6 +205,17 @@ export class MemberMonitor implements GroupView {
     return this.#statuses.get(id)?.reply;
   }
 
+  get ownElection(): ElectionStatus {
+    const { election, userData } = this.#options;
+    const self = { id: this.#context.self.id, leaderCookie: userData.leaderCookie };
+    return electionStatusOf(election.policy, self, this.#membership);
+  }
+
+  /** A member's election settings, as of its last reply. */
+  electionOf(id: ReplicaId): ElectionStatus | undefined {
+    return id === this.#context.self.id ? this.ownElection : this.lastReplyOf(id)?.election;
+  }
+
   lastReplyOf(id: ReplicaId): StatusReply | undefined {
     return this.#statuses.get(id)?.reply;
   }
@@ -334,6 +349,7 @@ export class MemberMonitor implements GroupView {
       unsentFrameBytes: this.#polls.get(from)?.unsentFrameBytes ?? 0,
       executedThrough,
       votePayload: userData.votePayload,
+      election: this.#isMember(from) ? this.ownElection : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
     });
   }

@@ -117,7 +117,12 @@ export class LeadershipTransfer {
    * a request that must wait, because the requester repeats it.
    */
   onRequest(
-    request: { from: ReplicaId; to: ReplicaId | undefined; among?: readonly ReplicaId[]; isOperatorChoice?: boolean },
+    request: {
+      from: ReplicaId;
+      to: ReplicaId | undefined;
+      among?: readonly ReplicaId[];
+      isOperatorChoice?: boolean;
+    },
     nowMs: number,
     out: Outbox,
   ): void {
@@ -147,14 +152,19 @@ export class LeadershipTransfer {
   /** The voters that answer the leader and would take over, best first. */
   willingVoters(nowMs: number): FollowerProgress[] {
     const responsive = this.#proposer.responsiveVoters(nowMs);
-    return this.#rank(responsive.filter((follower) => this.#isWilling(follower)), nowMs);
+    return this.#rank(
+      responsive.filter((follower) => this.#isWilling(follower)),
+      nowMs,
+    );
   }
 
   /** The willing voters that are connected, vote promptly and have a correct clock, best first. */
   healthyVoters(nowMs: number): FollowerProgress[] {
     return this.willingVoters(nowMs)
       .filter(({ id }) => !this.#disconnected.has(id) && !this.#skewed.includes(id))
-      .filter((voter) => !voter.standing.isLogStalled && voter.ackStalledMs(nowMs) < this.#stallMsMax / 2);
+      .filter(
+        (voter) => !voter.standing.isLogStalled && voter.ackStalledMs(nowMs) < this.#stallMsMax / 2,
+      );
   }
 
   #isWilling({ id, isDiskFull, standing }: FollowerProgress): boolean {

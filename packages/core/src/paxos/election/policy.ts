@@ -39,3 +39,14 @@ export function withholdsVotes(policy: Refusals, self: ReplicaId, from: ReplicaI
 /** A candidate needs its own vote, so withholding that vote is a veto too. */
 export const canLead = (policy: Refusals, self: ReplicaId): boolean =>
   policy.canLead && !withholdsVotes(policy, self, self);
+
+/** The election settings that are in effect on one replica. */
+export interface ElectionStatus {
+  readonly priority: number;
+  /** False while the replica is vetoed, or withholds its vote from itself. */
+  readonly canLead: boolean;
+  readonly withholdsVotesFrom: readonly ReplicaId[];
+  readonly electionTimeoutMsMin: number;
+  /** The cookie that the replica shows when it leads. */
+  readonly leaderCookie: string | undefined;
+}

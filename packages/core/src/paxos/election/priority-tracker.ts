@@ -98,7 +98,8 @@ export class PriorityTracker {
     const ready = preferred.filter(({ executedThrough }) => executedThrough >= this.#samples.older);
     for (const id of this.#healthySinceMs.keys())
       if (!ready.some((progress) => progress.id === id)) this.#healthySinceMs.delete(id);
-    for (const { id } of ready) if (!this.#healthySinceMs.has(id)) this.#healthySinceMs.set(id, nowMs);
+    for (const { id } of ready)
+      if (!this.#healthySinceMs.has(id)) this.#healthySinceMs.set(id, nowMs);
     const chosen = ready.find(({ id }) => this.#hasPassedProbation(id, nowMs))?.id;
     if (chosen === undefined) return undefined;
     this.#healthySinceMs.delete(chosen);

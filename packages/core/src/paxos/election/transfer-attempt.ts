@@ -106,7 +106,8 @@ export class TransferAttempt {
     const obstacles = this.#candidates.map((follower) => this.#obstacleOf(follower));
     // Each heartbeat interval, a member asks its `canLead` hook, which may just have changed.
     const isVetoRecent = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
-    if (isVetoRecent && this.#candidates.some(({ standing }) => !standing.canLead)) return undefined;
+    if (isVetoRecent && this.#candidates.some(({ standing }) => !standing.canLead))
+      return undefined;
     if (!obstacles.includes(undefined))
       return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';
     if (nowMs - this.#startedAtMs < this.#context.timings.electionTimeoutMsMin) return undefined;

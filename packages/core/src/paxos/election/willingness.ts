@@ -4,7 +4,14 @@ import type { Executor } from '../executor.ts';
 import type { Learner } from '../learner.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { PaxosSettings } from '../settings.ts';
-import { canLead, defaultStanding, type ElectionPolicy, priorityMax, type Standing, withholdsVotes } from './policy.ts';
+import {
+  canLead,
+  defaultStanding,
+  type ElectionPolicy,
+  priorityMax,
+  type Standing,
+  withholdsVotes,
+} from './policy.ts';
 
 export class Willingness {
   readonly #self: ReplicaId;

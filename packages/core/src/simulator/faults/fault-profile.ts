@@ -54,6 +54,11 @@ export const faultKinds = {
   leadershipTransfer: 'a replica calls transferLeadership or campaign',
   gracefulRestart: 'a replica transfers leadership if it leads, shuts down and restarts',
   exclusiveCommand: 'a command must be alone in its slot, or the last one of its leader',
+  veto: 'one replica, or every replica, may not lead for a while',
+  eviction: 'some replicas withhold their votes from a member for a while',
+  priorityChange: "a replica's priority changes",
+  electionTimeoutChange: "a replica's election timeout changes",
+  stuckSlot: "a leader's 2a or 2b messages are lost for a while, but its heartbeats are not",
 } as const;
 
 /** The name of a kind of fault. */

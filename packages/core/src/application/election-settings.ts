@@ -2,9 +2,15 @@
  * Holds a replica's election settings on the calling thread, and polls the `canLead` and
  * `acceptLeader` hooks. The engine gets only the results, so it never waits for the user's code.
  */
-import type { ElectionOptions, LeaderCandidate, LeaseOptions } from '../api.ts';
+import type { LeaseOptions } from '../api.ts';
 import type { Engine } from '../boundary.ts';
-import { checkElectionTimeout, checkFlag, checkPriority, checkWithheld } from '../election-options.ts';
+import type { ElectionControls, ElectionOptions, LeaderCandidate } from '../election-api.ts';
+import {
+  checkElectionTimeout,
+  checkFlag,
+  checkPriority,
+  checkWithheld,
+} from '../election-options.ts';
 import type { Timings } from '../limits.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -12,7 +18,7 @@ import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
 import { PolledHook } from './polled-hook.ts';
 
-export interface ElectionApiOptions extends Pick<ElectionOptions, 'acceptLeader' | 'canLead'> {
+export interface ElectionSettingsOptions extends Pick<ElectionOptions, 'acceptLeader' | 'canLead'> {
   readonly self: ReplicaId;
   /** What the engine started with. */
   readonly policy: ElectionPolicy;
@@ -24,8 +30,8 @@ export interface ElectionApiOptions extends Pick<ElectionOptions, 'acceptLeader'
   readonly logger: Logger;
 }
 
-export class ElectionApi {
-  readonly #options: ElectionApiOptions;
+export class ElectionSettings implements ElectionControls {
+  readonly #options: ElectionSettingsOptions;
   readonly #canLeadHook: PolledHook<boolean> | undefined;
   /** Answers with the members that `acceptLeader` refuses. */
   readonly #acceptLeaderHook: PolledHook<readonly ReplicaId[]> | undefined;
@@ -34,7 +40,7 @@ export class ElectionApi {
   #settings: ElectionPolicy;
   #lastSent: string;
 
-  constructor(options: ElectionApiOptions) {
+  constructor(options: ElectionSettingsOptions) {
     const { acceptLeader, canLead, clock, logger, policy, timings } = options;
     this.#options = options;
     this.#settings = { ...policy, canLead: canLead !== false };
@@ -47,7 +53,12 @@ export class ElectionApi {
     if (acceptLeader !== undefined) {
       const call = (): Promise<readonly ReplicaId[]> => this.#findRefused(acceptLeader);
       const name = 'acceptLeader';
-      this.#acceptLeaderHook = new PolledHook<readonly ReplicaId[]>({ ...common, name, initial: [], call });
+      this.#acceptLeaderHook = new PolledHook<readonly ReplicaId[]>({
+        ...common,
+        name,
+        initial: [],
+        call,
+      });
     }
     this.#lastSent = JSON.stringify(this.#policy());
     if (this.#canLeadHook === undefined && this.#acceptLeaderHook === undefined) return;

@@ -1,0 +1,61 @@
+/**
+ * The subcommands of `rsl-server leader` that change one server's election settings until it
+ * restarts. Each prints the settings that are then in effect.
+ */
+import type { Replica } from '@rsl/core';
+import { InvalidArgumentError } from 'commander';
+import {
+  parseBoundedInteger,
+  parsePriority,
+  parseReplicaId,
+} from '../cli-common/option-parsers.ts';
+
+const changing =
+  (change: (replica: Replica) => Promise<void>) =>
+  async (replica: Replica): Promise<object> => {
+    await change(replica);
+    const { election, self } = replica.status();
+    return { self, ...election };
+  };
+
+function parseTargets(text: string): readonly number[] | 'all' {
+  if (text.toLowerCase() === 'all') return 'all';
+  if (text.toLowerCase() === 'none') return [];
+  if (/^\d+(,\d+)*$/.test(text)) return text.split(',').map(parseReplicaId);
+  throw new InvalidArgumentError('Expected replica IDs such as 1 or 1,2, or all, or none.');
+}
+
+export const electionSubcommands = {
+  priority: {
+    description: 'Sets the priority of this server. The healthy voter with the highest one leads.',
+    argNames: ['<n>'],
+    parse([text = '']: readonly string[]) {
+      const priority = parsePriority(text);
+      return changing((replica) => replica.setPriority(priority));
+    },
+  },
+  veto: {
+    description: 'With "on", this server still votes, but hands over and does not lead again.',
+    argNames: ['<on|off>'],
+    parse([text = '']: readonly string[]) {
+      if (!/^(on|off)$/i.test(text)) throw new InvalidArgumentError('Expected on or off.');
+      return changing((replica) => replica.setCanLead(text.toLowerCase() === 'off'));
+    },
+  },
+  evict: {
+    description: "Withholds this server's votes from members. Run it on a majority to evict one.",
+    argNames: ['<ids|all|none>'],
+    parse([text = '']: readonly string[]) {
+      const from = parseTargets(text);
+      return changing((replica) => replica.withholdVotes(from));
+    },
+  },
+  'election-timeout': {
+    description: 'Sets how long this server waits for a leader before it starts an election.',
+    argNames: ['<ms>'],
+    parse([text = '']: readonly string[]) {
+      const timeoutMs = parseBoundedInteger(text, 100, 60_000);
+      return changing((replica) => replica.setElectionTimeout(timeoutMs));
+    },
+  },
+};
