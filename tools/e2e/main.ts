@@ -5,6 +5,7 @@ import { exitWithUsageError } from './suite.ts';
 const suites: Readonly<Record<string, readonly [file: string, description: string]>> = {
   torture: ['torture/main.ts', 'histories stay linearizable under kills, pauses and partitions'],
   failover: ['failover.ts', 'writes resume without data loss when the leader fails'],
+  restart: ['rolling-restart.ts', 'a rolling restart fails no command and barely pauses writes'],
   migrate: ['migrate/main.ts', 'a group moves through seven member sets while servers are killed'],
   replace: ['replace/main.ts', 'all three members are replaced under load, and no command fails'],
   'catch-up': ['catch-up.ts', 'a paused follower catches up, with bounded memory on the leader'],

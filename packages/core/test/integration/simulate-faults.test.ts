@@ -51,6 +51,25 @@ test('commands that throw or cannot be decoded leave the group running', async (
   await simulateUntil({ throwingCommand: 3 }, [goal], { clients: 4 });
 });
 
+test.for([false, true])(
+  'transfers keep leases and commands safe (worker: %s)',
+  async (useWorker) => {
+    const lease = { durationMs: 350, drift: 0.001 };
+    await simulateUntil(
+      {
+        leadershipTransfer: 3,
+        gracefulRestart: 2,
+        exclusiveCommand: 3,
+        delay: 2,
+        duplicate: 2,
+        loss: 1,
+      },
+      [({ transfers }) => transfers >= 2, ({ exclusiveCommands }) => exclusiveCommands >= 5],
+      { clients: 4, clocks: { lease, initialRates: [1], changedRates: [1] }, useWorker },
+    );
+  },
+);
+
 test('a replica with another result, error or value stops, and the others continue', async () => {
   await simulateUntil(
     { divergence: 1 },

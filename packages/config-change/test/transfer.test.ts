@@ -1,0 +1,38 @@
+/** Tests how leadership transfers and membership changes combine. */
+import { expect, onTestFinished, test } from 'vitest';
+import { Group, memberAt } from './group.ts';
+
+async function setUp() {
+  const group = await new Group().bootstrap([1, 2, 3]);
+  onTestFinished(() => group.close());
+  await group.proposeCommands(1, 3);
+  const leader = await group.leader([1, 2, 3]);
+  const [second = 0, third = 0] = [1, 2, 3].filter((id) => id !== leader);
+  return { group, leader, second, third };
+}
+
+test.for(['remove', 'demote'])('a leader hands over before the change: %s', async (edit) => {
+  const { group, leader, second, third } = await setUp();
+  const configurations: number[] = [];
+  for (const id of [second, third])
+    group.replica(id).on('leading', ({ ballot }) => configurations.push(ballot.configuration));
+  await group.layer(leader).change({ [edit]: [leader] });
+  await group.leader([second, third]);
+  expect(configurations).toEqual([1, 2]);
+});
+
+test('a transfer and a change that run together both complete', async () => {
+  const { group, leader, second, third } = await setUp();
+  await group.start(4);
+  const change = group.layer(second).change({ add: [memberAt(4)] });
+  expect(await group.replica(leader).transferLeadership(third)).toBe(third);
+  await change;
+  await group.replica(4).campaign();
+  expect(await group.leader([1, 2, 3, 4])).toBe(4);
+});
+
+test('a replica that is not a member cannot move leadership', async () => {
+  const { group } = await setUp();
+  const outsider = await group.start(4, [1, 2, 3]);
+  await expect(outsider.campaign()).rejects.toMatchObject({ reason: 'outsider' });
+});
