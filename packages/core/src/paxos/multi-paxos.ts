@@ -13,7 +13,10 @@ import { checkStep } from './contracts/replica-step.ts';
 import type { Effect } from './effect.ts';
 import type { Election } from './election/election.ts';
 import { LeadershipTransfer } from './election/leadership-transfer.ts';
+import type { ElectionPolicy } from './election/policy.ts';
 import { PreVote } from './election/pre-vote.ts';
+import { Succession } from './election/succession.ts';
+import type { Willingness } from './election/willingness.ts';
 import type { Executor } from './executor.ts';
 import { IdleCheck } from './idle-check.ts';
 import type { Input } from './input.ts';
@@ -21,7 +24,7 @@ import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
-import type { Heartbeat, LearnReply, Message, Nack, Phase1a } from './messages.ts';
+import type { Heartbeat, LearnReply, Message, Nack, Phase1a, TimeoutNow } from './messages.ts';
 import { Outbox } from './outbox.ts';
 import type { Proposer } from './proposer.ts';
 import type { Protocol, ReplicaView, RestoredState, Role } from './protocol.ts';
@@ -39,12 +42,16 @@ export class MultiPaxos implements Protocol {
   readonly proposer: Proposer;
   readonly executor: Executor;
   readonly election: Election;
+  readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
   readonly #settings: PaxosSettings;
+  /** The part of `#settings.timings` that can change. The roles share this object. */
+  readonly #adjustableTimings: { electionTimeoutMsMin: number };
   readonly #readIndex: ReadIndex;
   readonly #decidedThroughWriter: DecidedThroughWriter;
   readonly #logCatchUp: LogCatchUp;
   readonly #transfer: LeadershipTransfer;
+  readonly #succession: Succession;
   readonly #preVote: PreVote;
   readonly #idleCheck: IdleCheck;
   readonly #out = new Outbox();
@@ -60,9 +67,11 @@ export class MultiPaxos implements Protocol {
   constructor(
     membership: Membership,
     restored: RestoredState,
-    settings: PaxosSettings,
+    initialSettings: PaxosSettings,
     nowMs: number,
   ) {
+    const settings = { ...initialSettings, timings: { ...initialSettings.timings } };
+    this.#adjustableTimings = settings.timings;
     this.membership = membership;
     this.#settings = settings;
     this.#isVoter = isVoter(membership, settings) && restored.isAwaitingAdmission !== true;
@@ -73,12 +82,14 @@ export class MultiPaxos implements Protocol {
     this.learner = roles.learner;
     this.proposer = roles.proposer;
     this.election = roles.election;
+    this.willingness = roles.willingness;
     this.leaseGrantor = roles.leaseGrantor;
     this.#preVote = new PreVote(this.election, others);
     this.#readIndex = new ReadIndex(settings, this.proposer, this.executor);
     this.#decidedThroughWriter = new DecidedThroughWriter(settings, this.executor, nowMs);
     this.#logCatchUp = new LogCatchUp(settings, { ...roles, membership });
     this.#transfer = new LeadershipTransfer(settings, { ...roles, membership });
+    this.#succession = new Succession(settings, membership, roles, this.#transfer);
     this.#idleCheck = new IdleCheck({
       ...roles,
       decidedThroughWriter: this.#decidedThroughWriter,
@@ -105,6 +116,7 @@ export class MultiPaxos implements Protocol {
   }
 
   get isIdle(): boolean {
+    if (!this.#succession.isIdle) return false;
     return this.#idleCheck.isIdle(this.#leader) && !this.#isDiskFull && this.#transfer.isIdle;
   }
 
@@ -133,6 +145,10 @@ export class MultiPaxos implements Protocol {
         return this.executor.onExecuted(input.through);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
+      case 'log-stall':
+        return void (this.willingness.isLogStalled = input.isLogStalled);
+      case 'policy':
+        return this.#onPolicy(input.policy, nowMs);
       case 'clock-skew':
         return void (this.#skewedMembers = input.skewed);
       case 'admitted': // Peers confirmed that our log is not an outdated copy, so we may vote.
@@ -208,6 +224,10 @@ export class MultiPaxos implements Protocol {
     return this.#isVoter && this.executor.stoppedAt === undefined;
   }
 
+  #mayVoteFor(proposer: ReplicaId): boolean {
+    return this.#mayVote() && !this.willingness.withholdsVotesFrom(proposer);
+  }
+
   // ---- timers and elections
 
   #onTick(nowMs: number): void {
@@ -215,11 +235,11 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
-    // A replica with a skewed clock waits until the timeouts of all other voters have passed.
-    const { self, timings } = this.#settings;
-    const delayMs = this.#skewedMembers.includes(self) ? timings.electionTimeoutMsMin : 0;
+    const hasSkewedClock = this.#skewedMembers.includes(this.#settings.self);
+    const delayMs = this.willingness.campaignDelayMs(hasSkewedClock, nowMs);
     // A candidate sends no 1a until its own promise is durable, so do not time out before then.
     if (!this.election.isDue(nowMs - delayMs) || this.proposer.isPersistingPromise) return;
+    if (!this.willingness.canLead) return this.#stepDown(nowMs);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
     this.election.extendCampaignDeadline(nowMs);
@@ -235,7 +255,26 @@ export class MultiPaxos implements Protocol {
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
     if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
     this.#transfer.onTick(this.#isDiskFull, this.#skewedMembers, nowMs, this.#out);
+    if (this.#succession.onTick(this.#isDiskFull, nowMs, this.#out)) return this.#stepDown(nowMs);
     this.proposer.onTick(nowMs, this.#out);
+  }
+
+  #onPolicy(policy: ElectionPolicy, nowMs: number): void {
+    if (policy.priority !== this.willingness.priority)
+      this.#succession.priorities.forgetOperatorChoice();
+    this.willingness.setPolicy(policy);
+    if (policy.electionTimeoutMsMin !== this.#adjustableTimings.electionTimeoutMsMin) {
+      this.#adjustableTimings.electionTimeoutMsMin = policy.electionTimeoutMsMin;
+      this.election.extendCampaignDeadline(nowMs);
+    }
+    const isCampaigning = this.proposer.isCandidate || this.#preVote.isActive;
+    if (isCampaigning && !this.willingness.canLead) this.#stepDown(nowMs);
+  }
+
+  /** Forgets the leader, which may be this replica, and waits a full timeout before campaigning. */
+  #stepDown(nowMs: number): void {
+    this.election.onSteppedDown(nowMs);
+    this.#follow(undefined);
   }
 
   #startPreVote(nowMs: number): void {
@@ -245,8 +284,13 @@ export class MultiPaxos implements Protocol {
     if (this.#preVote.start(ballot, nowMs, this.#out)) this.#campaign(nowMs);
   }
 
-  /** Starts phase 1, unless this replica has granted an unexpired lease to another leader. */
+  /** Starts phase 1, unless this replica is vetoed or has granted another leader a valid lease. */
   #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
+    if (!this.willingness.canLead) {
+      // A leader campaigns only when it cannot continue in its ballot.
+      if (this.proposer.isLeading) this.#stepDown(nowMs);
+      return;
+    }
     this.leaseGrantor.release(releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     this.#follow(undefined);
@@ -290,10 +334,10 @@ export class MultiPaxos implements Protocol {
         if (this.#mayVote() && this.#preVote.onGranted(from, message.ballot)) this.#campaign(nowMs);
         return;
       case 'timeout-now':
-        return this.#onTimeoutNow(message.ballot, nowMs);
+        return this.#onTimeoutNow(message, nowMs);
       case 'transfer-request':
         if (!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)) return;
-        return this.#transfer.onRequest({ from, to: message.to }, nowMs, this.#out);
+        return this.#onTransferRequest({ from, to: message.to, isOperatorChoice: true }, nowMs);
       case 'transfer-reply':
         return this.#out.add(message);
       case '1a':
@@ -301,7 +345,7 @@ export class MultiPaxos implements Protocol {
       case '1b':
         return this.#on1b(from, message, nowMs);
       case '2a':
-        if (!this.#mayVote()) return;
+        if (!this.#mayVoteFor(from)) return;
         if (this.#isAtOrAbovePromise(message.ballot))
           this.#onLeaderContact(from, message.ballot, nowMs);
         this.acceptor.on2a(from, message, this.#out);
@@ -340,7 +384,7 @@ export class MultiPaxos implements Protocol {
   }
 
   #onPreVote(from: ReplicaId, ballot: Ballot, nowMs: number): void {
-    if (!this.#mayVote() || !this.leaseGrantor.canPromise(from, nowMs)) return;
+    if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
@@ -354,8 +398,7 @@ export class MultiPaxos implements Protocol {
   #onTransfer(request: Input & { kind: 'transfer' }, nowMs: number): void {
     const { self } = this.#settings;
     const { to } = request;
-    if (this.proposer.isLeading)
-      return this.#transfer.onRequest({ ...request, from: self }, nowMs, this.#out);
+    if (this.proposer.isLeading) return this.#onTransferRequest({ ...request, from: self }, nowMs);
     const mayCampaign = to === self && this.#mayVote() && !this.proposer.isCandidate;
     if (mayCampaign && this.election.wouldGrantPreVote(nowMs)) return this.#startPreVote(nowMs);
     if (this.#leader === undefined) return;
@@ -364,13 +407,14 @@ export class MultiPaxos implements Protocol {
   }
 
   /** Campaigns without a pre-vote, because the current leader requested the transfer. */
-  #onTimeoutNow(ballot: Ballot, nowMs: number): void {
+  #onTimeoutNow({ ballot, isOperatorChoice }: TimeoutNow, nowMs: number): void {
     const isFromLeader = this.#leader !== undefined && sameBallot(this.#leader.ballot, ballot);
+    if (isFromLeader && isOperatorChoice) this.#succession.priorities.onChosenByOperator();
     if (isFromLeader && this.#mayVote() && !this.#isDiskFull) this.#campaign(nowMs, ballot);
   }
 
   #on1a(from: ReplicaId, message: Phase1a, nowMs: number): void {
-    if (!this.#mayVote() || from === this.#settings.self) return;
+    if (!this.#mayVoteFor(from) || from === this.#settings.self) return;
     this.leaseGrantor.release(message.releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(from, nowMs)) return;
     if (!this.acceptor.on1a(from, message, this.#out)) return;
@@ -385,6 +429,7 @@ export class MultiPaxos implements Protocol {
     if (this.proposer.isCandidate) this.election.extendCampaignDeadline(nowMs);
     if (!this.proposer.on1b(from, message, nowMs, this.#out)) return;
     this.election.onElected();
+    this.#succession.onElected();
     const { ballot } = this.proposer;
     this.#leader = { id: this.#settings.self, ballot };
     this.#out.add({ kind: 'leading', ballot });
@@ -414,12 +459,15 @@ export class MultiPaxos implements Protocol {
       return this.#out.send(from, { kind: 'nack', ballot, promised: this.acceptor.promised });
     }
     this.#onLeaderContact(from, ballot, nowMs);
+    this.#succession.priorities.onHeartbeat(from, nowMs);
     this.#updateLeader({ id: from, ballot });
     this.learner.onLeaderDecided(ballot, base, decidedThrough);
-    if (!this.#mayVote()) return;
+    // A replica that withholds its votes still follows, so only a lost quorum deposes the leader.
+    if (!this.#mayVoteFor(from)) return;
     const { executedThrough } = this.executor;
-    const isDiskFull = this.#isDiskFull;
-    this.#out.send(from, { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull });
+    const reply = { ballot, round, executedThrough, isDiskFull: this.#isDiskFull };
+    const standing = this.willingness.standing(nowMs);
+    this.#out.send(from, { kind: 'heartbeat-reply', ...reply, ...(standing && { standing }) });
     this.acceptor.acknowledge(ballot, base, this.#out);
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }

@@ -9,6 +9,7 @@ import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts
 import { leadClauses, type NewLeaderState } from './contracts/lead.ts';
 import type { Adoption } from './election/adoption.ts';
 import { Candidacy } from './election/candidacy.ts';
+import { defaultStanding } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
@@ -259,6 +260,7 @@ export class Proposer implements LeaderState {
     if (progress === undefined || message.round > this.#reads.round) return;
     progress.executedThrough = message.executedThrough;
     progress.isDiskFull = message.isDiskFull;
+    progress.standing = message.standing ?? defaultStanding;
     progress.hasReplied = true;
     this.#reads.onHeartbeatReply(from, message.round);
   }
@@ -288,15 +290,27 @@ export class Proposer implements LeaderState {
     return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
   }
 
+  /** The oldest slot that this leader has proposed and that is not decided, with its value. */
+  get oldestUndecided(): readonly [Slot, Value] | undefined {
+    return this.#proposed.entries().next().value;
+  }
+
   /** The voters that could become leader: they replied recently and hold every dispatched slot. */
   transferCandidates(nowMs: number): FollowerProgress[] {
-    const { learner, quorum, settings } = this.#options;
+    const { learner } = this.#options;
+    return this.responsiveVoters(nowMs).filter(
+      ({ acceptedThrough }) => acceptedThrough >= learner.dispatchedThrough,
+    );
+  }
+
+  /** The other voters that have replied within the last election timeout. */
+  responsiveVoters(nowMs: number): FollowerProgress[] {
+    const { quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
     return this.#followers.all.filter(
-      ({ id, hasReplied, acceptedThrough }) =>
+      ({ id, hasReplied }) =>
         quorum.voters.includes(id) &&
         hasReplied &&
-        acceptedThrough >= learner.dispatchedThrough &&
         nowMs - (this.#reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin,
     );
   }
