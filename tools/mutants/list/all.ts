@@ -43,6 +43,7 @@ import { snapshotServerMutants } from './snapshot-server.ts';
 import { snapshotMutants } from './snapshots.ts';
 import { storeRollbackMutants } from './store-rollback.ts';
 import { streamMutants } from './streams.ts';
+import { transferMutants } from './transfer.ts';
 import { transportMutants } from './transport.ts';
 import { valueMutants } from './values.ts';
 
@@ -81,6 +82,7 @@ export const mutants: readonly Mutant[] = [
   ...simulatedMutants,
   ...machineSimulationMutants,
   ...snapshotIoMutants,
+  ...transferMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,

@@ -94,13 +94,13 @@ const leaseholder = [
     ],
   ),
   ...inFile(
-    'packages/core/src/paxos/election/leadership-transfer.ts',
+    'packages/core/src/paxos/election/transfer-attempt.ts',
     [leasesTest],
     [
       {
         name: 'retains the lease during a leadership transfer',
         rule: 'Q2, L4',
-        find: 'this.#proposer.reads?.lease.relinquish();',
+        find: 'proposer.reads?.lease.relinquish();',
         replace: '',
       },
     ],

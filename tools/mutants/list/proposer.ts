@@ -210,19 +210,20 @@ const leadershipTransfer = inFile(
     {
       name: 'transfers leadership to a follower with a full disk',
       rule: 'S5',
-      find: '!progress.isDiskFull && ms < this.#stallMsMax / 2',
-      replace: 'ms < this.#stallMsMax / 2',
+      find: 'standing.canLead && !isDiskFull &&',
+      replace: 'standing.canLead && (isDiskFull || true) &&',
     },
     {
       name: 'transfers leadership to a follower whose log is also slow',
       rule: 'L3',
-      find: '!progress.isDiskFull && ms < this.#stallMsMax / 2',
-      replace: '!progress.isDiskFull',
+      find: '(follower) => follower.ackStalledMs(nowMs) < this.#stallMsMax / 2',
+      replace: '() => true',
+      killers: ['packages/core/src/paxos/election/leadership-transfer.test.ts'],
     },
     {
       name: 'attempts a leadership transfer on every tick',
       rule: 'L6',
-      find: 'if (this.isInProgress(nowMs)) return;',
+      find: 'if (nowMs - this.#attemptedAtMs < this.#backoffMs) return;',
       replace: '',
     },
     {

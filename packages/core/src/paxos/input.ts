@@ -76,6 +76,8 @@ export type Input =
       /** A caller asked for this transfer, so priorities must not undo it. */
       readonly isOperatorChoice?: boolean;
     }
+  /** The replica will stop as soon as another one leads. */
+  | { readonly kind: 'closing' }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   | { readonly kind: 'truncate'; readonly before: Slot }

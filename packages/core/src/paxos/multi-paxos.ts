@@ -163,6 +163,8 @@ export class MultiPaxos implements Protocol {
         return this.#mayVote() ? this.#campaign(nowMs) : undefined;
       case 'transfer':
         return this.#onTransfer(input, nowMs);
+      case 'closing':
+        return void (this.willingness.isClosing = true);
       case 'connection':
         return this.#transfer.onConnection(input.peer, input.up, nowMs);
       case 'snapshot-installed':

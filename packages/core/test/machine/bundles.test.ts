@@ -82,6 +82,14 @@ test('each call has its own offset and random numbers', async () => {
   expect(new Set(results.map(([, , random]) => random)).size).toBe(100);
 });
 
+test('an exclusive call in a burst has a slot of its own, in its turn', async () => {
+  const commands = (await new MachineGroup(recorder).bootstrap()).commands();
+  const calls = times(100, (i) => commands.position(undefined, i === 50 ? { exclusive: true } : undefined));
+  const slots = (await Promise.all(calls)).map(([slot = 0]) => slot);
+  const ownSlot = slots[50] ?? 0;
+  expect(slots.map((slot) => Math.sign(slot - ownSlot))).toEqual(times(100, (i) => Math.sign(i - 50)));
+});
+
 test('each call fails alone, with the error that it would get on its own', async () => {
   const commands = (await new MachineGroup(recorder).bootstrap()).commands(2);
   const calls = [

@@ -113,6 +113,7 @@ test('never picks a replica that is closing', () => {
   expect(leadersOf(harness)).toEqual([3]);
   harness.step(1, { kind: 'closing' });
   request(harness, 3);
+  harness.wait(100);
   expect(outcomesOf(harness, 3)).toEqual(['unwilling']);
 });
 

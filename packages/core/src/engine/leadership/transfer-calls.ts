@@ -164,6 +164,7 @@ export class TransferCalls {
     if (!isNewLeader && nowMs - call.askedAtMs < this.#timings.heartbeatMs) return;
     call.askedBallot = ballot ?? askedBallot;
     call.askedAtMs = nowMs;
+    if (call.goal === 'close') this.#context.pushInput({ kind: 'closing' });
     this.#context.pushInput({ kind: 'transfer', to: call.to, isOperatorChoice: call.goal !== 'close' });
   }
 

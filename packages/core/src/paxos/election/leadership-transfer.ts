@@ -231,6 +231,7 @@ export class LeadershipTransfer {
   #canRegainLease(nowMs: number): boolean {
     const { lease, timings } = this.#settings;
     if (lease === undefined || this.#isDiskFull || !this.#isAllDecided) return false;
+    if (!this.#willingness.canLead || this.#willingness.isClosing) return false;
     const hasQuorum = this.#proposer.hasQuorum(timings.electionTimeoutMsMin / 2, nowMs);
     return hasQuorum && this.#proposer.localLogStalledMs(nowMs) === 0;
   }

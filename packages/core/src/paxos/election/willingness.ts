@@ -17,6 +17,8 @@ export class Willingness {
   /** The last executed slot, and the tick at which it was first seen. */
   #progress = { executedThrough: 0, atMs: -Infinity };
   isLogStalled = false;
+  /** A closing replica is never chosen as a successor, but finishes a campaign that it began. */
+  isClosing = false;
 
   constructor(settings: PaxosSettings, executor: Executor, learner: Learner) {
     this.#self = settings.self;
@@ -49,7 +51,8 @@ export class Willingness {
 
   /** Returns undefined in place of `defaultStanding`. */
   standing(nowMs: number): Standing | undefined {
-    const { canLead, isLogStalled } = this;
+    const { isLogStalled } = this;
+    const canLead = this.canLead && !this.isClosing;
     const priority = nowMs < this.#demotedUntilMs ? -priorityMax - 1 : this.priority;
     if (priority === 0 && canLead && !isLogStalled) return undefined;
     return { priority, canLead, isLogStalled };
