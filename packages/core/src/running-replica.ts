@@ -32,6 +32,7 @@ import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
 import { TransferApi } from './application/transfer-api.ts';
+import { VotePayloadSender } from './application/vote-payload-sender.ts';
 import type { Limits } from './limits.ts';
 import type { BundleTarget } from './machine/bundles/call-bundler.ts';
 import {
@@ -42,6 +43,7 @@ import {
   checkPeers,
   checkReadLevel,
   noOptions,
+  resolveLeaderCookie,
 } from './options.ts';
 import type { ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
@@ -84,6 +86,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #transferApi: TransferApi;
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
+  readonly #votePayload: VotePayloadSender;
   readonly relay: SessionRelay;
   #closing: Promise<void> | undefined;
 
@@ -95,6 +98,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#context = context;
     const { application, codec } = context;
     this.#clock = context.clock;
+    this.#votePayload = new VotePayloadSender(context.engine);
     this.#proposalApi = new ProposalApi({
       target: application,
       codec,
@@ -223,6 +227,16 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
 
   async campaign(options: CallOptions = noOptions): Promise<void> {
     await this.#transferApi.run('campaign', this.id, options);
+  }
+
+  setLeaderCookie(cookie: string | undefined): void {
+    const leaderCookie = resolveLeaderCookie(cookie);
+    // The call fails only if the replica has stopped, and then it sends no more heartbeats.
+    this.#context.engine.call('setUserData', { leaderCookie }).catch(() => {});
+  }
+
+  setVotePayload(payload: bigint | number): void {
+    this.#votePayload.set(payload);
   }
 
   status(): ReplicaStatus {

@@ -78,7 +78,12 @@ export type Effect =
   | { readonly kind: 'leading'; readonly ballot: Ballot }
   /** The leader has executed everything that earlier leaders may have decided. */
   | { readonly kind: 'recovered'; readonly ballot: Ballot }
-  | { readonly kind: 'following'; readonly leader: ReplicaId | undefined }
+  /** This replica stopped leading, or its leader or that leader's cookie changed. */
+  | {
+      readonly kind: 'following';
+      readonly leader: ReplicaId | undefined;
+      readonly cookie?: string | undefined;
+    }
   /** The leader's answer to a `transfer` input that caused no change of leader. */
   | TransferReply
   /** The leader is stepping down, because it could not get this slot decided. */

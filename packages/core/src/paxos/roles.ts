@@ -68,6 +68,7 @@ export function createRoles(
     voteAheadSlotsMax,
     replyValueBytesMax,
     learner,
+    userData: settings.userData,
   });
   const proposer = new Proposer({ settings, membership, quorum, acceptor, learner });
   const { leaseMs } = restored;
