@@ -17,6 +17,7 @@ import { silentLogger } from '../ports/logger.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { MachineClock, ProcessClock, SimWorld } from '../simulator/world.ts';
+import { resolveElectionPolicy } from '../election-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
@@ -182,6 +183,7 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     detectSuspends: true,
     support: { applicationVersion: 1, groupVersionMax: 1, layers: [] },
     userData: { leaderCookie: undefined, votePayload: 0n },
+    election: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
   });
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
   engine.start(() => endpoint, recovered.restored);

@@ -197,6 +197,7 @@ describe('a change of settings', () => {
 
 const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   kind: 'status-reply',
+  election: undefined,
   requestId: { runId: 1, sentAtMs: 2, sentAtWallMs: 3 },
   runId: 4,
   wallMs: 5,

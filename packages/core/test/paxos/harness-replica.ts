@@ -128,6 +128,7 @@ export class HarnessReplica {
       case 'recovered':
       case 'following':
       case 'transfer-reply':
+      case 'stalled':
       case 'alarm':
         this.events.push(effect);
         break;

@@ -7,6 +7,7 @@ import { Outbox } from '../outbox.ts';
 import { FollowerProgress } from '../follower-progress.ts';
 import type { Learner } from '../learner.ts';
 import type { Proposer } from '../proposer.ts';
+import type { Willingness } from './willingness.ts';
 
 const stallMs = 1_000;
 const ownBallot = ballot(3, 1);
@@ -39,6 +40,7 @@ function createFixture(
     proposer: leader as unknown as Proposer,
     learner: { dispatchedThrough: 5 } as Learner,
     membership: group(3),
+    willingness: { withholdsVotesFrom: () => false } as unknown as Willingness,
   });
   /** Ticks, and returns the candidates of the attempt that this starts. The attempt then fails. */
   const targetsAt = (nowMs: number, isDiskFull = false): readonly ReplicaId[] => {

@@ -3,7 +3,7 @@
  * leader's 2a or 2b messages while its heartbeats pass. Checks the frames of the affected replicas.
  */
 import type { Replica } from '../../api.ts';
-import { parseFrame } from '../../codec/frame.ts';
+import { readFrame } from '../../codec/frame.ts';
 import { messageKinds, readMessage } from '../../codec/message-codec.ts';
 import type { Timings } from '../../limits.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
@@ -95,7 +95,7 @@ export class ElectionFaults {
     const refusesItself = [this.#vetoes, this.#evictions].some((m) => refuses(m.get(sender), id));
     if (!isVetoedSinceStart && !refusesItself) return;
     check(!hasKind(frame, 'pre-vote'), () => `replica ${id} campaigned while it was vetoed`);
-    const message = hasKind(frame, 'heartbeat') ? readMessage(parseFrame(frame)) : undefined;
+    const message = hasKind(frame, 'heartbeat') ? readMessage(readFrame(frame)) : undefined;
     const startsTerm = message?.kind === 'heartbeat' && message.round === 1;
     check(!startsTerm, () => `replica ${id} began a term while it was vetoed`);
   }
