@@ -10,6 +10,7 @@ import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
 import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
+import { electionMutants } from './election.ts';
 import { engineMutants } from './engine.ts';
 import { learnerMutants } from './learner.ts';
 import { layerCompatibilityMutants } from './layer-compatibility.ts';
@@ -83,6 +84,7 @@ export const mutants: readonly Mutant[] = [
   ...machineSimulationMutants,
   ...snapshotIoMutants,
   ...transferMutants,
+  ...electionMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,

@@ -167,6 +167,7 @@ export class MultiPaxos implements Protocol {
       case 'closing':
         return void (this.willingness.isClosing = true);
       case 'connection':
+        if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
         return this.#transfer.onConnection(input.peer, input.up, nowMs);
       case 'snapshot-installed':
         this.#onSnapshotInstalled(input.slot, nowMs);

@@ -130,9 +130,9 @@ test.each([
 test('a large value gets more time to be decided', () => {
   const harness = setUp();
   harness.lostKinds.add('2a');
-  harness.propose(1, 'x'.repeat(128 * 1_024));
-  harness.wait(5_000);
+  harness.propose(1, 'x'.repeat(32 * 1_024));
+  harness.wait(4_400);
   expect(leadersOf(harness)).toEqual([1]);
-  harness.wait(1_100);
+  harness.wait(200);
   expect(leadersOf(harness)).not.toContain(1);
 });

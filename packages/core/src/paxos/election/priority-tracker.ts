@@ -60,6 +60,11 @@ export class PriorityTracker {
     this.#passedOver.clear();
   }
 
+  onDisconnected(id: ReplicaId): void {
+    this.#passedOver.delete(id);
+    this.#healthySinceMs.delete(id);
+  }
+
   /** Called on a follower for each heartbeat of its leader. */
   onHeartbeat(leader: ReplicaId, nowMs: number): void {
     if (this.#passedOver.size > 0) this.forgetOperatorChoice();
