@@ -74,7 +74,7 @@ test('a deposed leader aborts its signal, and its successor has a higher token',
   expect(oldToken < newToken).toBe(true);
 });
 
-test('close aborts the signal synchronously, and "stopped" is the last event', async () => {
+test('an immediate close aborts the signal synchronously, and "stopped" is the last event', async () => {
   const recordings = await startRecordedCluster();
   const leader = await cluster.leader();
   const { events, leaderships } = recordings.get(leader.id) as Recording;
@@ -82,7 +82,7 @@ test('close aborts the signal synchronously, and "stopped" is the last event', a
   const signal = leaderships.at(-1)?.signal;
   const statesAtAbort: string[] = [];
   signal?.addEventListener('abort', () => statesAtAbort.push(leader.status().state));
-  const closed = leader.close();
+  const closed = leader.close({ transfer: false });
   expect(signal?.aborted).toBe(true);
   expect(statesAtAbort).toEqual(['stopped']);
   await closed;

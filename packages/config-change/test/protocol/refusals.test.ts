@@ -80,7 +80,7 @@ test('a change that an earlier leader may have proposed is not reported as refus
   const call = cluster.change(2, { remove: [1] });
   cluster.tick();
   cluster.deliver('change', { from: 2 });
-  cluster.tick();
+  cluster.runUntilProposal();
   cluster.deliver('2a', { to: 3 });
   cluster.sync(3);
   cluster.isolate(3);

@@ -284,6 +284,24 @@ export class TestCluster {
     for (const endMs = this.nowMs + ms; this.nowMs < endMs; this.settle()) this.tick();
   }
 
+  /**
+   * Advances time until a 2a is in flight. Loses every `timeout-now`, so that a leader which is
+   * being removed finds no successor and proposes the stop itself.
+   */
+  runUntilProposal(): void {
+    for (let ticks = 0; ticks < 100; ticks += 1) {
+      this.tick();
+      if (this.findPackets('2a').length > 0) return;
+      const { shouldDeliver } = this;
+      this.shouldDeliver = (packet) =>
+        packet.message.kind !== 'timeout-now' && shouldDeliver(packet);
+      this.drop('timeout-now');
+      this.settle();
+      this.shouldDeliver = shouldDeliver;
+    }
+    throw new Error('nothing was proposed within 100 ticks');
+  }
+
   /** Advances time until the condition holds. */
   until(description: string, condition: () => boolean, timeoutMs = 10_000): void {
     for (const endMs = this.nowMs + timeoutMs; !condition(); this.wait(10))

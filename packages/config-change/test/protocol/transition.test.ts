@@ -13,9 +13,9 @@ function createCluster(ids: readonly number[] = [1, 2, 3]): TestCluster {
   return cluster;
 }
 
-/** Ticks once so that the stop is proposed, and returns its next leader. Delivers nothing. */
+/** Runs until the stop is proposed, and returns its next leader. The stop stays in flight. */
 function proposeStop(cluster: TestCluster): number {
-  cluster.tick();
+  cluster.runUntilProposal();
   const stop = cluster.findPackets('2a')[0]?.message;
   if (stop?.kind !== '2a') throw new Error('no stop was proposed');
   return readStop(stop.value).nextLeader;
@@ -108,13 +108,13 @@ test('an early 1a from a non-member is ignored', () => {
   expect(cluster.node(2).view.promised.round).toBeLessThan(99);
 });
 
-test('when the leader is removed, its designated successor campaigns immediately', () => {
+test('when a removed leader cannot hand over first, its successor campaigns at the stop', () => {
   const cluster = createCluster();
   const call = cluster.change(1, { remove: [1] });
-  cluster.tick();
+  proposeStop(cluster);
   cluster.settle();
   expect(cluster.checker.newestConfiguration.number).toBe(2);
-  // No time has passed, so no timeout was involved.
+  // No time has passed since the stop, so no timeout was involved.
   expect(cluster.leader).toBeDefined();
   expect(cluster.leader).not.toBe(1);
   cluster.until('the call ends', () => cluster.outcome(call) !== undefined);

@@ -32,8 +32,15 @@ test.each(origins)('round-trips the header and commands: %j', (origin) => {
   const bytes = encodeSegment(origin, commands);
   const header = checkSegment(bytes);
   const { isControl = false, session, version = 0 } = origin;
-  expect(header).toEqual({ ...origin, isControl, session, version, count: 3, bytes: bytes.length });
+  const defaults = { isControl, session, version, placement: 'shared' };
+  expect(header).toEqual({ ...origin, ...defaults, count: 3, bytes: bytes.length });
   expect([...iterateCommands(bytes, header)].map(textOf)).toEqual(['first', '', 'third']);
+});
+
+test('a segment that is alone in its batch holds exactly one command', () => {
+  const last = { ...plain, placement: 'last' } as const;
+  expect(checkSegment(encodeSegment(last, commands.slice(0, 1))).placement).toBe('last');
+  expect(() => checkSegment(encodeSegment(last, commands))).toThrowError(FrameError);
 });
 
 test('writes the session key, first sequence and acknowledgement at their offsets', () => {
