@@ -1,4 +1,4 @@
-/** The part of a replica's public interface that controls who leads; see docs/guide/leadership.md. */
+/** The options and methods of a replica that control who leads; see docs/guide/leadership.md. */
 import type { ReplicaId } from './paxos/membership.ts';
 
 /** A member that leads or could lead, with its `leaderCookie`. */
@@ -52,8 +52,8 @@ export interface ElectionControls {
   withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void>;
   /**
    * Replaces `timings.electionTimeoutMsMin`. It must be at least three times `heartbeatMs`, longer
-   * than `lease.durationMs`, and at most `quiesceAfterMs` if that is set. Members may have different
-   * values. Leases that were already granted are honored until they expire.
+   * than `lease.durationMs`, and at most `quiesceAfterMs` if that is set. Members may have
+   * different values. Leases that were already granted are honored until they expire.
    */
   setElectionTimeout(timeoutMs: number): Promise<void>;
 }

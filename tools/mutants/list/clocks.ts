@@ -122,8 +122,8 @@ export const clockMutants: readonly Mutant[] = [
     {
       name: 'campaigns without delay despite a skewed clock',
       rule: 'L3',
-      find: 'this.#skewedMembers.includes(self) ? timings.electionTimeoutMsMin : 0',
-      replace: 'this.#skewedMembers.includes(self) ? 0 * timings.electionTimeoutMsMin : 0',
+      find: 'campaignDelayMs(hasSkewedClock, nowMs)',
+      replace: 'campaignDelayMs(hasSkewedClock && nowMs < 0, nowMs)',
     },
   ]),
 ];

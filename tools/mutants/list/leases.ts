@@ -157,7 +157,7 @@ const leaseGrantor = inFile(
     {
       name: 'grants a lease of any duration',
       rule: 'L6',
-      find: 'if (leaseMs === 0 || leaseMs >= this.#options.electionTimeoutMsMin) return;',
+      find: 'if (leaseMs === 0 || leaseMs >= this.#options.timings.electionTimeoutMsMin) return;',
       replace: 'if (leaseMs === 0) return;',
     },
     {
@@ -196,7 +196,7 @@ const grantEnforcement = inFile(
     {
       name: 'grants a pre-vote while a granted lease is valid',
       rule: 'Q2, L1',
-      find: 'if (!this.#mayVote() || !this.leaseGrantor.canPromise(from, nowMs)) return;',
+      find: 'if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;',
       replace: 'if (!this.#mayVote()) return;',
     },
     {

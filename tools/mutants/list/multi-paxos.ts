@@ -131,7 +131,7 @@ const participation = inFile(
     {
       name: 'lets a non-voter promise',
       rule: 'S2',
-      find: 'if (!this.#mayVote() || from === this.#settings.self) return;',
+      find: 'if (!this.#mayVoteFor(from) || from === this.#settings.self) return;',
       replace: 'if (from === this.#settings.self) return;',
     },
     {

@@ -137,8 +137,8 @@ const proposer = inFile(
     {
       name: 'transfers leadership to a follower that lacks decided slots',
       rule: 'L3',
-      find: 'acceptedThrough >= learner.dispatchedThrough &&',
-      replace: '',
+      find: 'acceptedThrough >= learner.dispatchedThrough,',
+      replace: 'acceptedThrough >= 0 * learner.dispatchedThrough,',
       killers: [leadershipTransferTest, proposerTest, mutantScenariosTest],
     },
     {

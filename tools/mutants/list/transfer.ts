@@ -44,8 +44,8 @@ const multiPaxos = inFile('packages/core/src/paxos/multi-paxos.ts', protocolTest
   {
     name: 'campaigns on request without a pre-vote',
     rule: 'L1',
-    find: 'wouldGrantPreVote(nowMs)) return this.#startPreVote(nowMs);',
-    replace: 'wouldGrantPreVote(nowMs)) return this.#campaign(nowMs);',
+    find: 'onChosenByOperator();\n      return this.#startPreVote(nowMs);',
+    replace: 'onChosenByOperator();\n      return this.#campaign(nowMs);',
   },
   {
     name: 'accepts a transfer request for an earlier ballot',

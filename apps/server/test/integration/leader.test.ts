@@ -36,3 +36,18 @@ test('the leader subcommands show and move leadership, and SIGTERM hands it over
   expect(counts).toEqual(counts.map((_, i) => i + 1));
   expect(await observer.call('GET', 'count')).toBe(String(counts.length));
 });
+
+test('the leader subcommands change who may lead', async () => {
+  const group = await startGroup();
+  const run = async (id: number, ...args: string[]): Promise<unknown> =>
+    JSON.parse((await group.runCli(id, 'leader', ...args)).output);
+  expect(await run(1, 'veto', 'on')).toMatchObject({ self: 1, canLead: false });
+  expect((await group.runCli(1, 'leader', 'campaign')).stderr).toContain('is vetoed');
+  const client = await group.connect(2);
+  onTestFinished(() => client.close());
+  const call = async (...args: string[]): Promise<unknown> =>
+    JSON.parse(String(await client.call('RSL.LEADER', ...args)));
+  expect(await call('PRIORITY', '-3')).toMatchObject({ priority: -3 });
+  expect(await call('EVICT', '1')).toMatchObject({ withholdsVotesFrom: [1] });
+  expect(await call('ELECTION-TIMEOUT', '5000')).toMatchObject({ electionTimeoutMsMin: 5_000 });
+});

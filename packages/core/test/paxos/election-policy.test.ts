@@ -1,4 +1,4 @@
-/** Tests the protocol's rules for vetoes, withheld votes, priorities and slots that stay undecided. */
+/** Tests the rules for vetoes, withheld votes, priorities and slots that stay undecided. */
 import { expect, test } from 'vitest';
 import type { ElectionPolicy } from '../../src/paxos/election/policy.ts';
 import { ballot, phase1a } from './fixture.ts';
