@@ -1,7 +1,7 @@
 /**
- * Restarts every server with SIGTERM under load, and compares the longest pause with the pause after
- * the leader is killed. No command that was sent through a running server or a library client may
- * fail, be lost or run twice. Prints a JSON summary as the last line.
+ * Restarts every server with SIGTERM under load, and compares the longest pause with the pause
+ * after the leader is killed. No command that was sent through a running server or a library client
+ * may fail, be lost or run twice. Prints a JSON summary as the last line.
  */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -88,10 +88,13 @@ try {
   await waitForLeader(redisClients);
   await libraryClient.propose(['SET', 'count', '0']);
   for (let round = 0; round < rounds; round += 1) {
-    // The leader goes first, so that its successor is restarted too.
+    // This order stops a leader, then a follower, and then the first leader's successor.
     const leader = await currentLeader();
-    for (const server of [leader, ...servers.filter((other) => other !== leader)])
+    await restart(leader, 'SIGTERM');
+    const successor = await currentLeader();
+    for (const server of servers.filter((other) => other !== leader && other !== successor))
       await restart(server, 'SIGTERM');
+    await restart(successor, 'SIGTERM');
     await restart(await currentLeader(), 'SIGKILL');
   }
   await verifyAndReport();
@@ -117,14 +120,19 @@ async function restart(victim: ServerProcess, signal: keyof typeof pausesMs): Pr
   await waitForCommands();
   load.longestMs = 0;
   await victim.stop(signal);
+  // On a busy machine, this tells a slow handover from one that did not happen.
+  const { leader = victim.id } = await fetchStatus(survivors[0] as Redis);
+  if (signal === 'SIGTERM' && leader === victim.id) console.log(`${victim.id} did not hand over`);
   await waitForCommands();
+  const untilStartMs = Math.round(load.longestMs);
   victim.start();
   await waitForCatchUp(victimClient, survivors[0] as Redis);
   await waitForCommands();
   await load.stop();
   const pauseMs = Math.round(load.longestMs);
   pausesMs[signal].push(pauseMs);
-  console.log(`${signal} to ${role} ${victim.id}: the slowest command took ${pauseMs} ms`);
+  const pauses = `${untilStartMs} ms until it starts again, ${pauseMs} ms overall`;
+  console.log(`${signal} to ${role} ${victim.id}: the slowest command took ${pauses}`);
 }
 
 async function waitForCommands(): Promise<void> {

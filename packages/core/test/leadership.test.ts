@@ -74,7 +74,7 @@ test('a deposed leader aborts its signal, and its successor has a higher token',
   expect(oldToken < newToken).toBe(true);
 });
 
-test('an immediate close aborts the signal synchronously, and "stopped" is the last event', async () => {
+test('an immediate close aborts the signal at once, and "stopped" is the last event', async () => {
   const recordings = await startRecordedCluster();
   const leader = await cluster.leader();
   const { events, leaderships } = recordings.get(leader.id) as Recording;

@@ -131,8 +131,8 @@ describe('transferLeadership', () => {
     expect(restarted.executedThrough).toBeGreaterThan(20);
   });
 
-  // An engine on a worker thread never becomes quiescent.
-  test.skipIf(clusterMode.useWorker)('wakes a quiescent group', async () => {
+  test('wakes a quiescent group', async ({ skip }) => {
+    if (clusterMode.useWorker) skip('an engine on a worker thread never becomes quiescent');
     const { cluster, second, third } = await setUp({ timings: { quiesceAfterMs: 300 } });
     const isQuiescent = () => [...cluster.replicas.values()].every((r) => r.status().isQuiescent);
     await until('quiescence', isQuiescent);

@@ -44,14 +44,14 @@ const multiPaxos = inFile('packages/core/src/paxos/multi-paxos.ts', protocolTest
   {
     name: 'campaigns on request without a pre-vote',
     rule: 'L1',
-    find: 'wouldGrantPreVote(nowMs)) return this.#startPreVote(nowMs);',
-    replace: 'wouldGrantPreVote(nowMs)) return this.#campaign(nowMs);',
+    find: 'onChosenByOperator();\n      return this.#startPreVote(nowMs);',
+    replace: 'onChosenByOperator();\n      return this.#campaign(nowMs);',
   },
   {
     name: 'accepts a transfer request for an earlier ballot',
     rule: 'L4',
-    find: 'if (!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)) return;',
-    replace: 'if (!this.proposer.isLeading) return;',
+    find: '!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)',
+    replace: '!this.proposer.isLeading',
   },
   {
     name: 'starts a pre-vote right after its successor’s nack',

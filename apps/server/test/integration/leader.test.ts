@@ -18,7 +18,7 @@ test('the leader subcommands show and move leadership, and SIGTERM hands it over
   expect(await run(3)).toMatchObject({ leader: 1, self: 3, state: 'follower' });
   const refused = await group.runCli(3, 'leader', 'transfer', '9');
   expect(refused.exitCode).toBe(1);
-  expect(refused.stderr).toContain('RSL_TRANSFER_FAILED cannot make member 9 the leader');
+  expect(refused.stderr).toContain('RSL_TRANSFER_FAILED: cannot make member 9 the leader');
 
   const [writer, observer] = await Promise.all([group.connect(3), group.connect(2)]);
   onTestFinished(() => [writer, observer].forEach((client) => client.close()));

@@ -1,4 +1,4 @@
-/** Implements `transferLeadership` and `campaign`: checks their arguments and words their errors. */
+/** Implements `transferLeadership` and `campaign`: checks arguments and builds errors. */
 import type { CallOptions } from '../api.ts';
 import type { Engine, TransferCall } from '../boundary.ts';
 import { AbortedError, TransferError, type TransferErrorReason } from '../errors/errors.ts';

@@ -3,10 +3,13 @@ import { FrameError } from '../errors/errors.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type {
   HeartbeatReply,
+  LearnReply,
   Message,
   MessageKind,
   Phase1b,
   SlotReport,
+  TransferReply,
+  TransferRequest,
 } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
@@ -93,20 +96,13 @@ export function writeMessage(message: Message, out: FrameWriter): void {
     case 'timeout-now':
       return fields.u8(message.isOperatorChoice ? 1 : 0);
     case 'transfer-request':
-      return fields.u16(message.to ?? 0);
     case 'transfer-reply':
-      fields.u16(message.to ?? 0);
-      return fields.u8(transferOutcomes.indexOf(message.outcome));
+      return writeTransfer(message, fields);
     case 'learn-request':
       fields.u64(message.fromSlot);
       return fields.u32(message.bytesMax);
     case 'learn-reply':
-      fields.u64(message.fromSlot);
-      fields.u64(message.firstSlot);
-      fields.u64(message.decidedThrough);
-      fields.u32(message.values.length);
-      for (const value of message.values) out.value(value);
-      return;
+      return writeLearnReply(message, out);
     case 'read-request':
       return fields.u64(message.number);
     case 'read-reply':
@@ -235,6 +231,20 @@ function readHeartbeatReply(fields: ByteReader): HeartbeatReply {
 function readTimeoutNow(fields: ByteReader): Message {
   const message = { kind: 'timeout-now', ballot: fields.ballot() } as const;
   return fields.u8() === 1 ? { ...message, isOperatorChoice: true } : message;
+}
+
+function writeLearnReply(message: LearnReply, out: FrameWriter): void {
+  const { fields } = out;
+  fields.u64(message.fromSlot);
+  fields.u64(message.firstSlot);
+  fields.u64(message.decidedThrough);
+  fields.u32(message.values.length);
+  for (const value of message.values) out.value(value);
+}
+
+function writeTransfer(message: TransferRequest | TransferReply, fields: ByteWriter): void {
+  fields.u16(message.to ?? 0);
+  if (message.kind === 'transfer-reply') fields.u8(transferOutcomes.indexOf(message.outcome));
 }
 
 /** No replica has ID 0, which stands for a target that the leader chooses. */

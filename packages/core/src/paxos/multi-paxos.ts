@@ -33,7 +33,6 @@ import { ReadIndex } from './reads/read-index.ts';
 import { createRoles, installSnapshot, truncateLog } from './roles.ts';
 import type { PaxosSettings } from './settings.ts';
 import type { Slot } from './slot.ts';
-import type { Value } from './value.ts';
 
 export class MultiPaxos implements Protocol {
   readonly membership: Membership;

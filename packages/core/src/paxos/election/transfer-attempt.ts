@@ -93,7 +93,7 @@ export class TransferAttempt {
     return undefined;
   }
 
-  /** Waits up to one heartbeat interval for the best candidate, and then takes any that is ready. */
+  /** Waits up to one heartbeat interval for the best candidate, then takes any that is ready. */
   #chooseTarget(nowMs: number): FollowerProgress | undefined {
     const { rank, timings } = this.#context;
     const viable = this.#candidates.filter((follower) => this.#obstacleOf(follower) === undefined);

@@ -1,4 +1,4 @@
-/** Moves leadership on purpose: by `transferLeadership`, by `campaign`, and by closing a replica. */
+/** Moves leadership by `transferLeadership`, by `campaign`, and by closing a replica. */
 import { RslError } from '../../errors/errors.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
 import { check } from '../checkers/check.ts';
