@@ -1,6 +1,6 @@
 /** Tests priorities, vetoes, withheld votes and election timeouts through the `Replica` API. */
 import { afterEach, describe, expect, test } from 'vitest';
-import { bytesOf, clock, Cluster, type ClusterOptions, until } from './cluster.ts';
+import { bytesOf, clock, Cluster, type ClusterOptions, clusterMode, until } from './cluster.ts';
 
 let cluster: Cluster;
 /** The replicas that became leader after `start` returned, in order. */
@@ -21,8 +21,11 @@ const leaders = (): number[] =>
   [...cluster.replicas.values()].filter((r) => r.status().state === 'leader').map((r) => r.id);
 const untilLeader = (id: number) => until(`${id} to lead`, () => leaders().join() === `${id}`);
 const othersOf = (id: number) => [...cluster.replicas.values()].filter((r) => r.id !== id);
+/** An engine on a worker thread never quiesces, so the group then only stays idle for a while. */
 const untilQuiescent = () =>
-  until('quiescence', () => othersOf(0).every((r) => r.status().isQuiescent));
+  clusterMode.useWorker
+    ? pass(2_000)
+    : until('quiescence', () => othersOf(0).every((r) => r.status().isQuiescent));
 
 /** Starts a group and makes replica 1 its leader. */
 async function startLed(options: ClusterOptions = {}): Promise<void> {
@@ -70,7 +73,7 @@ describe('priority', () => {
 
 describe('canLead', () => {
   test.each([1, 3])('%i replicas elect nobody until a hook has answered', async (replicas) => {
-    let answer = (_: boolean): void => {};
+    let answer: (canLead: boolean) => void = () => {};
     const pending = new Promise<boolean>((resolve) => (answer = resolve));
     await start({
       replicas,

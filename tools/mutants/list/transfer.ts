@@ -50,8 +50,8 @@ const multiPaxos = inFile('packages/core/src/paxos/multi-paxos.ts', protocolTest
   {
     name: 'accepts a transfer request for an earlier ballot',
     rule: 'L4',
-    find: 'if (!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)) return;',
-    replace: 'if (!this.proposer.isLeading) return;',
+    find: '!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)',
+    replace: '!this.proposer.isLeading',
   },
   {
     name: 'starts a pre-vote right after its successor’s nack',

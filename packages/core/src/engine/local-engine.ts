@@ -514,6 +514,34 @@ export class LocalEngine implements Engine, TransportEvents {
         // drop those slots before a later record marks them as decided.
         return log.truncate(effect.before);
       case 'leading':
+      case 'recovered':
+      case 'following':
+      case 'transfer-reply':
+      case 'stalled':
+        return this.#performLeadership(effect);
+      case 'alarm':
+        counters.increment('alarms');
+        return logger.error({ what: effect.reason }, 'alarm');
+      case 'installed':
+        this.#memberMonitor.divergenceRecord.onSnapshotInstalled(effect.slot);
+        return application.onSnapshotInstalled(effect.slot);
+      case 'layer-send':
+        return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
+      case 'layer-send-durable':
+        return this.#afterDurable(() => this.#routeLayerMessage(effect));
+      case 'layer-request':
+        return application.handleLayerRequest(effect.channel, effect.request);
+      default:
+        return unreachable(effect);
+    }
+  }
+
+  #performLeadership(
+    effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
+  ): void {
+    const { application, counters, metrics } = this.#options;
+    switch (effect.kind) {
+      case 'leading':
         counters.increment('leading');
         return application.leadership.begin(effect.ballot);
       case 'recovered':
@@ -527,18 +555,6 @@ export class LocalEngine implements Engine, TransportEvents {
         return this.#transferCalls.onReply(effect);
       case 'stalled':
         return this.#election.onStalled(effect.slot);
-      case 'alarm':
-        counters.increment('alarms');
-        return logger.error({ what: effect.reason }, 'alarm');
-      case 'installed':
-        this.#memberMonitor.divergenceRecord.onSnapshotInstalled(effect.slot);
-        return application.onSnapshotInstalled(effect.slot);
-      case 'layer-send':
-        return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
-      case 'layer-send-durable':
-        return this.#afterDurable(() => this.#routeLayerMessage(effect));
-      case 'layer-request':
-        return application.handleLayerRequest(effect.channel, effect.request);
       default:
         return unreachable(effect);
     }

@@ -224,18 +224,12 @@ export class Simulation {
     this.#membershipFaults = new MembershipFaults({ ...group, faultContext, onDiskReplaced });
     this.#clockFaults = new ClockFaults(faultContext, checkers.time, timings);
     this.#transferFaults = new TransferFaults(faultContext, checkers, this.#random.fork('moves'));
+    this.#electionFaults = this.#createElectionFaults(timings);
     this.#upgradeFaults = new UpgradeFaults(faultContext, checkers);
     this.#divergenceFaults = this.#createDivergenceFaults(statusIntervalMs);
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
     for (const process of allProcesses) checkers.attachDisks(process);
     const shared = { world, processes, checkers, onFailure: (error: unknown) => this.fail(error) };
-    const electionRandom = this.#random.fork('elections');
-    this.#electionFaults = new ElectionFaults(
-      faultContext,
-      timings,
-      electionRandom,
-      shared.onFailure,
-    );
     this.#localClients = new LocalClients({ ...shared, workload });
     this.#externalClients = new ExternalClients({
       ...shared,
@@ -265,6 +259,11 @@ export class Simulation {
       groupVersion: () => this.checkers.versions.version,
       onThrowingCommand: (id) => this.#faultContext.recordFault('throwingCommand', id),
     });
+  }
+
+  #createElectionFaults(timings: Timings): ElectionFaults {
+    const random = this.#random.fork('elections');
+    return new ElectionFaults(this.#faultContext, timings, random, (error) => this.fail(error));
   }
 
   #createDivergenceFaults(statusIntervalMs: number): DivergenceFaults {
