@@ -41,6 +41,13 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   /** The proposals and barriers so far, in order. */
   readonly calls: ('propose' | ReadLevel)[] = [];
   readonly #machine: StateMachine;
+  #election: ReplicaStatus['election'] = {
+    priority: 0,
+    canLead: true,
+    withholdsVotesFrom: [],
+    electionTimeoutMsMin: 300,
+    leaderCookie: undefined,
+  };
   #slot = 0;
   #isPaused = false;
   #isScheduled = false;
@@ -85,9 +92,35 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     this.setTimeBack(clockMs);
   }
 
+  async transferLeadership(): Promise<number> {
+    throw new Error('the fake replica has no peers');
+  }
+
+  async campaign(): Promise<void> {}
+
   /** Executes one command synchronously. */
   executeNow(command: Uint8Array): Uint8Array {
     return this.#execute([command])[0] as Uint8Array;
+  }
+
+  setLeaderCookie(): void {}
+
+  setVotePayload(): void {}
+
+  async setPriority(priority: number): Promise<void> {
+    this.#election = { ...this.#election, priority };
+  }
+
+  async setCanLead(canLead: boolean): Promise<void> {
+    this.#election = { ...this.#election, canLead };
+  }
+
+  async withholdVotes(from: readonly number[] | 'all'): Promise<void> {
+    this.#election = { ...this.#election, withholdsVotesFrom: from === 'all' ? [2, 3] : from };
+  }
+
+  async setElectionTimeout(electionTimeoutMsMin: number): Promise<void> {
+    this.#election = { ...this.#election, electionTimeoutMsMin };
   }
 
   openSession(): never {
@@ -159,10 +192,23 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       },
       isQuiescent: false,
       leader: 1,
+      leaderCookie: undefined,
+      noLeaderReason: undefined,
+      election: this.#election,
       ballot: { configuration: 1, round: 1, proposer: 1 },
       configuration: 1,
       peers: [],
-      members: [{ id: 1, store, role: 'voter', addresses, connected: true, applicationVersion: 1 }],
+      members: [
+        {
+          id: 1,
+          store,
+          role: 'voter',
+          addresses,
+          connected: true,
+          applicationVersion: 1,
+          election: this.#election,
+        },
+      ],
       firstSlot: 1,
       dispatchedThrough: this.#slot,
       skippedSlots: [],

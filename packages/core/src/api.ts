@@ -1,9 +1,11 @@
 /** The public interface of a replica: its options, methods, status, metrics and events. */
 import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from './codec/group-settings.ts';
+import type { ElectionControls, ElectionOptions } from './election-api.ts';
 import type { RslError } from './errors/errors.ts';
 import type { Limits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
+import type { ElectionStatus } from './paxos/election/policy.ts';
 import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Role } from './ports/client-transport.ts';
@@ -18,7 +20,7 @@ import type { PeerAddress, Transport } from './ports/transport.ts';
 import type { SessionId } from './sessions/session-key.ts';
 
 /** Options for `startReplica`. Only the first five are required. */
-export interface ReplicaOptions<C, R> {
+export interface ReplicaOptions<C, R> extends ElectionOptions {
   /** The name of the group, 1 to 128 bytes of UTF-8. Must be the same on every member. */
   readonly group: string;
   /** The ID of this replica, 1 to 65,535. Must be unique within the group. */
@@ -63,6 +65,11 @@ export interface ReplicaOptions<C, R> {
    * Defaults to `stateMachine.version`: the group then moves up as soon as all voters support it.
    */
   readonly groupVersionMax?: number;
+  /**
+   * Text that the other members see while this replica leads, such as the address of its service:
+   * at most 1,024 bytes of UTF-8. See `setLeaderCookie`.
+   */
+  readonly leaderCookie?: string;
   /** Lets the leader serve linearizable reads without a quorum round trip. Off by default. */
   readonly lease?: LeaseOptions;
   /**
@@ -100,6 +107,24 @@ export interface CallOptions {
   readonly timeoutMs?: number;
   /** Aborts the call with RSL_ABORTED, or RSL_OUTCOME_UNKNOWN if the command was already sent. */
   readonly signal?: AbortSignal;
+}
+
+/** Options for one command. */
+export interface ProposeOptions extends CallOptions {
+  /** Executes the command alone in its slot, instead of in a batch with others. Default: false. */
+  readonly exclusive?: boolean;
+  /**
+   * Like `exclusive`, and the leader that proposes the command proposes nothing after it in that
+   * term. The leader then transfers leadership, or begins a new term if no member takes over. Later
+   * commands wait for the next term. Not available to remote clients. Default: false.
+   */
+  readonly last?: boolean;
+}
+
+/** Options for closing a replica. */
+export interface CloseOptions {
+  /** Whether a leader first transfers leadership. Defaults to true. `false` stops it at once. */
+  readonly transfer?: boolean;
 }
 
 /** Receives the outcome of each command of `proposeMany`, in order unless the leader changes. */
@@ -140,6 +165,33 @@ export interface MemberStatus extends PeerStatus {
   readonly role: 'voter' | 'observer';
   /** The highest application version that the member allows. Undefined until it has replied. */
   readonly applicationVersion: number | undefined;
+  /** As of its last reply, so up to `statusIntervalMs` old. Undefined until it has replied. */
+  readonly election: ElectionStatus | undefined;
+  /** Present only in the status of the leader. */
+  readonly health?: MemberHealth;
+}
+
+/**
+ * How well a member keeps up, as the leader sees it. The leader's own entry has only
+ * `executedThrough` and `votePayload`; its counts are 0.
+ */
+export interface MemberHealth {
+  /** Lost connections and failed attempts since it was last connected, if the transport counts. */
+  readonly connectionFailures: number;
+  /** The time since the last of those failures. */
+  readonly lastFailureAgeMs: number | undefined;
+  /** The bytes that wait in the leader's send queues for the member. */
+  readonly queuedBytes: number;
+  /** Slots that the leader has sent to this voter, and has no vote for yet. */
+  readonly slotsOutstanding: number;
+  /** The highest slot that this leader has sent it, and the time since the last proposal sent. */
+  readonly lastSend: { readonly slot: Slot; readonly ageMs: number } | undefined;
+  /** The highest slot that it has acknowledged to this leader, and the time since it did. */
+  readonly lastVote: { readonly slot: Slot; readonly ageMs: number } | undefined;
+  /** The last slot that it reported as executed. Undefined until it has replied. */
+  readonly executedThrough: Slot | undefined;
+  /** Its latest `setVotePayload` value, in decimal digits. Undefined until it has replied. */
+  readonly votePayload: string | undefined;
 }
 
 /** A condition that needs an operator. It is logged when it begins and when it ends. */
@@ -193,6 +245,12 @@ export interface ReplicaStatus {
   /** Whether heartbeats are suspended because the group is idle; see `quiesceAfterMs`. */
   readonly isQuiescent: boolean;
   readonly leader: ReplicaId | undefined;
+  /** The cookie of `leader`, if it has one. A replica that is not a member yet sees none. */
+  readonly leaderCookie: string | undefined;
+  /** Set while there is no leader because of vetoes or withheld votes. It names the members. */
+  readonly noLeaderReason: string | undefined;
+  /** This replica's election settings, including the answers of its hooks. */
+  readonly election: ElectionStatus;
   readonly ballot: Ballot;
   /** The sequence number of the current configuration. It grows with each membership change. */
   readonly configuration: number;
@@ -290,8 +348,13 @@ export interface ReplicaEvents {
   leading: [leadership: Leadership];
   /** The leader has executed every slot that earlier leaders may have decided. */
   recovered: [leadership: Leadership];
-  /** This replica is not the leader. `leader` is undefined if no leader is known. */
-  following: [event: { readonly leader: ReplicaId | undefined }];
+  /**
+   * This replica is not the leader. `leader` is undefined if no leader is known. `cookie` is that
+   * leader's `leaderCookie`, and the event is emitted again whenever the cookie changes.
+   */
+  following: [
+    event: { readonly leader: ReplicaId | undefined; readonly cookie?: string | undefined },
+  ];
   /** The group was bootstrapped, or this replica learned of a configuration. */
   configuration: [event: { readonly membership: Membership }];
   peer: [event: { readonly id: ReplicaId; readonly up: boolean }];
@@ -321,7 +384,7 @@ export interface Session<C = Uint8Array, R = Uint8Array> {
    * Like `Replica.propose`, but the state machine also receives the session ID. Rejects with
    * RSL_SESSION_EXPIRED after the session ends, or RSL_OVERLOADED beyond 4,096 pending commands.
    */
-  propose(command: C, options?: CallOptions): Promise<R>;
+  propose(command: C, options?: ProposeOptions): Promise<R>;
   /** Like `Replica.proposeMany`, within this session. */
   proposeMany(
     commands: readonly Uint8Array[],
@@ -358,6 +421,8 @@ export interface SessionCommandRange {
   readonly firstSequence: number;
   /** The client has every result through this sequence number and won't resend those commands. */
   readonly acknowledged: number;
+  /** The range is one command, which executes alone in its slot. Defaults to false. */
+  readonly isExclusive?: boolean;
 }
 
 /**
@@ -421,7 +486,9 @@ export interface ExecutedStreamOptions {
 }
 
 /** A running replica. Call its methods only from the thread that started it. */
-export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<ReplicaEvents> {
+export interface Replica<C = Uint8Array, R = Uint8Array>
+  extends EventEmitter<ReplicaEvents>,
+    ElectionControls {
   readonly id: ReplicaId;
   /** The limits in effect, including defaults. */
   readonly limits: Limits;
@@ -432,7 +499,7 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * execute. Commands execute in the order proposed, unless the leader changes in between.
    * If the command's handler throws an ApplicationError, the call rejects with a copy of it.
    */
-  propose(command: C, options?: CallOptions): Promise<R>;
+  propose(command: C, options?: ProposeOptions): Promise<R>;
   /** Proposes encoded commands without a promise for each. If the call throws, none is sent. */
   proposeMany(
     commands: readonly Uint8Array[],
@@ -488,6 +555,34 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * call resolves once it has run on this one. Rejects with RSL_CLOCKS_DISAGREE, or like `propose`.
    */
   resetTime(options?: CallOptions): Promise<void>;
+  /**
+   * Makes the voter `to` the leader, and resolves with its ID once it leads. Without `to`, the
+   * leader picks another voter. Works on any member, and changes nothing if `to` already leads.
+   * Commands wait during the handover and then run on the new leader. If the target does not take
+   * over within an election timeout, the old leader resumes.
+   *
+   * Rejects with RSL_TRANSFER_FAILED, whose `reason` says why. After a timeout or an abort, the
+   * transfer may still happen. See docs/guide/leadership.md.
+   */
+  transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
+  /**
+   * Resolves once this replica leads. Asks the leader to hand over or, if there is none, starts an
+   * election without waiting for a timeout. Keeps trying while this replica is behind or cut off,
+   * without disturbing the group. Rejects like `transferLeadership`.
+   */
+  campaign(options?: CallOptions): Promise<void>;
+  /**
+   * Replaces this replica's `leaderCookie`; undefined or an empty string removes it. If this
+   * replica leads, the members see the change with the next heartbeat. The cookie is neither stored
+   * nor replicated. Throws RSL_INVALID_OPTION beyond 1,024 bytes of UTF-8.
+   */
+  setLeaderCookie(cookie: string | undefined): void;
+  /**
+   * Sets a number from 0 to 2^64 − 1 that the leader shows in this member's `health`, such as its
+   * load. It is 0 after each start. It travels with every vote and every reply to a heartbeat; an
+   * observer reports it every `statusIntervalMs`. Throws RSL_INVALID_OPTION.
+   */
+  setVotePayload(payload: bigint | number): void;
   /** Returns the current status. Also works after the replica has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
@@ -497,8 +592,13 @@ export interface Replica<C = Uint8Array, R = Uint8Array> extends EventEmitter<Re
    * resources: unlike a listener for `stopped`, it does not count as handling a failure.
    */
   readonly ended: AbortSignal;
-  /** Fails pending calls, flushes the log, and closes the log and transport. Idempotent. */
-  close(): Promise<void>;
+  /**
+   * Rejects new calls at once. A leader then transfers leadership, which takes a few round trips,
+   * and at most two election timeouts or one second. Finally fails pending calls, flushes the log,
+   * and closes the log and transport. Idempotent, except that `transfer: false` ends the wait of an
+   * earlier call.
+   */
+  close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

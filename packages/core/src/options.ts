@@ -1,6 +1,15 @@
 /** Validates replica options and fills in defaults. Every check throws InvalidOptionError. */
 import { applicationVersionMax } from './codec/group-settings.ts';
-import type { CallOptions, LeaseOptions, ReadLevel, ReplicaOptions } from './api.ts';
+import { leaderCookieBytesMax } from './codec/message-codec.ts';
+import type {
+  CallOptions,
+  ProposeOptions,
+  LeaseOptions,
+  ReadLevel,
+  ReplicaOptions,
+} from './api.ts';
+import type { Placement } from './codec/segment.ts';
+import { resolveElectionPolicy } from './election-options.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
   defaultLimits,
@@ -12,6 +21,7 @@ import {
   type SlowThresholds,
   type Timings,
 } from './limits.ts';
+import type { ElectionPolicy } from './paxos/election/policy.ts';
 import { leaseMsMax, leaseMsMin } from './paxos/reads/lease.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Layer } from './ports/layer.ts';
@@ -37,6 +47,8 @@ export interface Support {
   readonly layers: readonly string[];
   /** Whether a layer truncates the log. This one is not reported. */
   readonly truncatesLog?: boolean;
+  /** The initial leader cookie. A replica sends it only while it campaigns or leads. */
+  readonly leaderCookie?: string | undefined;
 }
 
 export interface ResolvedOptions {
@@ -45,6 +57,7 @@ export interface ResolvedOptions {
   readonly slow: SlowThresholds;
   readonly skips: SkipOptions;
   readonly support: Support;
+  readonly policy: ElectionPolicy;
 }
 
 export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> = {
@@ -62,7 +75,11 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
   unskip: true,
   layers: true,
   groupVersionMax: true,
+  leaderCookie: true,
   lease: true,
+  priority: true,
+  canLead: true,
+  acceptLeader: true,
   isolation: true,
   logger: true,
   clock: true,
@@ -71,6 +88,11 @@ export const replicaOptionNames: OptionNames<ReplicaOptions<unknown, unknown>> =
 
 const leaseOptionNames: OptionNames<LeaseOptions> = { durationMs: true, drift: true };
 export const callOptionNames: OptionNames<CallOptions> = { timeoutMs: true, signal: true };
+export const proposeOptionNames: OptionNames<ProposeOptions> = {
+  ...callOptionNames,
+  exclusive: true,
+  last: true,
+};
 export const proposeManyOptionNames = { timeoutMs: true };
 
 /** The default of per-call options. It needs neither an allocation nor a check. */
@@ -78,6 +100,22 @@ export const noOptions = Object.freeze({});
 
 export function checkCallOptions(options: unknown, known: object = callOptionNames): void {
   if (options !== noOptions) checkOptionNames(options, known);
+}
+
+/** Checks the options of `propose`. Returns undefined if the command may share its slot. */
+export function placementFor(options: ProposeOptions): Placement | undefined {
+  if (options === noOptions) return undefined;
+  checkOptionNames(options, proposeOptionNames);
+  const { exclusive = false, last = false } = options;
+  checkBoolean('exclusive', exclusive);
+  checkBoolean('last', last);
+  if (last) return 'last';
+  return exclusive ? 'exclusive' : undefined;
+}
+
+export function checkBoolean(name: string, value: unknown): void {
+  if (typeof value === 'boolean') return;
+  throw new InvalidOptionError(name, `expected true or false, got ${typeof value}`);
 }
 
 export function checkReadLevel(level: ReadLevel): void {
@@ -113,7 +151,8 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   const support = resolveSupport(options);
   const skips = resolveSkips(options.skip ?? [], options.unskip ?? []);
   checkStateMachine(options.stateMachine);
-  return { limits, timings, slow, skips, support };
+  const policy = resolveElectionPolicy(options, timings);
+  return { limits, timings, slow, skips, support, policy };
 }
 
 function checkStateMachine(machine: object): void {
@@ -133,7 +172,20 @@ function resolveSupport<C, R>(options: ReplicaOptions<C, R>): Support {
   checkInteger('groupVersionMax', groupVersionMax, 1, applicationVersion);
   const truncatesLog = layers.some((layer) => layer.truncatesLog === true);
   const names = layers.map(({ name }) => name);
-  return { applicationVersion, groupVersionMax, layers: names, truncatesLog };
+  const leaderCookie = resolveLeaderCookie(options.leaderCookie);
+  return { applicationVersion, groupVersionMax, layers: names, truncatesLog, leaderCookie };
+}
+
+/** Returns undefined for no cookie, which an empty string also means. */
+export function resolveLeaderCookie(cookie: unknown): string | undefined {
+  if (cookie === undefined || cookie === '') return undefined;
+  if (typeof cookie !== 'string')
+    throw new InvalidOptionError('leaderCookie', `expected a string, got ${typeof cookie}`);
+  const bytes = Buffer.from(cookie);
+  // Decoding replaces unpaired surrogates, so that the leader shows the same text as its followers.
+  if (bytes.length <= leaderCookieBytesMax) return bytes.toString();
+  const reason = `expected at most ${leaderCookieBytesMax} bytes of UTF-8, got ${bytes.length}`;
+  throw new InvalidOptionError('leaderCookie', reason);
 }
 
 export function checkGroup(group: unknown): void {

@@ -1,6 +1,8 @@
 /** Implements the public `Replica` interface by delegating to the application and the engine. */
 import type {
   CallOptions,
+  CloseOptions,
+  ProposeOptions,
   ExecutedStreamOptions,
   ExecutedSlot,
   ResultListener,
@@ -24,22 +26,28 @@ import { ReplicaEmitter, type ReplicaEventQueue } from './events.ts';
 import { ProposalApi, type SessionTag } from './proposals/proposal-api.ts';
 import { controlMarker } from './proposals/proposal-ring.ts';
 import { encodeControl } from './sessions/control.ts';
+import { ElectionSettings } from './application/election-settings.ts';
 import { streamExecutedSlots } from './application/executed-stream.ts';
 import type { Engine } from './boundary.ts';
 import type { LocalApplication } from './application/local-application.ts';
 import { LocalSession } from './application/local-session.ts';
 import { LocalSessionRelay } from './application/session-relay.ts';
-import type { Limits } from './limits.ts';
+import { TransferApi } from './application/transfer-api.ts';
+import { VotePayloadSender } from './application/vote-payload-sender.ts';
+import type { Limits, Timings } from './limits.ts';
 import type { BundleTarget } from './machine/bundles/call-bundler.ts';
 import {
   callOptionNames,
+  checkBoolean,
   checkCallOptions,
   checkInteger,
   checkPeers,
   checkReadLevel,
   noOptions,
+  resolveLeaderCookie,
 } from './options.ts';
-import type { StoreId } from './paxos/membership.ts';
+import type { ElectionPolicy } from './paxos/election/policy.ts';
+import type { ReplicaId, StoreId } from './paxos/membership.ts';
 import type { Slot } from './paxos/slot.ts';
 import type { Clock } from './ports/clock.ts';
 import type { Logger } from './ports/logger.ts';
@@ -50,6 +58,7 @@ import { checkOptionNames, type OptionNames } from './suggest.ts';
 const defaultTtlMs = 30_000;
 
 const sessionOptionNames: OptionNames<SessionOptions> = { ...callOptionNames, ttlMs: true };
+const closeOptionNames: OptionNames<CloseOptions> = { transfer: true };
 const streamOptionNames: OptionNames<ExecutedStreamOptions> = { from: true, signal: true };
 
 /** A replica's two halves: `application` runs the state machine, and `engine` runs the protocol. */
@@ -65,6 +74,8 @@ export interface RunningReplicaContext<C, R> extends ReplicaSides {
   readonly events: ReplicaEventQueue;
   readonly codec: CommandCodec<C, R>;
   readonly limits: Limits;
+  readonly timings: Timings;
+  readonly policy: ElectionPolicy;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly source: DiagnosticSource;
@@ -76,8 +87,11 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   readonly #options: ReplicaOptions<C, R>;
   readonly #context: RunningReplicaContext<C, R>;
   readonly #proposalApi: ProposalApi<C, R>;
+  readonly #transferApi: TransferApi;
+  readonly #election: ElectionSettings;
   readonly #clock: Clock;
   readonly #sessions = new Set<LocalSession<C, R>>();
+  readonly #votePayload: VotePayloadSender;
   readonly relay: SessionRelay;
   #closing: Promise<void> | undefined;
 
@@ -89,6 +103,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     this.#context = context;
     const { application, codec } = context;
     this.#clock = context.clock;
+    this.#votePayload = new VotePayloadSender(context.engine);
     this.#proposalApi = new ProposalApi({
       target: application,
       codec,
@@ -97,11 +112,14 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       source: context.source,
       startSample: (count) => application.metrics.sample(count),
     });
+    this.#transferApi = new TransferApi(application, context.engine);
+    const throwIfClosed = (): void => application.throwIfClosed();
+    this.#election = new ElectionSettings({ ...options, ...context, throwIfClosed });
     const lookUp = (id: string) => application.state.lookUpSession(id);
     this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, lookUp);
   }
 
-  propose(command: C, options: CallOptions = noOptions): Promise<R> {
+  propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
     return this.#proposalApi.propose(command, options);
   }
 
@@ -211,6 +229,40 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return this.#proposalApi.proposeEncoded(encode, () => {}, options, tag);
   }
 
+  transferLeadership(to?: ReplicaId, options: CallOptions = noOptions): Promise<ReplicaId> {
+    return this.#transferApi.run('transfer', to, options);
+  }
+
+  async campaign(options: CallOptions = noOptions): Promise<void> {
+    await this.#transferApi.run('campaign', this.id, options);
+  }
+
+  setLeaderCookie(cookie: string | undefined): void {
+    const leaderCookie = resolveLeaderCookie(cookie);
+    // The call fails only if the replica has stopped, and then it sends no more heartbeats.
+    this.#context.engine.call('setUserData', { leaderCookie }).catch(() => {});
+  }
+
+  setVotePayload(payload: bigint | number): void {
+    this.#votePayload.set(payload);
+  }
+
+  setPriority(priority: number): Promise<void> {
+    return this.#election.setPriority(priority);
+  }
+
+  setCanLead(canLead: boolean): Promise<void> {
+    return this.#election.setCanLead(canLead);
+  }
+
+  withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void> {
+    return this.#election.withholdVotes(from);
+  }
+
+  setElectionTimeout(timeoutMs: number): Promise<void> {
+    return this.#election.setElectionTimeout(timeoutMs);
+  }
+
   status(): ReplicaStatus {
     const { application, engine, store } = this.#context;
     const { executedThrough, settings, timeMs } = application.progress;
@@ -241,13 +293,26 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
   }
 
-  close(): Promise<void> {
+  async close(options: CloseOptions = noOptions): Promise<void> {
+    checkOptionNames(options, closeOptionNames);
+    const { transfer = true } = options;
+    checkBoolean('transfer', transfer);
+    if (!transfer) this.#context.engine.stop();
     this.#closing ??= this.#close();
     return this.#closing;
   }
 
   async #close(): Promise<void> {
     const { application, close, engine } = this.#context;
+    this.#election.close();
+    const { ballot, state } = engine.status();
+    // A candidate that has begun phase 1 has deposed the leader, so it too must find a successor.
+    if (state === 'leader' || (state === 'candidate' && ballot.proposer === this.id)) {
+      const handover = engine.call('handOver');
+      application.beginClosing();
+      // The call fails only if the engine stops first, which the `stopped` event reports.
+      await handover.catch(() => {});
+    }
     engine.stop();
     const reason = 'the replica that opened this session has stopped';
     const error = new ClosedError(reason, { cause: application.failure });

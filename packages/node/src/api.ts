@@ -1,9 +1,12 @@
 /** The public interface of a node: its options, methods and events. */
 import type { EventEmitter } from 'node:events';
 import type {
+  CallOptions,
   ClientListener,
+  CloseOptions,
   CommandCodec,
   Commands,
+  ElectionControls,
   ExecutedSlot,
   ExecutedStreamOptions,
   Factory,
@@ -152,7 +155,8 @@ export type QueriesOf<M> = M extends Machine ? Queries<M> : Record<never, never>
 
 /** A running member of a group, as in `RslNode<typeof bank>`. */
 export interface RslNode<M extends NodeMachine = NodeMachine>
-  extends EventEmitter<NodeEvents>,
+  extends ElectionControls,
+    EventEmitter<NodeEvents>,
     TlsControl {
   readonly id: ReplicaId;
   /**
@@ -180,12 +184,23 @@ export interface RslNode<M extends NodeMachine = NodeMachine>
   openSession(options?: SessionOptions): Promise<NodeSession<M>>;
   /** Streams the executed commands in order; see `Replica.executed`. */
   executed(options?: ExecutedStreamOptions): AsyncIterable<ExecutedSlot<CommandOf<M>>>;
+  /** Makes `to`, or else any other voter, the leader; see `Replica.transferLeadership`. */
+  transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId>;
+  /** Resolves once this node leads; see `Replica.campaign`. */
+  campaign(options?: CallOptions): Promise<void>;
+  /** Replaces the `leaderCookie` option; see `Replica.setLeaderCookie`. */
+  setLeaderCookie(cookie: string | undefined): void;
+  /** Sets the number that the leader shows for this node; see `Replica.setVotePayload`. */
+  setVotePayload(payload: bigint | number): void;
   /** Returns the current status. Also works after the node has stopped. */
   status(): ReplicaStatus;
   /** Returns the measurements since the start, or since the last call with `reset`. */
   metrics(options?: { readonly reset?: boolean }): ReplicaMetrics;
-  /** Fails pending calls, flushes the log, and releases the port and `dataDir`. Idempotent. */
-  close(): Promise<void>;
+  /**
+   * Transfers leadership if this node leads, fails pending calls, flushes the log, and releases the
+   * port and `dataDir`. Idempotent. See `Replica.close`.
+   */
+  close(options?: CloseOptions): Promise<void>;
   /** Calls `close`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }

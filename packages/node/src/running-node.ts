@@ -1,6 +1,8 @@
 /** Implements the public `RslNode` interface on top of a replica and its layers. */
 import type { ConfigChange } from '@rsl/config-change';
 import type {
+  CallOptions,
+  CloseOptions,
   ExecutedSlot,
   ExecutedStreamOptions,
   Invocation,
@@ -81,6 +83,38 @@ export class RunningNode extends NodeEventEmitter {
     return this.replica.executed(options);
   }
 
+  transferLeadership(to?: ReplicaId, options?: CallOptions): Promise<ReplicaId> {
+    return this.replica.transferLeadership(to, options);
+  }
+
+  campaign(options?: CallOptions): Promise<void> {
+    return this.replica.campaign(options);
+  }
+
+  setLeaderCookie(cookie: string | undefined): void {
+    this.replica.setLeaderCookie(cookie);
+  }
+
+  setVotePayload(payload: bigint | number): void {
+    this.replica.setVotePayload(payload);
+  }
+
+  setPriority(priority: number): Promise<void> {
+    return this.replica.setPriority(priority);
+  }
+
+  setCanLead(canLead: boolean): Promise<void> {
+    return this.replica.setCanLead(canLead);
+  }
+
+  withholdVotes(from: readonly ReplicaId[] | 'all'): Promise<void> {
+    return this.replica.withholdVotes(from);
+  }
+
+  setElectionTimeout(timeoutMs: number): Promise<void> {
+    return this.replica.setElectionTimeout(timeoutMs);
+  }
+
   status(): ReplicaStatus {
     return this.replica.status();
   }
@@ -89,9 +123,9 @@ export class RunningNode extends NodeEventEmitter {
     return this.replica.metrics(options);
   }
 
-  async close(): Promise<void> {
+  async close(options?: CloseOptions): Promise<void> {
     // Disconnect the clients first, so that they resend their commands to another node.
-    await Promise.all([this.clients?.close(), this.replica.close()]);
+    await Promise.all([this.clients?.close(), this.replica.close(options)]);
   }
 
   [Symbol.asyncDispose](): Promise<void> {

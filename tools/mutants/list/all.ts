@@ -11,6 +11,7 @@ import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
 import { workerMutants } from './worker.ts';
 import { bootstrapMutants } from './bootstrap.ts';
+import { electionMutants } from './election.ts';
 import { engineMutants } from './engine.ts';
 import { learnerMutants } from './learner.ts';
 import { layerCompatibilityMutants } from './layer-compatibility.ts';
@@ -47,6 +48,7 @@ import { snapshotMutants } from './snapshots.ts';
 import { storeRollbackMutants } from './store-rollback.ts';
 import { streamMutants } from './streams.ts';
 import { tlsMutants } from './tls.ts';
+import { transferMutants } from './transfer.ts';
 import { transportMutants } from './transport.ts';
 import { valueMutants } from './values.ts';
 
@@ -86,6 +88,8 @@ export const mutants: readonly Mutant[] = [
   ...simulatedMutants,
   ...machineSimulationMutants,
   ...snapshotIoMutants,
+  ...transferMutants,
+  ...electionMutants,
   ...transportMutants,
   ...tlsMutants,
   ...guestMutants,

@@ -131,20 +131,20 @@ const participation = inFile(
     {
       name: 'lets a non-voter promise',
       rule: 'S2',
-      find: 'if (!this.#mayVote() || from === this.#settings.self) return;',
+      find: 'if (!this.#mayVoteFor(from) || from === this.#settings.self) return;',
       replace: 'if (from === this.#settings.self) return;',
     },
     {
       name: 'lets a non-voter vote',
       rule: 'S2',
       find: `case '2a':
-        if (!this.#mayVote()) return;`,
+        if (!this.#mayVoteFor(from)) return;`,
       replace: "case '2a':",
     },
     {
       name: 'lets a non-voter reply to heartbeats',
       rule: 'S2, L2',
-      find: `if (!this.#mayVote()) return;
+      find: `if (!this.#mayVoteFor(from)) return;
     const { executedThrough }`,
       replace: 'const { executedThrough }',
     },

@@ -101,6 +101,9 @@ export class ConfigExchange {
       send: (to, message, nowMs) => this.#send(to, message, nowMs),
       announce: (to) => this.#announce(to),
       propose: (value, nowMs) => context.stepProtocol({ kind: 'propose', value }, nowMs),
+      transferLeadership: (among, nowMs) =>
+        context.stepProtocol({ kind: 'transfer', to: undefined, among }, nowMs),
+      electionTimeoutMs: timings.electionTimeoutMsMin,
     });
   }
 

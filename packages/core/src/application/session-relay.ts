@@ -48,6 +48,7 @@ type RelayMachine = Pick<StateMachine, 'commandRole'> & { readonly codec?: Decod
 interface RelayedCall {
   readonly session: SessionRef;
   readonly firstSequence: number;
+  readonly isExclusive: boolean;
   readonly results: Required<ResultListener>;
   readonly options: { readonly timeoutMs?: number };
 }
@@ -77,7 +78,7 @@ export class LocalSessionRelay implements SessionRelay {
   }
 
   propose(
-    { acknowledged, firstSequence, session }: SessionCommandRange,
+    { acknowledged, firstSequence, isExclusive = false, session }: SessionCommandRange,
     commands: CommandList,
     results: ResultListener,
     { role = 'admin', ...options }: { readonly timeoutMs?: number; readonly role?: Role } = {},
@@ -86,9 +87,11 @@ export class LocalSessionRelay implements SessionRelay {
     const firstSequenceMax = Number.MAX_SAFE_INTEGER - sessionWindowMax - commandCountOf(commands);
     checkInteger('firstSequence', firstSequence, 1, firstSequenceMax);
     checkInteger('acknowledged', acknowledged, 0, firstSequence - 1);
+    if (isExclusive) checkInteger('commands.length', commandCountOf(commands), 1, 1);
     this.#api.computeDeadline(options.timeoutMs); // An invalid timeout must throw.
     const sessionRef = { slot, offset, acknowledged };
-    const call = { session: sessionRef, firstSequence, results: this.#api.guard(results), options };
+    const guarded = this.#api.guard(results);
+    const call = { session: sessionRef, firstSequence, isExclusive, results: guarded, options };
     const { admitCommand, decodeCommand } = this.#codec;
     const isAllowed =
       role === 'admin' || (role === 'read-write' && this.#machine.commandRole === undefined);
@@ -137,7 +140,8 @@ export class LocalSessionRelay implements SessionRelay {
     const count = commandCountOf(run);
     if (count === 0) return;
     const { firstSequence, options, results, session } = call;
-    const tag = { session, firstSessionSequence: firstSequence + from };
+    const placement = call.isExclusive ? 'exclusive' : undefined;
+    const tag: SessionTag = { session, firstSessionSequence: firstSequence + from, placement };
     try {
       this.#api.proposeMany(run, from === 0 ? results : shifted(results, from), options, tag);
     } catch (thrown) {
@@ -166,7 +170,7 @@ export class LocalSessionRelay implements SessionRelay {
   }
 
   /** Proposes a *control* command: one that opens, keeps alive or closes a session. */
-  #proposeControl<T>(
+  async #proposeControl<T>(
     control: SessionControl,
     decode: (result: Uint8Array) => T,
     options: CallOptions,

@@ -253,6 +253,7 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (session === undefined || header.bytes !== segment.length || header.count === 0) {
       throw new FrameError('expected one non-empty segment of session commands');
     }
+    if (header.placement === 'last') throw new FrameError('a client cannot send a last command');
     const id = sessionIdOf(session);
     const mayHold = principal.name !== undefined && session.slot > this.#awaitedSlot;
     if (
@@ -264,7 +265,8 @@ export class GatewayConnection implements ClientConnectionEvents {
     const commands = { bytes: segment, offsets: commandOffsetsOf(segment, header) };
     this.#updatePending(header.count);
     const { firstSequence, acknowledged } = session;
-    const range = { session: id, firstSequence, acknowledged };
+    const isExclusive = header.placement === 'exclusive';
+    const range = { session: id, firstSequence, acknowledged, isExclusive };
     const results = {
       result: (i: number, result: Uint8Array) =>
         this.#onResult(session, firstSequence + i, result, 0, result.length),

@@ -1,6 +1,16 @@
 /** Encodes and decodes the messages in paxos/messages.ts; see docs/reference/wire-format.md. */
 import { FrameError } from '../errors/errors.ts';
-import type { Message, MessageKind, Phase1b, SlotReport } from '../paxos/messages.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
+import type {
+  HeartbeatReply,
+  LearnReply,
+  Message,
+  MessageKind,
+  Phase1b,
+  SlotReport,
+  TransferReply,
+  TransferRequest,
+} from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
@@ -20,6 +30,8 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
   'pre-vote-granted': [channels.paxos, 10],
   'timeout-now': [channels.paxos, 11],
   'lease-grant': [channels.paxos, 12],
+  'transfer-request': [channels.paxos, 13],
+  'transfer-reply': [channels.paxos, 14],
   'learn-request': [channels.learning, 1],
   'learn-reply': [channels.learning, 2],
   'read-request': [channels.requests, 1],
@@ -30,6 +42,18 @@ const kindByCode = indexByWireCode(messageKinds);
 
 /** Indexed by wire code. 'lost' means that the acceptor voted, but the stored value is corrupt. */
 const slotStates = ['voted', 'decided', 'lost'] as const;
+
+/** Indexed by wire code. */
+const transferOutcomes = [
+  'leading',
+  'not-a-member',
+  'not-a-voter',
+  'no-other-voter',
+  'disconnected',
+  'unwilling',
+  'behind',
+  'timeout',
+] as const;
 
 /** Writes the fields and values of `message`. Call `out.begin` first. */
 export function writeMessage(message: Message, out: FrameWriter): void {
@@ -47,7 +71,6 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       fields.u64(message.base); // The first slot that the leader proposes in this ballot.
       fields.u64(message.slot);
       fields.u64(message.decidedThrough);
-      writeCookie(message.cookie, fields);
       return out.value(message.value);
     case '2b':
       fields.u64(message.through);
@@ -58,30 +81,28 @@ export function writeMessage(message: Message, out: FrameWriter): void {
       fields.u64(message.base);
       fields.u64(message.decidedThrough);
       fields.u64(message.round);
-      return fields.u32(message.leaseMs);
+      fields.u32(message.leaseMs);
+      return writeCookie(message.cookie, fields);
     case 'lease-grant':
       return fields.u64(message.round);
     case 'heartbeat-reply':
-      fields.u64(message.round);
-      fields.u64(message.executedThrough);
-      return fields.u8(message.isDiskFull ? 1 : 0);
+      return writeHeartbeatReply(message, fields);
     case 'decided':
       fields.u64(message.base);
       return fields.u64(message.decidedThrough);
     case 'pre-vote':
     case 'pre-vote-granted':
-    case 'timeout-now':
       return;
+    case 'timeout-now':
+      return fields.u8(message.isOperatorChoice ? 1 : 0);
+    case 'transfer-request':
+    case 'transfer-reply':
+      return writeTransfer(message, fields);
     case 'learn-request':
       fields.u64(message.fromSlot);
       return fields.u32(message.bytesMax);
     case 'learn-reply':
-      fields.u64(message.fromSlot);
-      fields.u64(message.firstSlot);
-      fields.u64(message.decidedThrough);
-      fields.u32(message.values.length);
-      for (const value of message.values) out.value(value);
-      return;
+      return writeLearnReply(message, out);
     case 'read-request':
       return fields.u64(message.number);
     case 'read-reply':
@@ -116,7 +137,6 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
         base: fields.slot(),
         slot: fields.slot(),
         decidedThrough: fields.slot(),
-        cookie: readCookie(fields),
         value: values.next(fields),
       };
     case '2b':
@@ -128,19 +148,18 @@ function readFields(kind: MessageKind, { fields, values }: Frame): Message {
     case 'lease-grant':
       return { kind, ballot: fields.ballot(), round: fields.u64() };
     case 'heartbeat-reply':
-      return {
-        kind,
-        ballot: fields.ballot(),
-        round: fields.u64(),
-        executedThrough: fields.slot(),
-        isDiskFull: fields.u8() === 1,
-      };
+      return readHeartbeatReply(fields);
     case 'decided':
       return { kind, ballot: fields.ballot(), base: fields.slot(), decidedThrough: fields.slot() };
     case 'pre-vote':
     case 'pre-vote-granted':
-    case 'timeout-now':
       return { kind, ballot: fields.ballot() };
+    case 'timeout-now':
+      return readTimeoutNow(fields);
+    case 'transfer-request':
+      return { kind, ballot: fields.ballot(), to: readTarget(fields) };
+    case 'transfer-reply':
+      return readTransferReply(fields);
     case 'learn-request':
       return { kind, fromSlot: fields.slot(), bytesMax: fields.u32() };
     case 'learn-reply': {
@@ -179,7 +198,64 @@ function readHeartbeat(fields: ByteReader): Message {
   const base = fields.slot();
   const decidedThrough = fields.slot();
   const round = fields.u64();
-  return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs: fields.u32() };
+  const [leaseMs, cookie] = [fields.u32(), readCookie(fields)];
+  return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs, cookie };
+}
+
+const replyFlags = { isDiskFull: 1, hasStanding: 2 };
+
+function writeHeartbeatReply(reply: HeartbeatReply, fields: ByteWriter): void {
+  const { isDiskFull, standing } = reply;
+  fields.u64(reply.round);
+  fields.u64(reply.executedThrough);
+  fields.u8((isDiskFull ? replyFlags.isDiskFull : 0) | (standing ? replyFlags.hasStanding : 0));
+  if (standing === undefined) return;
+  fields.i16(standing.priority);
+  fields.u8(standing.canLead ? 1 : 0);
+  fields.u8(standing.isLogStalled ? 1 : 0);
+}
+
+function readHeartbeatReply(fields: ByteReader): HeartbeatReply {
+  const ballot = fields.ballot();
+  const round = fields.u64();
+  const executedThrough = fields.slot();
+  const flags = fields.u8();
+  const isDiskFull = (flags & replyFlags.isDiskFull) !== 0;
+  const reply = { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull } as const;
+  if ((flags & replyFlags.hasStanding) === 0) return reply;
+  const priority = fields.i16();
+  const canLead = fields.u8() === 1;
+  return { ...reply, standing: { priority, canLead, isLogStalled: fields.u8() === 1 } };
+}
+
+function readTimeoutNow(fields: ByteReader): Message {
+  const message = { kind: 'timeout-now', ballot: fields.ballot() } as const;
+  return fields.u8() === 1 ? { ...message, isOperatorChoice: true } : message;
+}
+
+function writeLearnReply(message: LearnReply, out: FrameWriter): void {
+  const { fields } = out;
+  fields.u64(message.fromSlot);
+  fields.u64(message.firstSlot);
+  fields.u64(message.decidedThrough);
+  fields.u32(message.values.length);
+  for (const value of message.values) out.value(value);
+}
+
+function writeTransfer(message: TransferRequest | TransferReply, fields: ByteWriter): void {
+  fields.u16(message.to ?? 0);
+  if (message.kind === 'transfer-reply') fields.u8(transferOutcomes.indexOf(message.outcome));
+}
+
+/** No replica has ID 0, which stands for a target that the leader chooses. */
+const readTarget = (fields: ByteReader): ReplicaId | undefined => fields.u16() || undefined;
+
+function readTransferReply(fields: ByteReader): Message {
+  const ballot = fields.ballot();
+  const to = readTarget(fields);
+  const outcome = transferOutcomes[fields.u8()];
+  if (outcome === undefined) throw new FrameError('transfer-reply has an unknown outcome');
+  return { kind: 'transfer-reply', ballot, to, outcome };
 }
 
 function readReadReply(fields: ByteReader): Message {
@@ -253,10 +329,22 @@ function readCount(fields: ByteReader, itemBytesMin: number): number {
   return count;
 }
 
-/** A cookie is an opaque field in a 1a or 2a. The wire format reserves it; it is always empty. */
-function writeCookie(bytes: Uint8Array, fields: ByteWriter): void {
+/** The size of a leader cookie in bytes of UTF-8. Every heartbeat carries it, so it is small. */
+export const leaderCookieBytesMax = 1_024;
+
+export function writeCookie(cookie: string | undefined, fields: ByteWriter): void {
+  if (cookie === undefined) return fields.u16(0);
+  const bytes = Buffer.from(cookie);
   fields.u16(bytes.length);
   fields.raw(bytes);
 }
 
-const readCookie = (fields: ByteReader): Uint8Array => fields.copy(fields.u16());
+export function readCookie(fields: ByteReader): string | undefined {
+  const length = fields.u16();
+  if (length === 0) return undefined;
+  if (length > leaderCookieBytesMax) throw new FrameError(`a leader cookie has ${length} bytes`);
+  const bytes = Buffer.from(fields.raw(length));
+  const cookie = bytes.toString();
+  if (!bytes.equals(Buffer.from(cookie))) throw new FrameError('a leader cookie is not UTF-8');
+  return cookie;
+}

@@ -17,6 +17,7 @@ import { silentLogger } from '../ports/logger.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
 import { DigestMachine } from '../testing/digest-machine.ts';
 import { MachineClock, ProcessClock, SimWorld } from '../simulator/world.ts';
+import { resolveElectionPolicy } from '../election-options.ts';
 import { LocalEngine } from './local-engine.ts';
 import { LocalApplication } from '../application/local-application.ts';
 import { createInstrumentation } from '../metrics/instrumentation.ts';
@@ -181,6 +182,8 @@ async function setUp(limits: Partial<Limits> = {}, log = new SlowLog()) {
     runId: 1,
     detectSuspends: true,
     support: { applicationVersion: 1, groupVersionMax: 1, layers: [] },
+    userData: { leaderCookie: undefined, votePayload: 0n },
+    election: { policy: resolveElectionPolicy({}, timings), timings: { ...timings } },
   });
   const endpoint = { setPeers() {}, send: () => true, queuedBytes: () => 0, close() {} };
   engine.start(() => endpoint, recovered.restored);
@@ -227,7 +230,6 @@ const phase2a = (slot: number): Message => ({
   slot,
   value,
   decidedThrough: 0,
-  cookie: new Uint8Array(0),
 });
 const heartbeat: Message = {
   kind: 'heartbeat',

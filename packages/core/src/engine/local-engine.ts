@@ -6,7 +6,7 @@
  * that its log is not an older copy. A *store ID* is the random ID of one incarnation of that log.
  */
 import { requires } from '@rsl/contracts';
-import type { PeerStatus } from '../api.ts';
+import type { MemberStatus, PeerStatus } from '../api.ts';
 import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
@@ -45,9 +45,13 @@ import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import { GroupCommit } from './group-commit.ts';
 import { denied, foreignConfigurationOf, routeFrame } from './inbound.ts';
+import { ElectionControl, type ElectionState } from './leadership/election-control.ts';
+import { explainMissingLeader } from './leadership/election-report.ts';
+import { TransferCalls } from './leadership/transfer-calls.ts';
 import { describeConnections, peerStatusOf } from './members/connection-report.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 import { checkMemberCount } from './members/member-count.ts';
+import { memberHealthOf } from './members/member-health.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
 import { carriesValues, Outbound } from './outbound.ts';
@@ -76,6 +80,9 @@ export interface LocalEngineOptions extends Instrumentation {
   /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
   readonly detectSuspends: boolean;
   readonly support: Support;
+  /** The engine changes these values, and the protocol reads them. */
+  readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
+  readonly election: ElectionState;
 }
 
 export class LocalEngine implements Engine, TransportEvents {
@@ -98,6 +105,8 @@ export class LocalEngine implements Engine, TransportEvents {
   readonly #bootstrapper: Bootstrapper;
   readonly #membershipTracker: MembershipTracker;
   readonly #quiescence: Quiescence;
+  readonly #transferCalls: TransferCalls;
+  readonly #election: ElectionControl;
   readonly #suspendDetector: SuspendDetector | undefined;
   readonly #admission: Admission;
   /** The connected peers that may read the log. */
@@ -155,6 +164,8 @@ export class LocalEngine implements Engine, TransportEvents {
     });
     this.#connected = this.#admission.readers;
     this.#quiescence = new Quiescence(context, timings);
+    this.#election = new ElectionControl(context, options.election, this.#groupCommit);
+    this.#transferCalls = new TransferCalls(context, timings, () => this.#election.canLead);
     this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
   }
 
@@ -272,8 +283,14 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   readonly #calls: EngineCalls = {
+    transfer: (call) => this.#transferCalls.add(call),
+    cancelTransfer: async (id) => this.#transferCalls.cancel(id),
+    handOver: () => this.#transferCalls.handOver(),
     bootstrap: (members, timeoutMs) =>
       this.#bootstrapper.bootstrap(members, this.#clock.nowMs() + timeoutMs),
+    setElectionPolicy: (policy) => this.#election.setPolicy(policy),
+    awaitHandover: () => this.#election.awaitHandover(),
+    setUserData: async (values) => void Object.assign(this.#options.userData, values),
   };
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
@@ -304,7 +321,8 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#isLogFull() && carriesValues(routed.message))
       return counters.increment('framesDroppedLogFull');
     this.#quiescence.onPaxosMessage(from.id, routed.message.kind);
-    this.#inputs.push({ kind: 'message', from: from.id, message: routed.message });
+    const input = { kind: 'message', from: from.id, message: routed.message } as const;
+    if (!this.#election.holdsBack(input)) this.#inputs.push(input);
     this.#scheduleTurn();
   }
 
@@ -345,8 +363,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.wake();
     if (up) this.#rollbackDetector.onPeerConnected(peer);
     this.#memberMonitor.onPeer(peer.id, up);
-    if (this.#options.layers.size > 0 && this.#protocol !== undefined)
-      this.#inputs.push({ kind: 'connection', peer: peer.id, up });
+    if (this.#protocol !== undefined) this.#inputs.push({ kind: 'connection', peer: peer.id, up });
     this.#application.emit('peer', { id: peer.id, up });
   }
 
@@ -394,12 +411,13 @@ export class LocalEngine implements Engine, TransportEvents {
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
     this.#drainInputs();
+    this.#transferCalls.advance();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
       if (!this.#isLogFull()) {
-        this.#batcher.proposeOrForward(protocol, (value) => {
+        this.#batcher.proposeOrForward(protocol, (value, isLast) => {
           this.#quiescence.wake();
-          this.#step({ kind: 'propose', value });
+          this.#step({ kind: 'propose', value, isLast });
           this.#options.metrics.onProposed(protocol.view.proposedThrough);
         });
       }
@@ -425,6 +443,7 @@ export class LocalEngine implements Engine, TransportEvents {
       return false;
     if (!this.#memberMonitor.isIdle || !this.#bootstrapper.isIdle) return false;
     if (!this.#admission.isIdle) return false;
+    if (!this.#transferCalls.isIdle) return false;
     return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
   }
 
@@ -438,6 +457,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
     this.#rollbackDetector.onTick(nowMs);
     this.#memberMonitor.onTick(nowMs);
+    this.#election.onTick(nowMs);
     const acceptsCommands = !this.#isLogFull() && !this.#diskSpace.isLow;
     this.#batcher.onTick(this.#protocol, acceptsCommands, nowMs);
     const logInfo = this.#options.log.info();
@@ -518,15 +538,11 @@ export class LocalEngine implements Engine, TransportEvents {
         // drop those slots before a later record marks them as decided.
         return log.truncate(effect.before);
       case 'leading':
-        counters.increment('leading');
-        return application.leadership.begin(effect.ballot);
       case 'recovered':
-        counters.increment('recovered');
-        return application.leadership.markRecovered(effect.ballot);
       case 'following':
-        application.leadership.end();
-        metrics.onLeadershipLost();
-        return application.emit('following', { leader: effect.leader });
+      case 'transfer-reply':
+      case 'stalled':
+        return this.#performLeadership(effect);
       case 'alarm':
         counters.increment('alarms');
         return logger.error({ what: effect.reason }, 'alarm');
@@ -539,6 +555,30 @@ export class LocalEngine implements Engine, TransportEvents {
         return this.#afterDurable(() => this.#routeLayerMessage(effect));
       case 'layer-request':
         return application.handleLayerRequest(effect.channel, effect.request);
+      default:
+        return unreachable(effect);
+    }
+  }
+
+  #performLeadership(
+    effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
+  ): void {
+    const { application, counters, metrics } = this.#options;
+    switch (effect.kind) {
+      case 'leading':
+        counters.increment('leading');
+        return application.leadership.begin(effect.ballot);
+      case 'recovered':
+        counters.increment('recovered');
+        return application.leadership.markRecovered(effect.ballot);
+      case 'following':
+        application.leadership.end();
+        metrics.onLeadershipLost();
+        return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
+      case 'transfer-reply':
+        return this.#transferCalls.onReply(effect);
+      case 'stalled':
+        return this.#election.onStalled(effect.slot);
       default:
         return unreachable(effect);
     }
@@ -665,6 +705,8 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#bootstrapper.close(
       new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }),
     );
+    const cause = this.#failure;
+    this.#transferCalls.close(new ClosedError('the replica stopped during a transfer', { cause }));
     this.#application.emit('stopped', { error: this.#failure });
   }
 
@@ -675,20 +717,20 @@ export class LocalEngine implements Engine, TransportEvents {
     const view = this.#protocol?.view;
     const failure = this.#failure;
     const { membership } = this.#membershipTracker;
+    const members = membership.members.map((member) => this.#memberStatus(member, view));
     return {
       state: this.#stopped ? 'stopped' : stateOf(view),
       reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
       alarms: this.#memberMonitor.alarms,
       isQuiescent: this.#quiescence.isQuiescent,
       leader: view?.leader?.id,
+      leaderCookie:
+        view?.role === 'phase2' ? this.#options.userData.leaderCookie : view?.leader?.cookie,
+      noLeaderReason: view?.leader === undefined ? explainMissingLeader(members) : undefined,
+      election: this.#memberMonitor.ownElection,
       ballot: view?.promised ?? zeroBallot,
       configuration: membership.number,
-      members: membership.members.map((member) => {
-        const { id, role, store } = member;
-        const applicationVersion =
-          this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-        return { ...this.#peerStatus(member), store, role, applicationVersion };
-      }),
+      members,
       peers: (membership.members.length > 0 ? [] : this.#membershipTracker.seeds)
         .slice(0, this.#options.limits.membersMax) // Bounds the status.
         .map((peer) => this.#peerStatus(peer)),
@@ -702,6 +744,19 @@ export class LocalEngine implements Engine, TransportEvents {
 
   describeConnections(): string {
     return describeConnections(this.status(), this.#options.self);
+  }
+
+  #memberStatus(member: Member, view: ReplicaView | undefined): MemberStatus {
+    const { id, role, store } = member;
+    const { self, userData } = this.#options;
+    const applicationVersion = this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
+    const election = this.#memberMonitor.electionOf(id);
+    const status = { ...this.#peerStatus(member), store, role, applicationVersion, election };
+    if (view?.role !== 'phase2' || this.#stopped) return status;
+    const own = { executedThrough: this.executedThrough, votePayload: userData.votePayload };
+    const reported = id === self ? own : this.#memberMonitor.lastReplyOf(id);
+    const sources = { view, endpoint: this.#endpoint, reported, nowMs: this.#clock.nowMs() };
+    return { ...status, health: memberHealthOf(member, sources) };
   }
 
   #peerStatus(peer: PeerAddress | Member): PeerStatus {

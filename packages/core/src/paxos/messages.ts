@@ -12,6 +12,8 @@
  * A replica that missed slots can send a learn-request to any other replica.
  */
 import type { Ballot } from './ballot.ts';
+import type { Standing } from './election/policy.ts';
+import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
 
@@ -32,8 +34,8 @@ export interface Phase1a {
   readonly releasedLeaseBallot: Ballot;
   /** The most bytes of values that the sender wants in one 1b. A 1b holds at least one value. */
   readonly bytesMax: number;
-  /** Opaque data of at most 65,535 bytes. The wire format reserves it; it is always empty. */
-  readonly cookie: Uint8Array;
+  /** The sender's leader cookie, if it has one: text that Paxos does not interpret. */
+  readonly cookie?: string | undefined;
 }
 
 /** A promise. A large one is split into parts and counts only when all parts have arrived. */
@@ -83,8 +85,6 @@ export interface Phase2a {
   readonly slot: Slot;
   readonly value: Value;
   readonly decidedThrough: Slot;
-  /** Reserved and always empty, as in a 1a. */
-  readonly cookie: Uint8Array;
 }
 
 /** Rejects a message because the acceptor has promised a higher ballot. */
@@ -105,6 +105,8 @@ export interface Heartbeat {
   readonly round: number;
   /** The requested lease duration in milliseconds, or 0 for no lease. */
   readonly leaseMs: number;
+  /** The sender's leader cookie, as in a 1a. */
+  readonly cookie?: string | undefined;
 }
 
 /** Announces decisions between heartbeats, so that followers execute promptly. Gets no reply. */
@@ -123,6 +125,8 @@ export interface HeartbeatReply {
   readonly executedThrough: Slot;
   /** The sender has no space for new values, so leadership must not be transferred to it. */
   readonly isDiskFull: boolean;
+  /** Omitted if it equals `defaultStanding`. */
+  readonly standing?: Standing;
 }
 
 /** Asks whether the receiver would promise a ballot above `ballot`. */
@@ -140,6 +144,34 @@ export interface PreVoteGranted {
 export interface TimeoutNow {
   readonly kind: 'timeout-now';
   readonly ballot: Ballot;
+  /** Present if a caller asked for the transfer, so that priorities must not undo it. */
+  readonly isOperatorChoice?: true;
+}
+
+/** Asks the leader of `ballot` to transfer leadership to `to`, or to a voter of its choice. */
+export interface TransferRequest {
+  readonly kind: 'transfer-request';
+  readonly ballot: Ballot;
+  readonly to: ReplicaId | undefined;
+}
+
+/** Why a leader did not hand over. With `timeout`, the target may still take over. */
+export type TransferFailure =
+  | 'not-a-member'
+  | 'not-a-voter'
+  | 'no-other-voter'
+  | 'disconnected'
+  | 'unwilling'
+  | 'behind'
+  | 'timeout';
+
+/** Answers a transfer-request that caused no change of leader. */
+export interface TransferReply {
+  readonly kind: 'transfer-reply';
+  readonly ballot: Ballot;
+  readonly to: ReplicaId | undefined;
+  /** `leading` means that the sender is the requested target. */
+  readonly outcome: TransferFailure | 'leading';
 }
 
 /** Requests the decided values from `fromSlot` on. May be sent to any replica. */
@@ -182,6 +214,8 @@ export type VolatileMessage =
   | PreVoteRequest
   | PreVoteGranted
   | TimeoutNow
+  | TransferRequest
+  | TransferReply
   | LearnRequest
   | LearnReply
   | ReadRequest

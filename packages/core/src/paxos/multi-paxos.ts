@@ -13,7 +13,10 @@ import { checkStep } from './contracts/replica-step.ts';
 import type { Effect } from './effect.ts';
 import type { Election } from './election/election.ts';
 import { LeadershipTransfer } from './election/leadership-transfer.ts';
+import type { ElectionPolicy } from './election/policy.ts';
 import { PreVote } from './election/pre-vote.ts';
+import { Succession } from './election/succession.ts';
+import type { Willingness } from './election/willingness.ts';
 import type { Executor } from './executor.ts';
 import { IdleCheck } from './idle-check.ts';
 import type { Input } from './input.ts';
@@ -21,7 +24,7 @@ import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
-import type { Heartbeat, LearnReply, Message, Nack, Phase1a } from './messages.ts';
+import type { Heartbeat, LearnReply, Message, Nack, Phase1a, TimeoutNow } from './messages.ts';
 import { Outbox } from './outbox.ts';
 import type { Proposer } from './proposer.ts';
 import type { Protocol, ReplicaView, RestoredState, Role } from './protocol.ts';
@@ -30,7 +33,6 @@ import { ReadIndex } from './reads/read-index.ts';
 import { createRoles, installSnapshot, truncateLog } from './roles.ts';
 import type { PaxosSettings } from './settings.ts';
 import type { Slot } from './slot.ts';
-import type { Value } from './value.ts';
 
 export class MultiPaxos implements Protocol {
   readonly membership: Membership;
@@ -39,12 +41,16 @@ export class MultiPaxos implements Protocol {
   readonly proposer: Proposer;
   readonly executor: Executor;
   readonly election: Election;
+  readonly willingness: Willingness;
   readonly leaseGrantor: LeaseGrantor;
   readonly #settings: PaxosSettings;
+  /** The part of `#settings.timings` that can change. The roles share this object. */
+  readonly #adjustableTimings: { electionTimeoutMsMin: number };
   readonly #readIndex: ReadIndex;
   readonly #decidedThroughWriter: DecidedThroughWriter;
   readonly #logCatchUp: LogCatchUp;
   readonly #transfer: LeadershipTransfer;
+  readonly #succession: Succession;
   readonly #preVote: PreVote;
   readonly #idleCheck: IdleCheck;
   readonly #out = new Outbox();
@@ -60,9 +66,11 @@ export class MultiPaxos implements Protocol {
   constructor(
     membership: Membership,
     restored: RestoredState,
-    settings: PaxosSettings,
+    initialSettings: PaxosSettings,
     nowMs: number,
   ) {
+    const settings = { ...initialSettings, timings: { ...initialSettings.timings } };
+    this.#adjustableTimings = settings.timings;
     this.membership = membership;
     this.#settings = settings;
     this.#isVoter = isVoter(membership, settings) && restored.isAwaitingAdmission !== true;
@@ -73,12 +81,14 @@ export class MultiPaxos implements Protocol {
     this.learner = roles.learner;
     this.proposer = roles.proposer;
     this.election = roles.election;
+    this.willingness = roles.willingness;
     this.leaseGrantor = roles.leaseGrantor;
     this.#preVote = new PreVote(this.election, others);
     this.#readIndex = new ReadIndex(settings, this.proposer, this.executor);
     this.#decidedThroughWriter = new DecidedThroughWriter(settings, this.executor, nowMs);
     this.#logCatchUp = new LogCatchUp(settings, { ...roles, membership });
-    this.#transfer = new LeadershipTransfer(this.proposer, settings.timings.leaderStallMs);
+    this.#transfer = new LeadershipTransfer(settings, { ...roles, membership });
+    this.#succession = new Succession(settings, membership, roles, this.#transfer);
     this.#idleCheck = new IdleCheck({
       ...roles,
       decidedThroughWriter: this.#decidedThroughWriter,
@@ -101,11 +111,13 @@ export class MultiPaxos implements Protocol {
       executedThrough: executor.executedThrough,
       proposedThrough: proposer.proposedThrough,
       freeSlots: this.#freeSlots(),
+      followers: proposer.followers,
     };
   }
 
   get isIdle(): boolean {
-    return this.#idleCheck.isIdle(this.#leader) && !this.#isDiskFull;
+    if (!this.#succession.isIdle) return false;
+    return this.#idleCheck.isIdle(this.#leader) && !this.#isDiskFull && this.#transfer.isIdle;
   }
 
   step(input: Input, nowMs: number): readonly Effect[] {
@@ -124,7 +136,7 @@ export class MultiPaxos implements Protocol {
       case 'message':
         return this.#onMessage(input.from, input.message, nowMs);
       case 'propose':
-        return this.#onPropose(input.value, nowMs);
+        return this.#onPropose(input, nowMs);
       case 'read':
         return this.#readIndex.add(input.read);
       case 'cancel-read':
@@ -133,6 +145,10 @@ export class MultiPaxos implements Protocol {
         return this.executor.onExecuted(input.through);
       case 'storage':
         return void (this.#isDiskFull = input.isDiskFull);
+      case 'log-stall':
+        return void (this.willingness.isLogStalled = input.isLogStalled);
+      case 'policy':
+        return this.#onPolicy(input.policy, nowMs);
       case 'clock-skew':
         return void (this.#skewedMembers = input.skewed);
       case 'admitted': // Peers confirmed that our log is not an outdated copy, so we may vote.
@@ -145,6 +161,13 @@ export class MultiPaxos implements Protocol {
         return this.proposer.onTurnEnd(this.#out);
       case 'campaign':
         return this.#mayVote() ? this.#campaign(nowMs) : undefined;
+      case 'transfer':
+        return this.#onTransfer(input, nowMs);
+      case 'closing':
+        return void (this.willingness.isClosing = true);
+      case 'connection':
+        if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
+        return this.#transfer.onConnection(input.peer, input.up, nowMs);
       case 'snapshot-installed':
         this.#onSnapshotInstalled(input.slot, nowMs);
         return this.executor.onSnapshotMembership(input.membership, this.#out);
@@ -155,7 +178,6 @@ export class MultiPaxos implements Protocol {
       case 'cross-config-message':
       case 'layer-message':
       case 'layer-response':
-      case 'connection':
         return;
       default:
         return unreachable(input);
@@ -177,6 +199,7 @@ export class MultiPaxos implements Protocol {
       this.#follow(undefined);
     }
     this.#emitIfRecovered();
+    this.#transfer.advance(nowMs, this.#out);
     this.#readIndex.advance(this.#leader, nowMs, this.#out);
   }
 
@@ -196,11 +219,16 @@ export class MultiPaxos implements Protocol {
   }
 
   #freeSlots(): number {
+    if (this.#transfer.pausesProposals) return 0;
     return this.#mayVote() && !this.#isDiskFull ? this.proposer.freeSlots : 0;
   }
 
   #mayVote(): boolean {
     return this.#isVoter && this.executor.stoppedAt === undefined;
+  }
+
+  #mayVoteFor(proposer: ReplicaId): boolean {
+    return this.#mayVote() && !this.willingness.withholdsVotesFrom(proposer);
   }
 
   // ---- timers and elections
@@ -210,11 +238,11 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
-    // A replica with a skewed clock waits until the timeouts of all other voters have passed.
-    const { self, timings } = this.#settings;
-    const delayMs = this.#skewedMembers.includes(self) ? timings.electionTimeoutMsMin : 0;
+    const hasSkewedClock = this.#skewedMembers.includes(this.#settings.self);
+    const delayMs = this.willingness.campaignDelayMs(hasSkewedClock, nowMs);
     // A candidate sends no 1a until its own promise is durable, so do not time out before then.
     if (!this.election.isDue(nowMs - delayMs) || this.proposer.isPersistingPromise) return;
+    if (!this.willingness.canLead) return this.#stepDown(nowMs);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
     this.election.extendCampaignDeadline(nowMs);
@@ -228,8 +256,28 @@ export class MultiPaxos implements Protocol {
       return this.#follow(undefined);
     }
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
+    if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
     this.#transfer.onTick(this.#isDiskFull, this.#skewedMembers, nowMs, this.#out);
+    if (this.#succession.onTick(this.#isDiskFull, nowMs, this.#out)) return this.#stepDown(nowMs);
     this.proposer.onTick(nowMs, this.#out);
+  }
+
+  #onPolicy(policy: ElectionPolicy, nowMs: number): void {
+    if (policy.priority !== this.willingness.priority)
+      this.#succession.priorities.forgetOperatorChoice();
+    this.willingness.setPolicy(policy);
+    if (policy.electionTimeoutMsMin !== this.#adjustableTimings.electionTimeoutMsMin) {
+      this.#adjustableTimings.electionTimeoutMsMin = policy.electionTimeoutMsMin;
+      this.election.extendCampaignDeadline(nowMs);
+    }
+    const isCampaigning = this.proposer.isCandidate || this.#preVote.isActive;
+    if (isCampaigning && !this.willingness.canLead) this.#stepDown(nowMs);
+  }
+
+  /** Forgets the leader, which may be this replica, and waits a full timeout before campaigning. */
+  #stepDown(nowMs: number): void {
+    this.election.onSteppedDown(nowMs);
+    this.#follow(undefined);
   }
 
   #startPreVote(nowMs: number): void {
@@ -239,8 +287,13 @@ export class MultiPaxos implements Protocol {
     if (this.#preVote.start(ballot, nowMs, this.#out)) this.#campaign(nowMs);
   }
 
-  /** Starts phase 1, unless this replica has granted an unexpired lease to another leader. */
+  /** Starts phase 1, unless this replica is vetoed or has granted another leader a valid lease. */
   #campaign(nowMs: number, releasedLeaseBallot = zeroBallot): void {
+    if (!this.willingness.canLead) {
+      // A leader campaigns only when it cannot continue in its ballot.
+      if (this.proposer.isLeading) this.#stepDown(nowMs);
+      return;
+    }
     this.leaseGrantor.release(releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     this.#follow(undefined);
@@ -255,10 +308,12 @@ export class MultiPaxos implements Protocol {
     const wasLeading = this.proposer.isLeading;
     this.#readIndex.rejectAll(this.#out);
     this.proposer.stepDown();
+    this.#transfer.onSteppedDown();
     this.#preVote.end();
     const isNewLeader = this.#leader?.id !== leader?.id;
     this.#leader = leader;
-    if (wasLeading || isNewLeader) this.#out.add({ kind: 'following', leader: leader?.id });
+    if (wasLeading || isNewLeader)
+      this.#out.add({ kind: 'following', leader: leader?.id, cookie: leader?.cookie });
   }
 
   /** Called for a message from a leader whose ballot is not below our promised ballot. */
@@ -283,13 +338,18 @@ export class MultiPaxos implements Protocol {
         if (this.#mayVote() && this.#preVote.onGranted(from, message.ballot)) this.#campaign(nowMs);
         return;
       case 'timeout-now':
-        return this.#onTimeoutNow(message.ballot, nowMs);
+        return this.#onTimeoutNow(message, nowMs);
+      case 'transfer-request':
+        if (!this.proposer.isLeading || !sameBallot(message.ballot, this.proposer.ballot)) return;
+        return this.#onTransferRequest({ from, to: message.to, isOperatorChoice: true }, nowMs);
+      case 'transfer-reply':
+        return this.#out.add(message);
       case '1a':
         return this.#on1a(from, message, nowMs);
       case '1b':
         return this.#on1b(from, message, nowMs);
       case '2a':
-        if (!this.#mayVote()) return;
+        if (!this.#mayVoteFor(from)) return;
         if (this.#isAtOrAbovePromise(message.ballot))
           this.#onLeaderContact(from, message.ballot, nowMs);
         this.acceptor.on2a(from, message, this.#out);
@@ -328,21 +388,45 @@ export class MultiPaxos implements Protocol {
   }
 
   #onPreVote(from: ReplicaId, ballot: Ballot, nowMs: number): void {
-    if (!this.#mayVote() || !this.leaseGrantor.canPromise(from, nowMs)) return;
+    if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }
 
+  /**
+   * Only the leader can release its lease, so a replica that wants to lead asks the leader. If no
+   * leader is heard, it starts a pre-vote, which raises no ballot unless a quorum hears none too.
+   */
+  #onTransfer(request: Input & { kind: 'transfer' }, nowMs: number): void {
+    const { self } = this.#settings;
+    const { to } = request;
+    if (this.proposer.isLeading) return this.#onTransferRequest({ ...request, from: self }, nowMs);
+    const mayCampaign = to === self && this.#mayVote() && !this.proposer.isCandidate;
+    if (mayCampaign && this.willingness.canLead && this.election.wouldGrantPreVote(nowMs)) {
+      this.#succession.priorities.onChosenByOperator();
+      return this.#startPreVote(nowMs);
+    }
+    if (this.#leader === undefined) return;
+    const { ballot, id } = this.#leader;
+    this.#out.send(id, { kind: 'transfer-request', ballot, to });
+  }
+
+  #onTransferRequest(request: Parameters<LeadershipTransfer['onRequest']>[0], nowMs: number): void {
+    if (request.to === this.#settings.self) this.#succession.priorities.onChosenByOperator();
+    this.#transfer.onRequest(request, nowMs, this.#out);
+  }
+
   /** Campaigns without a pre-vote, because the current leader requested the transfer. */
-  #onTimeoutNow(ballot: Ballot, nowMs: number): void {
+  #onTimeoutNow({ ballot, isOperatorChoice }: TimeoutNow, nowMs: number): void {
     const isFromLeader = this.#leader !== undefined && sameBallot(this.#leader.ballot, ballot);
+    if (isFromLeader && isOperatorChoice) this.#succession.priorities.onChosenByOperator();
     if (isFromLeader && this.#mayVote() && !this.#isDiskFull) this.#campaign(nowMs, ballot);
   }
 
   #on1a(from: ReplicaId, message: Phase1a, nowMs: number): void {
-    if (!this.#mayVote() || from === this.#settings.self) return;
+    if (!this.#mayVoteFor(from) || from === this.#settings.self) return;
     this.leaseGrantor.release(message.releasedLeaseBallot);
     if (!this.leaseGrantor.canPromise(from, nowMs)) return;
     if (!this.acceptor.on1a(from, message, this.#out)) return;
@@ -357,6 +441,7 @@ export class MultiPaxos implements Protocol {
     if (this.proposer.isCandidate) this.election.extendCampaignDeadline(nowMs);
     if (!this.proposer.on1b(from, message, nowMs, this.#out)) return;
     this.election.onElected();
+    this.#succession.onElected();
     const { ballot } = this.proposer;
     this.#leader = { id: this.#settings.self, ballot };
     this.#out.add({ kind: 'leading', ballot });
@@ -369,6 +454,8 @@ export class MultiPaxos implements Protocol {
       // Retry with a higher ballot if we still have a quorum and are not transferring leadership.
       const { electionTimeoutMsMin } = this.#settings.timings;
       const hasQuorum = this.proposer.hasQuorum(electionTimeoutMsMin, nowMs);
+      // The successor's nack can overtake its 1a. Give the successor time to be elected.
+      if (this.#transfer.isInProgress(nowMs)) this.election.onSteppedDown(nowMs);
       if (hasQuorum && !this.#transfer.isInProgress(nowMs)) this.#campaign(nowMs);
       else this.#follow(undefined);
     } else if (this.proposer.isCandidate) {
@@ -384,12 +471,15 @@ export class MultiPaxos implements Protocol {
       return this.#out.send(from, { kind: 'nack', ballot, promised: this.acceptor.promised });
     }
     this.#onLeaderContact(from, ballot, nowMs);
-    this.#updateLeader({ id: from, ballot });
+    this.#succession.priorities.onHeartbeat(from, nowMs);
+    this.#updateLeader({ id: from, ballot, cookie: message.cookie });
     this.learner.onLeaderDecided(ballot, base, decidedThrough);
-    if (!this.#mayVote()) return;
+    // A replica that withholds its votes still follows, so only a lost quorum deposes the leader.
+    if (!this.#mayVoteFor(from)) return;
     const { executedThrough } = this.executor;
-    const isDiskFull = this.#isDiskFull;
-    this.#out.send(from, { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull });
+    const reply = { ballot, round, executedThrough, isDiskFull: this.#isDiskFull };
+    const standing = this.willingness.standing(nowMs);
+    this.#out.send(from, { kind: 'heartbeat-reply', ...reply, ...(standing && { standing }) });
     this.acceptor.acknowledge(ballot, base, this.#out);
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }
@@ -397,14 +487,19 @@ export class MultiPaxos implements Protocol {
   /** Non-voters may receive no heartbeats, so they learn the leader from a peer's hint instead. */
   #onDecidedHint({ from, leader, through }: Input & { kind: 'decided-hint' }): void {
     this.#logCatchUp.onDecidedHint(from, through);
-    if (leader !== undefined && !this.#isVoter) this.#updateLeader(leader);
+    if (leader === undefined || this.#isVoter) return;
+    // A hint carries no cookie, so it must not erase the one from that leader's heartbeats.
+    const cookie = this.#leader?.id === leader.id ? this.#leader.cookie : undefined;
+    this.#updateLeader({ ...leader, cookie });
   }
 
   #updateLeader(leader: LeaderView): void {
     const previous = this.#leader;
     if (compareBallots(leader.ballot, previous?.ballot ?? zeroBallot) < 0) return;
     this.#leader = leader;
-    if (previous?.id !== leader.id) this.#out.add({ kind: 'following', leader: leader.id });
+    const { cookie, id } = leader;
+    if (previous?.id !== id || previous.cookie !== cookie)
+      this.#out.add({ kind: 'following', leader: id, cookie });
   }
 
   #onLearnReply(from: ReplicaId, reply: LearnReply, nowMs: number): void {
@@ -416,9 +511,11 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.onReply(from, reply, this.#leader?.id, nowMs, this.#out);
   }
 
-  #onPropose(value: Value, nowMs: number): void {
-    if (this.#freeSlots() > 0) this.proposer.propose(value, nowMs, this.#out);
-    else this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
+  #onPropose({ isLast, value }: Input & { kind: 'propose' }, nowMs: number): void {
+    if (this.#freeSlots() === 0)
+      return this.#out.add({ kind: 'reject', value, leader: this.#leader?.id });
+    this.proposer.propose(value, nowMs, this.#out);
+    if (isLast === true) this.#transfer.endBallot(nowMs, this.#out);
   }
 
   #onSnapshotInstalled(slot: Slot, nowMs: number): void {

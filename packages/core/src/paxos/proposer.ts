@@ -9,6 +9,7 @@ import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts
 import { leadClauses, type NewLeaderState } from './contracts/lead.ts';
 import type { Adoption } from './election/adoption.ts';
 import { Candidacy } from './election/candidacy.ts';
+import { defaultStanding } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
@@ -50,8 +51,6 @@ export class Proposer implements LeaderState {
   /** The highest `decidedThrough` that a message has announced to the followers. */
   #announcedThrough: Slot = 0;
   #lastLearnedAtMs = 0;
-  /** Opaque data to include in every 1a and 2a. */
-  cookie: Uint8Array = new Uint8Array(0);
 
   constructor(options: ProposerOptions) {
     this.#options = options;
@@ -121,7 +120,8 @@ export class Proposer implements LeaderState {
     const firstSlot = Math.max(membership.firstSlot, acceptor.firstSlot);
     const fromSlot = Math.max(learner.dispatchedThrough + 1, firstSlot);
     const bytesMax = settings.limits.replyValueBytesMax;
-    const request = { ballot, fromSlot, bytesMax, cookie: this.cookie, releasedLeaseBallot };
+    const cookie = settings.userData?.leaderCookie;
+    const request = { ballot, fromSlot, bytesMax, cookie, releasedLeaseBallot };
     this.#candidacy = new Candidacy({ ...request, quorum, acceptor, others: this.#peers }, out);
     ensures(() => compareBallots(this.#ballot, before) > 0, 'campaign-5 the ballot is new (P1)');
     ensures(
@@ -259,6 +259,7 @@ export class Proposer implements LeaderState {
     if (progress === undefined || message.round > this.#reads.round) return;
     progress.executedThrough = message.executedThrough;
     progress.isDiskFull = message.isDiskFull;
+    progress.standing = message.standing ?? defaultStanding;
     progress.hasReplied = true;
     this.#reads.onHeartbeatReply(from, message.round);
   }
@@ -288,15 +289,27 @@ export class Proposer implements LeaderState {
     return this.#reads !== undefined && nowMs - this.#reads.quorumContactMs() < withinMs;
   }
 
+  /** The oldest slot that this leader has proposed and that is not decided, with its value. */
+  get oldestUndecided(): readonly [Slot, Value] | undefined {
+    return this.#proposed.entries().next().value;
+  }
+
   /** The voters that could become leader: they replied recently and hold every dispatched slot. */
   transferCandidates(nowMs: number): FollowerProgress[] {
-    const { learner, quorum, settings } = this.#options;
+    const { learner } = this.#options;
+    return this.responsiveVoters(nowMs).filter(
+      ({ acceptedThrough }) => acceptedThrough >= learner.dispatchedThrough,
+    );
+  }
+
+  /** The other voters that have replied within the last election timeout. */
+  responsiveVoters(nowMs: number): FollowerProgress[] {
+    const { quorum, settings } = this.#options;
     const { electionTimeoutMsMin } = settings.timings;
     return this.#followers.all.filter(
-      ({ id, hasReplied, acceptedThrough }) =>
+      ({ id, hasReplied }) =>
         quorum.voters.includes(id) &&
         hasReplied &&
-        acceptedThrough >= learner.dispatchedThrough &&
         nowMs - (this.#reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin,
     );
   }
@@ -325,6 +338,7 @@ export class Proposer implements LeaderState {
       decidedThrough: this.#options.learner.dispatchedThrough,
       round: this.#reads?.nextRound(nowMs) ?? 0,
       leaseMs: this.#reads?.lease.requestedMs ?? 0,
+      cookie: this.#options.settings.userData?.leaderCookie,
     };
     this.#heartbeatAtMs = nowMs;
     this.#announcedThrough = message.decidedThrough;
@@ -347,6 +361,11 @@ export class Proposer implements LeaderState {
     this.#proposed.clear();
     this.#followers.clear();
     this.#ownWatermark = 0;
+  }
+
+  /** Empty unless this replica leads. */
+  get followers(): ReadonlyMap<ReplicaId, FollowerProgress> {
+    return this.#followers.byId;
   }
 
   progressOf(id: ReplicaId): FollowerProgress | undefined {

@@ -3,7 +3,8 @@
  * protocol, log and transport. "Layers" extend the protocol, for example with snapshots.
  */
 import { inspect } from 'node:util';
-import type { LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
+import type { CloseOptions, LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
+import type { ElectionOptions } from '../election-api.ts';
 import type { RslErrorCode } from '../errors/errors.ts';
 import { defaultLimits, type Limits, type Timings } from '../limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
@@ -111,6 +112,8 @@ export class SimProcess {
   /** The limits and the application version that the next start uses. */
   nextLimits: Limits;
   nextVersion = 1;
+  /** The priority and the hooks that the next start uses. */
+  electionOptions: ElectionOptions = {};
   readonly machineClock: MachineClock;
   readonly #options: SimProcessOptions;
   #peers: readonly PeerAddress[] | undefined;
@@ -195,6 +198,7 @@ export class SimProcess {
     const launch = (options: ReplicaOptions<Uint8Array, Uint8Array>): Promise<Replica> =>
       useWorker ? startReplicaWithInProcessWorker(options, clock) : startReplica(options);
     launch({
+      ...this.electionOptions,
       limits: this.limits,
       timings,
       clock: applicationClock,
@@ -277,10 +281,10 @@ export class SimProcess {
   }
 
   /** Shuts down cleanly: pending calls settle, and pending writes become durable. */
-  async close(): Promise<void> {
+  async close({ transfer = false }: CloseOptions = {}): Promise<void> {
     const { replica, startCount } = this;
     if (replica === undefined) return;
-    await replica.close();
+    await replica.close({ transfer });
     if (this.startCount !== startCount || !this.isUp) return;
     this.#markDown();
     this.#options.on.exited(this);

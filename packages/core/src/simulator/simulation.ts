@@ -13,6 +13,7 @@ import { createDigestWorkload } from './digest-workload.ts';
 import { type Deviation, deviationOf, SimMachine } from './sim-machine.ts';
 import { ClockFaults } from './faults/clock-faults.ts';
 import { type DivergenceCounts, DivergenceFaults } from './faults/divergence-faults.ts';
+import { ElectionFaults } from './faults/election-faults.ts';
 import { UpgradeFaults } from './faults/upgrade-faults.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
 import { faultIntervalMs, FaultContext, type RunUntil } from './faults/fault-context.ts';
@@ -21,6 +22,7 @@ import { LossBudget } from './faults/loss-budget.ts';
 import { MembershipFaults } from './faults/membership-faults.ts';
 import { NetworkFaults } from './faults/network-faults.ts';
 import { ProcessFaults } from './faults/process-faults.ts';
+import { TransferFaults } from './faults/transfer-faults.ts';
 import { LeaderChurnFaults } from './faults/leader-churn-faults.ts';
 import { MemoryNetwork } from '../testing/memory-transport.ts';
 import {
@@ -118,6 +120,10 @@ export interface SimulationReport {
   readonly quiescentSamples: number;
   /** Membership changes that completed. */
   readonly membershipChanges: number;
+  /** Calls of `transferLeadership` and `campaign` that succeeded. */
+  readonly transfers: number;
+  /** Exclusive and last commands that executed. */
+  readonly exclusiveCommands: number;
   /** The number of voters in each configuration, oldest first. */
   readonly voterCounts: readonly number[];
   /** The group's application version at the end. */
@@ -169,7 +175,9 @@ export class Simulation {
   readonly #leaderChurn: LeaderChurnFaults;
   readonly #membershipFaults: MembershipFaults;
   readonly #forgeryFaults: ForgeryFaults;
+  readonly #transferFaults: TransferFaults;
   readonly #clockFaults: ClockFaults;
+  readonly #electionFaults: ElectionFaults;
   readonly #upgradeFaults: UpgradeFaults;
   readonly #divergenceFaults: DivergenceFaults;
   readonly checkers: CheckerSet;
@@ -218,6 +226,8 @@ export class Simulation {
     this.#membershipFaults = new MembershipFaults({ ...group, faultContext, onDiskReplaced });
     this.#forgeryFaults = new ForgeryFaults(faultContext, configurations);
     this.#clockFaults = new ClockFaults(faultContext, checkers.time, timings);
+    this.#transferFaults = new TransferFaults(faultContext, checkers, this.#random.fork('moves'));
+    this.#electionFaults = this.#createElectionFaults(timings);
     this.#upgradeFaults = new UpgradeFaults(faultContext, checkers);
     this.#divergenceFaults = this.#createDivergenceFaults(statusIntervalMs);
     checkers.onNewConfiguration = (process) => this.#membershipFaults.onNewConfiguration(process);
@@ -252,6 +262,11 @@ export class Simulation {
       groupVersion: () => this.checkers.versions.version,
       onThrowingCommand: (id) => this.#faultContext.recordFault('throwingCommand', id),
     });
+  }
+
+  #createElectionFaults(timings: Timings): ElectionFaults {
+    const random = this.#random.fork('elections');
+    return new ElectionFaults(this.#faultContext, timings, random, (error) => this.fail(error));
   }
 
   #createDivergenceFaults(statusIntervalMs: number): DivergenceFaults {
@@ -340,6 +355,7 @@ export class Simulation {
     this.#processFaults.heal();
     this.#diskFaults.heal();
     this.#clockFaults.heal();
+    this.#electionFaults.heal();
     for (const process of this.processes) if (!process.isUp) process.start();
   }
 
@@ -505,6 +521,8 @@ export class Simulation {
     this.#trace.recordFrame(from, to, this.world.nowMs, frame);
     this.checkers.onFrame(sender, frame);
     this.checkers.runGuarded(() => this.#forgeryFaults.onSend(from, to, frame));
+    this.checkers.runGuarded(() => this.#electionFaults.checkFrame(sender, to, frame));
+    if (this.#electionFaults.isLost(from, to, frame)) return [];
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }
 
@@ -512,7 +530,9 @@ export class Simulation {
     if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
     this.#processFaults.tick();
+    this.#transferFaults.tick();
     this.#clockFaults.tick();
+    this.#electionFaults.tick();
     this.#upgradeFaults.tick();
     this.#forgeryFaults.tick();
     // Replicas that diverge use up the failures that a quorum tolerates.
@@ -573,6 +593,8 @@ export class Simulation {
       retried: this.#localClients.retried,
       quiescentSamples: this.#idlePhase.quiescentSamples,
       membershipChanges: this.#membershipFaults.completedChanges,
+      transfers: this.#transferFaults.completedCount,
+      exclusiveCommands: this.checkers.placement.executedCount,
       voterCounts: this.checkers.decisions.configurations.map((m) => votersOf(m).length),
       version: this.checkers.versions.version,
       incompatibleStops: this.#upgradeFaults.incompatibleStops,

@@ -127,6 +127,8 @@ export class HarnessReplica {
       case 'leading':
       case 'recovered':
       case 'following':
+      case 'transfer-reply':
+      case 'stalled':
       case 'alarm':
         this.events.push(effect);
         break;

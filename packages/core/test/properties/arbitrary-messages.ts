@@ -18,6 +18,9 @@ const u32 = integer(2 ** 32 - 1);
 const u64 = integer(Number.MAX_SAFE_INTEGER);
 const big64 = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength });
+const transferTarget = fc.option(fc.integer({ min: 1, max: 65_535 }), { nil: undefined });
+const cookie = fc.option(fc.string({ unit: 'binary', minLength: 1 }), { nil: undefined });
+const priority = fc.integer({ min: -32_768, max: 32_767 });
 const kind = <K extends string>(name: K): Arbitrary<K> => fc.constant(name);
 
 export const ballot: Arbitrary<Ballot> = fc.record({
@@ -57,7 +60,7 @@ export const message: Arbitrary<Message> = fc.oneof(
     fromSlot: u64,
     releasedLeaseBallot: ballot,
     bytesMax: u32,
-    cookie: bytes(200),
+    cookie,
   }),
   phase1b,
   fc.record({
@@ -66,7 +69,6 @@ export const message: Arbitrary<Message> = fc.oneof(
     base: u64,
     slot: u64,
     decidedThrough: u64,
-    cookie: bytes(200),
     value,
   }),
   fc.record({ kind: kind('2b'), ballot, through: u64, payload: big64 }),
@@ -78,6 +80,7 @@ export const message: Arbitrary<Message> = fc.oneof(
     decidedThrough: u64,
     round: u64,
     leaseMs: u32,
+    cookie,
   }),
   fc.record({ kind: kind('lease-grant'), ballot, round: u64 }),
   fc.record({
@@ -91,6 +94,22 @@ export const message: Arbitrary<Message> = fc.oneof(
   fc.record({ kind: kind('pre-vote'), ballot }),
   fc.record({ kind: kind('pre-vote-granted'), ballot }),
   fc.record({ kind: kind('timeout-now'), ballot }),
+  fc.record({ kind: kind('timeout-now'), ballot, isOperatorChoice: fc.constant(true as const) }),
+  fc.record({
+    kind: kind('heartbeat-reply'),
+    ballot,
+    round: u64,
+    executedThrough: u64,
+    isDiskFull: fc.boolean(),
+    standing: fc.record({ priority, canLead: fc.boolean(), isLogStalled: fc.boolean() }),
+  }),
+  fc.record({ kind: kind('transfer-request'), ballot, to: transferTarget }),
+  fc.record({
+    kind: kind('transfer-reply'),
+    ballot,
+    to: transferTarget,
+    outcome: fc.constantFrom('leading', 'not-a-member', 'unwilling', 'timeout'),
+  }),
   fc.record({ kind: kind('learn-request'), fromSlot: u64, bytesMax: u32 }),
   fc.record({
     kind: kind('learn-reply'),
@@ -123,6 +142,16 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
   fc.record({ kind: kind('status-request'), id: requestId, checksumsThrough: u64 }),
   fc.record({
     kind: kind('status-reply'),
+    election: fc.option(
+      fc.record({
+        priority,
+        canLead: fc.boolean(),
+        withholdsVotesFrom: fc.array(integer(65_535)),
+        electionTimeoutMsMin: u32,
+        leaderCookie: cookie,
+      }),
+      { nil: undefined },
+    ),
     requestId,
     runId: u64,
     wallMs: u64,
@@ -132,6 +161,8 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     membersMax: u32,
     firstSlot: u64,
     unsentFrameBytes: u64,
+    executedThrough: u64,
+    votePayload: big64,
     layers: fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }),
     checksums: fc.option(checksumHistory, { nil: undefined }),
   }),

@@ -20,6 +20,8 @@ const kindCodes: Record<Message['kind'], readonly [channel: number, kind: number
   'pre-vote-granted': [0, 10],
   'timeout-now': [0, 11],
   'lease-grant': [0, 12],
+  'transfer-request': [0, 13],
+  'transfer-reply': [0, 14],
   'learn-request': [1, 1],
   'learn-reply': [1, 2],
   'read-request': [2, 1],
@@ -37,7 +39,8 @@ function littleEndian(n: bigint, bytes: number): Buffer {
 
 const ballot = ({ configuration, round, proposer }: Ballot): Buffer =>
   Buffer.concat([u32(configuration), u32(round), u16(proposer)]);
-const cookie = (bytes: Uint8Array): Buffer => Buffer.concat([u16(bytes.length), bytes]);
+const cookie = (text = ''): Buffer =>
+  Buffer.concat([u16(Buffer.byteLength(text)), Buffer.from(text)]);
 const value = ({ bytes }: Value): Buffer => Buffer.concat([u32(bytes.length), u32(crc32(bytes))]);
 
 function fieldsOf(m: Message): Buffer[] {
@@ -59,24 +62,39 @@ function fieldsOf(m: Message): Buffer[] {
     }
     case '2a': {
       const slots = [u64(m.base), u64(m.slot), u64(m.decidedThrough)];
-      return [ballot(m.ballot), ...slots, cookie(m.cookie), value(m.value)];
+      return [ballot(m.ballot), ...slots, value(m.value)];
     }
     case '2b':
       return [ballot(m.ballot), u64(m.through), u64(m.payload)];
     case 'nack':
       return [ballot(m.ballot), ballot(m.promised)];
     case 'heartbeat':
-      return [ballot(m.ballot), u64(m.base), u64(m.decidedThrough), u64(m.round), u32(m.leaseMs)];
+      return [
+        ballot(m.ballot),
+        u64(m.base),
+        u64(m.decidedThrough),
+        u64(m.round),
+        u32(m.leaseMs),
+        cookie(m.cookie),
+      ];
     case 'lease-grant':
       return [ballot(m.ballot), u64(m.round)];
     case 'heartbeat-reply':
-      return [ballot(m.ballot), u64(m.round), u64(m.executedThrough), u8(m.isDiskFull ? 1 : 0)];
+      return [ballot(m.ballot), u64(m.round), u64(m.executedThrough), ...replyFlagsAndStanding(m)];
     case 'decided':
       return [ballot(m.ballot), u64(m.base), u64(m.decidedThrough)];
     case 'pre-vote':
     case 'pre-vote-granted':
-    case 'timeout-now':
       return [ballot(m.ballot)];
+    case 'timeout-now':
+      return [ballot(m.ballot), u8(m.isOperatorChoice ? 1 : 0)];
+    case 'transfer-request':
+      return [ballot(m.ballot), u16(m.to ?? 0)];
+    case 'transfer-reply': {
+      const outcomes =
+        'leading not-a-member not-a-voter no-other-voter disconnected unwilling behind timeout';
+      return [ballot(m.ballot), u16(m.to ?? 0), u8(outcomes.split(' ').indexOf(m.outcome))];
+    }
     case 'learn-request':
       return [u64(m.fromSlot), u32(m.bytesMax)];
     case 'learn-reply': {
@@ -120,4 +138,11 @@ export function recomputeChecksum(frame: Uint8Array): Uint8Array {
   const head = bytes.subarray(0, Math.min(bytes.length, bytes.readUInt32LE(24)));
   bytes.writeUInt32LE(crc32(head.subarray(8), crc32(head.subarray(0, 4))), 4);
   return Uint8Array.from(bytes);
+}
+
+function replyFlagsAndStanding({ isDiskFull, standing }: Message & { kind: 'heartbeat-reply' }) {
+  if (standing === undefined) return [u8(Number(isDiskFull))];
+  const { canLead, isLogStalled, priority } = standing;
+  const flags = u8(2 + Number(isDiskFull));
+  return [flags, u16(priority & 0xffff), u8(Number(canLead)), u8(Number(isLogStalled))];
 }

@@ -77,6 +77,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #nextJoinMs = 0;
   /** Why the last join failed or the last channel closed. */
   #lastError: string | undefined;
+  /** The failures since the peer was last up. */
+  readonly #failures = { count: 0, lastAtMs: 0 };
   #closed = false;
 
   constructor(id: ReplicaId, owner: PeerOwner) {
@@ -144,6 +146,20 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   /** Why the peer is down. A dialer's error is more recent, because a join needs a link. */
   get lastError(): string | undefined {
     return this.#dialer?.lastError ?? this.#lastError;
+  }
+
+  get failures(): { count: number; lastAgeMs: number } | undefined {
+    const { count, lastAtMs } = this.#failures;
+    return this.isUp || count === 0 ? undefined : { count, lastAgeMs: this.#nowMs - lastAtMs };
+  }
+
+  onDialFailed(): void {
+    this.#countFailure();
+  }
+
+  #countFailure(): void {
+    this.#failures.count += 1;
+    this.#failures.lastAtMs = this.#nowMs;
   }
 
   get needsTick(): boolean {
@@ -345,6 +361,7 @@ export class Peer implements ChannelOwner, DialerSubscriber {
   #scheduleRetry(reason: string): void {
     const { context, local } = this.#owner;
     this.#lastError = reason;
+    this.#countFailure();
     this.#nextJoinMs = this.#nowMs + this.#backoff.nextDelayMs();
     context.log.debug(
       { group: local.group, peer: this.id, reason },
@@ -436,6 +453,8 @@ export class Peer implements ChannelOwner, DialerSubscriber {
       ? 'closed the connection because it does not list this replica; ' +
         'it may be lagging, or this replica is not a member'
       : `the connection was lost (${reason})`;
+    if (identity !== undefined) this.#failures.count = 0;
+    this.#countFailure();
     if (channel.wasUp && identity !== undefined) {
       const { context, local } = this.#owner;
       const fields = { group: local.group, peer: this.id, reason };

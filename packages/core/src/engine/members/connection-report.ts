@@ -42,10 +42,12 @@ export function listConnections(peers: readonly PeerStatus[], self: ReplicaId): 
 
 /** Returns sentences that say whether the group exists and which replicas are connected. */
 export function describeConnections(status: EngineStatus, self: ReplicaId): string {
-  const { alarms, members, peers } = status;
+  const { alarms, members, noLeaderReason, peers } = status;
   const alarm = alarms.find(({ kind }) => kind === 'unknown-members' || kind === 'not-admitted');
   if (alarm !== undefined) return `This replica cannot reach its group: ${alarm.message}`;
-  if (members.length > 0) return `The members are:${listConnections(members, self)}`;
+  const reason =
+    noLeaderReason === undefined ? '' : `There is no leader, because ${noLeaderReason}. `;
+  if (members.length > 0) return `${reason}The members are:${listConnections(members, self)}`;
   const problem = 'The group has not been bootstrapped';
   if (peers.length === 0) return `${problem}; call bootstrap with its members first`;
   const alternative = 'or this replica has not joined it yet. A bootstrap needs every member';

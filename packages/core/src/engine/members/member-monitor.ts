@@ -7,6 +7,7 @@ import type { Alarm } from '../../api.ts';
 import type { Application } from '../../boundary.ts';
 import { type GroupSettings, protocolVersion } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply, StatusRequest } from '../../codec/status-codec.ts';
+import type { ElectionStatus } from '../../paxos/election/policy.ts';
 import { DivergedError, type DivergenceFinding, IncompatibleError } from '../../errors/errors.ts';
 import { type Limits, payloadBytesMaxOf, type Timings } from '../../limits.ts';
 import type { Support } from '../../options.ts';
@@ -19,9 +20,12 @@ import {
 } from '../../paxos/membership.ts';
 import type { Message } from '../../paxos/messages.ts';
 import { Quorum } from '../../paxos/quorum.ts';
+import type { UserData } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
 import type { GroupView } from '../batcher.ts';
 import type { EngineContext } from '../engine-context.ts';
+import type { ElectionState } from '../leadership/election-control.ts';
+import { electionStatusOf } from '../leadership/election-report.ts';
 import type { RecoveredState } from '../recovery.ts';
 import { AlarmList } from './alarm-list.ts';
 import { Compatibility, type PeerStatus } from './compatibility.ts';
@@ -48,6 +52,8 @@ export interface MemberMonitorOptions {
   /** The random ID that this replica chose at startup. */
   readonly runId: number;
   readonly support: Support;
+  readonly userData: UserData;
+  readonly election: Pick<ElectionState, 'policy'>;
   readonly limits: Limits;
   readonly timings: Timings;
   readonly recovered: Pick<RecoveredState, 'difference'>;
@@ -205,6 +211,21 @@ export class MemberMonitor implements GroupView {
     return this.#statuses.get(id)?.reply;
   }
 
+  get ownElection(): ElectionStatus {
+    const { election, userData } = this.#options;
+    const self = { id: this.#context.self.id, leaderCookie: userData.leaderCookie };
+    return electionStatusOf(election.policy, self, this.#membership);
+  }
+
+  /** A member's election settings, as of its last reply. */
+  electionOf(id: ReplicaId): ElectionStatus | undefined {
+    return id === this.#context.self.id ? this.ownElection : this.lastReplyOf(id)?.election;
+  }
+
+  lastReplyOf(id: ReplicaId): StatusReply | undefined {
+    return this.#statuses.get(id)?.reply;
+  }
+
   /** Returns false if a frame is too large for either end. A peer learns so from the next reply. */
   admitFrame(to: ReplicaId, bytes: number, kind: Message['kind']): boolean {
     const canSend = bytes <= this.#capabilities.frameBytesMax;
@@ -320,8 +341,8 @@ export class MemberMonitor implements GroupView {
   }
 
   onRequest(from: ReplicaId, { id, checksumsThrough }: StatusRequest): void {
-    const { application, runId } = this.#options;
-    const { checksums, settings } = application.progress;
+    const { application, runId, userData } = this.#options;
+    const { checksums, executedThrough, settings } = application.progress;
     // A joining peer ignores requests until it has a configuration, so ask it again at once. If it
     // is too old, it stops as soon as it starts to catch up, and a leader must learn the reason.
     const poll = this.#polls.get(from);
@@ -338,6 +359,9 @@ export class MemberMonitor implements GroupView {
       settings,
       firstSlot: this.#context.log.info().firstSlot,
       unsentFrameBytes: this.#polls.get(from)?.unsentFrameBytes ?? 0,
+      executedThrough,
+      votePayload: userData.votePayload,
+      election: this.#isMember(from) ? this.ownElection : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
     });
   }

@@ -15,7 +15,7 @@ import type { Slot } from '../slot.ts';
 import { sameValue, type Value } from '../value.ts';
 import { CatchUpScheduler } from './catch-up-scheduler.ts';
 
-export interface LogRepairContext extends Omit<Roles, 'election' | 'leaseGrantor'> {
+export interface LogRepairContext extends Omit<Roles, 'election' | 'leaseGrantor' | 'willingness'> {
   readonly membership: Membership;
 }
 

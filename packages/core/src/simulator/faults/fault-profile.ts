@@ -52,6 +52,14 @@ export const faultKinds = {
   throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
   divergence: 'some replicas get another result, error or decided value than the others',
   forgery: 'a stranger or a removed member sends forged and replayed messages of every kind',
+  leadershipTransfer: 'a replica calls transferLeadership or campaign',
+  gracefulRestart: 'a replica transfers leadership if it leads, shuts down and restarts',
+  exclusiveCommand: 'a command must be alone in its slot, or the last one of its leader',
+  veto: 'one replica, or every replica, may not lead for a while',
+  eviction: 'some replicas withhold their votes from a member for a while',
+  priorityChange: "a replica's priority changes",
+  electionTimeoutChange: "a replica's election timeout changes",
+  stuckSlot: "a leader's 2a or 2b messages are lost for a while, but its heartbeats are not",
 } as const;
 
 /** The name of a kind of fault. */
@@ -74,6 +82,7 @@ const builtInMachineKinds: readonly FaultKind[] = [
   'versionChange',
   'throwingCommand',
   'divergence',
+  'exclusiveCommand',
 ];
 
 export const hasDataLossFaults = (profile: FaultProfile): boolean =>
