@@ -73,7 +73,13 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
 
   /** Sets replicated time back to `timeMs`, as an operator's `resetTime` does. */
   setTimeBack(timeMs: number): void {
-    const context = { slot: this.#slot + 1, timeMs, version: this.version, live: true };
+    const context = {
+      slot: this.#slot + 1,
+      timeMs,
+      version: this.version,
+      live: true,
+      requestSnapshot: () => {},
+    };
     this.#machine.timeReset?.(this.timeMs, context);
     this.timeMs = timeMs;
     this.#execute([]);
@@ -188,6 +194,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
       commandUs: emptyHistogram,
       decideUs: emptyHistogram,
       appendUs: emptyHistogram,
+      logReadUs: emptyHistogram,
+      logReadBytes: emptyHistogram,
       executeUs: emptyHistogram,
       turnUs: emptyHistogram,
       turnDelayUs: emptyHistogram,
@@ -233,6 +241,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         timeMs: this.timeMs,
         version: this.version,
         live: true,
+        requestSnapshot: () => {},
         count: commands.length,
         bytes: Buffer.concat(commands),
         start: (i) => ends[i - 1] ?? 0,

@@ -164,6 +164,7 @@ test('a command whose result is not needed still executes, and returns an empty 
     timeMs: 5,
     version: 1,
     live: true,
+    requestSnapshot: () => {},
     count: 2,
     bytes: Buffer.concat([bytes, bytes]),
   };

@@ -178,6 +178,8 @@ export interface Alarm {
    * - `layers-differ`: `member` and this replica have different layers.
    * - `frame-too-large`: `member` needs a decided value that exceeds the `frameBytesMax` here.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
+   * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
+   * - `snapshot-space`: its snapshot store has no room for `alarmFreeSnapshots` more snapshots.
    */
   readonly kind:
     | 'diverged'
@@ -186,7 +188,9 @@ export interface Alarm {
     | 'time-ahead'
     | 'layers-differ'
     | 'frame-too-large'
-    | 'other-group';
+    | 'other-group'
+    | 'snapshot-large'
+    | 'snapshot-space';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;
@@ -270,6 +274,12 @@ export interface ReplicaMetrics {
   readonly decideUs: Distribution;
   /** Latency from a log append until it is durable. One append may hold many records. */
   readonly appendUs: Distribution;
+  /**
+   * The duration and size of each read from the log: for the replay at startup, for a peer that is
+   * catching up, or for a state machine that has fallen behind. The total is `count * mean`.
+   */
+  readonly logReadUs: Distribution;
+  readonly logReadBytes: Distribution;
   /** Time the state machine takes to execute one slot. Excludes log replay at startup. */
   readonly executeUs: Distribution;
   /** The duration of each turn (one pass of the protocol's loop) that includes a timer tick. */

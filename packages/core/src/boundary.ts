@@ -144,5 +144,5 @@ export type EngineStatus = Omit<
 
 export type EngineMetrics = Pick<
   ReplicaMetrics,
-  'appendUs' | 'decideUs' | 'turnDelayUs' | 'turnUs'
+  'appendUs' | 'decideUs' | 'logReadBytes' | 'logReadUs' | 'turnDelayUs' | 'turnUs'
 >;

@@ -45,7 +45,7 @@ export * from './ports/snapshot-store.ts';
 export * from './ports/state-machine.ts';
 export { resolveLogger } from './ports/stderr-logger.ts';
 export * from './ports/transport.ts';
-export { toInitialStateImage } from './application/image.ts';
+export { createEmptyImage, type ImageChanges, toInitialStateImage } from './application/image.ts';
 export { OfflineState } from './application/offline-state.ts';
 export { MultiPaxos } from './paxos/multi-paxos.ts';
 export type { PaxosSettings } from './paxos/settings.ts';

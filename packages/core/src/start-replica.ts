@@ -82,7 +82,7 @@ async function startInline<C, R>(
     await resources.close();
   };
   try {
-    const { log, recovered, skipPlan } = resources;
+    const { recovered, skipPlan } = resources;
     const runId = context.random.nextInt(2 ** 47); // Identifies this start of the replica.
     const instrumentation = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
@@ -106,6 +106,7 @@ async function startInline<C, R>(
       ...application.layerServices,
       group: recovered.membership?.group,
       initialState: recovered.membership?.initialState,
+      membership: recovered.membership,
       setInitialState: (initialState) => engine.bootstrapper.setInitialState(initialState),
       setMembership: (membership) => engine.bootstrapper.setSnapshotMembership(membership),
       sendToEngine: (channel, response) => engine.handleLayerResponse(channel, response),
@@ -115,6 +116,7 @@ async function startInline<C, R>(
     const source = applicationLayers.isEmpty ? undefined : applicationLayers;
     const { progress } = application;
     const { restored } = recovered;
+    const log = instrumentation.metrics.measureReads(resources.log);
     const slot = await restoreStateMachine(log, restored, stateMachine, progress, source, skipPlan);
     engine.onStateRestored(slot);
     startEngine(engine, context, resources, runId);

@@ -83,6 +83,7 @@ function executeSlot(machine: StateMachine, slot: number, ...commands: Uint8Arra
       timeMs: 5,
       version: 1,
       live: true,
+      requestSnapshot: () => {},
       count: commands.length,
       bytes: Buffer.concat(commands),
       start: (i) => ends[i - 1] ?? 0,

@@ -1,5 +1,11 @@
 /** End-to-end tests of `Replica.metrics` and of slow-operation warnings. */
-import { type Distribution, type Logger, type ReplicaMetrics, silentLogger } from '@rsl/core';
+import {
+  type Distribution,
+  type Logger,
+  type Replica,
+  type ReplicaMetrics,
+  silentLogger,
+} from '@rsl/core';
 import { DigestMachine } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { bytesOf, clock, Cluster, proposeAll, until } from './cluster.ts';
@@ -68,4 +74,60 @@ test('logs a warning with the slot when the state machine is slow', async () => 
   );
   expect(counters['slowExecutes']).toBeGreaterThan(0);
   expect(slot).toBeGreaterThan(0);
+});
+
+test('measures the reads from the log: the replay at startup, and those for a peer', async () => {
+  cluster = await new Cluster({ limits: { cacheBytesMax: 1 } }).bootstrap();
+  const [leader, { id }] = [await cluster.leader(), await cluster.follower()];
+  const bytesReadBy = (replica: Replica): number => {
+    const { count, mean } = replica.metrics().logReadBytes;
+    return count * mean;
+  };
+  await cluster.replica(id).propose(new Uint8Array(5_000));
+  await cluster.stop(id);
+  for (let i = 0; i < 3; i += 1) await leader.propose(new Uint8Array(20_000));
+  const peers = [...cluster.replicas.values()];
+  expect(peers.map(bytesReadBy)).toEqual([0, 0]);
+
+  const restarted = await cluster.start(id);
+  await until('the reads for the peer', () => peers.some((peer) => bytesReadBy(peer) >= 59_000));
+  const server = peers.find((peer) => bytesReadBy(peer) > 0) as Replica;
+  const { logReadBytes, logReadUs } = server.metrics({ reset: true });
+  expect(logReadUs.count).toBe(logReadBytes.count);
+  expect(server.metrics().logReadUs.count).toBe(0);
+
+  await restarted.barrier('linearizable');
+  await cluster.stop(id);
+  const replayed = await cluster.start(id);
+  await until('the reads of the replay', () => bytesReadBy(replayed) >= 4_900);
+});
+
+test('warns once about commands that are close to their size limit', async () => {
+  const warnings: object[] = [];
+  const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
+  cluster = await new Cluster({ logger, limits: { commandBytesMax: 1_000 } }).bootstrap();
+  const leader = await cluster.leader();
+  for (const bytes of [799, 800, 1_000]) await leader.propose(new Uint8Array(bytes));
+  expect(warnings).toMatchObject([{ large: 'command', bytes: 800, bytesMax: 1_000 }]);
+  expect(leader.status().counters['largeCommands']).toBe(2);
+});
+
+test('warns about a frame that is close to its size limit', async () => {
+  const warnings: object[] = [];
+  const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
+  // A value near the frame limit is left in the log when the limits are lowered.
+  const limits = {
+    cacheBytesMax: 1,
+    commandBytesMax: 400_000,
+    batchBytesMax: 1_000,
+    replyValueBytesMax: 1_000,
+  };
+  cluster = await new Cluster({ logger, limits }).bootstrap();
+  const [leader, { id }] = [await cluster.leader(), await cluster.follower()];
+  await cluster.stop(id);
+  await leader.propose(new Uint8Array(200_000));
+  Object.assign(limits, { commandBytesMax: 1_000, frameBytesMax: 220_000 });
+  await cluster.start(id);
+  await until('the warning', () => warnings.some((fields) => 'large' in fields));
+  expect(warnings).toContainEqual(expect.objectContaining({ large: 'frame', bytesMax: 220_000 }));
 });

@@ -57,6 +57,14 @@ export interface NodeSnapshotOptions extends Omit<SnapshotsOptions, 'store'> {
   readonly store?: FileSnapshotsOptions | Factory<SnapshotStore>;
 }
 
+/** Where diagnostic reports are written, and how many are retained. */
+export interface ReportOptions {
+  /** Created when the first report is written. Defaults to `dataDir/reports`. */
+  readonly directory?: string;
+  /** How many reports of this node are retained: 1 to 1,000, default 5. The oldest is deleted. */
+  readonly keep?: number;
+}
+
 /** Options for `startNode`. Most programs need only the first four. */
 export interface NodeOptions<M extends NodeMachine = NodeMachine> extends SharedReplicaOptions {
   /** The result of `defineMachine`, or a byte-level `StateMachine` that no other replica uses. */
@@ -107,6 +115,11 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * are reduced so that it does not fill up. The result of `snapshots()` is used as it is.
    */
   readonly snapshots?: NodeSnapshotOptions | Snapshots;
+  /**
+   * A node that fails writes a JSON file with the error, its status and the state of the process,
+   * but without environment variables, arguments, keys or application data. `false` turns this off.
+   */
+  readonly reports?: ReportOptions | false;
 }
 
 /**
@@ -141,7 +154,7 @@ export interface RslNode<M extends NodeMachine = NodeMachine> extends EventEmitt
   readonly queries: QueriesOf<M>;
   /** Lists and changes the members of the group. */
   readonly members: Members;
-  /** Saves, lists and reads the snapshots of this node. */
+  /** Saves, fetches, lists and reads the snapshots of this node. */
   readonly snapshots: Snapshots;
   /** The listener for remote clients. Undefined if this node serves none. */
   readonly clients: ClientServer | undefined;

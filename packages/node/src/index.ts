@@ -7,6 +7,13 @@
 export type { MemberAddress, MemberAddresses } from './addresses.ts';
 export type * from './api.ts';
 export { type ConnectOptions, connect, type RslClient } from './connect.ts';
+export {
+  type BackupSource,
+  createSnapshot,
+  type NewNode,
+  restoreBackup,
+  rewriteSnapshot,
+} from './initial-state.ts';
 export type {
   AddOptions,
   Members,

@@ -45,6 +45,7 @@ const optionNames: OptionNames<NodeOptions> = {
   transport: true,
   clients: true,
   snapshots: true,
+  reports: true,
   ...sharedOptionNames,
 };
 

@@ -4,6 +4,7 @@ import { type Invocation, type Logger, RslError, type StateMachine, startReplica
 import { type ClientServer, serveClients } from '@rsl/core/client';
 import { resolveLogger } from '@rsl/core/protocol';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
+import { FailureReporter } from './failure-report.ts';
 import { GroupFinder } from './group-finder.ts';
 import { logMembershipProblems } from './membership-warnings.ts';
 import { type Network, resolveNetwork } from './network.ts';
@@ -29,6 +30,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const { log, snapshots } = resolveStorage(options);
   const network = resolveNetwork(options, own);
   const { instance, stateMachine } = resolveMachine(options, logger);
+  const reporter = new FailureReporter(options, group, logger);
   let onRetired = (): void => {};
   const retired = new Promise<void>((resolve) => {
     onRetired = resolve;
@@ -43,7 +45,11 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
     transport: network.transport,
     layers: [snapshots, changes],
     peers: members.filter((member) => member !== own),
+  }).catch((error: unknown) => {
+    reporter.write(error);
+    throw error;
   });
+  reporter.watch(replica);
   // Subscribe before the next await, so that no event of the replica is missed.
   const node = new RunningNode({ replica, instance, snapshots, configChange: changes });
   const finder = new GroupFinder(replica, { members, bootstrap, logger });

@@ -26,10 +26,10 @@ export class TestGroup {
   readonly #ports: readonly number[];
   readonly #nodes = new Map<number, BankNode>();
 
-  /** Reserves addresses for the IDs 1 to 6. */
-  static async create(): Promise<TestGroup> {
+  /** Reserves addresses for the IDs 1 to `size`. */
+  static async create(size = 6): Promise<TestGroup> {
     const ports: number[] = [];
-    while (ports.length < 6) ports.push(await freePort());
+    while (ports.length < size) ports.push(await freePort());
     return new TestGroup(ports);
   }
 

@@ -73,6 +73,13 @@ export type SnapshotMessage =
   | { readonly kind: 'done'; readonly digest: string }
   | DigestsMessage;
 
+/** How a fetch on demand ended. `none`: no peer has a newer snapshot. */
+export type FetchOutcome =
+  | { readonly kind: 'copied'; readonly meta: SnapshotMeta }
+  | { readonly kind: 'none' }
+  | { readonly kind: 'no-source' }
+  | { readonly kind: 'failed'; readonly code: string };
+
 /** From the protocol to `SnapshotService`. To "copy" is to download a peer's snapshot. */
 export type SnapshotRequest =
   /**
@@ -117,6 +124,8 @@ export type SnapshotRequest =
   | { readonly kind: 'divergence-ended' }
   /** Logs a warning: for `giveUpMs`, no peer has served a snapshot that covers `neededSlot`. */
   | { readonly kind: 'no-source'; readonly neededSlot: Slot }
+  /** Ends the fetch that `fetch-requested` began. No response. */
+  | { readonly kind: 'fetch-ended'; readonly outcome: FetchOutcome }
   /** Replaces the state with this snapshot. Response: `installed` or `install-failed`. */
   | { readonly kind: 'install'; readonly meta: SnapshotMeta };
 
@@ -134,6 +143,8 @@ export type SnapshotResponse =
    * the amount replayed since the previous report. The last 1 MiB or less may go unreported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
+  /** The user has called `fetchNow`. Answered by a `fetch-ended` request. */
+  | { readonly kind: 'fetch-requested' }
   /** The digest for `slot` is being computed. 0 if the computation ended without a result. */
   | { readonly kind: 'hashing'; readonly slot: Slot }
   /** The digest of this replica's state, at a slot where members compare their states. */

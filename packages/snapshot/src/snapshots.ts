@@ -42,6 +42,13 @@ export interface Snapshots extends Layer {
    * RSL_STORAGE_FULL or RSL_STORAGE_FAILED if the save fails. A failed save is not fatal.
    */
   saveNow(): Promise<SavedSnapshot>;
+  /**
+   * Downloads a member's snapshot that is newer than any here, and resolves once it is durable, or
+   * with undefined if no connected member has one. The snapshot is stored but not loaded. Calls
+   * that overlap share one download. Rejects with RSL_UNREACHABLE after `giveUpMs` without
+   * progress, with RSL_SNAPSHOT_CORRUPT if the copy is bad, or like `saveNow`.
+   */
+  fetchNow(): Promise<SavedSnapshot | undefined>;
   /** Pauses automatic saves, and aborts any automatic save in progress. */
   pauseSaving(): void;
   /** Resumes automatic saves. A save that is due starts immediately. */
@@ -120,6 +127,10 @@ class SnapshotsImpl implements Snapshots {
 
   async saveNow(): Promise<SavedSnapshot> {
     return this.#runningService.saveNow();
+  }
+
+  async fetchNow(): Promise<SavedSnapshot | undefined> {
+    return this.#runningService.fetchNow();
   }
 
   async open(meta: SnapshotMeta): Promise<SnapshotReader> {

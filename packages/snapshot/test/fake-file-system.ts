@@ -36,6 +36,10 @@ export class FakeFileSystem implements FileSystem {
     this.#durableNames = new Map(contents);
   }
 
+  async freeSpace(): Promise<number> {
+    return Math.max(0, this.bytesFree);
+  }
+
   bytesOf(file: string): Uint8Array {
     return this.#names.get(file)?.bytes ?? new Uint8Array(0);
   }

@@ -34,6 +34,7 @@ async function setUp(options: Options = {}) {
       setMembership: noop,
       sendToEngine: noop,
       fail: noop,
+      setAlarms: noop,
       setDivergence: noop,
       setDivergedPeers: noop,
       divergence: () => undefined,

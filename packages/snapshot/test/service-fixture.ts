@@ -123,6 +123,7 @@ export class ServiceFixture<M extends StateMachine> {
       setMembership: () => {},
       sendToEngine: (response: object) => void this.responses.push(response as SnapshotResponse),
       fail: (error: Error) => void this.failures.push(error),
+      setAlarms: () => {},
       setDivergence: () => {},
       setDivergedPeers: () => {},
       divergence: () => this.divergence,

@@ -31,6 +31,7 @@ import { recoveryMutants } from './recovery.ts';
 import { lostTailMutants } from './lost-tail.ts';
 import { machineMutants } from './machine.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
+import { requestedSnapshotMutants } from './requested-snapshots.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverCommandMutants } from './server-commands.ts';
 import { serverStateMutants } from './server-state.ts';
@@ -81,6 +82,7 @@ export const mutants: readonly Mutant[] = [
   ...simulatedMutants,
   ...machineSimulationMutants,
   ...snapshotIoMutants,
+  ...requestedSnapshotMutants,
   ...transportMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,

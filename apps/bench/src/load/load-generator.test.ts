@@ -54,7 +54,13 @@ test('the state depends on every command and on their order', async () => {
     const bytes = new Uint8Array(new Uint32Array(commandIds).buffer);
     const offsets = { start: (i: number) => 4 * i, end: (i: number) => 4 * i + 4 };
     const slotContext = { slot: 1, timeMs: 0, version: 1, live: true, session: () => undefined };
-    const batch = { ...slotContext, ...offsets, bytes, count: commandIds.length };
+    const batch = {
+      ...slotContext,
+      ...offsets,
+      bytes,
+      count: commandIds.length,
+      requestSnapshot: () => {},
+    };
     machine.execute(batch, { isWanted: () => true, push: () => {}, recordError: () => {} });
     return Buffer.concat(machine.save());
   };

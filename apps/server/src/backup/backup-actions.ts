@@ -19,12 +19,13 @@ export const backupActions: BackupActions = {
     await snapshotActions.copySnapshot({ client, to });
   },
 
-  async restore({ backup, data, group }) {
+  async restore({ backup, data, group, slot }) {
     if (!(await isEmptyDirectory(data))) {
       throw new InvalidOptionError('data', `${data} is not empty; restore into an empty directory`);
     }
     const to = join(data, 'snapshots');
-    const { bytes, initialState, location } = await restoreBackup({ backup, to, group });
+    const target = { to, group, ...(slot === undefined ? {} : { slot }) };
+    const { bytes, initialState, location } = await restoreBackup({ backup, ...target });
     printJson({ ...initialState, bytes, location });
   },
 

@@ -19,6 +19,8 @@ export interface RestoreOptions {
   readonly backup: string;
   readonly data: string;
   readonly group: string;
+  /** The slot after which the new group continues. Defaults to the slot of the backup. */
+  readonly slot?: number;
 }
 
 export interface ReplayOptions {
@@ -51,6 +53,7 @@ export function addBackupCommands(root: Command, actions: BackupActions): void {
     .argument('<backup>', 'a snapshot file, or a directory whose newest snapshot is used')
     .requiredOption('--data <directory>', 'new or empty data directory for the new replica')
     .option('--group <name>', 'name of the new group', parseGroupName, 'default')
+    .option('--slot <slot>', 'continue after this slot instead of that of the backup', parseSlot)
     .action((backup: string, options: Omit<RestoreOptions, 'backup'>) =>
       actions.restore({ backup, ...options }),
     );

@@ -12,8 +12,8 @@ export function logNodeEvents(node: RslNode<StateMachine>, logger: Logger): void
   node.on('recovered', ({ ballot }) => {
     logger.info({ event: 'recovered', ballot }, 'executed all slots from previous leaders');
   });
-  node.on('following', ({ leader }) => {
-    logger.info({ event: 'following', leader }, 'became follower');
+  node.on('following', ({ cookie, leader }) => {
+    logger.info({ event: 'following', leader, cookie }, 'became follower');
   });
   node.on('configuration', ({ membership }) => {
     const { number, group } = membership;

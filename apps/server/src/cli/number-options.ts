@@ -113,6 +113,13 @@ export const numberOptions = {
     defaultValue: defaultSaveOptions.keep,
     description: 'number of snapshots to retain',
   },
+  snapshotAlarmBytes: {
+    flags: '--snapshot-alarm-bytes <n>',
+    min: 0,
+    max: Number.MAX_SAFE_INTEGER,
+    defaultValue: defaultSaveOptions.alarmBytes,
+    description: 'raise an alarm while the newest snapshot is larger (0 disables this)',
+  },
   snapshotBytesPerSecond: {
     flags: '--snapshot-bytes-per-second <n>',
     min: 0,

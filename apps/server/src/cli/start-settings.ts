@@ -63,6 +63,7 @@ export interface StartSettings {
   readonly snapshotEveryBytes: number;
   readonly snapshotEveryMs: number;
   readonly snapshotKeep: number;
+  readonly snapshotAlarmBytes: number;
   readonly snapshotBytesPerSecond: number;
   readonly retainSlots: number;
   readonly retainBytes: number;

@@ -43,6 +43,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
     await node.close();
     throw error;
   });
+  node.setLeaderCookie(server.address); // Every member then shows where the leader serves clients.
   const stop = installShutdown(node, server, stopped, logger);
   node.once('retired', () => {
     server.drain(drainMs);
@@ -102,6 +103,7 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
   retainBytes: settings.retainBytes,
   retainSlots: settings.retainSlots,
   keep: settings.snapshotKeep,
+  alarmBytes: settings.snapshotAlarmBytes,
   followersOnly: settings.snapshotFollowersOnly,
   bytesPerSecondMax: settings.snapshotBytesPerSecond,
 });

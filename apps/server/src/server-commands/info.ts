@@ -1,5 +1,5 @@
 /** The commands that report server state: INFO, ROLE, RSL.STATUS and RSL.METRICS. */
-import type { Alarm, ReplicaStatus } from '@rsl/core';
+import type { Alarm, MemberStatus, ReplicaStatus } from '@rsl/core';
 import { formatReplicaAddress } from '../members/member-list.ts';
 import type { MembersState } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -124,6 +124,7 @@ const sections: Readonly<
     rsl_store: status.store,
     rsl_state: status.state,
     rsl_leader: status.leader ?? 'none',
+    rsl_leader_cookie: JSON.stringify(status.leaderCookie ?? ''),
     rsl_configuration: status.configuration,
     rsl_first_slot: status.firstSlot,
     rsl_executed_through: status.executedThrough,
@@ -143,6 +144,7 @@ const sections: Readonly<
           `application_version=${member.applicationVersion ?? 'unknown'}`,
       ]),
     ),
+    ...Object.fromEntries(status.members.flatMap(healthInfoField)),
   }),
   Members: ({ members }): InfoFields =>
     members === undefined ? {} : membersInfoFields(members.state),
@@ -151,6 +153,25 @@ const sections: Readonly<
     return size === 0 ? {} : { db0: `keys=${size},expires=${expiries.size},avg_ttl=0` };
   },
 };
+
+/** Only the leader knows the health of the members. -1 stands for never or unknown. */
+function healthInfoField({ health, id }: MemberStatus): [string, string][] {
+  if (health === undefined) return [];
+  const fields = {
+    connection_failures: health.connectionFailures,
+    last_failure_ms: health.lastFailureAgeMs,
+    queued_bytes: health.queuedBytes,
+    slots_outstanding: health.slotsOutstanding,
+    last_send_slot: health.lastSend?.slot,
+    last_send_ms: health.lastSend?.ageMs,
+    last_vote_slot: health.lastVote?.slot,
+    last_vote_ms: health.lastVote?.ageMs,
+    executed_through: health.executedThrough,
+    vote_payload: health.votePayload,
+  };
+  const pairs = Object.entries(fields).map(([name, value]) => `${name}=${value ?? -1}`);
+  return [[`rsl_health_${id}`, pairs.join(',')]];
+}
 
 /** The message comes last in each line, because it may contain commas. */
 function alarmInfoFields(alarms: readonly Alarm[]): InfoFields {

@@ -67,7 +67,8 @@ export const asyncSnapshotCommands: readonly AsyncCommand[] = [
     kind: 'async',
     name: 'rsl.snapshot',
     arity: -2,
-    summary: 'Runs SAVE, LIST, PAUSE, RESUME or READ <digest> <offset> <bytes> on snapshots.',
+    summary:
+      'Runs SAVE, FETCH, LIST, PAUSE, RESUME or READ <digest> <offset> <bytes> on snapshots.',
     async run(server, args) {
       const name = args.text(0).toUpperCase();
       const [argCount, run] = subcommands[name] ?? [];
@@ -93,6 +94,7 @@ type Subcommand = (
 
 const subcommands: Readonly<Record<string, readonly [args: number, run: Subcommand]>> = {
   SAVE: [0, async (admin) => jsonReply(await admin.save())],
+  FETCH: [0, async (admin) => jsonReply((await admin.fetch()) ?? { meta: null })],
   LIST: [0, (admin) => jsonReply(admin.list)],
   PAUSE: [
     0,

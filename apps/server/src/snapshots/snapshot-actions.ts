@@ -17,6 +17,14 @@ export const snapshotActions: SnapshotActions = {
     const { meta, location } = JSON.parse(reply.toString()) as SavedSnapshot;
     printJson({ ...summarize(meta), location });
   },
+  async fetchSnapshot(client) {
+    const reply = await withAdminClient(client, (server) =>
+      server.requestWithoutTimeout('RSL.SNAPSHOT', 'FETCH'),
+    );
+    const fetched = JSON.parse(reply.toString()) as SavedSnapshot | { readonly meta: null };
+    if (fetched.meta === null) printToStderr('no connected member has a newer snapshot');
+    else printJson({ ...summarize(fetched.meta), location: fetched.location });
+  },
   async listSnapshots(client) {
     for (const meta of await withAdminClient(client, fetchSnapshots)) printJson(summarize(meta));
   },

@@ -56,6 +56,11 @@ export class SnapshotAdmin {
     return this.#attachedSnapshots.saveNow();
   }
 
+  /** Resolves with undefined if no connected member has a newer snapshot. */
+  async fetch(): Promise<SavedSnapshot | undefined> {
+    return this.#attachedSnapshots.fetchNow();
+  }
+
   pause(): void {
     this.#attachedSnapshots.pauseSaving();
     this.#isPaused = true;

@@ -1,4 +1,4 @@
-/** Defines the `snapshot save`, `list`, `pause`, `resume` and `copy` subcommands. */
+/** Defines the `snapshot save`, `fetch`, `list`, `pause`, `resume` and `copy` subcommands. */
 import type { HostPort } from '@rsl/transport-tcp';
 import type { Command } from 'commander';
 import { clientOption } from '../cli-common/option-parsers.ts';
@@ -11,6 +11,7 @@ export interface SnapshotCopyOptions {
 
 export interface SnapshotActions {
   saveSnapshot(this: void, client: HostPort): Promise<void>;
+  fetchSnapshot(this: void, client: HostPort): Promise<void>;
   listSnapshots(this: void, client: HostPort): Promise<void>;
   pauseSnapshots(this: void, client: HostPort): Promise<void>;
   resumeSnapshots(this: void, client: HostPort): Promise<void>;
@@ -25,6 +26,7 @@ export function addSnapshotCommands(root: Command, actions: SnapshotActions): vo
     snapshot.command(name).description(description).addOption(clientOption());
   for (const [name, action, description] of [
     ['save', actions.saveSnapshot, 'Saves a snapshot and prints its location once it is durable.'],
+    ['fetch', actions.fetchSnapshot, 'Downloads a newer snapshot from another member, if any.'],
     ['list', actions.listSnapshots, 'Lists the snapshots of the server, newest first.'],
     ['pause', actions.pauseSnapshots, 'Pauses automatic snapshots until `resume` or a restart.'],
     ['resume', actions.resumeSnapshots, 'Resumes automatic snapshots after `pause`.'],

@@ -1,4 +1,5 @@
 /** A layer (protocol plug-in) has an engine side and an application side. This runs the latter. */
+import type { Alarm } from '../api.ts';
 import { DivergedError, type RslError } from '../errors/errors.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
@@ -14,7 +15,11 @@ import type { OpenContext } from '../ports/factory.ts';
 import type { SnapshotSource } from './restore.ts';
 
 export interface ApplicationLayersOptions
-  extends Omit<ApplicationLayerContext, 'sendToEngine' | 'setDivergedPeers' | 'setDivergence'> {
+  extends Omit<
+    ApplicationLayerContext,
+    'sendToEngine' | 'setAlarms' | 'setDivergedPeers' | 'setDivergence'
+  > {
+  setAlarms(alarms: readonly Alarm[], channel: number): void;
   setDivergedPeers(error: DivergedError | undefined, channel: number): void;
   setDivergence(error: DivergedError | undefined, channel: number): void;
   sendToEngine(channel: number, response: LayerResponse): void;
@@ -62,6 +67,8 @@ export class ApplicationLayers implements SnapshotSource {
         state: options.state,
         group: options.group,
         initialState: options.initialState,
+        membership: options.membership,
+        setAlarms: (alarms) => options.setAlarms(alarms, channel),
         setInitialState: (initialState) => options.setInitialState(initialState),
         setMembership: (membership) => options.setMembership(membership),
         sendToEngine: (response) => options.sendToEngine(channel, response),

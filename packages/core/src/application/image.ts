@@ -16,6 +16,7 @@ import type { Checksums } from '../codec/checksum-history.ts';
 import {
   applicationVersionMax,
   type GroupSettings,
+  initialGroupSettings,
   readGroupSettings,
   versionProblemOf,
   writeGroupSettings,
@@ -24,7 +25,7 @@ import { FrameError, IncompatibleError } from '../errors/errors.ts';
 import { type Ballot, zeroBallot } from '../paxos/ballot.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { decodeSessions, writeSessions } from '../sessions/session-table-codec.ts';
-import type { SessionTable } from '../sessions/session-table.ts';
+import { SessionTable } from '../sessions/session-table.ts';
 
 /** The replicated state that is outside the state machine. */
 export interface ImageHeader {
@@ -130,18 +131,48 @@ export class ImageReader {
   }
 }
 
+/** Returns an image with an empty body, no sessions, and the given application version. */
+export const createEmptyImage = (
+  slot: Slot,
+  timeMs: number,
+  applicationVersion: number,
+): Uint8Array =>
+  encodeImageHeader({
+    slot,
+    timeMs,
+    highestBatchBallot: zeroBallot,
+    sessions: new SessionTable(),
+    settings: { ...initialGroupSettings, applicationVersion },
+    checksums: { values: 0, outcomes: 0 },
+  });
+
+/** What `toInitialStateImage` changes in addition to the ballot. */
+export interface ImageChanges {
+  readonly slot?: Slot | undefined;
+  /** Returns the new body, given the old one and the application version that it was saved in. */
+  readonly body?:
+    | ((chunks: AsyncIterable<Uint8Array>, version: number) => AsyncIterable<Uint8Array>)
+    | undefined;
+}
+
 /**
- * Converts a snapshot image so that a new group can be bootstrapped from it. Only the header's
- * `highestBatchBallot` changes: it is reset, because a new group's ballots start from zero. The
+ * Converts a snapshot image so that a new group can be bootstrapped from it. The header's
+ * `highestBatchBallot` is reset, because a new group's ballots start from zero. The
  * same input always gives the same output. Throws FrameError if the input is not a valid image.
  */
 export async function* toInitialStateImage(
   chunks: AsyncIterable<Uint8Array>,
+  { body = (old) => old, slot }: ImageChanges = {},
 ): AsyncGenerator<Uint8Array, undefined, undefined> {
   const image = new ImageReader(chunks);
   try {
-    yield encodeImageHeader({ ...(await image.readHeader()), highestBatchBallot: zeroBallot });
-    yield* image.readBody();
+    const header = await image.readHeader();
+    yield encodeImageHeader({
+      ...header,
+      slot: slot ?? header.slot,
+      highestBatchBallot: zeroBallot,
+    });
+    yield* body(image.readBody(), header.settings.applicationVersion);
   } finally {
     await image.close();
   }

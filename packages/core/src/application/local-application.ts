@@ -75,6 +75,8 @@ export class LocalApplication implements Application, ProposalSink {
   readonly #divergences = new Map<number, RslError>();
   /** The members that a layer found to differ from a quorum, by the layer's channel. */
   readonly #divergedPeers = new Map<number, DivergedError>();
+  /** The other alarms of each layer, by its channel. */
+  readonly #layerAlarms = new Map<number, readonly Alarm[]>();
   readonly #counts = { commandExceptions: 0, divergences: 0 };
   #exceptionLoggedAtMs = -Infinity;
   /** Set once the replica has stopped. `failure` is undefined after a normal close. */
@@ -93,6 +95,7 @@ export class LocalApplication implements Application, ProposalSink {
       limits,
       versionOf: createVersionReader(stateMachine),
       awaitsGroupLimit: true,
+      onSize: (bytes, bytesMax) => metrics.checkSize('command', bytes, bytesMax),
     });
     this.#barriers = new ReadBarriers(limits);
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);
@@ -220,19 +223,24 @@ export class LocalApplication implements Application, ProposalSink {
     const peerAlarms = [...this.#divergedPeers.values()].flatMap(({ message, others }) =>
       others.map((peer): Alarm => ({ kind: 'diverged', member: peer, message })),
     );
-    if (error === undefined) return peerAlarms;
-    return [{ kind: 'diverged', member, message: error.message }, ...peerAlarms];
+    const others = [...peerAlarms, ...[...this.#layerAlarms.values()].flat()];
+    if (error === undefined) return others;
+    return [{ kind: 'diverged', member, message: error.message }, ...others];
   }
 
   /** The part of a layer's context that does not involve the engine. */
   get layerServices(): Pick<
     ApplicationLayersOptions,
-    'divergence' | 'setDivergedPeers' | 'setDivergence' | 'state'
+    'divergence' | 'setAlarms' | 'setDivergedPeers' | 'setDivergence' | 'state'
   > {
     return {
       state: this.state,
       divergence: () => this.#divergences.values().next().value,
       setDivergence: (error, channel) => this.#setLayerDivergence(error, channel),
+      setAlarms: (alarms, channel) => {
+        this.#layerAlarms.set(channel, alarms);
+        this.#reportAlarms();
+      },
       setDivergedPeers: (error, channel) => {
         if (error === undefined) this.#divergedPeers.delete(channel);
         else this.#divergedPeers.set(channel, error);

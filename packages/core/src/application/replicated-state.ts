@@ -43,6 +43,10 @@ export class LocalReplicatedState implements ReplicatedState {
     return !this.isLoading && !this.#runner.isMachineAhead;
   }
 
+  get isSnapshotRequested(): boolean {
+    return this.#runner.isSnapshotRequested;
+  }
+
   /** True if other replicas would save the same bytes. False while a session lacks a result. */
   get isComparable(): boolean {
     return this.#runner.sessions.hasAllResults;

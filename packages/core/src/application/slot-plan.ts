@@ -65,6 +65,11 @@ export class SlotPlan implements Batch {
   /** True if this slot holds a `reset-time` command. */
   resetsTime = false;
   live = false; // False while the log is replayed at startup.
+  /** The last slot in which the state machine called `requestSnapshot`. */
+  snapshotRequestedAt: Slot | undefined;
+  readonly requestSnapshot = (): void => {
+    this.snapshotRequestedAt = this.slot;
+  };
 
   constructor(reader: BatchReader, sessions: SessionTable) {
     this.#reader = reader;

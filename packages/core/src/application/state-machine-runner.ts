@@ -120,6 +120,10 @@ export class StateMachineRunner {
     this.#replayThrough = replayThrough;
   }
 
+  get isSnapshotRequested(): boolean {
+    return this.#plan.snapshotRequestedAt === this.executedThrough;
+  }
+
   get isAwaitingSnapshot(): boolean {
     return this.#isAwaitingSnapshot;
   }
@@ -272,8 +276,8 @@ export class StateMachineRunner {
 
   /** A copy that the state machine may keep. */
   get #context(): SlotContext {
-    const { live, slot, timeMs, version } = this.#plan;
-    return { slot, timeMs, version, live };
+    const { live, requestSnapshot, slot, timeMs, version } = this.#plan;
+    return { slot, timeMs, version, live, requestSnapshot };
   }
 
   #executeBatch(slot: Slot): void {

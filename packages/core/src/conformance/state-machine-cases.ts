@@ -56,6 +56,7 @@ function batchOf(
     timeMs,
     version: versionOf(machine),
     live: true,
+    requestSnapshot: () => {},
     count: commands.length,
     bytes,
     start: (i) => ends[i - 1] ?? 0,

@@ -6,7 +6,7 @@ import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { EngineContext } from './engine-context.ts';
 
-type CatchUpContext = Pick<EngineContext, 'counters' | 'deliver' | 'log' | 'logger'>;
+type CatchUpContext = Pick<EngineContext, 'counters' | 'deliver' | 'log' | 'logger' | 'metrics'>;
 type ServeEffect = Extract<Effect, { kind: 'serve' }>;
 
 export class CatchUpServer {
@@ -23,7 +23,8 @@ export class CatchUpServer {
     if (this.#replicasBeingServed.has(to)) return;
     this.#replicasBeingServed.add(to);
     const context = this.#context;
-    context.log.read(fromSlot, through, bytesMax).then(
+    const log = context.metrics.measureReads(context.log);
+    log.read(fromSlot, through, bytesMax).then(
       (stored) => {
         this.#replicasBeingServed.delete(to);
         const values = stored.map(({ value }) => value);

@@ -20,7 +20,7 @@ export const errorCodes = {
   RSL_UNREACHABLE: {
     class: 'UnreachableError',
     outcome: 'not-executed',
-    meaning: 'A client reached no replica of its group before the timeout.',
+    meaning: 'A client reached no replica in time, or no member served `fetchNow`.',
     action: 'The message says what each address answered. Check the addresses and the replicas.',
   },
   RSL_CLIENT_REFUSED: {

@@ -6,12 +6,22 @@ import type { CommandContext, MachineContext } from './definition.ts';
 
 /** All properties are ordinary ones, so that a handler can spread or destructure its context. */
 export function createCommandContext(
-  { live, slot, timeMs, version }: SlotContext,
+  { live, requestSnapshot, slot, timeMs, version }: SlotContext,
   offset: number,
   session: SessionId | undefined,
 ): CommandContext {
   const random = lazyRandom(slot, offset, timeMs);
-  return { now: new Date(timeMs), timeMs, random, slot, version, live, offset, session };
+  return {
+    now: new Date(timeMs),
+    timeMs,
+    random,
+    slot,
+    version,
+    live,
+    requestSnapshot,
+    offset,
+    session,
+  };
 }
 
 /**
@@ -25,12 +35,12 @@ export type HookName = keyof typeof hookStreams;
 
 /** `index` tells apart the calls of one hook in one slot. */
 export function createHookContext(
-  { live, slot, timeMs, version }: SlotContext,
+  { live, requestSnapshot, slot, timeMs, version }: SlotContext,
   hook: HookName,
   index: number,
 ): MachineContext {
   const random = lazyRandom(slot, -(hookStreams[hook] + streamsPerIndex * index), timeMs);
-  return { now: new Date(timeMs), timeMs, random, slot, version, live };
+  return { now: new Date(timeMs), timeMs, random, slot, version, live, requestSnapshot };
 }
 
 /** `stream` is the offset of a command, or negative for a hook. */

@@ -18,6 +18,8 @@ export interface MachineContext {
   readonly version: number;
   /** False while the log is replayed at startup. The state and results must not depend on it. */
   readonly live: boolean;
+  /** Makes every replica save a snapshot of the state at the end of this slot. */
+  readonly requestSnapshot: () => void;
 }
 
 /** The third argument of a command's handler. */

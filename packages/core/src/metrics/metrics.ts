@@ -6,10 +6,11 @@
 import type { ReplicaMetrics } from '../api.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
+import type { LogStore } from '../ports/log-store.ts';
 import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { Histogram } from './histogram.ts';
-import type { SlowWarnings } from './slow-warnings.ts';
+import type { SizeKind, SlowWarnings } from './slow-warnings.ts';
 
 /** The latency of one command in this many is measured. */
 export const commandsPerSample = 64;
@@ -23,6 +24,8 @@ export class Metrics {
   readonly #commandUs = new Histogram();
   readonly #decideUs = new Histogram();
   readonly #appendUs = new Histogram();
+  readonly #logReadUs = new Histogram();
+  readonly #logReadBytes = new Histogram();
   readonly #executeUs = new Histogram();
   readonly #turnUs = new Histogram();
   readonly #turnDelayUs = new Histogram();
@@ -94,6 +97,29 @@ export class Metrics {
     this.#warnings.checkAppend(nowMs - startedMs, bytes);
   }
 
+  /** Returns a view of `log` that records the duration and size of each read that succeeds. */
+  measureReads(log: Pick<LogStore, 'read'>): Pick<LogStore, 'read'> {
+    return {
+      read: (from, through, bytesMax) => {
+        const startedMs = this.#clock.nowMs();
+        const reading = log.read(from, through, bytesMax);
+        reading.then(
+          (stored) => {
+            this.#logReadUs.record(1_000 * (this.#clock.nowMs() - startedMs));
+            this.#logReadBytes.record(stored.reduce((sum, s) => sum + s.value.bytes.length, 0));
+          },
+          () => {}, // The caller handles the failure.
+        );
+        return reading;
+      },
+    };
+  }
+
+  /** Warns if a command or frame is close to the limit at which it would be refused. */
+  checkSize(kind: SizeKind, bytes: number, bytesMax: number): void {
+    this.#warnings.checkSize(kind, bytes, bytesMax);
+  }
+
   onExecuted(slot: Slot, startedMs: number, commands: number, bytes: number): void {
     const ms = this.#clock.nowMs() - startedMs;
     this.#executeUs.record(1_000 * ms);
@@ -137,6 +163,8 @@ export class Metrics {
       commandUs: this.#commandUs,
       decideUs: this.#decideUs,
       appendUs: this.#appendUs,
+      logReadUs: this.#logReadUs,
+      logReadBytes: this.#logReadBytes,
       executeUs: this.#executeUs,
       turnUs: this.#turnUs,
       turnDelayUs: this.#turnDelayUs,

@@ -1,4 +1,4 @@
-/** Logs slow operations, rate-limited so that the logging does not add to the problem. */
+/** Logs slow operations and large messages, rate-limited so as not to add to the problem. */
 import type { SlowThresholds } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -9,6 +9,24 @@ export type SlowKind = 'append' | 'execute' | 'turn';
 
 /** The minimum interval between warnings of the same kind. */
 const warningIntervalMs = 1_000;
+
+export type SizeKind = 'command' | 'frame';
+
+/** A command or frame counts as large from this fraction of its limit on. */
+const largeFraction = 0.8;
+/** Large commands may well be normal for a group, so these warnings are rarer. */
+const sizeWarningIntervalMs = 60_000;
+
+const sizeWarnings = {
+  command: {
+    counter: 'largeCommands',
+    message: 'a command is close to its size limit; split it, or raise commandBytesMax',
+  },
+  frame: {
+    counter: 'largeFrames',
+    message: 'a frame is close to its size limit; raise frameBytesMax on every member',
+  },
+} as const;
 
 const counterOf = { append: 'slowAppends', execute: 'slowExecutes', turn: 'slowTurns' } as const;
 
@@ -24,6 +42,7 @@ export class SlowWarnings {
   readonly #logger: Logger;
   readonly #counters: Counters;
   readonly #warnedAtMs = { append: -Infinity, execute: -Infinity, turn: -Infinity };
+  readonly #sizeWarnedAtMs = { command: -Infinity, frame: -Infinity };
   readonly #suppressed = { append: 0, execute: 0, turn: 0 };
 
   constructor(thresholds: SlowThresholds, clock: Clock, logger: Logger, counters: Counters) {
@@ -50,6 +69,16 @@ export class SlowWarnings {
   checkTurn(delayMs: number, tookMs: number): void {
     if (delayMs + tookMs < this.#thresholds.turnMs) return;
     this.#onSlow('turn', { delayMs: Math.round(delayMs), tookMs: Math.round(tookMs) });
+  }
+
+  checkSize(kind: SizeKind, bytes: number, bytesMax: number): void {
+    if (bytes < largeFraction * bytesMax) return;
+    const { counter, message } = sizeWarnings[kind];
+    this.#counters.increment(counter);
+    const nowMs = this.#clock.nowMs();
+    if (nowMs - this.#sizeWarnedAtMs[kind] < sizeWarningIntervalMs) return;
+    this.#sizeWarnedAtMs[kind] = nowMs;
+    this.#logger.warn({ large: kind, bytes, bytesMax }, message);
   }
 
   #onSlow(kind: SlowKind, fields: object): void {

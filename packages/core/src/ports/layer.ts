@@ -1,4 +1,5 @@
 /** The interface for layers: middleware that adds features such as snapshots to the protocol. */
+import type { Alarm } from '../api.ts';
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
@@ -89,6 +90,10 @@ export interface ApplicationLayerContext {
   readonly group: GroupId | undefined;
   /** The backup that the group was created from; undefined if none or not yet bootstrapped. */
   readonly initialState: InitialState | undefined;
+  /** The latest configuration in the log at startup; undefined if not yet bootstrapped. */
+  readonly membership?: Membership | undefined;
+  /** Replaces this layer's alarms in the replica's status. The layer logs them itself. */
+  setAlarms(alarms: readonly Alarm[]): void;
   /** Reports that the loaded snapshot is the group's `initialState`. Call during `start`. */
   setInitialState(initialState: InitialState): void;
   /** Reports the configuration of the loaded snapshot. Call during `start`. */
@@ -144,6 +149,8 @@ export interface ReplicatedState {
    * while a state machine that persists its own state has already applied later slots.
    */
   readonly canSave: boolean;
+  /** True if the state machine called `requestSnapshot` in the slot `executedThrough`. */
+  readonly isSnapshotRequested: boolean;
   /**
    * True if the output of `save` can be compared across replicas. False while sessions lack some
    * results, for example from slots that a persistent state machine had applied before startup.

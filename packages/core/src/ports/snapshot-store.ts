@@ -63,6 +63,8 @@ export interface SnapshotStore {
    * recently quarantined snapshot is retained for inspection.
    */
   quarantine(meta: SnapshotMeta): Promise<void>;
+  /** Returns the free space for new snapshots. A store that cannot tell may omit this method. */
+  bytesFree?(): Promise<number>;
   /** Aborts all writers and closes all readers. Idempotent. */
   close(): Promise<void>;
 }

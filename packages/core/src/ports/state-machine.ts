@@ -12,6 +12,11 @@ export interface SlotContext {
   readonly version: number;
   /** False while the log is being replayed at startup. Use it to avoid repeating side effects. */
   readonly live: boolean;
+  /**
+   * Makes every replica that executes this slot save a snapshot of the state after exactly this
+   * slot, in the background. Needs @rsl/snapshot, whose README has the details.
+   */
+  readonly requestSnapshot: () => void;
 }
 
 /** The commands of one slot. */

@@ -56,6 +56,8 @@ export interface ProposalQueueOptions {
   readonly versionOf?: ((bytes: Uint8Array, start: number, end: number) => number) | undefined;
   /** True if the queue holds back large commands until `setGroupLimit` has been called. */
   readonly awaitsGroupLimit?: boolean;
+  /** Receives the size of the largest command of each call that fits, and the limit for it. */
+  readonly onSize?: (bytes: number, bytesMax: number) => void;
 }
 
 /** Every replica can receive a command of this size, whatever its limits are. */
@@ -142,6 +144,8 @@ export class ProposalQueue {
     if (this.#tail - this.#head + count > pendingCommandsMax) {
       throw pendingLimitError('pendingCommandsMax', pendingCommandsMax);
     }
+    if (session !== controlMarker)
+      this.#options.onSize?.(largest, Math.min(commandBytesMax, this.#groupBytesMax ?? Infinity));
     const first = this.#tail;
     this.#ring.ensureCapacity(this.#head, this.#tail, count);
     const versionOf = session === controlMarker ? undefined : this.#options.versionOf;

@@ -201,6 +201,8 @@ class UnprefixedBatch implements Batch {
     return this.#current().live;
   }
 
+  readonly requestSnapshot = (): void => this.#current().requestSnapshot();
+
   get count(): number {
     return this.#current().count;
   }

@@ -114,7 +114,7 @@ export class EngineWorker {
       const { firstSlot, decidedThrough } = restored;
       const { initialState, group } = membership ?? {};
       const { slots, addedSlots } = resources.skipPlan;
-      const state = { group, initialState, firstSlot, decidedThrough, difference };
+      const state = { group, initialState, membership, firstSlot, decidedThrough, difference };
       send({ kind: 'opened', store: info.store, ...state, skips: { slots, addedSlots } });
     } catch (error) {
       this.#fail(error);
@@ -209,7 +209,7 @@ export class EngineWorker {
     const { data, send } = this.#options;
     return new SlotFeed({
       ring: new RingWriter(data.shared.slots, () => send(wakeMessage)),
-      log,
+      log: this.#instrumentation.metrics.measureReads(log),
       readBytesMax: data.limits.replyValueBytesMax,
       whenDurable: (run) => (this.#isRunning ? this.#engine?.whenDurable(run) : run()),
       onFailure: (error) => this.#fail(error),
@@ -253,8 +253,9 @@ export class EngineWorker {
     const nowMs = this.#options.clock.nowMs();
     if (nowMs - this.#lastMetricsMs >= metricsIntervalMs) {
       this.#lastMetricsMs = nowMs;
-      const { appendUs, decideUs, turnDelayUs, turnUs } = metrics.snapshot({}, false);
-      this.#metrics = { appendUs, decideUs, turnDelayUs, turnUs };
+      const all = metrics.snapshot({}, false);
+      const { appendUs, decideUs, logReadBytes, logReadUs, turnDelayUs, turnUs } = all;
+      this.#metrics = { appendUs, decideUs, logReadBytes, logReadUs, turnDelayUs, turnUs };
     }
     const status = engine.status();
     const counters = {

@@ -88,6 +88,7 @@ export type WorkerResponse =
       readonly group: GroupId | undefined;
       /** The backup that the group was bootstrapped from, if any. */
       readonly initialState: InitialState | undefined;
+      readonly membership?: Membership | undefined;
       readonly firstSlot: Slot;
       readonly decidedThrough: Slot;
       readonly skips: Pick<SkipPlan, 'addedSlots' | 'slots'>;

@@ -45,6 +45,32 @@ test('ignores leader info that is only partly written', () => {
   expect(reader.readLeaderInfo().ballot?.round).toBe(9);
 });
 
+test('holds the status of 31 members with the longest addresses, their health and a cookie', () => {
+  const memory = allocateSharedStatus(31);
+  const text = (seed: string, length: number): string => seed.padEnd(length, '€');
+  const activity = { slot: 2 ** 52, ageMs: 2 ** 40 };
+  const members = Array.from({ length: 31 }, (_, id) => ({
+    id,
+    addresses: Object.fromEntries(
+      Array.from({ length: 16 }, (_, i) => [text(`${i}`, 512), text(`${id}`, 1_024)]),
+    ),
+    lastError: text('', 1_000),
+    health: {
+      connectionFailures: 2 ** 40,
+      lastFailureAgeMs: 2 ** 40,
+      queuedBytes: 2 ** 32,
+      slotsOutstanding: 2 ** 32,
+      lastSend: { ...activity },
+      lastVote: { ...activity },
+      executedThrough: 2 ** 52,
+      votePayload: `${2n ** 64n - 1n}`,
+    },
+  }));
+  const large = { status: { leaderCookie: text('', 1_024), members } } as unknown as StatusUpdate;
+  expect(new SharedStatusWriter(memory).tryWriteStatus(large)).toBe(true);
+  expect(new SharedStatusReader(memory).readStatus()).toEqual(large);
+});
+
 test('never blocks on the lock: a write fails and a read returns the last status', () => {
   const { memory, reader, writer } = createFixture();
   expect(reader.readStatus()).toBeUndefined();

@@ -26,7 +26,14 @@ export interface StatusUpdate {
 }
 
 const empty = new Histogram().distribution();
-export const emptyMetrics = { appendUs: empty, decideUs: empty, turnDelayUs: empty, turnUs: empty };
+export const emptyMetrics = {
+  appendUs: empty,
+  decideUs: empty,
+  logReadBytes: empty,
+  logReadUs: empty,
+  turnDelayUs: empty,
+  turnUs: empty,
+};
 
 /** The index of each 32-bit control word. The serialized status follows these words. */
 const word = { version: 0, flags: 1, configuration: 2, round: 3, proposer: 4, lock: 5, length: 6 };

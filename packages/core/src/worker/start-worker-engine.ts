@@ -39,7 +39,8 @@ export async function startWorkerEngine<C, R>(
     await handle.close();
   };
   try {
-    const { difference, initialState, group, store, skips, ...logBounds } = await handle.opened;
+    const { difference, initialState, group, membership, store, skips, ...logBounds } =
+      await handle.opened;
     const { counters, metrics } = createInstrumentation(resolved, clock, logger);
     const application: LocalApplication = new LocalApplication({
       ...context,
@@ -57,6 +58,7 @@ export async function startWorkerEngine<C, R>(
       ...application.layerServices,
       group,
       initialState,
+      membership,
       setInitialState: (state) => send({ kind: 'set-initial-state', initialState: state }),
       setMembership: (membership) => send({ kind: 'set-membership', membership }),
       sendToEngine: (channel, response) => send({ kind: 'layer-response', channel, response }),

@@ -121,3 +121,23 @@ test.each([
 ])('rejects the options %j', (options, message) => {
   expect(() => new Simulation({ seed: 1, ...options } as SimulationOptions)).toThrow(message);
 });
+
+test('a group of 25 replicas survives crashes and partitions', async () => {
+  const isLong = process.env['RSL_LONG'] === '1';
+  const timings = {
+    tickMs: 100,
+    heartbeatMs: 200,
+    electionTimeoutMsMin: 800,
+    statusIntervalMs: 2_000,
+    quiesceAfterMs: 0,
+  };
+  await simulateUntil(
+    { crash: 3, partition: 3 },
+    (['crash', 'partition'] as const).map(
+      (kind) =>
+        ({ acknowledged, faults, voterCounts }) =>
+          voterCounts[0] === 25 && acknowledged > 0 && (faults[kind] ?? 0) > 0,
+    ),
+    { replicas: 25, timings, ...(isLong && { durationMs: 120_000, clients: 4 }) },
+  );
+});

@@ -25,7 +25,13 @@ export class Solo<S, C, Q> {
   }
 
   get context(): SlotContext {
-    return { slot: this.slot, timeMs: this.timeMs, version: this.version, live: true };
+    return {
+      slot: this.slot,
+      timeMs: this.timeMs,
+      version: this.version,
+      live: true,
+      requestSnapshot: () => {},
+    };
   }
 
   /** Executes one slot, and returns the results. */

@@ -1,5 +1,6 @@
 /**
- * Offline tools for the snapshots and log of a stopped replica: replay and restore from backup.
+ * Offline tools for the snapshots and log of a stopped replica: replay, restore from backup, and
+ * creating or rewriting the snapshot that a new group starts from.
  *
  * ```ts
  * import { openDecidedLog } from '@rsl/log-file/inspect';
@@ -12,6 +13,16 @@
  *
  * @module @rsl/snapshot/offline
  */
+export {
+  type ContentChange,
+  createSnapshot,
+  type CreateSnapshotOptions,
+  type EditedState,
+  type NewContent,
+  rewriteSnapshot,
+  type RewriteSnapshotOptions,
+  type StateBytes,
+} from './create-snapshot.ts';
 export { replay, type ReplayResult, type ReplayOptions } from './replay.ts';
 export type { RestoreTarget, RestoredBackup } from './write-initial-state.ts';
 export { type RestoreBackupOptions, restoreBackup } from './restore-backup.ts';

@@ -55,7 +55,8 @@ export interface ReplayResult {
   readonly saved: { readonly meta: SnapshotMeta; readonly location: string } | undefined;
   /**
    * Writes the replayed state as the snapshot from which a replica of a new group starts, as
-   * `restoreBackup` does. The state machine must not have been modified since the replay.
+   * `restoreBackup` does, optionally under a later `slot`. The state machine must not have been
+   * modified since the replay.
    */
   writeInitialState(this: void, target: RestoreTarget): Promise<RestoredBackup>;
 }
@@ -101,7 +102,10 @@ export async function replay(options: ReplayOptions): Promise<ReplayResult> {
     timeMs,
     baseSnapshot,
     saved,
-    writeInitialState: (target) => writeInitialState(target, state),
+    async writeInitialState(target) {
+      checkOptionNames(target, { to: true, group: true, slot: true });
+      return writeInitialState(target, state);
+    },
   };
 }
 

@@ -1,7 +1,12 @@
 /** Restores a backup as the state from which a new group starts. */
 import { stat } from 'node:fs/promises';
 import { InvalidOptionError } from '@rsl/core';
-import { checkOptionNames, type OptionNames, type SnapshotReader } from '@rsl/core/protocol';
+import {
+  checkOptionNames,
+  type ImageChanges,
+  type OptionNames,
+  type SnapshotReader,
+} from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { inspectSnapshots } from '../inspect/inspect-snapshots.ts';
 import { streamContent } from '../stream-content.ts';
@@ -18,7 +23,12 @@ export interface RestoreBackupOptions extends RestoreTarget {
   readonly backup: string;
 }
 
-const optionNames: OptionNames<RestoreBackupOptions> = { backup: true, to: true, group: true };
+const optionNames: OptionNames<RestoreBackupOptions> = {
+  backup: true,
+  to: true,
+  group: true,
+  slot: true,
+};
 
 /**
  * Verifies a backup and writes it to the snapshot directory of a new replica with an empty log.
@@ -31,11 +41,19 @@ const optionNames: OptionNames<RestoreBackupOptions> = { backup: true, to: true,
  */
 export async function restoreBackup(options: RestoreBackupOptions): Promise<RestoredBackup> {
   checkOptionNames(options, optionNames);
+  return restoreWithBody(options, undefined);
+}
+
+/** `body` replaces the state machine's part of the backup. */
+export async function restoreWithBody(
+  options: RestoreBackupOptions,
+  body: ImageChanges['body'],
+): Promise<RestoredBackup> {
   const { reader } = await openSnapshotFile(await findBackupFile(options.backup));
   try {
     await verifyBackup(reader);
     const { membership, slot } = reader.meta;
-    const state = { from: membership.group, slot, image: () => streamContent(reader) };
+    const state = { from: membership.group, slot, body, image: () => streamContent(reader) };
     return await writeInitialState(options, state);
   } finally {
     await reader.close();

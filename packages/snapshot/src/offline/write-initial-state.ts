@@ -1,5 +1,7 @@
 /** Writes an initial state: a snapshot that a new group starts from instead of an empty state. */
+import { InvalidOptionError } from '@rsl/core';
 import {
+  type ImageChanges,
   type InitialState,
   toInitialStateImage,
   type GroupId,
@@ -16,6 +18,23 @@ export interface RestoreTarget {
   readonly to: string;
   /** The name of the new group. It is a distinct group even if it reuses the old name. */
   readonly group: string;
+  /**
+   * The slot after which the new group continues, up to 2^52. Defaults to the slot of the state,
+   * and cannot be lower. Choose one above any that the old group reached, so that slot numbers and
+   * session IDs that clients have seen are not used again.
+   */
+  readonly slot?: Slot;
+}
+
+/** Leaves as many slots again before slot numbers lose precision. */
+const firstSlotMax = 2 ** 52;
+
+export function checkIntegerOption(name: string, value: number, min: number, max: number): void {
+  if (Number.isSafeInteger(value) && value >= min && value <= max) return;
+  throw new InvalidOptionError(
+    name,
+    `expected an integer from ${min} to ${max}, got ${String(value)}`,
+  );
 }
 
 /** The initial state that was written for a new replica. */
@@ -34,19 +53,24 @@ export interface SourceState {
   readonly slot: Slot;
   /** Returns the serialized state, which is called an image. */
   readonly image: () => AsyncIterable<Uint8Array>;
+  /** Replaces the state machine's part of the image. */
+  readonly body?: ImageChanges['body'];
 }
 
 /** The snapshot's membership holds only the old group's ID, so that the new group can record it. */
 export async function writeInitialState(
-  { group, to }: RestoreTarget,
-  { from = noGroup, image, slot }: SourceState,
+  target: RestoreTarget,
+  { body, from = noGroup, image, slot: sourceSlot }: SourceState,
 ): Promise<RestoredBackup> {
+  const { group, slot = sourceSlot, to } = target;
+  // The state holds slot numbers, such as in session IDs, which the new group must not repeat.
+  checkIntegerOption('slot', slot, sourceSlot, Math.max(sourceSlot, firstSlotMax));
   const descriptor = { slot, membership: { ...emptyMembership, group: from }, layout: imageLayout };
   const { meta, location } = await writeSnapshot({
     directory: to,
     group,
     descriptor,
-    image: () => toInitialStateImage(image()),
+    image: () => toInitialStateImage(image(), { slot, body }),
   });
   const source = from === noGroup ? {} : { from };
   return { initialState: { slot, digest: meta.digest, ...source }, bytes: meta.bytes, location };

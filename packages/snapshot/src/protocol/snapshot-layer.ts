@@ -15,11 +15,17 @@ import type {
 } from '@rsl/core/protocol';
 import { imageLayout } from '../image-layout.ts';
 import { MembershipNotifier } from './membership-notifier.ts';
-import { type SnapshotResponse, snapshotChannel, type SnapshotMessage } from '../messages.ts';
+import {
+  type FetchOutcome,
+  type SnapshotResponse,
+  snapshotChannel,
+  type SnapshotMessage,
+} from '../messages.ts';
 import { DivergenceDetector } from './divergence-detector.ts';
 import { SnapshotFetcher } from './snapshot-fetcher.ts';
 import { InputBuffer } from './input-buffer.ts';
 import { chunkBytesMaxOf, type SnapshotProtocolOptions } from './protocol-options.ts';
+import { RequestedFetch } from './requested-fetch.ts';
 import { SnapshotOutbox } from './snapshot-outbox.ts';
 import { LogSizeIndex } from './log-size-index.ts';
 import { SnapshotServer } from './snapshot-server.ts';
@@ -43,6 +49,7 @@ export class SnapshotLayer implements Protocol {
   readonly #notifier = new MembershipNotifier();
   readonly #out = new SnapshotOutbox();
   #lastTruncateAtMs = -Infinity;
+  #requestedFetch: RequestedFetch | undefined;
 
   constructor(inner: Protocol, context: LayerContext, options: SnapshotProtocolOptions) {
     this.#inner = inner;
@@ -71,6 +78,7 @@ export class SnapshotLayer implements Protocol {
   }
 
   get isIdle(): boolean {
+    if (this.#requestedFetch !== undefined) return false;
     return (
       this.#inner.isIdle && this.#fetcher.isIdle && this.#server.isIdle && this.#divergence.isIdle
     );
@@ -169,6 +177,10 @@ export class SnapshotLayer implements Protocol {
     this.#server.onTick(nowMs, this.#out);
     this.#fetcher.onTick(nowMs, this.#out);
     this.#divergence.onTick(nowMs, this.#out);
+    this.#endFetch(
+      this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
+      nowMs,
+    );
     if (nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
   }
 
@@ -189,7 +201,10 @@ export class SnapshotLayer implements Protocol {
     const { executedThrough, role } = this.#inner.view;
     const local = { executedThrough, isLeader: role === 'phase2' };
     this.#server.onMessage(from, message, local, nowMs, this.#out);
-    this.#fetcher.onMessage(from, this.#filterOffer(message), nowMs, this.#out);
+    const filtered = this.#filterOffer(message);
+    this.#fetcher.onMessage(from, filtered, nowMs, this.#out);
+    if (filtered.kind === 'offer' && this.#otherMembers().includes(from))
+      this.#requestedFetch?.onOffer(from, filtered.snapshots);
   }
 
   /**
@@ -213,14 +228,36 @@ export class SnapshotLayer implements Protocol {
     }
     if (response.kind === 'hashing') return this.#divergence.onHashing(response.slot);
     if (response.kind === 'replayed') return this.#onReplayed(response);
+    if (response.kind === 'fetch-requested') return this.#onFetchRequested(nowMs);
     const wasInstalling = this.#fetcher.isInstalling;
     this.#server.onResponse(response, nowMs, this.#out);
     this.#fetcher.onResponse(response, nowMs, this.#out);
+    this.#endFetch(this.#requestedFetch?.onResponse(response, nowMs), nowMs);
     if (response.kind === 'snapshots') {
       this.#fetcher.onPartialCopy(response.partialCopy);
       this.#truncateLog(nowMs);
     }
     if (wasInstalling && !this.#fetcher.isInstalling) this.#flushBuffered(nowMs);
+  }
+
+  #onFetchRequested(nowMs: number): void {
+    const neededSlot = (this.#server.snapshots[0]?.slot ?? 0) + 1;
+    this.#requestedFetch = new RequestedFetch(neededSlot, this.#options.giveUpMs, nowMs);
+    // A leader may be waiting for a later snapshot than any peer has, so replace that goal.
+    this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
+    this.#fetcher.fetchWithoutInstalling(neededSlot, nowMs, this.#out);
+  }
+
+  #endFetch(outcome: FetchOutcome | undefined, nowMs: number): void {
+    if (outcome === undefined) return;
+    this.#requestedFetch = undefined;
+    this.#fetcher.fetchWithoutInstalling(undefined, nowMs, this.#out);
+    this.#out.toApplication({ kind: 'fetch-ended', outcome });
+  }
+
+  #otherMembers(): ReplicaId[] {
+    const { members } = this.#inner.view.membership;
+    return members.map(({ id }) => id).filter((id) => id !== this.#context.self);
   }
 
   /** Adds the bytes replayed at startup to the log's size, unless they are already included. */
@@ -270,7 +307,8 @@ export class SnapshotLayer implements Protocol {
       downloadAfterBytes > 0 ? this.#logSizes.firstSlotWithin(downloadAfterBytes, through) : 0;
     const neededSlot = Math.max(bySlots, byBytes);
     const isStale = newestSlot < neededSlot && role === 'phase2';
-    this.#fetcher.fetchWithoutInstalling(isStale ? neededSlot : undefined, nowMs, this.#out);
+    const wantedSlot = this.#requestedFetch?.neededSlot ?? (isStale ? neededSlot : undefined);
+    this.#fetcher.fetchWithoutInstalling(wantedSlot, nowMs, this.#out);
   }
 
   #peers(): Set<ReplicaId> {

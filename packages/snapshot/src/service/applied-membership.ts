@@ -24,6 +24,11 @@ export class AppliedMembership {
     return this.#membership;
   }
 
+  /** The slot of the last stop that was executed since the start, or 0. */
+  get stopSlot(): Slot {
+    return this.#stopSlot;
+  }
+
   onMembershipChanged(notification: Notification): void {
     requires(
       () => notification.fromSlot >= (this.#pending.at(-1)?.fromSlot ?? 0),

@@ -35,6 +35,13 @@ export const defaultSaveOptions = {
   saveBytesPerSecondMax: 32 * MiB,
   /** How many snapshots can be open at once for peers to copy. */
   readersMax: 4,
+  /** Raises the `snapshot-large` alarm while the newest snapshot is larger. 0 disables it. */
+  alarmBytes: 0,
+  /**
+   * Raises the `snapshot-space` alarm while the store has no room for this many more snapshots of
+   * the size of the newest one. 0 disables it.
+   */
+  alarmFreeSnapshots: 2,
 } as const;
 
 type NumericOptions = { readonly [K in keyof typeof defaultSaveOptions]: number };
@@ -67,6 +74,8 @@ const ranges: Readonly<Record<keyof NumericOptions, Range>> = {
   saveRetryMs: [1, 2 ** 31],
   saveBytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
   readersMax: [1, 1_024],
+  alarmBytes: [0, Number.MAX_SAFE_INTEGER],
+  alarmFreeSnapshots: [0, 1_024],
 };
 
 /** Applies the defaults. Throws RSL_INVALID_OPTION for an invalid option. */

@@ -55,6 +55,7 @@ export class SavePolicy {
   #bytesSinceSave = 0;
   #bytesThreshold: number;
   #hasSaved = false;
+  #memberIndex = 0;
   #memberCount = 1;
   #isLeader = false;
   #isPaused = false;
@@ -76,6 +77,7 @@ export class SavePolicy {
       () => index >= 0 && index < memberCount,
       'policy-1 the member index is within the member count',
     );
+    this.#memberIndex = index;
     this.#memberCount = memberCount;
     this.#slotTrigger.stagger(index, memberCount);
     this.#timeTrigger.stagger(index, memberCount);
@@ -110,6 +112,13 @@ export class SavePolicy {
     this.#isSnapshotMissing = false;
     this.#isNeededByPeer = false;
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
+  }
+
+  /** All members save this slot, so their byte counts restart together and need a new offset. */
+  onRequestedSave(slot: Slot, leaderTimeMs: number): void {
+    this.restartIntervals(slot, leaderTimeMs);
+    this.#hasSaved = false;
+    this.stagger(this.#memberIndex, this.#memberCount);
   }
 
   markSnapshotMissing(): void {

@@ -1,12 +1,20 @@
 /** Saves snapshots in the background, one at a time, when they are due or requested. */
 import { requires } from '@rsl/contracts';
 import { ClosedError, OverloadedError, UnsupportedValueError } from '@rsl/core';
-import type { Clock, Logger, Membership, ReplicatedState, SnapshotMeta } from '@rsl/core/protocol';
+import type {
+  Clock,
+  Logger,
+  Membership,
+  ReplicatedState,
+  Slot,
+  SnapshotMeta,
+} from '@rsl/core/protocol';
 import { toError } from '../errors.ts';
 import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
 import type { ProgressReporter } from './progress.ts';
+import { type Image, release, RequestedSaves } from './requested-saves.ts';
 import type { SavePolicy } from './save-policy.ts';
 import { saveAbortedError, saveImage } from './save-image.ts';
 
@@ -18,15 +26,30 @@ export interface SavedSnapshot {
 }
 
 interface Waiter {
+  /** The last executed slot at the time of the call. The snapshot must include it. */
+  readonly slot: Slot;
   readonly resolve: (saved: SavedSnapshot) => void;
   readonly reject: (error: Error) => void;
+}
+
+interface Save {
+  readonly slot: Slot;
+  readonly membership: Membership;
+  /** The state after `slot`, if it was captured earlier. Otherwise the current state is saved. */
+  readonly image?: Image;
 }
 
 export const saveCallersMax = 1_024;
 
 export interface SnapshotSaverContext {
   /** Its `membership` is the one in effect for the next slot that the state machine executes. */
-  readonly appliedMembership: { readonly membership: Membership | undefined };
+  readonly appliedMembership: {
+    readonly membership: Membership | undefined;
+    readonly stopSlot: Slot;
+  };
+  /** The latest membership in the log at startup. During the replay, no other one is known. */
+  readonly logMembership: Membership | undefined;
+  readonly keep: number;
   readonly catalog: SnapshotCatalog;
   readonly policy: SavePolicy;
   readonly state: ReplicatedState;
@@ -46,12 +69,14 @@ export interface SnapshotSaverContext {
 
 export class SnapshotSaver {
   readonly #context: SnapshotSaverContext;
+  readonly #requested: RequestedSaves;
   /** The `saveNow` calls for which no save has started yet. */
   #waiters: Waiter[] = [];
   /** The number of pending `saveNow` calls, including those that the running save will answer. */
   #callerCount = 0;
   #runningSave: Promise<void> | undefined;
-  #runningSaveHasWaiters = false;
+  /** False while the running save was asked for by a caller or by the state machine. */
+  #isScheduledSave = true;
   #isAborted = false;
   #isSuspended = false;
   #retryAtMs = -Infinity;
@@ -59,6 +84,7 @@ export class SnapshotSaver {
 
   constructor(context: SnapshotSaverContext) {
     this.#context = context;
+    this.#requested = new RequestedSaves(context.keep);
   }
 
   saveNow(): Promise<SavedSnapshot> {
@@ -66,7 +92,7 @@ export class SnapshotSaver {
     if (this.#callerCount >= saveCallersMax) return Promise.reject(overloadedError());
     this.#callerCount += 1;
     const saved = new Promise<SavedSnapshot>((resolve, reject) => {
-      this.#waiters.push({ resolve, reject });
+      this.#waiters.push({ slot: this.#context.state.executedThrough, resolve, reject });
       this.saveIfDue();
     });
     return saved.finally(() => {
@@ -74,10 +100,40 @@ export class SnapshotSaver {
     });
   }
 
+  /** Call right after a slot in which the state machine called `requestSnapshot`. */
+  onSaveRequested(): void {
+    const { appliedMembership, catalog, divergence, logger, logMembership, policy, state } =
+      this.#context;
+    const { executedThrough: slot, leaderTimeMs } = state;
+    if (this.#isSuspended || divergence() !== undefined) return;
+    policy.onRequestedSave(slot, leaderTimeMs);
+    if (catalog.findBySlot(slot) !== undefined) return;
+    const { membership, stopSlot } = appliedMembership;
+    try {
+      const skipped = this.#requested.add({ slot, image: state.save(), stopSlot, membership });
+      if (skipped !== undefined)
+        logger.debug({ slot: skipped }, 'skipped a requested snapshot in favor of later ones');
+    } catch (cause) {
+      this.#onFailure(slot, toError(cause), []);
+    }
+    if (logMembership !== undefined) this.#requested.onMembership(logMembership);
+  }
+
+  onMembership(membership: Membership): void {
+    this.#requested.onMembership(membership);
+  }
+
   saveIfDue(): void {
     const { appliedMembership, state } = this.#context;
     const { membership } = appliedMembership;
     if (this.#runningSave !== undefined || this.#isSuspended || this.#isClosed) return;
+    const requested = this.#requested.take();
+    if (requested !== undefined) {
+      // These callers must not wait for a pause in the requests, which may never come.
+      const waiters = this.#waiters.filter(({ slot }) => slot <= requested.slot);
+      this.#waiters = this.#waiters.filter(({ slot }) => slot > requested.slot);
+      return this.#start(this.#runSave(requested, waiters));
+    }
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
     if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
@@ -86,7 +142,13 @@ export class SnapshotSaver {
       for (const { reject } of waiters) reject(divergence);
       return;
     }
-    this.#runningSave = this.#runSave(membership, waiters)
+    const { executedThrough: slot, leaderTimeMs } = state;
+    this.#context.policy.restartIntervals(slot, leaderTimeMs);
+    this.#start(this.#runSave({ slot, membership }, waiters));
+  }
+
+  #start(save: Promise<void>): void {
+    this.#runningSave = save
       .then(() => {
         this.#runningSave = undefined;
         this.saveIfDue();
@@ -94,16 +156,16 @@ export class SnapshotSaver {
       .catch((cause: unknown) => this.#context.fail(toError(cause)));
   }
 
-  /** Aborts the running save, unless a `saveNow` caller is waiting for it. */
+  /** Aborts the running save, unless a `saveNow` caller or the state machine asked for it. */
   abortScheduledSave(): void {
-    if (!this.#runningSaveHasWaiters) this.#isAborted = true;
+    if (this.#isScheduledSave) this.#isAborted = true;
   }
 
-  /** Aborts the running save, and starts no other until `resume`. */
+  /** Aborts the running save and the requested ones, and starts no other until `resume`. */
   async suspend(): Promise<void> {
     this.#isSuspended = true;
     this.#isAborted = true;
-    await this.#runningSave;
+    await Promise.all([this.#runningSave, this.#requested.clear()]);
   }
 
   resume(): void {
@@ -123,16 +185,16 @@ export class SnapshotSaver {
   }
 
   /** Captures the state before the first `await`, so that no later slot can affect the snapshot. */
-  async #runSave(membership: Membership, waiters: readonly Waiter[]): Promise<void> {
-    const { clock, catalog, policy, state } = this.#context;
-    const { executedThrough: slot, leaderTimeMs } = state;
+  async #runSave(save: Save, waiters: readonly Waiter[]): Promise<void> {
+    const { clock, catalog } = this.#context;
+    const { image, slot } = save;
     const existing = catalog.findBySlot(slot);
-    policy.restartIntervals(slot, leaderTimeMs);
+    if (existing !== undefined && image !== undefined) void release({ image });
     this.#isAborted = false;
-    this.#runningSaveHasWaiters = waiters.length > 0;
+    this.#isScheduledSave = waiters.length === 0 && image === undefined;
     try {
       const startMs = clock.nowMs();
-      const meta = existing ?? (await this.#write({ slot, membership, layout: imageLayout }));
+      const meta = existing ?? (await this.#write(save));
       const location = catalog.store.locationOf(meta);
       if (existing === undefined) this.#reportSaved(meta, location, clock.nowMs() - startMs);
       for (const { resolve } of waiters) resolve({ meta, location });
@@ -141,14 +203,14 @@ export class SnapshotSaver {
     }
   }
 
-  async #write(descriptor: { slot: number; membership: Membership; layout: number }) {
+  async #write({ image, membership, slot }: Save): Promise<SnapshotMeta> {
     const { catalog, clock, divergence, saveBytesPerSecondMax, state, reporter } = this.#context;
-    const { slot } = descriptor;
+    const descriptor = { slot, membership, layout: imageLayout };
     requires(
-      () => state.executedThrough === slot,
+      () => image !== undefined || state.executedThrough === slot,
       'save-1 a snapshot holds the state immediately after its slot (P9)',
     );
-    const chunks = state.save();
+    const chunks = image ?? state.save();
     const throttle = new WriteThrottle(saveBytesPerSecondMax);
     const isAborted = (): boolean => this.#isAborted || divergence() !== undefined;
     reporter.report({ kind: 'saving', slot, bytes: 0 });

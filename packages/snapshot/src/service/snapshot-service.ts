@@ -22,6 +22,8 @@ import { toError, errorCodeOf } from '../errors.ts';
 import type { SnapshotResponse, SnapshotRequest } from '../messages.ts';
 import { CopyWriter } from './copy-writer.ts';
 import { DivergenceHandler } from './divergence-handler.ts';
+import { FetchCall } from './fetch-call.ts';
+import { SnapshotAlarms } from './snapshot-alarms.ts';
 import { AppliedMembership } from './applied-membership.ts';
 import { SnapshotCatalog } from './snapshot-catalog.ts';
 import type { SaveOptions } from './save-options.ts';
@@ -64,6 +66,7 @@ interface Components {
   readonly readers: ReaderPool;
   readonly copyWriter: CopyWriter;
   readonly reporter: ProgressReporter;
+  readonly alarms: SnapshotAlarms;
 }
 
 export class SnapshotService implements ApplicationLayer {
@@ -71,6 +74,7 @@ export class SnapshotService implements ApplicationLayer {
   readonly #options: SaveOptions;
   readonly #context: OpenContext;
   readonly #policy: SavePolicy;
+  readonly #fetchCall: FetchCall;
   readonly #appliedMembership = new AppliedMembership();
   #components: Components | undefined;
   #queue: Promise<void> = Promise.resolve();
@@ -88,6 +92,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#options = options;
     this.#context = context;
     this.#policy = new SavePolicy(options);
+    this.#fetchCall = new FetchCall(store);
   }
 
   async start(
@@ -95,7 +100,7 @@ export class SnapshotService implements ApplicationLayer {
     firstSlot: Slot,
   ): Promise<'awaiting-snapshot' | void> {
     this.#components = this.#createComponents(replica);
-    const { catalog, loader } = this.#components;
+    const { alarms, catalog, loader } = this.#components;
     const result = await loader.loadNewest(firstSlot, replica);
     // A replica that has not joined a group has no peers to fetch a snapshot from.
     if (result.kind === 'awaiting-snapshot' && replica.group === undefined) throw result.error;
@@ -106,6 +111,7 @@ export class SnapshotService implements ApplicationLayer {
     }
     const partialCopy = await catalog.store.findPartialCopy();
     this.#isStartupLoadDone = true;
+    alarms.onSnapshots(catalog.loadable);
     this.#respond({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
     if (result.kind !== 'awaiting-snapshot') return;
     this.#isAwaitingSnapshot = true;
@@ -118,6 +124,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#policy.onExecuted(slot, value.bytes.length, replica.state.leaderTimeMs);
     this.#appliedMembership.onExecuted(slot, value);
     hasher.onExecuted(slot);
+    if (replica.state.isSnapshotRequested) saver.onSaveRequested();
     saver.saveIfDue();
   }
 
@@ -146,6 +153,13 @@ export class SnapshotService implements ApplicationLayer {
   /** If no slot has been executed yet, the save waits until the first slot is executed. */
   saveNow(): Promise<SavedSnapshot> {
     return this.#startedComponents.saver.saveNow();
+  }
+
+  fetchNow(): Promise<SavedSnapshot | undefined> {
+    // A new snapshot would replace the older ones, from which a correct state can be rebuilt.
+    const error = this.#startedComponents.divergence.error;
+    if (error !== undefined) return Promise.reject(error);
+    return this.#fetchCall.join(() => this.#respond({ kind: 'fetch-requested' }));
   }
 
   pauseSaving(): void {
@@ -182,17 +196,27 @@ export class SnapshotService implements ApplicationLayer {
     const { keep, onProgress, readersMax, saveRetryMs, saveBytesPerSecondMax } = this.#options;
     const { state } = replica;
     const reporter = new ProgressReporter(onProgress, this.#context);
+    const options = this.#options;
+    const alarms = new SnapshotAlarms({
+      ...this.#context,
+      store: this.#store,
+      options,
+      setAlarms: (active) => replica.setAlarms(active),
+    });
     const catalog = new SnapshotCatalog(this.#store, keep, logger, reporter, (snapshots) => {
       // Report nothing during startup. The snapshots are not yet verified, and the engine would
       // rely on them to truncate the log.
-      if (this.#isStartupLoadDone) this.#respond({ kind: 'snapshots', snapshots });
+      if (!this.#isStartupLoadDone) return;
+      this.#respond({ kind: 'snapshots', snapshots });
+      alarms.onSnapshots(snapshots);
     });
-    const options = this.#options;
     const divergence = new DivergenceHandler({ ...options, replica, logger, reporter });
     const respond = (response: SnapshotResponse): void => this.#respond(response);
     const hasher = new StateHasher({ state, options, clock, logger, respond });
     const saver = new SnapshotSaver({
       appliedMembership: this.#appliedMembership,
+      logMembership: replica.membership,
+      keep,
       catalog,
       policy: this.#policy,
       state,
@@ -207,7 +231,18 @@ export class SnapshotService implements ApplicationLayer {
     const loader = new SnapshotLoader({ catalog, state, clock, logger, reporter });
     const readers = new ReaderPool(catalog, readersMax);
     const copyWriter = new CopyWriter(catalog, reporter);
-    return { replica, catalog, saver, hasher, divergence, loader, readers, copyWriter, reporter };
+    return {
+      replica,
+      catalog,
+      saver,
+      hasher,
+      divergence,
+      loader,
+      readers,
+      copyWriter,
+      reporter,
+      alarms,
+    };
   }
 
   #respond(response: SnapshotResponse | undefined): void {
@@ -221,6 +256,7 @@ export class SnapshotService implements ApplicationLayer {
       case 'membership-changed':
         this.#appliedMembership.onMembershipChanged(request);
         this.#staggerSaves(request.membership);
+        saver.onMembership(request.membership);
         return saver.saveIfDue();
       case 'leadership-changed':
         this.#policy.setLeader(request.isLeader);
@@ -279,6 +315,8 @@ export class SnapshotService implements ApplicationLayer {
         return this.#commit();
       case 'suspend-copy':
         return copyWriter.suspend();
+      case 'fetch-ended': // Queued, so that the list of snapshots includes the fetched one.
+        return this.#fetchCall.onEnded(request.outcome);
       case 'install':
         return this.#install(request.meta);
     }
@@ -360,6 +398,8 @@ export class SnapshotService implements ApplicationLayer {
   async #close(failure: RslError | undefined): Promise<void> {
     const { logger } = this.#context;
     const components = this.#components;
+    components?.alarms.close();
+    this.#fetchCall.close();
     try {
       await Promise.all([components?.saver.close(), components?.hasher.suspend()]);
       await this.#queue;

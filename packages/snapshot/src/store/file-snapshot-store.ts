@@ -108,6 +108,10 @@ export class FileSnapshotStore implements SnapshotStore {
     return [...this.#committed.values()].sort((a, b) => b.slot - a.slot);
   }
 
+  bytesFree(): Promise<number> {
+    return withStorageErrors(this.#directory, () => this.#files.freeSpace(this.#directory));
+  }
+
   locationOf({ slot }: SnapshotMeta): string {
     return committedPath(this.#directory, slot);
   }

@@ -36,6 +36,8 @@ export interface FileSystem {
   syncDirectory(directory: string): Promise<void>;
   /** Durably creates the directory and any missing parents. */
   makeDirectory(directory: string): Promise<void>;
+  /** The bytes that this process may still use on the directory's file system. */
+  freeSpace(directory: string): Promise<number>;
   /** Takes an exclusive lock across processes, or rejects with RSL_STORAGE_LOCKED. */
   lock(directory: string): Promise<DirectoryLock>;
 }
@@ -62,6 +64,10 @@ export const nodeFileSystem: FileSystem = {
   remove: (file) => fs.rm(file, { force: true }),
   list: (directory) => fs.readdir(directory),
   lock: (directory) => lockDirectory(directory),
+  async freeSpace(directory) {
+    const { bavail, bsize } = await fs.statfs(directory);
+    return bavail * bsize;
+  },
   async syncDirectory(directory) {
     const handle = await fs.open(directory, 'r');
     try {

@@ -1,13 +1,15 @@
 /** Tests `replay`, which rebuilds a state from a stopped replica's snapshots and log. */
 import fs from 'node:fs';
 import path from 'node:path';
-import { StandaloneLog, StandaloneMachine } from '@rsl/core/testing';
+import { MemorySnapshotDisk, StandaloneLog, StandaloneMachine } from '@rsl/core/testing';
 import { beforeEach, describe, expect, test } from 'vitest';
 import { imageLayout } from '../../src/image-layout.ts';
+import { fileSnapshots } from '../../src/index.ts';
 import { inspectSnapshots } from '../../src/inspect/index.ts';
 import { replay, restoreBackup } from '../../src/offline/index.ts';
 import { writeSnapshot } from '../../src/offline/write-snapshot.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
+import { ServiceFixture } from '../service-fixture.ts';
 import { createTempDirectory } from '../store-fixture.ts';
 import { toDecidedLog, membershipOf } from './decided-log.ts';
 
@@ -205,6 +207,32 @@ describe('replay', () => {
     const other = { ...membership, initialState: { ...initialState, slot: 7 } };
     const mismatched = runReplay({ log: { ...newLog, membership: other }, snapshots });
     await expect(mismatched).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+  });
+
+  test('writes an initial state under a later slot, but never an earlier one', async () => {
+    const states = execute();
+    const { writeInitialState } = await runReplay();
+    const target = { to: createTempDirectory(), group: 'tested' };
+    for (const slot of [7, 8.5, 2 ** 53])
+      await expect(writeInitialState({ ...target, slot })).rejects.toThrow(/slot: .* from 8 to/);
+    const { initialState } = await writeInitialState({ ...target, slot: 1_000 });
+    expect(initialState.slot).toBe(1_000);
+
+    // The old group refuses the snapshot, and the first replica of a new group loads it.
+    await expect(runReplay({ snapshots: target.to })).rejects.toMatchObject({
+      code: 'RSL_WRONG_STORE',
+    });
+    const options = { store: fileSnapshots(target.to) };
+    const start = (group: string | undefined) =>
+      new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk(), {
+        ...options,
+        group,
+      });
+    await expect(start('feedfacefeedface')).rejects.toMatchObject({ code: 'RSL_WRONG_STORE' });
+    const fresh = await start(undefined);
+    expect(fresh.standalone.state.executedThrough).toBe(1_000);
+    expect(fresh.machine.entries).toEqual(states.at(-1));
+    await fresh.close();
   });
 
   test('refuses to save into a directory that is not empty', async () => {

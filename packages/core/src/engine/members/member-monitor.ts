@@ -37,6 +37,7 @@ export type MemberMonitorContext = Pick<
   | 'hasPassedRollbackCheck'
   | 'log'
   | 'logger'
+  | 'metrics'
   | 'persist'
   | 'pushInput'
   | 'self'
@@ -209,7 +210,10 @@ export class MemberMonitor implements GroupView {
   admitFrame(to: ReplicaId, bytes: number, kind: Message['kind']): boolean {
     const canSend = bytes <= this.#capabilities.frameBytesMax;
     if (!canSend) this.#onUnsendable(to, bytes, kind);
-    if (bytes <= (this.#statuses.get(to)?.reply.frameBytesMax ?? Infinity)) return canSend;
+    const peerBytesMax = this.#statuses.get(to)?.reply.frameBytesMax ?? Infinity;
+    const bytesMax = Math.min(peerBytesMax, this.#capabilities.frameBytesMax);
+    if (bytes <= bytesMax) this.#context.metrics.checkSize('frame', bytes, bytesMax);
+    if (bytes <= peerBytesMax) return canSend;
     const poll = this.#polls.get(to);
     if (poll !== undefined) poll.unsentFrameBytes = Math.max(poll.unsentFrameBytes, bytes);
     return false;

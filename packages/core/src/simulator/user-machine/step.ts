@@ -20,8 +20,9 @@ export interface Step {
   readonly run: (instance: MachineInstance, live: boolean, results: BatchResults) => void;
 }
 
+/** A step may be repeated outside its slot, so its requests for a snapshot are ignored. */
 export const contextOf = ({ slot, timeMs, version }: SlotContext): Step['context'] => {
-  return { slot, timeMs, version };
+  return { slot, timeMs, version, requestSnapshot: () => {} };
 };
 
 /** Copies what it needs, because a `Batch` is valid only during the call that received it. */

@@ -1,0 +1,65 @@
+/** Prepares the data directory of a node that starts a new group with a given state. */
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { InvalidOptionError } from '@rsl/core';
+import * as offline from '@rsl/snapshot/offline';
+import { describe } from './addresses.ts';
+import { defaultGroup } from './options.ts';
+
+/** The node that receives the state. */
+export interface NewNode extends Pick<offline.RestoreTarget, 'slot'> {
+  /** The node's `dataDir`. It must be empty or not exist. */
+  readonly dataDir: string;
+  /** The name of the new group. Defaults to `default`. */
+  readonly group?: string;
+}
+
+/** A snapshot file, or a snapshot directory from which the newest snapshot is used. */
+export type BackupSource = Pick<offline.RestoreBackupOptions, 'backup'>;
+
+/**
+ * Fills `dataDir` with your own data, from which a new group starts. All initial members need the
+ * same snapshot, so create it once, and pass its `location` to `restoreBackup` for the others.
+ * See `createSnapshot` in @rsl/snapshot/offline for the options and errors.
+ */
+export async function createSnapshot<S>(
+  options: NewNode & offline.NewContent<S>,
+): Promise<offline.RestoredBackup> {
+  const { dataDir: _, ...rest } = options;
+  return offline.createSnapshot({ ...rest, ...(await targetOf(options)) });
+}
+
+/** Fills `dataDir` with a verified copy of a snapshot, from which a new group starts. */
+export async function restoreBackup(
+  options: NewNode & BackupSource,
+): Promise<offline.RestoredBackup> {
+  const { dataDir: _, ...rest } = options;
+  return offline.restoreBackup({ ...rest, ...(await targetOf(options)) });
+}
+
+/** Like `restoreBackup`, but changes the state with `edit` or `transform` on the way. */
+export async function rewriteSnapshot<S>(
+  options: NewNode & BackupSource & offline.ContentChange<S>,
+): Promise<offline.RestoredBackup> {
+  const { dataDir: _, ...rest } = options;
+  return offline.rewriteSnapshot({ ...rest, ...(await targetOf(options)) });
+}
+
+async function targetOf({
+  dataDir,
+  group = defaultGroup,
+}: NewNode): Promise<offline.RestoreTarget> {
+  if (typeof dataDir !== 'string' || dataDir === '')
+    throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
+  const names = await readdir(dataDir).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return [];
+    throw error;
+  });
+  // A mount point has `lost+found`, and a failed attempt may leave an empty `snapshots`.
+  const used = names.find((name) => name !== 'lost+found' && name !== 'snapshots');
+  if (used === undefined) return { to: join(dataDir, 'snapshots'), group };
+  throw new InvalidOptionError(
+    'dataDir',
+    `${dataDir} already contains ${used}; use a new directory`,
+  );
+}

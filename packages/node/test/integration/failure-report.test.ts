@@ -1,0 +1,91 @@
+/** Tests the diagnostic report that a node writes when it fails. */
+import { once } from 'node:events';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { defineMachine } from '@rsl/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { type NodeOptions, startNode } from '../../src/index.ts';
+import { patiently, TestGroup } from '../test-group.ts';
+
+const machine = defineMachine({
+  state: () => ({}),
+  onException: 'stop',
+  commands: {
+    fail(_state, text: string) {
+      const cause = Object.assign(new Error(text), { syscall: text, code: text, name: text });
+      throw new TypeError(`${text}\n    at ${text} (file.js:1:1)`, { cause });
+    },
+  },
+});
+
+const secret = ['hunter', '2-secret'].join('');
+
+function optionsOf(
+  group: TestGroup,
+  options: Partial<NodeOptions> = {},
+): NodeOptions<typeof machine> {
+  return { ...group.options(1, [1]), bootstrap: true, leaderCookie: secret, ...options, machine };
+}
+
+/** Resolves once the node has failed and closed. */
+async function fail(options: NodeOptions<typeof machine>, onError = (): void => {}): Promise<void> {
+  const node = await startNode(options);
+  node.once('error', onError);
+  const failed = once(node, 'error');
+  node.commands.fail(secret, patiently).catch(() => {});
+  await failed;
+  await node.close();
+}
+
+test('a failed node writes a report without secrets before its listeners run', async () => {
+  vi.stubEnv('RSL_TEST_PASSWORD', secret);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const group = await TestGroup.create();
+  const directory = join(group.dataDir(1), 'reports');
+  let names: string[] = [];
+  await fail(optionsOf(group), () => void (names = readdirSync(directory)));
+  expect(names).toHaveLength(1);
+  const file = join(directory, names[0] as string);
+  const text = readFileSync(file, 'utf8');
+  expect(statSync(file).mode & 0o777).toBe(0o600);
+  expect(text).not.toMatch(/hunter|RSL_TEST_PASSWORD|commandLine|environmentVariables/);
+  expect(JSON.parse(text)).toMatchObject({
+    error: {
+      code: 'RSL_STATE_MACHINE_FAILED',
+      slot: expect.any(Number),
+      cause: {
+        name: 'TypeError',
+        stack: expect.arrayContaining([expect.stringContaining('failure-report.test.ts')]),
+      },
+    },
+    status: { state: 'stopped', counters: { appends: expect.any(Number) } },
+    process: { nodejsVersion: process.version, javascriptHeap: { usedMemory: expect.any(Number) } },
+  });
+});
+
+test('a node that fails at every start retains only the newest reports', async () => {
+  const group = await TestGroup.create();
+  const directory = join(group.dataDir(1), 'reports');
+  const options = optionsOf(group, { reports: { keep: 2 } });
+  await fail(options);
+  const [first] = readdirSync(directory);
+  // The slot fails again, either in the replay or once the node has been elected.
+  for (let i = 0; i < 2; i += 1) await fail(options).catch(() => {});
+  expect(readdirSync(directory)).toHaveLength(2);
+  expect(readdirSync(directory)).not.toContain(first);
+});
+
+test('a report that cannot be written does not disturb the shutdown', async () => {
+  const group = await TestGroup.create();
+  const directory = join(group.folder, 'a-file');
+  writeFileSync(directory, '');
+  await fail(optionsOf(group, { reports: { directory } }));
+  expect(group.warnings).toContain('1: failed to write a diagnostic report');
+});
+
+test('no report is written after close, or if reports are off', async () => {
+  const group = await TestGroup.create();
+  await (await startNode(optionsOf(group))).close();
+  await fail(optionsOf(group, { reports: false }));
+  expect(existsSync(join(group.dataDir(1), 'reports'))).toBe(false);
+});

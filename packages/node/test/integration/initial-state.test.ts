@@ -1,0 +1,53 @@
+/** Starts groups from snapshots that were created or rewritten with the user's own data. */
+import { defineMachine } from '@rsl/core';
+import { expect, onTestFinished, test } from 'vitest';
+import { createSnapshot, restoreBackup, rewriteSnapshot, startNode } from '../../src/index.ts';
+import { Account, bank } from '../bank.ts';
+import { patiently, TestGroup } from '../test-group.ts';
+
+test('a group starts from a created snapshot, and another from a rewritten one', async () => {
+  const group = await TestGroup.create();
+  const { location } = await createSnapshot({
+    dataDir: group.dataDir(1),
+    machine: bank,
+    edit: ({ accounts }) =>
+      accounts.set('alice', Object.assign(new Account(new Date(0)), { balance: 7n })),
+  });
+  await restoreBackup({ dataDir: group.dataDir(2), backup: location });
+  for (const id of [2, 1]) await group.start(id, [1, 2], id === 1 ? { bootstrap: true } : {});
+  expect(await group.node(2).commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(8n);
+  const { location: backup } = await group.node(2).snapshots.saveNow();
+  await expect(restoreBackup({ dataDir: group.dataDir(1), backup })).rejects.toThrow(
+    /already contains log/,
+  );
+
+  await rewriteSnapshot({
+    dataDir: group.dataDir(3),
+    backup,
+    slot: 1_000,
+    machine: bank,
+    edit({ accounts }) {
+      for (const account of accounts.values()) account.balance *= 100n;
+    },
+  });
+  const node = await group.start(3, [3], { bootstrap: true });
+  expect(await node.commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(801n);
+  expect(node.status().executedThrough).toBeGreaterThan(1_000);
+});
+
+test('a created state has the latest version, and is not migrated again', async () => {
+  const machine = defineMachine({
+    version: 2,
+    state: () => ({ steps: ['initial'] }),
+    migrate: { 2: ({ steps }) => void steps.push('migrated') },
+    commands: { read: ({ steps }) => steps },
+  });
+  const group = await TestGroup.create();
+  const { dataDir = '', members } = group.options(1, [1]);
+  await createSnapshot({ dataDir, machine, edit: ({ steps }) => steps.push('edited') });
+  const log = { segmentBytes: 256 * 1024 };
+  const node = await startNode({ machine, id: 1, members, dataDir, log, bootstrap: true });
+  onTestFinished(() => node.close());
+  expect(await node.commands.read(undefined, patiently)).toEqual(['initial', 'migrated', 'edited']);
+  await node.close();
+});

@@ -1,0 +1,159 @@
+/** Writes the snapshot that a new group starts from, with data that the user supplies or edits. */
+import { type Batch, InvalidOptionError, type Machine, type MachineInstance } from '@rsl/core';
+import { checkOptionNames, createEmptyImage, type OptionNames } from '@rsl/core/protocol';
+import { type RestoreBackupOptions, restoreWithBody } from './restore-backup.ts';
+import {
+  checkIntegerOption,
+  type RestoredBackup,
+  type RestoreTarget,
+  writeInitialState,
+} from './write-initial-state.ts';
+
+/** The bytes that a byte-level state machine's `load` receives, whole or in chunks. */
+export type StateBytes = Uint8Array | Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+
+/** The state of a machine from `defineMachine`. */
+export interface EditedState<S> {
+  readonly machine: Machine<S>;
+  /** Changes the state in place. It may be asynchronous, for example to read a database. */
+  readonly edit: (state: S) => unknown;
+}
+
+/** The content of a new snapshot: `data`, or `machine` and `edit`. */
+export type NewContent<S = unknown> = (EditedState<S> | { readonly data: StateBytes }) & {
+  /** The application version of the state. Defaults to that of `machine`, or to 1 for `data`. */
+  readonly version?: number;
+  /** The replicated time at which the group starts, in Unix milliseconds. Defaults to 0. */
+  readonly timeMs?: number;
+};
+
+/** The change to an existing snapshot: `transform`, or `machine` and `edit`. */
+export type ContentChange<S = unknown> =
+  | EditedState<S>
+  | {
+      /** Receives what the state machine saved, and its application version. */
+      readonly transform: (
+        chunks: AsyncIterable<Uint8Array>,
+        version: number,
+      ) => StateBytes | Promise<StateBytes>;
+    };
+
+/** Options for `createSnapshot`. `slot` defaults to 1. */
+export type CreateSnapshotOptions<S = unknown> = RestoreTarget & NewContent<S>;
+
+/** Options for `rewriteSnapshot`. */
+export type RewriteSnapshotOptions<S = unknown> = RestoreBackupOptions & ContentChange<S>;
+
+const commonNames: OptionNames<RestoreTarget & EditedState<unknown>> = {
+  to: true,
+  group: true,
+  slot: true,
+  machine: true,
+  edit: true,
+};
+
+/**
+ * Writes your own data to the snapshot directory of a new replica with an empty log. Replicas that
+ * have the same snapshot can then bootstrap a group, which starts with that state. Create it once,
+ * and pass it to `restoreBackup` for each further member.
+ *
+ * `edit` receives the machine's initial state. For a version above 1, the machine first executes a
+ * slot without commands, which runs its migrations.
+ *
+ * Rejects with RSL_INVALID_OPTION if `to` is not empty, with RSL_UNSUPPORTED_VALUE if the state
+ * cannot be saved, or with the error of `edit`, `data` or the disk. No snapshot is left then.
+ */
+export async function createSnapshot<S>(
+  options: CreateSnapshotOptions<S>,
+): Promise<RestoredBackup> {
+  checkOptionNames(options, { ...commonNames, data: true, version: true, timeMs: true });
+  const edited = editedStateOf<S>(options, 'data');
+  const instance = edited?.machine.create({ checks: false });
+  const { slot = 1, timeMs = 0, version = instance?.version ?? 1 } = options;
+  checkIntegerOption('timeMs', timeMs, 0, Number.MAX_SAFE_INTEGER);
+  checkIntegerOption('version', version, 1, instance?.version ?? 65_535);
+  async function* image(): AsyncGenerator<Uint8Array> {
+    yield createEmptyImage(1, timeMs, version);
+  }
+  async function* body(): AsyncGenerator<Uint8Array> {
+    if (edited === undefined || instance === undefined)
+      return yield* chunksOf('data', (options as { readonly data: StateBytes }).data);
+    await instance.open?.();
+    if (version > 1) executeEmptySlot(instance, { slot, timeMs, version });
+    await edited.edit(instance.state);
+    yield* instance.save(version);
+  }
+  return writeInitialState(options, { from: undefined, slot: 1, image, body });
+}
+
+/**
+ * Like `restoreBackup`, but changes the state on the way. The backup is not modified, and the
+ * result can only start a new group: a replica of an existing group refuses it. `edit` receives the
+ * state in the application version of the backup.
+ */
+export async function rewriteSnapshot<S>(
+  options: RewriteSnapshotOptions<S>,
+): Promise<RestoredBackup> {
+  checkOptionNames(options, { ...commonNames, backup: true, transform: true });
+  const edited = editedStateOf<S>(options, 'transform');
+  if (edited === undefined) {
+    const { transform } = options as Exclude<ContentChange, EditedState<unknown>>;
+    if (typeof transform !== 'function')
+      throw new InvalidOptionError('transform', 'expected a function');
+    return restoreWithBody(options, async function* (chunks, version) {
+      yield* chunksOf('transform', await transform(chunks, version));
+    });
+  }
+  return restoreWithBody(options, async function* (chunks, version) {
+    const instance = edited.machine.create({ checks: false });
+    if (version > (instance.version ?? 1)) {
+      const problem = `has version ${instance.version}, but the backup has version ${version}`;
+      throw new InvalidOptionError('machine', `${problem}; use the code that saved it`);
+    }
+    await instance.open?.();
+    await instance.load(chunks, version);
+    await edited.edit(instance.state);
+    yield* instance.save(version);
+  });
+}
+
+/** Checks that `options` has either the option `alternative`, or both `machine` and `edit`. */
+function editedStateOf<S>(options: object, alternative: string): EditedState<S> | undefined {
+  const { edit, machine } = options as Partial<EditedState<S>>;
+  const hasAlternative = Reflect.get(options, alternative) !== undefined;
+  if (hasAlternative === ((machine ?? edit) !== undefined))
+    throw new InvalidOptionError(alternative, `pass either ${alternative}, or machine and edit`);
+  if (hasAlternative) return undefined;
+  if (typeof machine?.create !== 'function')
+    throw new InvalidOptionError('machine', 'expected the result of defineMachine({ … })');
+  if (typeof edit !== 'function') throw new InvalidOptionError('edit', 'expected a function');
+  return { machine, edit };
+}
+
+/** Copies each chunk, because the store takes ownership and the source may reuse its buffer. */
+async function* chunksOf(option: string, bytes: StateBytes): AsyncGenerator<Uint8Array> {
+  const isIterable = Symbol.iterator in Object(bytes) || Symbol.asyncIterator in Object(bytes);
+  for await (const chunk of bytes instanceof Uint8Array || !isIterable ? [bytes] : bytes) {
+    if (!(chunk instanceof Uint8Array))
+      throw new InvalidOptionError(option, `expected bytes (Uint8Array), got ${typeof chunk}`);
+    yield new Uint8Array(chunk);
+  }
+}
+
+function executeEmptySlot(
+  instance: MachineInstance,
+  context: Pick<Batch, 'slot' | 'timeMs' | 'version'>,
+): void {
+  const batch: Batch = {
+    ...context,
+    live: false,
+    requestSnapshot: () => {},
+    count: 0,
+    bytes: new Uint8Array(0),
+    start: () => 0,
+    end: () => 0,
+    session: () => undefined,
+  };
+  instance.execute(batch, { isWanted: () => false, push: () => {}, recordError: () => {} });
+  instance.endSlot?.(batch);
+}

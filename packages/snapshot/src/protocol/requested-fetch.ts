@@ -1,0 +1,50 @@
+/**
+ * Decides when a fetch that the user has requested (`fetchNow`) is over. `SnapshotFetcher` does the
+ * download, and would retry forever, whereas a caller needs an answer.
+ */
+import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
+import type { FetchOutcome, SnapshotResponse } from '../messages.ts';
+
+export class RequestedFetch {
+  /** The snapshot must be at or after this slot. */
+  readonly neededSlot: Slot;
+  readonly #giveUpMs: number;
+  /** For each member that has listed its snapshots: whether one of them is new enough. */
+  readonly #hasNewer = new Map<ReplicaId, boolean>();
+  #progressAtMs: number;
+
+  constructor(neededSlot: Slot, giveUpMs: number, nowMs: number) {
+    this.neededSlot = neededSlot;
+    this.#giveUpMs = giveUpMs;
+    this.#progressAtMs = nowMs;
+  }
+
+  onOffer(member: ReplicaId, snapshots: readonly SnapshotMeta[]): void {
+    this.#hasNewer.set(
+      member,
+      snapshots.some(({ slot }) => slot >= this.neededSlot),
+    );
+  }
+
+  /** Returns the outcome if this response from the snapshot store ends the fetch. */
+  onResponse(response: SnapshotResponse, nowMs: number): FetchOutcome | undefined {
+    if (response.kind === 'written') this.#progressAtMs = nowMs;
+    if (response.kind === 'copy-failed') return { kind: 'failed', code: response.code };
+    if (response.kind !== 'copied' || response.meta.slot < this.neededSlot) return undefined;
+    return { kind: 'copied', meta: response.meta };
+  }
+
+  /** `others` are the other members. Only those that are connected are expected to answer. */
+  onTick(
+    others: readonly ReplicaId[],
+    connected: ReadonlySet<ReplicaId>,
+    nowMs: number,
+  ): FetchOutcome | undefined {
+    if (others.length === 0) return { kind: 'none' };
+    const isNoneOffered = this.#hasNewer.size > 0 && ![...this.#hasNewer.values()].includes(true);
+    const haveAllAnswered = others.every((id) => this.#hasNewer.has(id) || !connected.has(id));
+    if (isNoneOffered && haveAllAnswered) return { kind: 'none' };
+    if (nowMs - this.#progressAtMs < this.#giveUpMs) return undefined;
+    return { kind: isNoneOffered ? 'none' : 'no-source' };
+  }
+}

@@ -1,0 +1,50 @@
+/** The pending `fetchNow` call. Calls that overlap share one fetch. */
+import { ClosedError, RslError, type RslErrorCode } from '@rsl/core';
+import type { SnapshotStore } from '@rsl/core/protocol';
+import type { FetchOutcome } from '../messages.ts';
+import type { SavedSnapshot } from './snapshot-saver.ts';
+
+type Result = SavedSnapshot | undefined;
+
+export class FetchCall {
+  readonly #store: Pick<SnapshotStore, 'locationOf'>;
+  #result: Promise<Result> | undefined;
+  #settle: ((result: Result | RslError) => void) | undefined;
+
+  constructor(store: Pick<SnapshotStore, 'locationOf'>) {
+    this.#store = store;
+  }
+
+  /** Calls `begin` unless a fetch is running. */
+  join(begin: () => void): Promise<Result> {
+    if (this.#result !== undefined) return this.#result;
+    const result = new Promise<Result>((resolve, reject) => {
+      this.#settle = (value) => (value instanceof RslError ? reject(value) : resolve(value));
+    });
+    this.#result = result;
+    begin();
+    return result;
+  }
+
+  onEnded(outcome: FetchOutcome): void {
+    if (outcome.kind === 'none') return this.#end(undefined);
+    if (outcome.kind === 'copied')
+      return this.#end({ meta: outcome.meta, location: this.#store.locationOf(outcome.meta) });
+    if (outcome.kind === 'no-source') {
+      const message = 'no member served a snapshot within giveUpMs; check the other replicas';
+      return this.#end(new RslError('RSL_UNREACHABLE', 'not-executed', message));
+    }
+    const message = `failed to store the fetched snapshot (${outcome.code}); check the disks`;
+    this.#end(new RslError(outcome.code as RslErrorCode, 'none', message));
+  }
+
+  close(): void {
+    this.#end(new ClosedError('cannot fetch a snapshot: the replica is closed'));
+  }
+
+  #end(result: Result | RslError): void {
+    this.#settle?.(result);
+    this.#result = undefined;
+    this.#settle = undefined;
+  }
+}

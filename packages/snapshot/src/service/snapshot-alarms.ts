@@ -1,0 +1,90 @@
+/** Raises alarms while the newest snapshot is too large, or the next ones may not fit the store. */
+import type { Alarm } from '@rsl/core';
+import type { OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
+import type { SaveOptions } from './save-options.ts';
+
+/** Other programs use the disk too, so its free space is also checked between snapshots. */
+const checkIntervalMs = 10_000;
+
+export interface SnapshotAlarmsContext extends Pick<OpenContext, 'clock' | 'logger' | 'self'> {
+  readonly store: Pick<SnapshotStore, 'bytesFree'>;
+  readonly options: Pick<SaveOptions, 'alarmBytes' | 'alarmFreeSnapshots'>;
+  readonly setAlarms: (alarms: readonly Alarm[]) => void;
+}
+
+export class SnapshotAlarms {
+  readonly #context: SnapshotAlarmsContext;
+  #active: readonly Alarm[] = [];
+  #newestBytes = 0;
+  #bytesFree = Infinity;
+  #isMeasuring = false;
+  #isClosed = false;
+  #stopTimer: (() => void) | undefined;
+
+  constructor(context: SnapshotAlarmsContext) {
+    this.#context = context;
+  }
+
+  /** Called whenever the list of snapshots, newest first, has changed. */
+  onSnapshots([newest]: readonly SnapshotMeta[]): void {
+    if (this.#isClosed) return;
+    const { clock, options, store } = this.#context;
+    this.#newestBytes = newest?.bytes ?? 0;
+    this.#update();
+    if (newest === undefined || store.bytesFree === undefined) return;
+    if (options.alarmFreeSnapshots === 0) return;
+    this.#stopTimer ??= clock.everyMs(checkIntervalMs, () => void this.#measure());
+    void this.#measure();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stopTimer?.();
+  }
+
+  async #measure(): Promise<void> {
+    if (this.#isMeasuring) return;
+    this.#isMeasuring = true;
+    const { logger, store } = this.#context;
+    try {
+      this.#bytesFree = (await store.bytesFree?.()) ?? Infinity;
+    } catch (err) {
+      logger.debug({ err }, 'failed to measure the free space for snapshots');
+    }
+    this.#isMeasuring = false;
+    if (!this.#isClosed) this.#update();
+  }
+
+  #update(): void {
+    const { logger, self: member, setAlarms } = this.#context;
+    const [previous, alarms] = [this.#active, this.#findAlarms()];
+    this.#active = alarms;
+    for (const { kind, message } of without(alarms, previous))
+      logger.warn({ alarm: kind, member }, message);
+    for (const { kind } of without(previous, alarms))
+      logger.info({ alarm: kind, member }, 'alarm ended');
+    if (previous.length + alarms.length > 0) setAlarms(alarms);
+  }
+
+  #findAlarms(): Alarm[] {
+    const { options, self: member } = this.#context;
+    const { alarmBytes, alarmFreeSnapshots } = options;
+    const bytes = this.#newestBytes;
+    const alarms: Alarm[] = [];
+    if (alarmBytes > 0 && bytes > alarmBytes) {
+      const problem = `the newest snapshot has ${bytes} bytes (alarmBytes = ${alarmBytes})`;
+      const message = `${problem}; reduce the state, or raise the threshold`;
+      alarms.push({ kind: 'snapshot-large', member, message });
+    }
+    if (this.#bytesFree < alarmFreeSnapshots * bytes) {
+      const message =
+        `the snapshot store has ${this.#bytesFree} bytes free, too few for ${alarmFreeSnapshots} ` +
+        `more snapshots of ${bytes} bytes; free some space, since the log grows once saves fail`;
+      alarms.push({ kind: 'snapshot-space', member, message });
+    }
+    return alarms;
+  }
+}
+
+const without = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
+  alarms.filter(({ kind }) => !others.some((other) => other.kind === kind));

@@ -1,0 +1,55 @@
+/** Tests the alarms about the size of snapshots and the space for them. */
+import { silentLogger } from '@rsl/core';
+import { MemorySnapshotDisk, memorySnapshots } from '@rsl/core/testing';
+import { afterEach, expect, test, vi } from 'vitest';
+import { snapshots } from '../src/index.ts';
+import { Group } from './group.ts';
+import { KeyValueMachine } from './key-value-machine.ts';
+
+let group: Group;
+afterEach(() => group.close());
+
+const kindsOf = (id: number): string[] =>
+  group
+    .replica(id)
+    .status()
+    .alarms.map(({ kind }) => kind);
+
+test('a snapshot above alarmBytes raises an alarm until a smaller one replaces it', async () => {
+  const warn = vi.fn();
+  group = new Group({ machine: () => new KeyValueMachine(), snapshots: { alarmBytes: 1_000 } });
+  group.overrides.set(1, { logger: { ...silentLogger, warn } });
+  await group.bootstrap();
+  const save = async (value: string): Promise<void> => {
+    await group.replica(1).propose(Buffer.from(`a=${value}`));
+    await group.layer(1).saveNow();
+  };
+  await save('x'.repeat(1_000));
+  await save('y'.repeat(1_000));
+  expect(group.ids.map(kindsOf)).toEqual([['snapshot-large'], [], []]);
+  expect(warn).toHaveBeenCalledOnce();
+  await group.stop(1);
+  await group.start(1);
+  expect(kindsOf(1)).toEqual(['snapshot-large']);
+  await save('small');
+  expect(kindsOf(1)).toEqual([]);
+});
+
+test('an alarm lasts while the store has no room for two more snapshots', async () => {
+  let bytesFree = Infinity;
+  const inner = memorySnapshots(new MemorySnapshotDisk());
+  const open: typeof inner.open = async (context) =>
+    Object.assign(await inner.open(context), { bytesFree: async () => bytesFree });
+  const layer = snapshots({ store: { open } });
+  group = new Group();
+  group.overrides.set(1, { layers: [layer], timings: { tickMs: 50 } });
+  await group.bootstrap();
+  await group.proposeCommands(1);
+  const { meta } = await layer.saveNow();
+  for (const id of [2, 3]) await group.stop(id);
+  expect(kindsOf(1)).toEqual([]);
+  bytesFree = 2 * meta.bytes - 1;
+  await group.until('the alarm', () => kindsOf(1).includes('snapshot-space'));
+  bytesFree += 1;
+  await group.until('the end of the alarm', () => kindsOf(1).length === 0);
+});
