@@ -25,6 +25,18 @@ test('a write acknowledged by one replica is visible on all replicas', async () 
   }
 });
 
+test('INFO shows the health of every member, on the leader only', async () => {
+  await clients[0]?.call('SET', 'a', '1');
+  const infos = await Promise.all(
+    clients.map(async (client) => `${await client.call('INFO', 'rsl')}`),
+  );
+  for (const info of infos) {
+    const lines = info.match(/^rsl_health_\d:connection_failures=0,.*,vote_payload=-?\d+/gm) ?? [];
+    expect(lines).toHaveLength(info.includes('rsl_state:leader') ? 3 : 0);
+  }
+  expect(infos.join()).toContain('rsl_health_1');
+});
+
 test('a read with AT-LEAST waits for a slot that another replica reported', async () => {
   for (const [i, writer] of clients.entries()) {
     await writer.call('SET', 'a', `from ${i}`);

@@ -44,6 +44,12 @@ class FakeSnapshots {
     });
   }
 
+  fetched: SavedSnapshot | undefined;
+
+  async fetchNow(): Promise<SavedSnapshot | undefined> {
+    return this.fetched;
+  }
+
   completeSave(slot: number): void {
     this.#waiter?.resolve(savedSnapshotOf(slot));
   }
@@ -119,6 +125,15 @@ test('RSL.SNAPSHOT SAVE returns the metadata and location of the snapshot', asyn
   await fake.saveRequested;
   fake.completeSave(7);
   expect(JSON.parse(textOf(await saving))).toEqual(savedSnapshotOf(7));
+});
+
+test('RSL.SNAPSHOT FETCH returns the fetched snapshot, or says that there is none', async () => {
+  const { fake, client } = await startServer();
+  const fetch = async (): Promise<unknown> =>
+    JSON.parse(textOf(await client.call('RSL.SNAPSHOT', 'FETCH')));
+  expect(await fetch()).toEqual({ meta: null });
+  fake.fetched = savedSnapshotOf(7);
+  expect(await fetch()).toEqual(savedSnapshotOf(7));
 });
 
 test('a failed save is reported in its reply and in INFO', async () => {

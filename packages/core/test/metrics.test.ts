@@ -97,6 +97,8 @@ test('measures the reads from the log: the replay at startup, and those for a pe
   expect(server.metrics().logReadUs.count).toBe(0);
 
   await restarted.barrier('linearizable');
+  const startMs = clock.nowMs();
+  await until('the log to record the decisions', () => clock.nowMs() >= startMs + 1_000);
   await cluster.stop(id);
   const replayed = await cluster.start(id);
   await until('the reads of the replay', () => bytesReadBy(replayed) >= 4_900);

@@ -7,9 +7,9 @@ import { inspectSnapshots } from '../../src/inspect/index.ts';
 import { createSnapshot, rewriteSnapshot } from '../../src/offline/index.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { ServiceFixture } from '../service-fixture.ts';
-import { createTempDirectory } from '../store-fixture.ts';
+import { createPortContext, createTempDirectory } from '../store-fixture.ts';
 
-const newTarget = () => ({ to: createTempDirectory(), group: 'tested' });
+const newTarget = () => ({ to: createTempDirectory(), group: createPortContext().group });
 
 async function load(directory: string): Promise<object> {
   const options = { store: fileSnapshots(directory), group: undefined };

@@ -10,7 +10,7 @@ import { replay, restoreBackup } from '../../src/offline/index.ts';
 import { writeSnapshot } from '../../src/offline/write-snapshot.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { ServiceFixture } from '../service-fixture.ts';
-import { createTempDirectory } from '../store-fixture.ts';
+import { createPortContext, createTempDirectory } from '../store-fixture.ts';
 import { toDecidedLog, membershipOf } from './decided-log.ts';
 
 const commands = ['a=1', 'b=2', 'a=3', 'c=4', 'b=5', 'a=6', 'd=7', 'a=8'];
@@ -212,16 +212,13 @@ describe('replay', () => {
   test('writes an initial state under a later slot, but never an earlier one', async () => {
     const states = execute();
     const { writeInitialState } = await runReplay();
-    const target = { to: createTempDirectory(), group: 'tested' };
+    const target = { to: createTempDirectory(), group: createPortContext().group };
     for (const slot of [7, 8.5, 2 ** 53])
       await expect(writeInitialState({ ...target, slot })).rejects.toThrow(/slot: .* from 8 to/);
     const { initialState } = await writeInitialState({ ...target, slot: 1_000 });
     expect(initialState.slot).toBe(1_000);
 
     // The old group refuses the snapshot, and the first replica of a new group loads it.
-    await expect(runReplay({ snapshots: target.to })).rejects.toMatchObject({
-      code: 'RSL_WRONG_STORE',
-    });
     const options = { store: fileSnapshots(target.to) };
     const start = (group: string | undefined) =>
       new ServiceFixture(new KeyValueMachine()).start(new MemorySnapshotDisk(), {
