@@ -84,6 +84,7 @@ test('omitted options take their defaults', async () => {
     snapshotEveryBytes: 536_870_912,
     snapshotEveryMs: 0,
     snapshotKeep: 2,
+    snapshotAlarmBytes: 0,
     snapshotBytesPerSecond: 0,
     retainSlots: 10_000,
     retainBytes: 67_108_864,

@@ -137,8 +137,8 @@ const earlyTruncation: Mutant = {
   rule: 'S6',
   file: 'packages/snapshot/src/service/snapshot-service.ts',
   killers: ['packages/snapshot/test/service/disk-faults.test.ts'],
-  find: 'if (this.#isStartupLoadDone) this.#respond(',
-  replace: 'this.#respond(',
+  find: 'if (!this.#isStartupLoadDone) return;',
+  replace: '',
 };
 
 const logGap: Mutant = {

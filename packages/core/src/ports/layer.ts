@@ -1,5 +1,4 @@
 /** The interface for layers: middleware that adds features such as snapshots to the protocol. */
-import type { Alarm } from '../api.ts';
 import type { Frame, FrameWriter } from '../codec/frame.ts';
 import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
@@ -82,6 +81,13 @@ export interface LayerCodec {
   read(frame: Frame): LayerMessage | undefined;
 }
 
+/** An alarm that a layer adds to the replica's status; see `Alarm`. */
+export interface LayerAlarm {
+  readonly kind: 'snapshot-large' | 'snapshot-space';
+  readonly member: ReplicaId;
+  readonly message: string;
+}
+
 /** The services for the application side of a layer. Use them on the state machine's thread. */
 export interface ApplicationLayerContext {
   /** The replicated state, which the layer can save and load. */
@@ -93,7 +99,7 @@ export interface ApplicationLayerContext {
   /** The latest configuration in the log at startup; undefined if not yet bootstrapped. */
   readonly membership?: Membership | undefined;
   /** Replaces this layer's alarms in the replica's status. The layer logs them itself. */
-  setAlarms(alarms: readonly Alarm[]): void;
+  setAlarms(alarms: readonly LayerAlarm[]): void;
   /** Reports that the loaded snapshot is the group's `initialState`. Call during `start`. */
   setInitialState(initialState: InitialState): void;
   /** Reports the configuration of the loaded snapshot. Call during `start`. */

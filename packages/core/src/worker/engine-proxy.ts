@@ -119,7 +119,7 @@ export class EngineProxy implements Engine {
     const { failure } = this.#stopped;
     const reason = failure && { code: failure.code, message: failure.message };
     const { self } = this.#options;
-    const members = status.members.map(({ health: _, ...m }) => ({
+    const members = status.members.map(({ health: _health, ...m }) => ({
       ...m,
       connected: m.id === self,
     }));

@@ -15,7 +15,7 @@ const dice = defineMachine({
     },
     describe(_state, _args, context) {
       const { random, ...rest } = { ...context };
-      return { ...rest, random: typeof random };
+      return { ...rest, random: typeof random, requestSnapshot: typeof rest.requestSnapshot };
     },
     spoilNow: (_state, _args, { now }) => now.setTime(0),
   },
@@ -80,7 +80,13 @@ test("the context can be spread, and one command cannot change another's time", 
   const solo = new Solo(dice.create());
   const [, context] = solo.execute({ name: 'spoilNow' }, { name: 'describe' });
   const now = new Date(solo.timeMs);
-  expect(context).toEqual({ ...solo.context, now, offset: 1, random: 'function' });
+  expect(context).toEqual({
+    ...solo.context,
+    now,
+    offset: 1,
+    random: 'function',
+    requestSnapshot: 'function',
+  });
 });
 
 test("each hook has its own numbers, which do not depend on the release's other hooks", () => {

@@ -1,6 +1,5 @@
 /** Raises alarms while the newest snapshot is too large, or the next ones may not fit the store. */
-import type { Alarm } from '@rsl/core';
-import type { OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
+import type { LayerAlarm, OpenContext, SnapshotMeta, SnapshotStore } from '@rsl/core/protocol';
 import type { SaveOptions } from './save-options.ts';
 
 /** Other programs use the disk too, so its free space is also checked between snapshots. */
@@ -9,12 +8,12 @@ const checkIntervalMs = 10_000;
 export interface SnapshotAlarmsContext extends Pick<OpenContext, 'clock' | 'logger' | 'self'> {
   readonly store: Pick<SnapshotStore, 'bytesFree'>;
   readonly options: Pick<SaveOptions, 'alarmBytes' | 'alarmFreeSnapshots'>;
-  readonly setAlarms: (alarms: readonly Alarm[]) => void;
+  readonly setAlarms: (alarms: readonly LayerAlarm[]) => void;
 }
 
 export class SnapshotAlarms {
   readonly #context: SnapshotAlarmsContext;
-  #active: readonly Alarm[] = [];
+  #active: readonly LayerAlarm[] = [];
   #newestBytes = 0;
   #bytesFree = Infinity;
   #isMeasuring = false;
@@ -66,11 +65,11 @@ export class SnapshotAlarms {
     if (previous.length + alarms.length > 0) setAlarms(alarms);
   }
 
-  #findAlarms(): Alarm[] {
+  #findAlarms(): LayerAlarm[] {
     const { options, self: member } = this.#context;
     const { alarmBytes, alarmFreeSnapshots } = options;
     const bytes = this.#newestBytes;
-    const alarms: Alarm[] = [];
+    const alarms: LayerAlarm[] = [];
     if (alarmBytes > 0 && bytes > alarmBytes) {
       const problem = `the newest snapshot has ${bytes} bytes (alarmBytes = ${alarmBytes})`;
       const message = `${problem}; reduce the state, or raise the threshold`;
@@ -86,5 +85,8 @@ export class SnapshotAlarms {
   }
 }
 
-const without = (alarms: readonly Alarm[], others: readonly Alarm[]): readonly Alarm[] =>
+const without = (
+  alarms: readonly LayerAlarm[],
+  others: readonly LayerAlarm[],
+): readonly LayerAlarm[] =>
   alarms.filter(({ kind }) => !others.some((other) => other.kind === kind));
