@@ -207,6 +207,8 @@ export interface Alarm {
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    * - `unknown-members`: replicas that this one does not trust claim to be its group; see `peers`.
+   * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
+   * - `snapshot-space`: its snapshot store has no room for `alarmFreeSnapshots` more snapshots.
    */
   readonly kind:
     | 'diverged'
@@ -217,7 +219,9 @@ export interface Alarm {
     | 'frame-too-large'
     | 'other-group'
     | 'not-admitted'
-    | 'unknown-members';
+    | 'unknown-members'
+    | 'snapshot-large'
+    | 'snapshot-space';
   readonly member?: ReplicaId;
   /** What is wrong and what to do. */
   readonly message: string;
@@ -305,6 +309,12 @@ export interface ReplicaMetrics {
   readonly decideUs: Distribution;
   /** Latency from a log append until it is durable. One append may hold many records. */
   readonly appendUs: Distribution;
+  /**
+   * The duration and size of each read from the log: for the replay at startup, for a peer that is
+   * catching up, or for a state machine that has fallen behind. The total is `count * mean`.
+   */
+  readonly logReadUs: Distribution;
+  readonly logReadBytes: Distribution;
   /** Time the state machine takes to execute one slot. Excludes log replay at startup. */
   readonly executeUs: Distribution;
   /** The duration of each turn (one pass of the protocol's loop) that includes a timer tick. */

@@ -51,6 +51,7 @@ const optionNames: OptionNames<NodeOptions> = {
   clients: true,
   users: true,
   snapshots: true,
+  reports: true,
   ...sharedOptionNames,
 };
 

@@ -35,6 +35,7 @@ import { recoveryMutants } from './recovery.ts';
 import { lostTailMutants } from './lost-tail.ts';
 import { machineMutants } from './machine.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
+import { requestedSnapshotMutants } from './requested-snapshots.ts';
 import { sessionMutants } from './sessions.ts';
 import { serverCommandMutants } from './server-commands.ts';
 import { serverStateMutants } from './server-state.ts';
@@ -90,6 +91,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotIoMutants,
   ...transferMutants,
   ...electionMutants,
+  ...requestedSnapshotMutants,
   ...transportMutants,
   ...tlsMutants,
   ...guestMutants,

@@ -89,6 +89,13 @@ export interface LayerCodec {
   recipientsOf(message: LayerMessage): PeerClasses;
 }
 
+/** An alarm that a layer adds to the replica's status; see `Alarm`. */
+export interface LayerAlarm {
+  readonly kind: 'snapshot-large' | 'snapshot-space';
+  readonly member: ReplicaId;
+  readonly message: string;
+}
+
 /** The services for the application side of a layer. Use them on the state machine's thread. */
 export interface ApplicationLayerContext {
   /** The replicated state, which the layer can save and load. */
@@ -97,6 +104,10 @@ export interface ApplicationLayerContext {
   readonly group: GroupId | undefined;
   /** The backup that the group was created from; undefined if none or not yet bootstrapped. */
   readonly initialState: InitialState | undefined;
+  /** The latest configuration in the log at startup; undefined if not yet bootstrapped. */
+  readonly membership?: Membership | undefined;
+  /** Replaces this layer's alarms in the replica's status. The layer logs them itself. */
+  setAlarms(alarms: readonly LayerAlarm[]): void;
   /** Reports that the loaded snapshot is the group's `initialState`. Call during `start`. */
   setInitialState(initialState: InitialState): void;
   /** Reports the configuration of the loaded snapshot. Call during `start`. */
@@ -152,6 +163,8 @@ export interface ReplicatedState {
    * while a state machine that persists its own state has already applied later slots.
    */
   readonly canSave: boolean;
+  /** True if the state machine called `requestSnapshot` in the slot `executedThrough`. */
+  readonly isSnapshotRequested: boolean;
   /**
    * True if the output of `save` can be compared across replicas. False while sessions lack some
    * results, for example from slots that a persistent state machine had applied before startup.
