@@ -6,6 +6,13 @@ const MiB = 1024 * KiB;
 export const defaultClientLimits = {
   /** Further connections receive an error and are closed. */
   connectionsMax: 4_096,
+  /** A *guest* is a connection that has not authenticated. A further one displaces an old one. */
+  guestsMax: 1_024,
+  /** A guest is disconnected after this long, including its TLS handshake. */
+  guestMsMax: 5_000,
+  /** The total size and number of the commands that a guest may send. */
+  guestBytesMax: 4 * KiB,
+  guestCommandsMax: 128,
   /** The maximum size of a command or transaction. Watched keys may total a quarter of this. */
   commandBytesMax: 512 * KiB,
   argumentsMax: 65_536,

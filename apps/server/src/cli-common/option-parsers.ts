@@ -4,9 +4,19 @@ import { InvalidArgumentError, Option } from 'commander';
 
 const skippedSlotsMax = 1_024;
 
-/** Creates the required `--client` option. */
+/** The address of a server to manage. `addCredentialOptions` recognizes it by its class. */
+export class ServerOption extends Option {}
+
+/** Creates the required `--client` option of a subcommand that connects to a running server. */
 export const clientOption = (description = 'client address of the server'): Option =>
-  new Option('--client <host:port>', description).argParser(parseHostPort).makeOptionMandatory();
+  new ServerOption('--client <host:port>', description)
+    .argParser(parseHostPort)
+    .makeOptionMandatory();
+
+export const roleOption = (): Option =>
+  new Option('--role <role>', 'what the client may do')
+    .choices(['read-only', 'read-write', 'admin'])
+    .makeOptionMandatory();
 
 export function parseBoundedInteger(text: string, min: number, max: number, hint = ''): number {
   const value = /^\d+$/.test(text) ? Number(text) : Number.NaN;

@@ -1,5 +1,5 @@
 /** Formats the error replies that a connection sends. */
-import type { Args } from '../args.ts';
+import { Args } from '../args.ts';
 import { isRslError } from '../is-rsl-error.ts';
 import { CommandError } from '../state-commands/command.ts';
 
@@ -12,8 +12,8 @@ export function formatErrorReply(error: unknown): string {
   return `ERR internal error: ${error instanceof Error ? error.message : String(error)}`;
 }
 
-/** Builds the same error as Redis, which quotes the command name and the start of its arguments. */
-export function formatUnknownCommand(name: string, args: Args): string {
+/** Builds the same error as Redis, which quotes the command name and the start of `args`. */
+export function formatUnknownCommand(name: string, args: Args = new Args()): string {
   let quoted = '';
   for (let i = 0; i < args.count && quoted.length < quotedLengthMax; i++) {
     quoted += `'${args.text(i).slice(0, quotedLengthMax - quoted.length)}' `;

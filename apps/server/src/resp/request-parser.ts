@@ -24,8 +24,9 @@ export class RequestParser {
   readonly args = new Args();
   nameStart = 0; // The command name is at this offset of `args.bytes`, up to `nameEnd`.
   nameEnd = 0;
+  /** May be replaced between two commands. */
+  limits: RequestLimits;
 
-  readonly #limits: RequestLimits;
   #bytes: Buffer = noBytes;
   /** True if `#bytes` is the parser's own buffer, not a socket chunk, and so can be appended to. */
   #ownsBuffer = false;
@@ -44,7 +45,7 @@ export class RequestParser {
   #searchOffset = 0;
 
   constructor(limits: RequestLimits) {
-    this.#limits = limits;
+    this.limits = limits;
   }
 
   /** The size of the partial command, plus any commands that `next` has not returned yet. */
@@ -96,7 +97,7 @@ export class RequestParser {
     if (this.#bytes[this.#offset] !== star) return this.#readInline();
     const count = this.#readHeader('invalid multibulk length');
     if (count === undefined) return false;
-    if (count > this.#limits.argumentsMax) throw new ProtocolError('invalid multibulk length');
+    if (count > this.limits.argumentsMax) throw new ProtocolError('invalid multibulk length');
     this.args.clear(this.#bytes);
     this.#remainingArgs = Math.max(0, count);
     this.#bulkBytes = -1;
@@ -131,7 +132,7 @@ export class RequestParser {
     }
     const length = this.#readHeader('invalid bulk length');
     if (length === undefined) return false;
-    const { commandBytesMax } = this.#limits;
+    const { commandBytesMax } = this.limits;
     if (length < 0 || length > commandBytesMax) throw new ProtocolError('invalid bulk length');
     if (this.#offset - this.#commandStart + length + 2 > commandBytesMax) {
       throw new ProtocolError(`a command may have at most ${commandBytesMax} bytes`);
@@ -167,7 +168,7 @@ export class RequestParser {
 
   #readInline(): boolean {
     const from = Math.max(this.#offset, this.#searchOffset);
-    const to = Math.min(this.#end, this.#offset + this.#limits.inlineBytesMax);
+    const to = Math.min(this.#end, this.#offset + this.limits.inlineBytesMax);
     const lfIndex = this.#bytes.subarray(from, to).indexOf(lf);
     if (lfIndex < 0) {
       if (to < this.#end) throw new ProtocolError('too big inline request');

@@ -1,4 +1,5 @@
 /** The CLIENT command and its subcommands. */
+import type { Role } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { CommandError } from '../state-commands/command.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
@@ -10,18 +11,20 @@ const textBytesMax = 256;
 
 type Subcommand = (context: ClientContext, args: Args, reply: ReplySink) => void;
 
-/** Each entry holds the required argument count, the handler, and the optional argument count. */
-const subcommands: Readonly<Record<string, readonly [number, Subcommand, number?]>> = {
-  ID: [0, ({ id }, _, reply) => reply.integer(id)],
-  SETNAME: [1, handleSetName],
-  GETNAME: [0, ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name))],
-  SETINFO: [2, setInfo],
-  INFO: [0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
-  LIST: [0, listClients],
-  'NO-EVICT': [1, acceptOnOrOff],
-  'NO-TOUCH': [1, acceptOnOrOff],
-  'RSL-READ': [1, setReadLevel, 1],
-  HELP: [0, help],
+type Entry = readonly [role: Role, requiredArgs: number, run: Subcommand, optionalArgs?: number];
+
+const subcommands: Readonly<Record<string, Entry>> = {
+  ID: ['read-only', 0, ({ id }, _, reply) => reply.integer(id)],
+  SETNAME: ['read-only', 1, handleSetName],
+  GETNAME: ['read-only', 0, ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name))],
+  SETINFO: ['read-only', 2, setInfo],
+  INFO: ['read-only', 0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
+  LIST: ['admin', 0, listClients],
+  KILL: ['admin', 2, killClients],
+  'NO-EVICT': ['read-only', 1, acceptOnOrOff],
+  'NO-TOUCH': ['read-only', 1, acceptOnOrOff],
+  'RSL-READ': ['read-only', 1, setReadLevel, 1],
+  HELP: ['read-only', 0, help],
 };
 
 export const clientCommand: ConnectionCommand = {
@@ -31,10 +34,11 @@ export const clientCommand: ConnectionCommand = {
   keys: [0, 0, 0],
   flags: ['noscript', 'loading', 'stale'],
   group: 'connection',
+  role: (args) => subcommands[args.text(0).toUpperCase()]?.[0] ?? 'read-only',
   summary: `Manages this connection: ${Object.keys(subcommands).join(', ')}.`,
   run(context, args, reply) {
     const name = args.text(0).toUpperCase();
-    const [required, run, optional = 0] = subcommands[name] ?? [];
+    const [, required, run, optional = 0] = subcommands[name] ?? [];
     if (required === undefined || run === undefined) {
       throw new CommandError(`ERR unknown subcommand '${args.text(0)}'. Try CLIENT HELP.`);
     }
@@ -46,12 +50,10 @@ export const clientCommand: ConnectionCommand = {
   },
 };
 
-export function setName(context: ClientContext, name: string): void {
-  context.name = validateText(name, 'Client names');
-}
+export const validateName = (name: string): string => validateText(name, 'Client names');
 
 function handleSetName(context: ClientContext, args: Args, reply: ReplySink): void {
-  setName(context, args.text(1));
+  context.name = validateName(args.text(1));
   reply.simple('OK');
 }
 
@@ -79,6 +81,27 @@ function listClients({ server }: ClientContext, _: Args, reply: ReplySink): void
   reply.verbatim(text);
 }
 
+/** Handles CLIENT KILL ID | ADDR | USER. As in Redis, the caller's own connection stays open. */
+function killClients(context: ClientContext, args: Args, reply: ReplySink): void {
+  const filter = killFilters[args.text(1).toUpperCase()];
+  if (filter === undefined) throw new CommandError(syntaxError);
+  const matches = [...context.server.clients].filter(
+    (client) => client !== context && filter(client) === args.text(2),
+  );
+  for (const client of matches) client.closeAfterReplies();
+  reply.integer(matches.length);
+}
+
+const killFilters: Readonly<Record<string, (client: ClientContext) => string>> = {
+  ID: ({ id }) => String(id),
+  ADDR: ({ address }) => address,
+  USER: (client) => userOf(client),
+};
+
+/** The name in a certificate may contain any character, so it is escaped. */
+const userOf = ({ principal }: ClientContext): string =>
+  principal.name.replace(/[^!-~]+/g, (text) => encodeURIComponent(Buffer.from(text).toString()));
+
 function formatClientInfo(client: ClientContext): string {
   const ageSeconds = Math.floor((Date.now() - client.connectedAtMs) / 1_000);
   const fields = {
@@ -88,6 +111,7 @@ function formatClientInfo(client: ClientContext): string {
     age: ageSeconds,
     flags: client.readLevel === 'linearizable' ? 'N' : 'r',
     db: 0,
+    user: userOf(client),
     resp: client.respVersion,
     'lib-name': client.libraryName,
     'lib-ver': client.libraryVersion,

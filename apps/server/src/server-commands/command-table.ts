@@ -1,6 +1,7 @@
 /** The table of every command that a client may send. */
 import { equalsIgnoreCase } from '../args.ts';
 import { stateCommands } from '../state-commands/state-commands.ts';
+import { aclCommand, loginCommands } from './authentication.ts';
 import { clientCommand } from './client.ts';
 import type { RedisCommand } from './command-types.ts';
 import { configCommand } from './config.ts';
@@ -55,6 +56,8 @@ export const allCommands = new CommandTable([
   ...stateCommands,
   ...transactionCommands,
   ...connectionCommands,
+  ...loginCommands,
+  aclCommand,
   slotCommand,
   ...infoCommands,
   ...immediateSnapshotCommands,

@@ -1,28 +1,55 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Args } from '../args.ts';
-import type { CommandSpec, StateCommand } from '../state-commands/command.ts';
+import { type CommandSpec, roleOfStateCommand, type StateCommand } from '../state-commands/command.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ReplyWriter, RespVersion } from '../resp/reply-writer.ts';
+import type { AccessLevel, Principal } from '../security/access-level.ts';
+import type { RefusalLog } from '../security/refusal-log.ts';
+import type { ServerTls } from '../security/server-tls.ts';
+import type { UserDirectory } from '../security/user-directory.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
+interface ServerCommandSpec extends CommandSpec {
+  /** The lowest role that may run the command. A function if that depends on the subcommand. */
+  readonly role: AccessLevel | ((args: Args) => AccessLevel);
+}
+
+export interface Credentials {
+  readonly username: string;
+  readonly password: string;
+}
+
+/** AUTH or HELLO. The connection parses no later command until it has checked the password. */
+export interface LoginCommand extends ServerCommandSpec {
+  readonly kind: 'login';
+  /** Changes nothing. Throws CommandError. */
+  parse(context: ClientContext, args: Args): Login;
+}
+
+export interface Login {
+  readonly credentials: Credentials | undefined;
+  /** Called unless the credentials are wrong. Writes exactly one reply. */
+  complete(this: void, reply: ReplyWriter): void;
+}
+
 /** A command that the connection answers immediately, bypassing the replicated log. */
-export interface ConnectionCommand extends CommandSpec {
+export interface ConnectionCommand extends ServerCommandSpec {
   readonly kind: 'connection';
   /** Writes exactly one reply, or throws CommandError before writing anything. */
   run(context: ClientContext, args: Args, reply: ReplyWriter): void;
 }
 
 /** A transaction control command. It has no `run` method because `Connection` implements it. */
-export interface TransactionCommand extends CommandSpec {
+export interface TransactionCommand extends ServerCommandSpec {
   readonly kind: 'multi' | 'exec' | 'discard' | 'watch';
 }
 
 /** RSL.SLOT: waits for the connection's earlier commands, then returns the last executed slot. */
-export interface SlotCommand extends CommandSpec {
+export interface SlotCommand extends ServerCommandSpec {
   readonly kind: 'slot';
 }
 
@@ -30,7 +57,7 @@ export interface SlotCommand extends CommandSpec {
 export type DeferredReply = (reply: ReplySink) => void;
 
 /** A slow command. Later commands on the same connection wait for it. */
-export interface AsyncCommand extends CommandSpec {
+export interface AsyncCommand extends ServerCommandSpec {
   readonly kind: 'async';
   /** Rejects with CommandError or a library error. */
   run(server: ServerContext, args: Args): Promise<DeferredReply>;
@@ -41,7 +68,13 @@ export type RedisCommand =
   | ConnectionCommand
   | AsyncCommand
   | TransactionCommand
+  | LoginCommand
   | SlotCommand;
+
+export function requiredRoleOf(command: RedisCommand, args: Args): AccessLevel {
+  if ('execute' in command) return roleOfStateCommand(command);
+  return typeof command.role === 'function' ? command.role(args) : command.role;
+}
 
 export interface ClientContext {
   readonly id: number;
@@ -53,7 +86,12 @@ export interface ClientContext {
   respVersion: RespVersion;
   /** The consistency of reads, set by READONLY, READWRITE and CLIENT RSL-READ. */
   readLevel: ReadLevel;
+  readonly principal: Principal;
+  /** The client has no role yet, so it may do little more than authenticate. */
+  readonly isGuest: boolean;
   readonly server: ServerContext;
+  /** Restores the state that the connection had when it was opened. */
+  reset(): void;
   /** Closes the connection after all pending replies have been sent. */
   closeAfterReplies(): void;
 }
@@ -65,6 +103,11 @@ export interface ServerContext {
   readonly snapshots: SnapshotAdmin | undefined;
   /** Undefined if membership changes are disabled. */
   readonly members: MembersAdmin | undefined;
+  /** Undefined if there is no `--users-file`. */
+  readonly users: UserDirectory | undefined;
+  /** Undefined without TLS. */
+  readonly tls: ServerTls | undefined;
+  readonly refusals: RefusalLog;
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];
   readonly startedAtMs: number;
@@ -75,7 +118,7 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
-  /** The number of open connections. The next four fields are totals since startup. */
+  /** The number of open connections, without guests. The next four fields are totals since startup. */
   connections: number;
   accepted: number;
   rejected: number;

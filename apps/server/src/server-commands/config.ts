@@ -9,6 +9,7 @@ export const configCommand: ConnectionCommand = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
+  role: 'admin',
   summary: 'Returns the settings that match the patterns. Only GET is supported.',
   run({ server }, args, reply) {
     if (!args.is(0, 'GET')) {

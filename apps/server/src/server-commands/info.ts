@@ -22,6 +22,7 @@ export const infoCommands: readonly ConnectionCommand[] = [
     ...commonSpec,
     name: 'info',
     arity: -1,
+    role: 'read-only',
     summary: 'Describes the server, its replica and its group.',
     run({ server }, args, reply) {
       const requested = args.texts(0).map((name) => name.toLowerCase());
@@ -38,6 +39,7 @@ export const infoCommands: readonly ConnectionCommand[] = [
     ...commonSpec,
     name: 'role',
     arity: 1,
+    role: 'read-only',
     summary: 'Returns the replication role of this replica and the addresses of its peers.',
     run: ({ server }, _, reply) => writeRole(server.replica.status(), reply),
   },
@@ -45,9 +47,10 @@ export const infoCommands: readonly ConnectionCommand[] = [
     ...commonSpec,
     name: 'rsl.status',
     arity: 1,
+    role: 'member',
     summary: 'Returns the status of the replica and the server as JSON.',
     run({ server }, _, reply) {
-      const { counters, address, machine, snapshots } = server;
+      const { counters, address, machine, refusals, snapshots, tls } = server;
       const keys = machine.keyspace.size;
       const serverStatus = {
         address,
@@ -55,6 +58,8 @@ export const infoCommands: readonly ConnectionCommand[] = [
         keys,
         ...counters,
         snapshots: snapshots?.status,
+        tls: tls?.status,
+        refusals: refusals.counts,
       };
       jsonReply({ ...server.replica.status(), server: serverStatus })(reply);
     },
@@ -63,6 +68,7 @@ export const infoCommands: readonly ConnectionCommand[] = [
     ...commonSpec,
     name: 'rsl.metrics',
     arity: -1,
+    role: (args) => (args.count === 0 ? 'read-only' : 'admin'),
     summary: 'Returns the metrics of the replica as JSON. RESET also clears them.',
     run({ server }, args, reply) {
       const reset = args.count === 1 && args.is(0, 'RESET');
@@ -113,6 +119,7 @@ const sections: Readonly<
     closed_connections: counters.closedByServer,
     total_commands_processed: counters.commands,
   }),
+  Security: securityInfoFields,
   Replication: (_, status) => ({
     role: status.state === 'leader' ? 'master' : 'slave',
     connected_slaves: status.members.filter((m) => m.connected && m.id !== status.self).length,
@@ -151,6 +158,28 @@ const sections: Readonly<
     return size === 0 ? {} : { db0: `keys=${size},expires=${expiries.size},avg_ttl=0` };
   },
 };
+
+function securityInfoFields({ refusals: { counts }, tls, users }: ServerContext): InfoFields {
+  const secondsUntil = (time: string): number => Math.floor((Date.parse(time) - Date.now()) / 1e3);
+  const status = tls?.status;
+  return {
+    rsl_users: users?.size ?? 0,
+    rsl_tls_mode: status?.mode ?? 'off',
+    ...(status && {
+      rsl_tls_cert_fingerprint: status.fingerprint,
+      rsl_tls_cert_expires: status.expires,
+      rsl_tls_cert_expires_in_seconds: secondsUntil(status.expires),
+    }),
+    ...(status?.caExpires !== undefined && {
+      rsl_tls_ca_expires: status.caExpires,
+      rsl_tls_ca_expires_in_seconds: secondsUntil(status.caExpires),
+    }),
+    rsl_tls_refused_connections: counts['tls-refused'] ?? 0,
+    rsl_closed_guests: counts['guest-closed'] ?? 0,
+    acl_access_denied_auth: counts['wrong-password'] ?? 0,
+    acl_access_denied_cmd: counts['missing-role'] ?? 0,
+  };
+}
 
 /** The message comes last in each line, because it may contain commas. */
 function alarmInfoFields(alarms: readonly Alarm[]): InfoFields {

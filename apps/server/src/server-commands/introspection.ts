@@ -13,6 +13,7 @@ export const commandCommand: ConnectionCommand = {
   keys: [0, 0, 0],
   flags: ['loading', 'stale'],
   group: 'server',
+  role: 'read-only',
   summary: `Describes the commands: ${subcommands.join(', ')}.`,
   run({ server }, args, reply) {
     const { commands } = server;

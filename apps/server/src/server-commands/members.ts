@@ -17,6 +17,7 @@ export const membersCommand: AsyncCommand = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
+  role: 'admin',
   summary: `Lists or changes the members (${validNames}). Options: FORCE, TIMEOUT <ms>.`,
   async run(server, args) {
     const request = parseRequest(args);

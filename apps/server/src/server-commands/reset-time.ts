@@ -9,6 +9,7 @@ export const resetTimeCommand: AsyncCommand = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript'],
   group: 'server',
+  role: 'admin',
   summary: 'Sets replicated time back to the clocks of a quorum. Keys keep their time to live.',
   async run({ limits, replica }) {
     const previousTimeMs = replica.status().timeMs;

@@ -16,6 +16,7 @@ const commonFields = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
+  role: 'admin',
 } as const;
 
 /** The maximum size of a reply to RSL.SNAPSHOT READ. */

@@ -1,7 +1,8 @@
 /** Metadata for MULTI, EXEC, DISCARD and WATCH. `Connection` implements the commands themselves. */
 import type { TransactionCommand } from './command-types.ts';
 
-const common = { keys: [0, 0, 0], flags: ['noscript', 'fast'], group: 'transactions' } as const;
+/** Each command in a transaction needs its own role as well. */
+const common = { keys: [0, 0, 0], flags: ['noscript', 'fast'], group: 'transactions', role: 'read-only' } as const;
 
 export const transactionCommands: readonly TransactionCommand[] = [
   { ...common, kind: 'multi', name: 'multi', arity: 1, summary: 'Starts a transaction.' },

@@ -1,4 +1,5 @@
 /** Command metadata, and the interface of commands that run in the state machine. */
+import type { Role } from '@rsl/core';
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
@@ -31,12 +32,24 @@ export interface StateCommand extends CommandSpec {
   readonly id: number;
   /** The application version that introduced the command. A group at a lower version refuses it. */
   readonly version: number;
+  /** Set if the command needs a higher role than others of its kind. */
+  readonly role?: 'admin';
   /**
    * Writes exactly one reply, or throws CommandError before replying or changing anything. Must be
    * deterministic, using only the keyspace and `args`. `args` excludes the command name.
    */
   execute(keyspace: Keyspace, args: Args, reply: ReplySink): void;
 }
+
+const rolesByKind: Readonly<Record<StateCommand['kind'], Role>> = {
+  write: 'read-write',
+  'timed-read': 'read-only',
+  read: 'read-only',
+  pure: 'read-only',
+};
+
+/** Returns the lowest role that may run the command. */
+export const roleOfStateCommand = ({ kind, role }: StateCommand): Role => role ?? rolesByKind[kind];
 
 /** `count` includes the command name. */
 export function matchesArity({ arity }: CommandSpec, count: number): boolean {

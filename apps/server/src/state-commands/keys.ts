@@ -63,6 +63,7 @@ export const keyCommands: readonly StateCommand[] = [
     keys: [0, 0, 0],
     flags: ['write'],
     group: 'server',
+    role: 'admin',
     summary: 'Removes all keys.',
     execute(keyspace, args, reply) {
       const isValid = args.count === 0 || args.is(0, 'ASYNC') || args.is(0, 'SYNC');

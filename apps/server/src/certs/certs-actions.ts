@@ -1,0 +1,184 @@
+/** Implements `rsl-server certs`. Each subcommand prints what to do next. */
+import { X509Certificate } from 'node:crypto';
+import { mkdirSync, rmSync } from 'node:fs';
+import {
+  createAuthority,
+  issueCertificate,
+  issueClientCertificate,
+  issueMemberCertificate,
+  type KeyAndCertificate,
+} from '@rsl/certificates';
+import { InvalidOptionError } from '@rsl/core';
+import { parseAddress } from '@rsl/transport-tcp';
+import { printJson, printLine } from '../cli-common/output.ts';
+import { CertificateDirectory } from './certificate-directory.ts';
+import type {
+  AddClientOptions,
+  AddMemberOptions,
+  AddOptions,
+  DirectoryOptions,
+  InitOptions,
+  IssueOptions,
+} from './certs-command.ts';
+
+/** Every member's certificate lists these, so that an operator can connect on its machine. */
+const loopbackHosts = ['localhost', '127.0.0.1', '::1'];
+const initialClients = [
+  { name: 'admin', role: 'admin' },
+  { name: 'app', role: 'read-write' },
+] as const;
+const reloadAdvice = 'send SIGHUP to every server, and reload or restart the clients';
+
+export async function init({ days, dir, group, host, members }: InitOptions): Promise<void> {
+  const directory = new CertificateDirectory(dir);
+  const authority = await createAuthority(nameAuthority());
+  const common = { group, notAfter: expiryIn(days) };
+  const files = new Map<string, KeyAndCertificate>([['ca', authority]]);
+  for (const { addresses, id } of members) {
+    const own = Object.values(addresses).flatMap((text) => parseAddress(text ?? '')?.host ?? []);
+    const hosts = [...new Set([...own, ...host, ...loopbackHosts])];
+    files.set(`member-${id}`, await issueMemberCertificate(authority, { ...common, id, hosts }));
+  }
+  for (const client of initialClients) {
+    const issued = await issueClientCertificate(authority, { ...common, ...client });
+    files.set(`client-${client.name}`, issued);
+  }
+  for (const name of files.keys()) {
+    requireAbsent(directory, name, 'use another --dir, or `certs member` and `certs client`');
+  }
+  mkdirSync(dir, { recursive: true, mode: 0o700 });
+  for (const [name, issued] of files) directory.write(name, issued);
+  printLine(`Created a CA and certificates for group ${group}, valid for ${days} days.`);
+  printLine(`Keep ${directory.pathOf('ca.key')} secret, and do not copy it to the servers.`);
+  for (const { id } of members) printMemberFlags(directory, id);
+  for (const { name, role } of initialClients) printClientFlags(directory, name, role);
+}
+
+export async function addMember(id: number, options: AddMemberOptions): Promise<void> {
+  const { authority, directory, common } = prepareToAdd(`member-${id}`, options);
+  const hosts = [...new Set([...options.host, ...loopbackHosts])];
+  const issued = await issueMemberCertificate(authority, { ...common, id, hosts });
+  directory.write(`member-${id}`, issued);
+  printLine(`Issued a certificate for ${hosts.join(', ')} in group ${common.group}.`);
+  printMemberFlags(directory, id);
+}
+
+export async function addClient(name: string, options: AddClientOptions): Promise<void> {
+  const { authority, directory, common } = prepareToAdd(`client-${name}`, options);
+  const { role } = options;
+  const issued = await issueClientCertificate(authority, { ...common, name, role });
+  directory.write(`client-${name}`, issued);
+  printLine(`Issued a certificate for group ${common.group}.`);
+  printClientFlags(directory, name, role);
+}
+
+export function list({ dir }: DirectoryOptions): void {
+  const directory = new CertificateDirectory(dir);
+  const summarize = ({ fingerprint256, issuer, validTo }: X509Certificate): object => ({
+    issuer,
+    expires: new Date(validTo).toISOString(),
+    fingerprint: fingerprint256,
+  });
+  for (const ca of directory.readTrusted()) printJson({ file: 'ca.crt', ...summarize(ca) });
+  for (const { certificate, name, request } of directory.readHolders()) {
+    const { hosts, uris } = request;
+    printJson({ file: `${name}.crt`, identities: uris, hosts, ...summarize(certificate) });
+  }
+}
+
+export async function rotateAuthority({ dir }: DirectoryOptions): Promise<void> {
+  const directory = new CertificateDirectory(dir);
+  const old = directory.readAuthority();
+  if (directory.readTrusted().length > 1) {
+    const advice = 'finish it with `certs renew` and `certs retire-ca`';
+    throw new InvalidOptionError('--dir', `a CA rotation is in progress in ${dir}; ${advice}`);
+  }
+  const { cert, key } = await createAuthority(nameAuthority());
+  directory.writeKey('ca-old', old.key);
+  directory.write('ca', { key, cert: cert + old.cert });
+  printLine(`Created a new CA. ${directory.pathOf('ca.crt')} now lists the new and the old CA.`);
+  printLine(`Next: distribute that file, ${reloadAdvice}.`);
+  printLine(`Only then run: rsl-server certs renew --dir ${dir}`);
+}
+
+export async function renew({ days, dir }: IssueOptions): Promise<void> {
+  const directory = new CertificateDirectory(dir);
+  const authority = directory.readAuthority();
+  for (const { name, request } of directory.readHolders()) {
+    const issued = await issueCertificate(authority, { ...request, notAfter: expiryIn(days) });
+    directory.write(name, issued);
+    printLine(`Replaced ${directory.pathOf(`${name}.crt`)} and its key.`);
+  }
+  printLine(`Next: distribute the new certificates and keys, ${reloadAdvice}.`);
+  if (directory.readTrusted().length === 1) return;
+  printLine(`Only then run: rsl-server certs retire-ca --dir ${dir}`);
+}
+
+export function retireAuthority({ dir }: DirectoryOptions): void {
+  const directory = new CertificateDirectory(dir);
+  const { cert } = directory.readAuthority();
+  if (directory.readTrusted().length === 1) {
+    throw new InvalidOptionError('--dir', `${dir} has only one CA; run \`certs rotate-ca\` first`);
+  }
+  const { publicKey } = new X509Certificate(cert);
+  const stale = directory.readHolders().filter(({ certificate }) => !certificate.verify(publicKey));
+  if (stale.length > 0) {
+    const names = stale.map(({ name }) => name).join(', ');
+    throw new InvalidOptionError('--dir', `the old CA signed ${names}; run \`certs renew\` first`);
+  }
+  directory.writeCertificates('ca', cert);
+  rmSync(directory.pathOf('ca-old.key'), { force: true });
+  printLine(`Removed the old CA from ${directory.pathOf('ca.crt')}, and deleted its key.`);
+  printLine(`Next: distribute that file, ${reloadAdvice}.`);
+}
+
+interface Issuer {
+  readonly directory: CertificateDirectory;
+  readonly authority: KeyAndCertificate;
+  readonly common: { readonly group: string; readonly notAfter: Date };
+}
+
+function prepareToAdd(name: string, { days, dir, group, replace }: AddOptions): Issuer {
+  const directory = new CertificateDirectory(dir);
+  const authority = directory.readAuthority();
+  if (!replace) requireAbsent(directory, name, 'pass --replace to overwrite it');
+  const common = { group: group ?? findGroup(directory), notAfter: expiryIn(days) };
+  return { directory, authority, common };
+}
+
+/** Returns the group that all certificates in the directory name. */
+function findGroup(directory: CertificateDirectory): string {
+  const uris = directory.readHolders().flatMap(({ request }) => request.uris);
+  const [group, ...others] = new Set(uris.map((uri) => uri.split('/')[1] ?? '*'));
+  if (group !== undefined && group !== '*' && others.length === 0) return decodeURIComponent(group);
+  throw new InvalidOptionError('--group', 'required, since the certificates name no single group');
+}
+
+function requireAbsent(directory: CertificateDirectory, name: string, advice: string): void {
+  const path = directory.findFile(name);
+  if (path !== undefined) throw new InvalidOptionError('--dir', `${path} exists; ${advice}`);
+}
+
+/** The time in the name distinguishes the two CAs of a rotation. */
+const nameAuthority = (): string => `RSL CA ${new Date().toISOString()}`;
+
+const expiryIn = (days: number): Date => new Date(Date.now() + days * 86_400_000);
+
+function formatFlags(directory: CertificateDirectory, name: string, flags: string[]): string {
+  const files = [`${name}.crt`, `${name}.key`, 'ca.crt'];
+  return files.map((file, i) => `${flags[i]} ${directory.pathOf(file)}`).join(' ');
+}
+
+const serverFlags = ['--tls-cert', '--tls-key', '--tls-ca'];
+
+function printMemberFlags(directory: CertificateDirectory, id: number): void {
+  printLine(`\nMember ${id}: add to \`rsl-server start\` or \`join\`:`);
+  printLine(`  ${formatFlags(directory, `member-${id}`, serverFlags)}`);
+}
+
+function printClientFlags(directory: CertificateDirectory, name: string, role: string): void {
+  const files = `client-${name}`;
+  printLine(`\nClient ${name}, with the role ${role}:`);
+  printLine(`  redis-cli --tls ${formatFlags(directory, files, ['--cert', '--key', '--cacert'])}`);
+  printLine(`  rsl-server status --client HOST:PORT ${formatFlags(directory, files, serverFlags)}`);
+}

@@ -1,0 +1,33 @@
+/** What a client must have proved before it may run a command. */
+import type { Role } from '@rsl/core';
+
+/**
+ * Each level includes those before it. `anyone` needs no credentials. `member` is the level of a
+ * member's certificate, which may only ask for the status, as `rsl-server join` does.
+ */
+export type AccessLevel = 'anyone' | 'member' | Role;
+
+const ranks: Readonly<Record<AccessLevel, number>> = {
+  anyone: 0,
+  member: 1,
+  'read-only': 2,
+  'read-write': 3,
+  admin: 4,
+};
+
+export const includesLevel = (held: AccessLevel, needed: AccessLevel): boolean =>
+  ranks[held] >= ranks[needed];
+
+export const higherLevel = (a: AccessLevel, b: AccessLevel): AccessLevel =>
+  includesLevel(a, b) ? a : b;
+
+/** The user on whose behalf a connection runs commands. */
+export interface Principal {
+  readonly name: string;
+  readonly level: AccessLevel;
+}
+
+/** A client that has presented no credentials to a server that requires them. */
+export const anonymous: Principal = { name: 'default', level: 'anyone' };
+/** Any client of a server that has no means of authentication. */
+export const unrestricted: Principal = { name: 'default', level: 'admin' };

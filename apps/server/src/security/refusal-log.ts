@@ -1,0 +1,41 @@
+/** Logs refused clients at a limited rate, so that an attacker cannot fill the disk. */
+import type { Logger } from '@rsl/core';
+
+const messages = {
+  'tls-refused': 'refused a TLS connection from a Redis client',
+  'wrong-password': 'refused a wrong user name or password',
+  'not-authenticated': 'refused a command from a client that has not authenticated',
+  'missing-role': 'refused a command that needs a higher role',
+  'guest-closed': 'disconnected a client that has not authenticated',
+} as const;
+
+export type Refusal = keyof typeof messages;
+
+const windowMs = 10_000;
+const linesPerWindowMax = 20;
+
+/** Each kind of refusal has its own limit, so that a flood of one kind does not hide the others. */
+export class RefusalLog {
+  /** The number of refusals of each kind since startup, including those that were not logged. */
+  readonly counts: Partial<Record<Refusal, number>> = {};
+  readonly #logger: Logger;
+  readonly #windows = new Map<Refusal, { startMs: number; lines: number; suppressed: number }>();
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  add(event: Refusal, fields: object, nowMs = performance.now()): void {
+    this.counts[event] = (this.counts[event] ?? 0) + 1;
+    const window = this.#windows.get(event) ?? { startMs: nowMs, lines: 0, suppressed: 0 };
+    this.#windows.set(event, window);
+    if (nowMs - window.startMs >= windowMs) [window.startMs, window.lines] = [nowMs, 0];
+    if (++window.lines > linesPerWindowMax) {
+      window.suppressed++;
+      return;
+    }
+    const { suppressed } = window;
+    window.suppressed = 0;
+    this.#logger.warn({ event, ...fields, ...(suppressed > 0 && { suppressed }) }, messages[event]);
+  }
+}
