@@ -2,11 +2,14 @@
  * ioredis, configured to send each command at most once. A client that resends commands would hide
  * what the server did with them.
  */
+import type { Credentials } from '@rsl/certificates';
 import { Redis, type RedisOptions } from 'ioredis';
 
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
+  /** The client's certificate, if the server requires TLS. */
+  readonly tls?: Credentials;
 }
 
 /** A RESP2 reply; null is nil. */
@@ -46,9 +49,10 @@ export const atMostOnceOptions = {
 } satisfies RedisOptions;
 
 /** Opens a connection that stays closed once it is lost. */
-export async function connect({ host, port }: Endpoint, timeoutMs: number): Promise<Redis> {
+export async function connect(endpoint: Endpoint, timeoutMs: number): Promise<Redis> {
+  const { host, port } = endpoint;
   const once = { ...atMostOnceOptions, retryStrategy: null, lazyConnect: true };
-  const redis = new Redis({ ...once, host, port, connectTimeout: timeoutMs });
+  const redis = new Redis({ ...once, ...endpoint, connectTimeout: timeoutMs });
   // connect() rejects with a generic message; the reason arrives only as an event.
   let reason = 'the connection was closed';
   redis.on('error', (error: Error) => (reason = error.message));

@@ -7,6 +7,7 @@ import { Redis } from 'ioredis';
 import pWaitFor from 'p-wait-for';
 import { atMostOnceOptions, type Endpoint } from './connection.ts';
 import { hangTimeoutMs, waitOptions } from './deadline.ts';
+import type { ClusterCertificates } from './certificates.ts';
 import type { Host } from './hosts.ts';
 
 export type Build = 'production' | 'development';
@@ -34,6 +35,8 @@ export interface ServerProcessOptions {
   readonly lease?: string;
   /** The value of `--snapshot-every-slots`. A tenth as many slots are retained in the log. */
   readonly snapshotEverySlots?: number;
+  /** If set, every port of the server requires mutual TLS. */
+  readonly certificates?: ClusterCertificates;
   /** More arguments for `rsl-server start`. */
   readonly extraArgs?: readonly string[];
   /** Added to the environment of this process. */
@@ -80,7 +83,8 @@ export class ServerProcess {
     const { build = 'production', extraArgs = [], snapshotEverySlots: everySlots } = this.options;
     const { program = serverProgramPath(build) } = this.options;
     const args = ['start', '--id', String(id), '--members', members, '--data', directory];
-    args.push('--client', `${host.address}:${clientPort}`, '--allow-plaintext');
+    args.push('--client', `${host.address}:${clientPort}`);
+    args.push(...(this.options.certificates?.serverArgs(id) ?? ['--allow-plaintext']));
     args.push('--session-listen', `${host.address}:${sessionPort}`);
     args.push('--listen', `${host.address}:${peerPort}`);
     if (members.startsWith(`${id}=`)) args.push('--bootstrap');
@@ -150,7 +154,8 @@ export class ServerProcess {
   }
 
   get endpoint(): Endpoint {
-    return { host: this.options.host.address, port: this.options.clientPort };
+    const { certificates, clientPort, host } = this.options;
+    return { host: host.address, port: clientPort, ...(certificates && { tls: certificates.admin }) };
   }
 
   /** Null while the process runs, and after it was killed by a signal. */
@@ -183,6 +188,7 @@ export interface ClusterOptions {
   /** More arguments for `rsl-server start`. */
   readonly extraArgs?: readonly string[];
   readonly build?: Build;
+  readonly certificates?: ClusterCertificates;
   readonly lease?: string;
   readonly snapshotEverySlots?: number;
   readonly environment?: Readonly<Record<string, string>>;
@@ -190,7 +196,7 @@ export interface ClusterOptions {
 
 export function createServers(options: ClusterOptions): ServerProcess[] {
   const { hosts, directory, firstPort, build = 'production', environment = {} } = options;
-  const { directIoIds = [], extraArgs = [], lease, snapshotEverySlots } = options;
+  const { certificates, directIoIds = [], extraArgs = [], lease, snapshotEverySlots } = options;
   const peerPort = (i: number): number => firstPort + portsPerServer * i;
   const sessionPort = (i: number): number => peerPort(i) + 1;
   const { initialMemberIds = hosts.map((_, i) => i + 1) } = options;
@@ -212,6 +218,7 @@ export function createServers(options: ClusterOptions): ServerProcess[] {
         build,
         environment,
         extraArgs: directIoIds.includes(i + 1) ? [...extraArgs, '--direct'] : extraArgs,
+        ...(certificates === undefined ? {} : { certificates }),
         ...(lease === undefined ? {} : { lease }),
         ...(snapshotEverySlots === undefined ? {} : { snapshotEverySlots }),
       }),

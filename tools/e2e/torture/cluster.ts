@@ -1,4 +1,5 @@
 /** The interface through which a torture run controls a real or fake cluster. */
+import type { Credentials } from '@rsl/certificates';
 import type { Endpoint } from '../../cluster/connection.ts';
 
 export interface ClusterUnderTest {
@@ -6,6 +7,8 @@ export interface ClusterUnderTest {
   readonly endpoints: readonly Endpoint[];
   /** The session address of each replica. Empty if the cluster does not accept session clients. */
   readonly sessionAddresses: readonly string[];
+  /** The certificate of session clients, if the cluster requires TLS. */
+  readonly sessionTls?: Credentials | undefined;
   /** A description of each process that crashed. */
   readonly unexpectedExits: readonly string[];
   start(): void;

@@ -36,6 +36,7 @@ const { values } = parseArgs({
     build: { ...stringOption, default: 'production' },
     lease: stringOption,
     'snapshot-every-slots': { ...stringOption, default: '50' },
+    tls: { type: 'boolean', default: false },
     'no-partitions': { type: 'boolean', default: false },
     'retries-as-new': { type: 'boolean', default: false },
     ...checkSpeedOption,
@@ -68,7 +69,8 @@ const progressMin = 100;
 
 const noPartitionsReason = values['no-partitions'] ? undefined : namespacesUnavailableReason();
 if (noPartitionsReason !== undefined) skipPart('network partitions', noPartitionsReason);
-console.log(`seed ${seed}: ${replicas} replicas, ${seconds} s, ${build} build`);
+const security = values.tls ? 'mutual TLS' : 'plaintext';
+console.log(`seed ${seed}: ${replicas} replicas, ${seconds} s, ${build} build, ${security}`);
 
 const directory = mkdtempSync(join(tmpdir(), 'rsl-torture-'));
 const useNamespaces = !values['no-partitions'] && noPartitionsReason === undefined;
@@ -79,6 +81,7 @@ const cluster = new ProcessCluster({
   firstPort,
   build,
   useNamespaces,
+  useTls: values.tls,
   snapshotEverySlots,
   ...(lease === undefined ? {} : { lease }),
 });

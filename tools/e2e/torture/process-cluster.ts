@@ -1,5 +1,7 @@
 /** A cluster of real server processes, with fault injection by signals and network namespaces. */
 import { mkdirSync, readFileSync } from 'node:fs';
+import type { Credentials } from '@rsl/certificates';
+import { ClusterCertificates } from '../../cluster/certificates.ts';
 import { localHosts, NamespaceHosts } from '../../cluster/hosts.ts';
 import type { Endpoint } from '../../cluster/connection.ts';
 import { type Build, type ServerProcess, createServers } from '../../cluster/servers.ts';
@@ -16,11 +18,14 @@ export interface ProcessClusterOptions {
   readonly snapshotEverySlots: number;
   /** Runs each replica in a separate network namespace, which partitions require. */
   readonly useNamespaces: boolean;
+  /** Peers, Redis clients and session clients use mutual TLS. */
+  readonly useTls: boolean;
 }
 
 export class ProcessCluster implements ClusterUnderTest, FaultInjector {
   readonly endpoints: readonly Endpoint[];
   readonly sessionAddresses: readonly string[];
+  readonly sessionTls: Credentials | undefined;
   readonly faultCounts: Record<string, number> = {};
   readonly #servers: readonly ServerProcess[];
   readonly #namespaces: NamespaceHosts | undefined;
@@ -32,6 +37,8 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
     const { snapshotEverySlots } = options;
     this.#namespaces = useNamespaces ? new NamespaceHosts(replicas) : undefined;
     const hosts = this.#namespaces?.hosts ?? localHosts(replicas);
+    const certificates = options.useTls ? new ClusterCertificates(directory, hosts) : undefined;
+    this.sessionTls = certificates?.application;
     this.#servers = createServers({
       hosts,
       directory,
@@ -39,12 +46,10 @@ export class ProcessCluster implements ClusterUnderTest, FaultInjector {
       build,
       snapshotEverySlots,
       directIoIds: [2],
+      ...(certificates === undefined ? {} : { certificates }),
       ...(lease === undefined ? {} : { lease }),
     });
-    this.endpoints = this.#servers.map(({ options: { host, clientPort } }) => ({
-      host: host.address,
-      port: clientPort,
-    }));
+    this.endpoints = this.#servers.map(({ endpoint }) => endpoint);
     this.sessionAddresses = this.#servers.map(
       ({ options: { host, sessionPort } }) => `${host.address}:${sessionPort}`,
     );

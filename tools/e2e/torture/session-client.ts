@@ -1,5 +1,6 @@
 /** A torture client that sends increments through an @rsl/core/client session. */
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Credentials } from '@rsl/certificates';
 import { RslError } from '@rsl/core';
 import { type Client, connectClient } from '@rsl/core/client';
 import type { SeededRandom } from '@rsl/core/testing';
@@ -10,6 +11,7 @@ import type { Increment, IncrementLog, IncrementOutcome } from './increments.ts'
 export interface SessionClientOptions {
   readonly name: string;
   readonly addresses: readonly string[];
+  readonly tls: Credentials | undefined;
   readonly increments: IncrementLog;
   readonly random: SeededRandom;
   readonly pauseMsMax: number;
@@ -40,11 +42,11 @@ export class SessionClient {
 
   constructor(options: SessionClientOptions) {
     this.#options = options;
-    const { addresses, depth, random } = options;
+    const { addresses, depth, random, tls } = options;
     this.#client = connectClient({
       group: 'default',
       addresses,
-      connector: tcpConnector({ pingIntervalMs: 500, deadAfterMs: 2_000 }),
+      connector: tcpConnector({ pingIntervalMs: 500, deadAfterMs: 2_000, ...(tls && { tls }) }),
       codec: textCodec,
       sessionTtlMs: random.pick(ttlsMs),
     });

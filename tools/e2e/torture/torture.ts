@@ -134,7 +134,7 @@ async function assertIncrements(
 const sessionDepth = 4;
 
 function startSessionClients(
-  { sessionAddresses: addresses }: ClusterUnderTest,
+  { sessionAddresses: addresses, sessionTls: tls }: ClusterUnderTest,
   options: TortureOptions,
   increments: IncrementLog,
   unexpectedReplies: string[],
@@ -146,6 +146,7 @@ function startSessionClients(
     const random = createRandom(seed, `client ${name}`);
     const settings = { depth: sessionDepth, pauseMsMax, retriesAsNew };
     return new SessionClient({
+      tls,
       name,
       addresses,
       increments,

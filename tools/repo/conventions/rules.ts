@@ -43,6 +43,7 @@ export const allowedImports: Readonly<Record<string, readonly string[]>> = {
     'uplot',
   ],
   'apps/server': [
+    '@rsl/certificates',
     '@rsl/config-change',
     '@rsl/contracts',
     '@rsl/core',

@@ -36,6 +36,13 @@ export function collectSkipSlot(text: string, previous: readonly number[]): read
   throw new InvalidArgumentError(`At most ${skippedSlotsMax} slots can be skipped.`);
 }
 
+/** Parses one occurrence of `--tls-fingerprint`, and returns it in Node's format: `AB:CD:…`. */
+export function collectFingerprint(text: string, previous: readonly string[] = []): string[] {
+  const digits = text.replaceAll(':', '').toUpperCase();
+  if (/^[\dA-F]{64}$/.test(digits)) return [...previous, digits.replace(/..(?!$)/g, '$&:')];
+  throw new InvalidArgumentError('Expected a SHA-256 fingerprint, as `certs list` prints it.');
+}
+
 export function parseHostPort(text: string): HostPort {
   const address = parseAddress(text);
   if (address !== undefined) return address;

@@ -1,21 +1,26 @@
 /** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
 import type { ReadLevel } from '@rsl/core';
+import type { User } from '@rsl/core/client';
 import { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
 import { ReplyWriter, type RespVersion } from '../resp/reply-writer.ts';
 import { RequestParser } from '../resp/request-parser.ts';
 import type { Slab } from '../resp/slab.ts';
+import { isGuest, type Principal } from '../security/access-level.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type {
   AsyncCommand,
   ClientContext,
+  Login,
+  LoginCommand,
   RedisCommand,
   ServerContext,
 } from '../server-commands/command-types.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import { matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { ClientAccess } from './client-access.ts';
 import { WatchedKeys } from './command-run.ts';
 import { formatErrorReply, formatUnknownCommand } from './error-reply.ts';
 import { OutputBuffer } from './output-buffer.ts';
@@ -23,6 +28,18 @@ import { Pipeline } from './pipeline.ts';
 
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
 export const checksPerStall = 3;
+
+export const serverFullMessage = 'ERR max number of clients reached';
+
+/** How a connection is counted. A *guest* is a connection that has not authenticated. */
+export interface Admission {
+  /** Who the client is before it sends a password. */
+  readonly principal: Principal;
+  /** Counts the connection towards `connectionsMax`. Returns false if that limit is reached. */
+  admit(): boolean;
+  /** Counts the connection as a guest again. */
+  demote(): void;
+}
 
 export class Connection implements ClientContext {
   readonly id: number;
@@ -36,6 +53,8 @@ export class Connection implements ClientContext {
   readLevel: ReadLevel = 'linearizable';
 
   readonly #socket: Socket;
+  readonly #admission: Admission;
+  readonly #access: ClientAccess;
   readonly #parser: RequestParser;
   readonly #output: OutputBuffer;
   readonly #pipeline: Pipeline;
@@ -45,6 +64,9 @@ export class Connection implements ClientContext {
   #transaction: BundleWriter | undefined;
   #isTransactionAborted = false;
   #watches = new WatchedKeys();
+  #isCheckingPassword = false;
+  /** What a guest has sent so far. Undefined unless the client is a guest. */
+  #guestUsage: { bytes: number; commands: number } | undefined;
   #isPumping = false;
   #inputHasEnded = false;
   /** No more commands are accepted. The connection closes after the last reply. */
@@ -55,12 +77,18 @@ export class Connection implements ClientContext {
   #lastProgress = 0;
   #stalledChecks = 0;
 
-  constructor(id: number, socket: Socket, slab: Slab, server: ServerContext) {
+  constructor(id: number, socket: Socket, slab: Slab, server: ServerContext, admission: Admission) {
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
     this.#socket = socket;
+    this.#admission = admission;
+    this.#access = new ClientAccess(admission.principal, this.address, server, () => {
+      server.refusals.add('revoked', { remote: this.address, user: this.principal.name });
+      this.closeAfterReplies();
+    });
     this.#parser = new RequestParser(server.limits);
+    this.#updateGuestLimits();
     this.#output = new OutputBuffer(socket, slab, server.limits, () => {
       this.#pipeline.onOutputDrained();
       this.#pump();
@@ -72,6 +100,7 @@ export class Connection implements ClientContext {
     });
     socket.on('data', (chunk) => {
       if (this.#isEnding) return;
+      if (this.#guestUsage !== undefined) this.#guestUsage.bytes += chunk.length;
       this.#parser.push(chunk);
       this.#pump();
     });
@@ -82,7 +111,21 @@ export class Connection implements ClientContext {
   }
 
   get #hasCapacity(): boolean {
-    return this.#pipeline.hasCapacity && !this.#output.isFull;
+    return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
+  }
+
+  get principal(): Principal {
+    return this.#access.principal;
+  }
+
+  reset(): void {
+    this.#endTransaction();
+    this.name = '';
+    this.respVersion = 2;
+    this.readLevel = 'linearizable';
+    this.#access.logOut();
+    if (isGuest(this.principal)) this.#admission.demote();
+    this.#updateGuestLimits();
   }
 
   closeAfterReplies(): void {
@@ -92,6 +135,7 @@ export class Connection implements ClientContext {
 
   onSocketClosed(): void {
     this.#isClosed = true;
+    this.#access.logOut();
     this.#pipeline.close();
     this.server.counters.bufferedBytes -= this.#bufferedBytes;
     this.#bufferedBytes = 0;
@@ -118,10 +162,13 @@ export class Connection implements ClientContext {
         if (this.#parser.next()) this.#dispatch();
         else if (this.#inputHasEnded) this.#isEnding = true;
         else break;
+        this.#checkGuestUsage(this.#parser.bufferedBytes);
       }
+      if (this.#hasCapacity) this.#checkGuestUsage(0);
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error;
-      this.#closeWithError(error.message);
+      if (this.#guestUsage === undefined) this.#closeWithError(error.message);
+      else this.#closeGuest(error.message);
     } finally {
       this.#isPumping = false;
     }
@@ -130,6 +177,34 @@ export class Connection implements ClientContext {
     if (this.#isEnding) this.#endIfIdle();
     else if (this.#hasCapacity) this.#socket.resume();
     else this.#socket.pause();
+  }
+
+  /** A client that stays a guest keeps its usage, so that RESET does not renew its allowance. */
+  #updateGuestLimits(): void {
+    const { limits } = this.server;
+    if (isGuest(this.principal)) {
+      const bytesMax = limits.guestBytesMax;
+      this.#guestUsage ??= { bytes: this.#parser.bufferedBytes, commands: 0 };
+      this.#parser.limits = { argumentsMax: 16, commandBytesMax: bytesMax, inlineBytesMax: bytesMax };
+    } else {
+      this.#guestUsage = undefined;
+      this.#parser.limits = limits;
+    }
+  }
+
+  /** `unparsedBytes` are not counted, since they may follow a successful AUTH. */
+  #checkGuestUsage(unparsedBytes: number): void {
+    const usage = this.#guestUsage;
+    if (usage === undefined || this.#isEnding || this.#isCheckingPassword) return;
+    const { guestBytesMax, guestCommandsMax } = this.server.limits;
+    if (usage.bytes - unparsedBytes <= guestBytesMax && usage.commands < guestCommandsMax) return;
+    throw new ProtocolError(`at most ${guestCommandsMax} commands and ${guestBytesMax} bytes`);
+  }
+
+  #closeGuest(reason: string): void {
+    this.server.refusals.add('guest-closed', { remote: this.address, reason });
+    this.#parser.discard();
+    this.#closeWithError(`${reason} before authentication`);
   }
 
   /** Closes this connection if its buffers grew and the server-wide total is over the limit. */
@@ -162,7 +237,7 @@ export class Connection implements ClientContext {
 
   #endIfIdle(): void {
     this.#socket.resume();
-    if (!this.#pipeline.isIdle) return;
+    if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
     this.#output.flush();
     this.#socket.end();
   }
@@ -170,11 +245,15 @@ export class Connection implements ClientContext {
   #dispatch(): void {
     const { args, nameStart, nameEnd } = this.#parser;
     this.server.counters.commands++;
+    if (this.#guestUsage !== undefined) this.#guestUsage.commands++;
     const command = allCommands.find(args.bytes, nameStart, nameEnd);
     if (command === undefined) return this.#rejectUnknown(nameStart, nameEnd);
-    if (!matchesArity(command, args.count + 1)) {
+    const error = matchesArity(command, args.count + 1)
+      ? this.#access.findRefusal(command, args)
+      : formatWrongArity(command.name);
+    if (error !== undefined) {
       this.#isTransactionAborted = true;
-      return this.#replyError(formatWrongArity(command.name));
+      return this.#replyError(error);
     }
     if (this.#transaction === undefined) this.#handle(command);
     else this.#handleInTransaction(command, this.#transaction);
@@ -198,6 +277,8 @@ export class Connection implements ClientContext {
         return this.#reply((reply) => command.run(this, args, reply));
       case 'async':
         return this.#enqueueAsync(command);
+      case 'login':
+        return this.#logIn(command);
       case 'slot': // RSL.SLOT
         return this.#pipeline.enqueueSlotQuery(this.respVersion);
       case 'multi':
@@ -225,8 +306,9 @@ export class Connection implements ClientContext {
         return this.#exec(queued);
       case 'slot':
       case 'async':
+      case 'login':
       case 'connection':
-        if (command.name === 'quit') return this.#handle(command);
+        if (command.name === 'quit' || command.name === 'reset') return this.#handle(command);
         this.#isTransactionAborted = true;
         return this.#replyError('ERR Command not allowed inside a transaction');
       case 'write':
@@ -278,6 +360,34 @@ export class Connection implements ClientContext {
     this.#pipeline.enqueueWatch(keys, this.#watches, this.respVersion);
   }
 
+  #logIn(command: LoginCommand): void {
+    let login: Login;
+    try {
+      login = command.parse(this, this.#parser.args);
+    } catch (error) {
+      return this.#replyError(formatErrorReply(error));
+    }
+    if (login.credentials === undefined) return this.#reply(login.complete);
+    this.#isCheckingPassword = true;
+    const resume = (finish: () => void): void => {
+      if (this.#isClosed) return;
+      finish();
+      this.#isCheckingPassword = false;
+      this.#pump();
+    };
+    this.#access.checkPassword(login.credentials).then(
+      (user) => resume(() => this.#completeLogin(login, user)),
+      (error: unknown) => resume(() => this.#replyError(formatErrorReply(error))),
+    );
+  }
+
+  #completeLogin({ complete }: Login, user: User): void {
+    if (!this.#admission.admit()) return this.#closeWithError(serverFullMessage);
+    this.#access.logIn(user);
+    this.#updateGuestLimits();
+    this.#reply(complete);
+  }
+
   #enqueueAsync(command: AsyncCommand): void {
     // Copy the arguments, because the parser reuses its buffer. Async commands are rare and short.
     const args = new Args();
@@ -297,7 +407,9 @@ export class Connection implements ClientContext {
     this.#isTransactionAborted = true;
     // Block cross-protocol attacks, in which a browser sends commands in an HTTP request body.
     if (/^(post|host:)$/i.test(name)) return this.#destroy();
-    this.#replyError(formatUnknownCommand(name, args));
+    if (isGuest(this.principal)) return this.#replyError(this.#access.refuseGuest());
+    // The command may be a misspelled AUTH, so its arguments may contain a password.
+    this.#replyError(formatUnknownCommand(name, this.server.users === undefined ? args : undefined));
   }
 
   #replyError(text: string): void {

@@ -91,6 +91,11 @@ export class RequestParser {
     }
   }
 
+  /** Frees the buffered input of a connection that will not be parsed any further. */
+  discard(): void {
+    this.#releaseBuffer();
+  }
+
   /** Reads an array header or a whole inline command. Returns false if more input is needed. */
   #startCommand(): boolean {
     if (this.#offset >= this.#end) return false;

@@ -18,14 +18,14 @@ const ranks: Readonly<Record<AccessLevel, number>> = {
 export const includesLevel = (held: AccessLevel, needed: AccessLevel): boolean =>
   ranks[held] >= ranks[needed];
 
-export const higherLevel = (a: AccessLevel, b: AccessLevel): AccessLevel =>
-  includesLevel(a, b) ? a : b;
-
 /** The user on whose behalf a connection runs commands. */
 export interface Principal {
   readonly name: string;
   readonly level: AccessLevel;
 }
+
+/** A *guest* has no role yet, so it may do little more than authenticate. */
+export const isGuest = ({ level }: Principal): boolean => !includesLevel(level, 'read-only');
 
 /** A client that has presented no credentials to a server that requires them. */
 export const anonymous: Principal = { name: 'default', level: 'anyone' };

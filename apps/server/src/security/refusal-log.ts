@@ -7,6 +7,7 @@ const messages = {
   'not-authenticated': 'refused a command from a client that has not authenticated',
   'missing-role': 'refused a command that needs a higher role',
   'guest-closed': 'disconnected a client that has not authenticated',
+  revoked: 'disconnected a client whose user was removed or changed',
 } as const;
 
 export type Refusal = keyof typeof messages;

@@ -1,6 +1,7 @@
 /** The commands AUTH, HELLO and ACL. Their errors never quote an argument that may be a secret. */
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
+import { isGuest } from '../security/access-level.ts';
 import { syntaxError } from '../state/error-messages.ts';
 import { parseInteger } from '../state/integers.ts';
 import { CommandError } from '../state-commands/command.ts';
@@ -91,7 +92,9 @@ function parseHello(context: ClientContext, args: Args): Login {
       throw new CommandError(`${syntaxError} in HELLO option; expected ${options}`);
     }
   }
-  if (credentials === undefined && context.isGuest) throw new CommandError(helloWithoutAuthMessage);
+  if (credentials === undefined && isGuest(context.principal)) {
+    throw new CommandError(helloWithoutAuthMessage);
+  }
   return {
     credentials,
     complete(reply) {

@@ -1,5 +1,6 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
 import type { ReadLevel, Replica } from '@rsl/core';
+import type { Users } from '@rsl/core/client';
 import type { Args } from '../args.ts';
 import { type CommandSpec, roleOfStateCommand, type StateCommand } from '../state-commands/command.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
@@ -9,7 +10,6 @@ import type { ReplyWriter, RespVersion } from '../resp/reply-writer.ts';
 import type { AccessLevel, Principal } from '../security/access-level.ts';
 import type { RefusalLog } from '../security/refusal-log.ts';
 import type { ServerTls } from '../security/server-tls.ts';
-import type { UserDirectory } from '../security/user-directory.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
@@ -87,8 +87,6 @@ export interface ClientContext {
   /** The consistency of reads, set by READONLY, READWRITE and CLIENT RSL-READ. */
   readLevel: ReadLevel;
   readonly principal: Principal;
-  /** The client has no role yet, so it may do little more than authenticate. */
-  readonly isGuest: boolean;
   readonly server: ServerContext;
   /** Restores the state that the connection had when it was opened. */
   reset(): void;
@@ -104,7 +102,7 @@ export interface ServerContext {
   /** Undefined if membership changes are disabled. */
   readonly members: MembersAdmin | undefined;
   /** Undefined if there is no `--users-file`. */
-  readonly users: UserDirectory | undefined;
+  readonly users: Users | undefined;
   /** Undefined without TLS. */
   readonly tls: ServerTls | undefined;
   readonly refusals: RefusalLog;

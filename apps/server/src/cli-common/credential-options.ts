@@ -1,0 +1,61 @@
+/** Gives the same TLS and password options to every subcommand that connects to a server. */
+import { InvalidOptionError } from '@rsl/core';
+import { formatAddress, type HostPort, isLoopback } from '@rsl/transport-tcp';
+import { type Command, Option } from 'commander';
+import { type ClientTlsFlags, readClientTls } from '../security/client-tls.ts';
+import type { Credentials } from '../server-commands/command-types.ts';
+import type { ServerAddress } from './admin-client.ts';
+import { collectFingerprint, ServerOption } from './option-parsers.ts';
+import { readPasswordFile } from './read-secret.ts';
+
+export interface CredentialFlags extends ClientTlsFlags {
+  readonly user?: string;
+  readonly passwordFile?: string;
+  readonly allowPlaintext?: boolean;
+}
+
+/**
+ * Adds the options to `command` and its subcommands wherever `clientOption` is used. Their actions
+ * then receive a `ServerAddress` as `client`, which `withAdminClient` knows how to connect to.
+ */
+export function addCredentialOptions(command: Command): void {
+  for (const subcommand of command.commands) addCredentialOptions(subcommand);
+  if (!command.options.some((option) => option instanceof ServerOption)) return;
+  const add = (flags: string, variable: string, description: string): Command =>
+    command.addOption(new Option(flags, description).env(variable));
+  add('--tls-ca <path>', 'RSL_TLS_CA', 'connect with TLS, and trust the CAs in this file');
+  add('--tls-cert <path>', 'RSL_TLS_CERT', 'certificate of this client');
+  add('--tls-key <path>', 'RSL_TLS_KEY', 'private key of --tls-cert');
+  addPasswordOptions(command)
+    .option('--tls-fingerprint <sha256>', 'accept only this server; repeatable', collectFingerprint)
+    .option('--allow-plaintext', 'allow sending a password to another machine without TLS')
+    .hook('preAction', () => {
+      const flags = command.opts<CredentialFlags & { client: HostPort }>();
+      command.setOptionValue('client', withCredentials(flags.client, flags));
+    });
+}
+
+export const addPasswordOptions = (command: Command): Command =>
+  command
+    .addOption(new Option('--user <name>', 'user name (default: "default")').env('RSL_USER'))
+    .option('--password-file <path>', 'file with the password (default: $RSL_PASSWORD)');
+
+/** Reads the files that `flags` name. Throws RSL_INVALID_OPTION. */
+export function withCredentials(address: HostPort, flags: CredentialFlags): ServerAddress {
+  const [tls, credentials] = [readClientTls(flags), readCredentials(flags)];
+  if (credentials && !tls && !flags.allowPlaintext && !isLoopback(address.host)) {
+    const reason = `required, or the password would reach ${formatAddress(address)} unencrypted`;
+    const advice = 'on a fully trusted network, pass --allow-plaintext instead';
+    throw new InvalidOptionError('--tls-ca', `${reason}; ${advice}`);
+  }
+  return { ...address, ...(tls && { tls }), ...(credentials && { credentials }) };
+}
+
+function readCredentials({ passwordFile, user }: CredentialFlags): Credentials | undefined {
+  const { RSL_PASSWORD: variable = '' } = process.env;
+  const password = passwordFile === undefined ? variable : readPasswordFile(passwordFile);
+  if (password !== '') return { username: user ?? 'default', password };
+  if (user === undefined && passwordFile === undefined) return undefined;
+  const reason = 'the password is missing; put it in this file, or set RSL_PASSWORD';
+  throw new InvalidOptionError('--password-file', reason);
+}

@@ -1,0 +1,89 @@
+/** Tracks who the client of one connection is, and decides which commands it may run. */
+import type { User } from '@rsl/core/client';
+import type { Args } from '../args.ts';
+import { isRslError } from '../is-rsl-error.ts';
+import { includesLevel, isGuest, type Principal } from '../security/access-level.ts';
+import {
+  type Credentials,
+  type RedisCommand,
+  requiredRoleOf,
+  type ServerContext,
+} from '../server-commands/command-types.ts';
+import { CommandError } from '../state-commands/command.ts';
+
+/** Client libraries recognize these texts of Redis. */
+const notAuthenticatedMessage = 'NOAUTH Authentication required.';
+const wrongPasswordMessage = 'WRONGPASS invalid username-password pair or user is disabled.';
+
+export class ClientAccess {
+  principal: Principal;
+  /** Who the client is without a password, for example by its certificate. */
+  readonly #initial: Principal;
+  readonly #remote: string;
+  readonly #server: ServerContext;
+  readonly #onRevoked: () => void;
+  #user: User | undefined;
+  #passwordCheck: AbortController | undefined;
+
+  /** `onRevoked` is called if a reload of the users file removes or changes the client's user. */
+  constructor(initial: Principal, remote: string, server: ServerContext, onRevoked: () => void) {
+    this.principal = this.#initial = initial;
+    this.#remote = remote;
+    this.#server = server;
+    this.#onRevoked = onRevoked;
+  }
+
+  /** Returns an error reply if the client may not run the command. */
+  findRefusal(command: RedisCommand, args: Args): string | undefined {
+    const { level, name: user } = this.principal;
+    const needed = requiredRoleOf(command, args);
+    if (includesLevel(level, needed)) return undefined;
+    if (isGuest(this.principal)) return this.refuseGuest();
+    const { name } = command;
+    const fields = { remote: this.#remote, user, role: level, command: name, needed };
+    this.#server.refusals.add('missing-role', fields);
+    return (
+      `NOPERM this user has no permissions to run the '${name}' command; ` +
+      `it needs the role ${needed}, not ${level}`
+    );
+  }
+
+  /** Returns the error reply for a client that has to authenticate first. */
+  refuseGuest(): string {
+    this.#server.refusals.add('not-authenticated', { remote: this.#remote });
+    return notAuthenticatedMessage;
+  }
+
+  /** Rejects with CommandError or RSL_OVERLOADED, and changes nothing, unless the check passes. */
+  async checkPassword({ password, username }: Credentials): Promise<User> {
+    const { refusals, users } = this.#server;
+    const remote = this.#remote;
+    const { signal } = (this.#passwordCheck = new AbortController());
+    const user = await users
+      ?.authenticate(username, password, { remote, signal })
+      .catch((error: unknown) => {
+        if (isRslError(error) && error.code === 'RSL_AUTH_FAILED') return undefined;
+        throw error;
+      });
+    if (user !== undefined) return user;
+    // The name is omitted, since a client that swaps the arguments sends its password as the name.
+    refusals.add('wrong-password', { remote });
+    throw new CommandError(wrongPasswordMessage);
+  }
+
+  logIn(user: User): void {
+    this.logOut();
+    if (user.revoked.aborted) return this.#onRevoked();
+    this.#user = user;
+    this.principal = { name: user.name, level: user.role };
+    user.revoked.addEventListener('abort', this.#onRevoked);
+  }
+
+  /** Also abandons a password check in progress. */
+  logOut(): void {
+    this.#passwordCheck?.abort();
+    this.#user?.revoked.removeEventListener('abort', this.#onRevoked);
+    this.#passwordCheck = this.#user = undefined;
+    this.principal = this.#initial;
+  }
+}

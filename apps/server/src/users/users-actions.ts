@@ -1,0 +1,71 @@
+/** Implements `rsl-server users`. An edit keeps the comments and the other lines of the file. */
+import { existsSync, statSync } from 'node:fs';
+import { InvalidOptionError, type Role } from '@rsl/core';
+import { createUsers, hashPassword } from '@rsl/core/client';
+import { printJson, printLine } from '../cli-common/output.ts';
+import { readOptionFile, readPasswordFile } from '../cli-common/read-secret.ts';
+import { replaceFile } from '../cli-common/replace-file.ts';
+import { askForPassword } from './password-prompt.ts';
+
+interface UsersOptions {
+  readonly usersFile: string;
+}
+
+interface AddUserOptions extends UsersOptions {
+  readonly role: Role;
+  readonly passwordFile?: string;
+  readonly replace: boolean;
+}
+
+const reloadAdvice = 'Copy the file to every server, and send SIGHUP to those that are running.';
+
+export async function addUser(name: string, options: AddUserOptions): Promise<void> {
+  const { passwordFile, replace, role, usersFile } = options;
+  const readOthers = (): string[] => {
+    const lines = existsSync(usersFile) ? readLines(usersFile) : ['# NAME ROLE HASH'];
+    const others = withoutUser(lines, name);
+    if (replace || others.length === lines.length) return others;
+    const reason = `${usersFile} already has the user ${name}; pass --replace to change it`;
+    throw new InvalidOptionError('--users-file', reason);
+  };
+  // Fail before the prompt, but read the file again after it, since it may have changed meanwhile.
+  readOthers();
+  const password =
+    passwordFile === undefined ? await askForPassword() : readPasswordFile(passwordFile);
+  const hash = await hashPassword(password);
+  writeLines(usersFile, [...readOthers(), `${name} ${role} ${hash}`]);
+  printLine(`Saved the user ${name} with the role ${role}. ${reloadAdvice}`);
+}
+
+export function removeUser(name: string, { usersFile }: UsersOptions): void {
+  const lines = readLines(usersFile);
+  const others = withoutUser(lines, name);
+  if (others.length === lines.length) {
+    throw new InvalidOptionError('--users-file', `${usersFile} has no user ${name}`);
+  }
+  writeLines(usersFile, others);
+  printLine(`Removed the user ${name}. ${reloadAdvice}`);
+}
+
+export function listUsers({ usersFile }: UsersOptions): void {
+  for (const [name, role] of readLines(usersFile).map(fieldsOf)) {
+    if (name !== '') printJson({ name, role });
+  }
+}
+
+/** Throws RSL_INVALID_OPTION if a server would reject the file. */
+function readLines(path: string): string[] {
+  const contents = readOptionFile('--users-file', path);
+  createUsers(contents);
+  return contents.trimEnd().split('\n');
+}
+
+function writeLines(path: string, lines: readonly string[]): void {
+  const mode = statSync(path, { throwIfNoEntry: false })?.mode ?? 0o600;
+  replaceFile(path, `${lines.join('\n')}\n`, mode);
+}
+
+const fieldsOf = (line: string): string[] => line.replace(/#.*/s, '').trim().split(/\s+/);
+
+const withoutUser = (lines: readonly string[], name: string): string[] =>
+  lines.filter((line) => fieldsOf(line)[0] !== name);
