@@ -8,7 +8,7 @@ export const defaultClientLimits = {
   connectionsMax: 4_096,
   /** A *guest* is a connection that has not authenticated. A further one displaces an old one. */
   guestsMax: 1_024,
-  /** A guest is disconnected after this long, including its TLS handshake. */
+  /** A guest is disconnected after this long. With TLS, the time starts after the handshake. */
   guestMsMax: 5_000,
   /** The total size and number of the commands that a guest may send. */
   guestBytesMax: 4 * KiB,

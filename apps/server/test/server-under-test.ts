@@ -21,7 +21,6 @@ export class ServerUnderTest {
     const replica = new FakeReplica(machine);
     const server = await RespServer.listen({
       listen: { host: '127.0.0.1', port: 0 },
-      allowPlaintext: false,
       replica,
       machine,
       ...(snapshots === undefined ? {} : { snapshots }),

@@ -2,15 +2,18 @@
 import { InvalidOptionError } from '@rsl/core';
 import { formatAddress, type HostPort, isLoopback } from '@rsl/transport-tcp';
 import { type Command, Option } from 'commander';
-import { type ClientTlsFlags, readClientTls } from '../security/client-tls.ts';
+import { readTlsFiles, type TlsFiles, usesTls } from '../security/tls-files.ts';
 import type { Credentials } from '../server-commands/command-types.ts';
 import type { ServerAddress } from './admin-client.ts';
-import { collectFingerprint, ServerOption } from './option-parsers.ts';
+import { ServerOption } from './option-parsers.ts';
 import { readPasswordFile } from './read-secret.ts';
 
-export interface CredentialFlags extends ClientTlsFlags {
+export interface PasswordFlags {
   readonly user?: string;
   readonly passwordFile?: string;
+}
+
+export interface CredentialFlags extends PasswordFlags, TlsFiles {
   readonly allowPlaintext?: boolean;
 }
 
@@ -26,8 +29,8 @@ export function addCredentialOptions(command: Command): void {
   add('--tls-ca <path>', 'RSL_TLS_CA', 'connect with TLS, and trust the CAs in this file');
   add('--tls-cert <path>', 'RSL_TLS_CERT', 'certificate of this client');
   add('--tls-key <path>', 'RSL_TLS_KEY', 'private key of --tls-cert');
+  add('--tls-identities <path>', 'RSL_TLS_IDENTITIES', 'subjects or fingerprints of the members');
   addPasswordOptions(command)
-    .option('--tls-fingerprint <sha256>', 'accept only this server; repeatable', collectFingerprint)
     .option('--allow-plaintext', 'allow sending a password to another machine without TLS')
     .hook('preAction', () => {
       const flags = command.opts<CredentialFlags & { client: HostPort }>();
@@ -42,7 +45,8 @@ export const addPasswordOptions = (command: Command): Command =>
 
 /** Reads the files that `flags` name. Throws RSL_INVALID_OPTION. */
 export function withCredentials(address: HostPort, flags: CredentialFlags): ServerAddress {
-  const [tls, credentials] = [readClientTls(flags), readCredentials(flags)];
+  const tls = usesTls(flags) ? readTlsFiles(flags) : undefined;
+  const credentials = readCredentials(flags);
   if (credentials && !tls && !flags.allowPlaintext && !isLoopback(address.host)) {
     const reason = `required, or the password would reach ${formatAddress(address)} unencrypted`;
     const advice = 'on a fully trusted network, pass --allow-plaintext instead';
@@ -51,7 +55,7 @@ export function withCredentials(address: HostPort, flags: CredentialFlags): Serv
   return { ...address, ...(tls && { tls }), ...(credentials && { credentials }) };
 }
 
-function readCredentials({ passwordFile, user }: CredentialFlags): Credentials | undefined {
+function readCredentials({ passwordFile, user }: PasswordFlags): Credentials | undefined {
   const { RSL_PASSWORD: variable = '' } = process.env;
   const password = passwordFile === undefined ? variable : readPasswordFile(passwordFile);
   if (password !== '') return { username: user ?? 'default', password };

@@ -24,8 +24,18 @@ function describeError(error: unknown): string {
     const action = Object.hasOwn(errorCodes, code) ? errorCodes[code as RslErrorCode].action : '';
     return `${code}: ${message.replace(/[.:;\s]+$/, '')}. ${includesAdvice(code) ? '' : action}`;
   }
-  return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+  if (!(error instanceof Error)) return String(error);
+  const advice = refusalAdvice.find(([pattern]) => pattern.test(error.message))?.[1];
+  if (advice === undefined) return `${error.name}: ${error.message}`;
+  return `${error.message.replace(/\.$/, '')}. ${advice}`;
 }
+
+/** The error replies with which a server refuses a client, and what to do about each. */
+const refusalAdvice: readonly (readonly [RegExp, string])[] = [
+  [/^ERR TLS: /, 'Check --tls-ca, --tls-cert and --tls-key.'],
+  [/^(NOAUTH|NOPERM) /, 'Pass the --tls-cert, or the --user and --password-file, of an admin.'],
+  [/^WRONGPASS /, 'Check --user, and --password-file or RSL_PASSWORD.'],
+];
 
 /** Extracts the code and message from an error reply of a running server. */
 function parseErrorReply(

@@ -3,6 +3,8 @@ import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import { type HostPort, parseAddress } from '@rsl/transport-tcp';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { addBackupCommands, type BackupActions } from '../backup/backup-command.ts';
+import { addCertsCommands } from '../certs/certs-command.ts';
+import { addCredentialOptions, addPasswordOptions } from '../cli-common/credential-options.ts';
 import {
   clientOption,
   collectSkipSlot,
@@ -15,9 +17,10 @@ import { addInspectCommands, type InspectActions } from '../inspect/inspect-comm
 import { addLeaderCommands, type LeaderActions } from '../leader/leader-command.ts';
 import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
-import { requireLoopback } from '../require-loopback.ts';
+import { addSecurityOptions, checkSecuritySettings } from '../security/security-options.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 import { applicationVersion } from '../state/application-version.ts';
+import { addUsersCommands } from '../users/users-command.ts';
 import { serverVersion } from '../version.ts';
 import { parseNvmLogPath } from './log-store.ts';
 import { numberOptions } from './number-options.ts';
@@ -66,7 +69,7 @@ export function createProgram(actions: CliActions): Command {
     .description('Runs a replica that keeps up with a group until `members add` makes it a member.')
     .requiredOption('--member <host:port>', 'client address of any member', parseHostPort)
     .requiredOption('--listen <host:port>', 'listen address for peers', parseHostPort);
-  addReplicaOptions(join).action(({ member, ...flags }: JoinFlags) =>
+  addReplicaOptions(addPasswordOptions(join)).action(({ member, ...flags }: JoinFlags) =>
     actions.join({ ...resolveSettings({ ...flags, bootstrap: false }), member }),
   );
   root
@@ -84,6 +87,9 @@ export function createProgram(actions: CliActions): Command {
   addSnapshotCommands(root, actions);
   addBackupCommands(root, actions);
   addInspectCommands(root, actions);
+  addCertsCommands(root);
+  addUsersCommands(root);
+  addCredentialOptions(root);
   return root;
 }
 
@@ -92,7 +98,7 @@ function addReplicaOptions(command: Command): Command {
   const levels = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'];
   command
     .requiredOption('--id <n>', 'ID of this replica (1 to 65535)', parseReplicaId)
-    .addOption(clientOption('listen address for Redis clients'))
+    .requiredOption('--client <host:port>', 'listen address for Redis clients', parseHostPort)
     .requiredOption('--data <directory>', 'directory for durable state, created if missing')
     .option('--log <nvm:path>', 'store the log in this file on persistent memory', parseNvmLogPath)
     .option('--moved', 'pass once after moving the data; never use the old files again', false)
@@ -121,13 +127,13 @@ function addReplicaOptions(command: Command): Command {
         .default('inline'),
     )
     .option('--snapshot-followers-only', 'only followers save snapshots; leaders copy them', false)
-    .option('--allow-plaintext', 'allow unencrypted listening on non-loopback addresses', false)
     .addOption(
       new Option('--log-level <level>', 'minimum log level').choices(levels).default('info'),
     )
     .addOption(
       new Option('--log-format <format>', 'log format').choices(['json', 'pretty']).default('json'),
     );
+  addSecurityOptions(command);
   for (const { flags, min, max, defaultValue, description } of Object.values(numberOptions)) {
     const hint = ` (default: ${defaultValue})`;
     const parse = (text: string): number => parseBoundedInteger(text, min, max, hint);
@@ -154,11 +160,11 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
   if (flags.bootstrap && ownAddress === undefined) {
     throw new InvalidArgumentError('--bootstrap requires --members to include this replica');
   }
-  if (!flags.allowPlaintext) {
-    if (transport === 'tcp') requireLoopback('--listen', listen);
-    requireLoopback('--client', flags.client);
-    if (flags.sessionListen !== undefined) requireLoopback('--session-listen', flags.sessionListen);
-  }
+  checkSecuritySettings(flags, {
+    '--listen': transport === 'tcp' ? listen : undefined,
+    '--client': flags.client,
+    '--session-listen': flags.sessionListen,
+  });
   return { ...flags, members, listen, skipSlots: skipSlot, unskipSlots: unskipSlot };
 }
 

@@ -1,12 +1,14 @@
 /** `rsl-server start`: starts the node and the listener for Redis clients, and handles shutdown. */
 import type { ClientListener, Factory, Logger, Replica, RslError } from '@rsl/core';
 import { type NodeSnapshotOptions, type RslNode, startNode } from '@rsl/node';
-import { formatAddress, tcpListener } from '@rsl/transport-tcp';
+import { formatAddress, isLoopback, tcpListener } from '@rsl/transport-tcp';
 import { formatFailure } from '../cli-common/failure.ts';
 import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
+import { acceptsPlaintext } from '../security/security-options.ts';
+import { ServerSecurity } from '../security/server-security.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { logNodeEvents } from './event-logging.ts';
 import { selectLog } from './log-store.ts';
@@ -28,9 +30,12 @@ const retireTimeoutMs = 15_000;
 export async function startServer(settings: StartSettings): Promise<void> {
   const { id, logLevel: level, logFormat: format } = settings;
   const logger = createLogger({ id, level, format });
+  const security = new ServerSecurity(settings, logger);
+  process.on('SIGHUP', () => void security.reload());
+  warnOfExposure(settings, logger);
   const machine = new KeyValueMachine(settings.maxOutputBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
-  const node = await openNode(settings, machine, snapshotAdmin, logger);
+  const node = await openNode(settings, machine, snapshotAdmin, security, logger);
   const { replica, clients: sessionServer } = node;
   const stopped = new Promise<RslError | undefined>((resolve) => {
     node.once('stopped', ({ error }) => resolve(error));
@@ -39,7 +44,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
   logNodeEvents(node, logger);
   const members = new MembersAdmin(node.members.layer, logger);
   const context = { settings, replica, machine, snapshots: snapshotAdmin, members, logger };
-  const server = await serveRedis(context).catch(async (error: unknown) => {
+  const server = await serveRedis(context, security).catch(async (error: unknown) => {
     await node.close();
     throw error;
   });
@@ -59,10 +64,22 @@ export async function startServer(settings: StartSettings): Promise<void> {
   logger.info({ event: 'ready', group: settings.group, ...endpoints }, 'ready');
 }
 
+/** Logs what `--allow-plaintext` or RDMA leaves unprotected. */
+function warnOfExposure(settings: StartSettings, logger: Logger): void {
+  const { client, sessionListen = client, tlsCert, transport, usersFile } = settings;
+  const warn = (message: string): void => logger.warn({ event: 'unprotected' }, message);
+  if (tlsCert !== undefined && transport !== 'tcp') warn('TLS does not cover RDMA traffic');
+  const isLocal = isLoopback(client.host) && isLoopback(sessionListen.host);
+  if (isLocal || !acceptsPlaintext(settings)) return;
+  if (usersFile !== undefined) warn('clients may send passwords over the network unencrypted');
+  else warn('every client on the network is an admin; use TLS in the mode tls-only');
+}
+
 function openNode(
   settings: StartSettings,
   machine: KeyValueMachine,
   snapshotAdmin: SnapshotAdmin,
+  security: ServerSecurity,
   logger: Logger,
 ): Promise<RslNode<KeyValueMachine>> {
   const { bootstrap, id, group, groupVersionMax, lease, members } = settings;
@@ -75,8 +92,9 @@ function openNode(
     bootstrap,
     renewsLostStores: settings.renewLostStores,
     log: selectLog(settings),
-    transport: createTransportFactory(settings),
-    clients: createSessionListener(settings),
+    transport: createTransportFactory(settings, security),
+    clients: createSessionListener(settings, security),
+    ...(security.users && settings.sessionListen && { users: security.users }),
     snapshots: { ...snapshotOptionsOf(settings), onProgress: snapshotAdmin.onProgress },
     skip: settings.skipSlots,
     unskip: settings.unskipSlots,
@@ -107,10 +125,12 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
 });
 
 /** Serves *session clients*, those that use @rsl/core/client, if `--session-listen` is set. */
-function createSessionListener(settings: StartSettings): Factory<ClientListener> | false {
+function createSessionListener(settings: StartSettings, security: ServerSecurity): Factory<ClientListener> | false {
   const { sessionListen, allowPlaintext, maxConnections: connectionsMax } = settings;
   if (sessionListen === undefined) return false;
-  return tcpListener(formatAddress(sessionListen), { allowPlaintext, connectionsMax });
+  const { tls } = security;
+  const options = { allowPlaintext, connectionsMax, ...(tls && { tls }) };
+  return security.watch(tcpListener(formatAddress(sessionListen), options));
 }
 
 interface StartContext {
@@ -122,7 +142,7 @@ interface StartContext {
   readonly logger: Logger;
 }
 
-function serveRedis({ settings, ...rest }: StartContext): Promise<RespServer> {
+function serveRedis({ settings, ...rest }: StartContext, { acceptor, users }: ServerSecurity): Promise<RespServer> {
   const limits = {
     ...defaultClientLimits,
     connectionsMax: settings.maxConnections,
@@ -131,8 +151,7 @@ function serveRedis({ settings, ...rest }: StartContext): Promise<RespServer> {
     stallMs: settings.stallMs,
     timeoutMs: settings.timeoutMs,
   };
-  const { client: listen, allowPlaintext } = settings;
-  return RespServer.listen({ listen, allowPlaintext, limits, ...rest });
+  return RespServer.listen({ listen: settings.client, tls: acceptor, users, limits, ...rest });
 }
 
 type Stop = (reason: string, exitCode: number) => Promise<void>;

@@ -2,7 +2,7 @@
 import type { User } from '@rsl/core/client';
 import type { Args } from '../args.ts';
 import { isRslError } from '../is-rsl-error.ts';
-import { includesLevel, isGuest, type Principal } from '../security/access-level.ts';
+import { includesLevel, type Principal } from '../security/access-level.ts';
 import {
   type Credentials,
   type RedisCommand,
@@ -38,7 +38,7 @@ export class ClientAccess {
     const { level, name: user } = this.principal;
     const needed = requiredRoleOf(command, args);
     if (includesLevel(level, needed)) return undefined;
-    if (isGuest(this.principal)) return this.refuseGuest();
+    if (level === 'anyone') return this.refuseGuest();
     const { name } = command;
     const fields = { remote: this.#remote, user, role: level, command: name, needed };
     this.#server.refusals.add('missing-role', fields);

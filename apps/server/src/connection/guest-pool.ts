@@ -20,16 +20,12 @@ export class GuestPool {
     this.#onExpelled = onExpelled;
   }
 
-  get size(): number {
-    return this.#guests.size;
-  }
-
   /** A socket that is already a guest keeps its deadline. */
   add(socket: Socket): void {
     if (this.#guests.has(socket)) return;
     const { guestMsMax, guestsMax } = this.#limits;
     const host = socket.remoteAddress ?? '';
-    const reason = `it did not complete the handshake and authenticate within ${guestMsMax} ms`;
+    const reason = `it did not authenticate within ${guestMsMax} ms`;
     const timer = setTimeout(() => this.#expel(socket, reason), guestMsMax);
     this.#guests.set(socket, { host, timer });
     this.#byHost.set(host, (this.#byHost.get(host) ?? new Set<Socket>()).add(socket));

@@ -29,5 +29,7 @@ export const isGuest = ({ level }: Principal): boolean => !includesLevel(level, 
 
 /** A client that has presented no credentials to a server that requires them. */
 export const anonymous: Principal = { name: 'default', level: 'anyone' };
-/** Any client of a server that has no means of authentication. */
+/** The holder of a member's certificate. */
+export const member: Principal = { name: 'member', level: 'member' };
+/** A client in plaintext, if the server has no users. */
 export const unrestricted: Principal = { name: 'default', level: 'admin' };

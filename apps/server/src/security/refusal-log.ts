@@ -2,7 +2,6 @@
 import type { Logger } from '@rsl/core';
 
 const messages = {
-  'tls-refused': 'refused a TLS connection from a Redis client',
   'wrong-password': 'refused a wrong user name or password',
   'not-authenticated': 'refused a command from a client that has not authenticated',
   'missing-role': 'refused a command that needs a higher role',

@@ -1,6 +1,7 @@
 /** The kinds of command that the server handles outside the state machine, and their contexts. */
 import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/core/client';
+import type { TlsControl } from '@rsl/transport-tcp';
 import type { Args } from '../args.ts';
 import { type CommandSpec, roleOfStateCommand, type StateCommand } from '../state-commands/command.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
@@ -9,7 +10,6 @@ import type { ReplySink } from '../resp/reply-sink.ts';
 import type { ReplyWriter, RespVersion } from '../resp/reply-writer.ts';
 import type { AccessLevel, Principal } from '../security/access-level.ts';
 import type { RefusalLog } from '../security/refusal-log.ts';
-import type { ServerTls } from '../security/server-tls.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
@@ -104,7 +104,7 @@ export interface ServerContext {
   /** Undefined if there is no `--users-file`. */
   readonly users: Users | undefined;
   /** Undefined without TLS. */
-  readonly tls: ServerTls | undefined;
+  readonly tls: TlsControl | undefined;
   readonly refusals: RefusalLog;
   readonly limits: ClientLimits;
   readonly commands: readonly RedisCommand[];

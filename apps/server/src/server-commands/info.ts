@@ -58,7 +58,7 @@ export const infoCommands: readonly ConnectionCommand[] = [
         keys,
         ...counters,
         snapshots: snapshots?.status,
-        tls: tls?.status,
+        tls: tls?.tlsStatus(),
         refusals: refusals.counts,
       };
       jsonReply({ ...server.replica.status(), server: serverStatus })(reply);
@@ -160,24 +160,24 @@ const sections: Readonly<
 };
 
 function securityInfoFields({ refusals: { counts }, tls, users }: ServerContext): InfoFields {
-  const secondsUntil = (time: string): number => Math.floor((Date.parse(time) - Date.now()) / 1e3);
-  const status = tls?.status;
+  const { caExpiresAt, expiresAt, fingerprint, mode = 'off' } = tls?.tlsStatus() ?? {};
   return {
+    rsl_tls_mode: mode,
+    ...(fingerprint === undefined ? {} : { rsl_tls_cert_fingerprint: fingerprint }),
+    ...expiryInfoFields('rsl_tls_cert', expiresAt),
+    ...expiryInfoFields('rsl_tls_ca', caExpiresAt),
     rsl_users: users?.size ?? 0,
-    rsl_tls_mode: status?.mode ?? 'off',
-    ...(status && {
-      rsl_tls_cert_fingerprint: status.fingerprint,
-      rsl_tls_cert_expires: status.expires,
-      rsl_tls_cert_expires_in_seconds: secondsUntil(status.expires),
-    }),
-    ...(status?.caExpires !== undefined && {
-      rsl_tls_ca_expires: status.caExpires,
-      rsl_tls_ca_expires_in_seconds: secondsUntil(status.caExpires),
-    }),
-    rsl_tls_refused_connections: counts['tls-refused'] ?? 0,
     rsl_closed_guests: counts['guest-closed'] ?? 0,
     acl_access_denied_auth: counts['wrong-password'] ?? 0,
     acl_access_denied_cmd: counts['missing-role'] ?? 0,
+  };
+}
+
+function expiryInfoFields(prefix: string, expiresAt: Date | undefined): InfoFields {
+  if (expiresAt === undefined) return {};
+  return {
+    [`${prefix}_expires_at`]: expiresAt.toISOString(),
+    [`${prefix}_expires_in_seconds`]: Math.floor((expiresAt.getTime() - Date.now()) / 1_000),
   };
 }
 

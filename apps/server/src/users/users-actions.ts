@@ -5,6 +5,7 @@ import { createUsers, hashPassword } from '@rsl/core/client';
 import { printJson, printLine } from '../cli-common/output.ts';
 import { readOptionFile, readPasswordFile } from '../cli-common/read-secret.ts';
 import { replaceFile } from '../cli-common/replace-file.ts';
+import { toFlagError } from '../security/tls-files.ts';
 import { askForPassword } from './password-prompt.ts';
 
 interface UsersOptions {
@@ -56,7 +57,11 @@ export function listUsers({ usersFile }: UsersOptions): void {
 /** Throws RSL_INVALID_OPTION if a server would reject the file. */
 function readLines(path: string): string[] {
   const contents = readOptionFile('--users-file', path);
-  createUsers(contents);
+  try {
+    createUsers(contents);
+  } catch (error) {
+    throw toFlagError(error);
+  }
   return contents.trimEnd().split('\n');
 }
 
