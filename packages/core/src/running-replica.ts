@@ -104,7 +104,8 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       startSample: (count) => application.metrics.sample(count),
     });
     this.#transferApi = new TransferApi(application, context.engine);
-    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine.codec);
+    const lookUp = (id: string) => application.state.lookUpSession(id);
+    this.relay = new LocalSessionRelay(this.#proposalApi, options.stateMachine, lookUp);
   }
 
   propose(command: C, options: ProposeOptions = noOptions): Promise<R> {
