@@ -2,7 +2,8 @@
  * The key-value store as a replicated state machine. Each replicated command is a bundle: a
  * sequence of Redis commands from one client. The bundle's result is the RESP-encoded replies.
  */
-import type { Batch, BatchResults, SlotContext, StateMachine } from '@rsl/core';
+import type { Batch, BatchResults, Role, SlotContext, StateMachine } from '@rsl/core';
+import { bundleRoleOf } from './bundle/bundle-role.ts';
 import { bundleVersionOf } from './bundle/bundle-version.ts';
 import { executeNext } from './bundle/execute.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
@@ -30,7 +31,7 @@ export class KeyValueMachine implements StateMachine {
   #keyspace = new Keyspace();
   readonly #cursor = new Cursor();
   /** Separate from `#cursor`, so that proposing never disturbs execution. */
-  readonly #versionCursor = new Cursor();
+  readonly #proposalCursor = new Cursor();
   readonly #writer: ReplyWriter;
   readonly #queryWriter: ReplyWriter;
 
@@ -45,9 +46,19 @@ export class KeyValueMachine implements StateMachine {
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
-    const cursor = this.#versionCursor.reset(bytes, start, end);
+    const cursor = this.#proposalCursor.reset(bytes, start, end);
     cursor.readByte(); // The RESP version.
     return bundleVersionOf(cursor);
+  }
+
+  commandRole(bundle: Uint8Array): Role {
+    const cursor = this.#proposalCursor.reset(bundle, 0, bundle.length);
+    cursor.readByte(); // The RESP version.
+    return bundleRoleOf(cursor);
+  }
+
+  queryRole(bundle: Uint8Array): Role {
+    return this.commandRole(bundle);
   }
 
   execute(batch: Batch, results: BatchResults): void {

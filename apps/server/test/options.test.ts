@@ -6,7 +6,7 @@ import {
   StateMachineFailedError,
 } from '@rsl/core';
 import { memoryLog, MemoryNetwork, memoryTransport } from '@rsl/core/testing';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import { leaderActions } from '../src/leader/leader-actions.ts';
@@ -21,6 +21,7 @@ import { scaleSlowThresholds, scaleTimings } from '../src/cli/timings.ts';
 const members = '1=127.0.0.1:7401,2=[::1]:7402,3=localhost:7403';
 const startArgs = ['start', '--id', '1', '--members', members];
 const requiredArgs = ['--client', '127.0.0.1:6401', '--data', 'data/1'];
+const tlsArgs = ['--tls-cert', '1.crt', '--tls-key', '1.key', '--tls-ca', 'ca.crt'];
 
 /** Returns the parsed settings or, on failure, the exit code followed by the error line. */
 async function parse(...args: readonly string[]): Promise<StartSettings | string> {
@@ -124,6 +125,14 @@ test.each([
   [['--lease', '-1:0.1'], 'Expected MS:DRIFT'],
   [['--log', 'file'], 'Expected nvm:PATH; omit the option to store the log in --data.'],
   [['--log-bytes', '1'], 'an integer from 33554432 to 1099511627776'],
+  [['--tls-ca', 'ca.crt'], '--tls-cert: required by the other --tls options'],
+  [['--tls-client-certs', 'required'], '--tls-cert: required by the other --tls options'],
+  [[...tlsArgs, '--tls-client-certs', 'optional'], 'optional requires --users-file'],
+  [['--users-file', 'users', '--client', '0.0.0.0:1'], 'other machines, but TLS is off'],
+  [
+    [...tlsArgs, '--tls-mode', 'dial-tls', '--client', '0.0.0.0:1'],
+    '--tls-mode dial-tls still accepts plaintext',
+  ],
   [['--nosuch'], "unknown option '--nosuch'"],
 ])('rejects %j with exit code 2 and a one-line explanation', async (args, message) => {
   const result = await parse(...startArgs, ...requiredArgs, ...args);
@@ -230,6 +239,21 @@ test('--allow-plaintext permits non-loopback addresses', async () => {
     client: { host: '0.0.0.0', port: 6401 },
     listen: { host: '0.0.0.0', port: 7401 },
   });
+});
+
+test('TLS permits non-loopback addresses', async () => {
+  const addresses = ['--client', '0.0.0.0:6401', '--listen', '0.0.0.0:7401'];
+  expect(await parse(...startArgs, ...requiredArgs, ...addresses, ...tlsArgs)).toMatchObject({
+    allowPlaintext: false,
+    tlsCert: '1.crt',
+  });
+});
+
+test('a subcommand does not send a password to another machine in plaintext', async () => {
+  vi.stubEnv('RSL_PASSWORD', 'secret');
+  expect(await parse('members', 'list', '--client', '10.0.0.1:6401')).toContain(
+    'the password would reach 10.0.0.1:6401 unencrypted',
+  );
 });
 
 test('a state machine failure is reported with its slot and the option to skip it', () => {

@@ -1,6 +1,7 @@
 /** A minimal Redis client that sends no setup commands and can send arbitrary bytes. */
 import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
+import { type ConnectionOptions, connect as connectTls } from 'node:tls';
 import { RespReader, type RespValue } from './resp-reader.ts';
 
 /** Encodes a command as a RESP array. Strings are encoded as latin1. */
@@ -21,6 +22,12 @@ export class RedisClient {
   static async connect(port: number, host = '127.0.0.1'): Promise<RedisClient> {
     const socket = connect({ port, host });
     await once(socket, 'connect');
+    return new RedisClient(socket);
+  }
+
+  static async connectTls(port: number, options: ConnectionOptions): Promise<RedisClient> {
+    const socket = connectTls({ port, host: '127.0.0.1', ...options });
+    await once(socket, 'secureConnect');
     return new RedisClient(socket);
   }
 
@@ -68,7 +75,7 @@ export class RedisClient {
 
   /** Resolves once the connection is closed, or immediately if it already is. */
   async waitForClose(): Promise<void> {
-    if (!this.#isClosed) await once(this.socket, 'close');
+    if (!this.#isClosed) await new Promise((resolve) => this.socket.once('close', resolve));
   }
 
   close(): void {

@@ -1,7 +1,7 @@
 /** A server on a real socket, backed by a `FakeReplica`. */
 import { silentLogger } from '@rsl/core';
 import { type ClientLimits, defaultClientLimits } from '../src/client-limits.ts';
-import { RespServer } from '../src/connection/resp-server.ts';
+import { RespServer, type RespServerOptions } from '../src/connection/resp-server.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
 import type { SnapshotAdmin } from '../src/snapshots/snapshot-admin.ts';
 import { FakeReplica } from './fake-replica.ts';
@@ -15,6 +15,7 @@ export class ServerUnderTest {
   static async start(
     limits: Partial<ClientLimits> = {},
     snapshots?: SnapshotAdmin,
+    security: Partial<Pick<RespServerOptions, 'logger' | 'tls' | 'users'>> = {},
   ): Promise<ServerUnderTest> {
     const allLimits = { ...defaultClientLimits, ...limits };
     const machine = new KeyValueMachine(allLimits.outputBytesMax);
@@ -26,6 +27,7 @@ export class ServerUnderTest {
       ...(snapshots === undefined ? {} : { snapshots }),
       limits: allLimits,
       logger: silentLogger,
+      ...security,
     });
     return new ServerUnderTest(machine, replica, server);
   }

@@ -1,0 +1,36 @@
+/** Finds the role that a session client needs for a bundle (a list of encoded Redis commands). */
+import type { Role } from '@rsl/core';
+import { hasRole } from '@rsl/core/client';
+import type { Cursor } from '../encoding.ts';
+import { roleOfStateCommand } from '../state-commands/command.ts';
+import { stateCommandById } from '../state-commands/state-commands.ts';
+import { enterCommand, execCommandId, skipWatchedKeys } from './execute.ts';
+
+/** Covers the commands up to the cursor's end. Throws MalformedError for invalid bytes. */
+export function bundleRoleOf(cursor: Cursor): Role {
+  let role: Role = 'read-only';
+  while (cursor.offset < cursor.end) role = higherRole(role, nextRole(cursor, false));
+  return role;
+}
+
+const higherRole = (a: Role, b: Role): Role => (hasRole(a, b) ? a : b);
+
+/** Advances past the next command. `isNested` is true inside a transaction. */
+function nextRole(cursor: Cursor, isNested: boolean): Role {
+  const outerEnd = cursor.end;
+  const id = enterCommand(cursor);
+  const { end } = cursor;
+  let role: Role = 'read-only';
+  if (id === execCommandId && !isNested) {
+    for (let count = skipWatchedKeys(cursor); count > 0; count -= 1) {
+      role = higherRole(role, nextRole(cursor, true));
+    }
+  } else {
+    // A newer server may know a command that this one does not, and require any role for it.
+    const command = stateCommandById[id];
+    role = command === undefined ? 'admin' : roleOfStateCommand(command);
+  }
+  cursor.offset = end;
+  cursor.end = outerEnd;
+  return role;
+}

@@ -1,0 +1,224 @@
+/** Server processes with TLS and passwords, against real clients and the admin subcommands. */
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { connectClient } from '@rsl/core/client';
+import { textCodec } from '@rsl/server/codec';
+import { tcpConnector } from '@rsl/transport-tcp';
+import { Redis } from 'ioredis';
+import { createClient } from 'redis';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { freePort } from '../free-port.ts';
+import { runOffline } from '../offline-commands.ts';
+import { RedisClient } from '../redis-client.ts';
+import { ServerProcess } from '../server-process.ts';
+
+const dir = mkdtempSync(join(tmpdir(), 'rsl-security-'));
+const pathOf = (file: string): string => join(dir, file);
+const password = 'open sesame';
+const servers: ServerProcess[] = [];
+let ports: number[];
+let sessionAddresses: string[];
+
+const certs = (...args: string[]): Promise<string> => runOffline('certs', ...args, '--dir', dir);
+
+function tlsArgs(name: string): string[] {
+  const files = { cert: `${name}.crt`, key: `${name}.key`, ca: 'ca.crt' };
+  return Object.entries(files).flatMap(([flag, file]) => [`--tls-${flag}`, pathOf(file)]);
+}
+
+function readTls(name: string): { cert: string; key: string; ca: string } {
+  const read = (file: string): string => readFileSync(pathOf(file), 'utf8');
+  return { cert: read(`${name}.crt`), key: read(`${name}.key`), ca: read('ca.crt') };
+}
+
+function spawnServer(subcommand: string, id: number, ...options: string[]): ServerProcess {
+  const args = ['--id', `${id}`, '--client', '127.0.0.1:0', '--data', pathOf(`${id}`)];
+  // A long election timeout keeps a busy machine from causing an election, which may fail commands.
+  args.push('--election-timeout-ms', '1500', '--timeout-ms', '60000');
+  args.push('--users-file', pathOf('users'), ...tlsArgs(`member-${id}`), ...options);
+  return new ServerProcess(subcommand, ...args);
+}
+
+async function kill(server: ServerProcess): Promise<void> {
+  server.signal('SIGKILL');
+  await server.exitCode;
+}
+
+beforeAll(async () => {
+  await certs();
+  writeFileSync(pathOf('password'), password);
+  for (const [name, role] of Object.entries({ root: 'admin', reader: 'read-only' })) {
+    const files = ['--users-file', pathOf('users'), '--password-file', pathOf('password')];
+    await runOffline('users', 'add', name, '--role', role, ...files);
+  }
+  const list: string[] = [];
+  for (const id of [1, 2, 3]) list.push(`${id}=127.0.0.1:${await freePort()}`);
+  const common = ['--members', list.join(), '--session-listen', '127.0.0.1:0'];
+  servers.push(
+    spawnServer('start', 1, ...common, '--bootstrap'),
+    spawnServer('start', 2, ...common, '--isolation', 'thread'),
+    spawnServer('start', 3, ...common, '--tls-client-certs', 'optional'),
+  );
+  ports = await Promise.all(servers.map((server) => server.clientPort()));
+  const readyLines = await Promise.all(servers.map((server) => server.waitForEvent('ready')));
+  sessionAddresses = readyLines.map(({ sessionClients }) => String(sessionClients));
+});
+
+afterAll(async () => {
+  await Promise.all(servers.map(kill));
+  rmSync(dir, { recursive: true });
+});
+
+const portOf = (id: number): number => ports[id - 1] as number;
+
+/** Returns the exit code, followed by the output. */
+async function runCli(id: number, ...args: string[]): Promise<string> {
+  const command = new ServerProcess(...args, '--client', `127.0.0.1:${portOf(id)}`);
+  const stderr = await command.waitForStderr();
+  return `${await command.exitCode} ${command.output}${stderr}`;
+}
+
+test('redis-cli, ioredis, node-redis and openssl s_client connect', async () => {
+  const run = promisify(execFile);
+  const [cert, key, ca] = [pathOf('client-app.crt'), pathOf('client-app.key'), pathOf('ca.crt')];
+  const cliArgs = ['-p', `${portOf(1)}`, '--tls', '--cert', cert, '--key', key, '--cacert', ca];
+  expect((await run('redis-cli', [...cliArgs, 'SET', 'k', 'v'])).stdout).toBe('OK\n');
+
+  const opensslArgs = ['-connect', `127.0.0.1:${portOf(2)}`, '-quiet', '-verify_return_error'];
+  const openssl = run('openssl', ['s_client', ...opensslArgs, '-cert', cert, '-key', key, '-CAfile', ca]);
+  openssl.child.stdin?.end('GET k\r\nQUIT\r\n');
+  expect((await openssl).stdout).toBe('$1\r\nv\r\n+OK\r\n');
+
+  const ioredis = new Redis({ host: '127.0.0.1', port: portOf(2), tls: readTls('client-app') });
+  expect(await ioredis.get('k')).toBe('v');
+  await expect(ioredis.flushall()).rejects.toThrow(/^NOPERM/);
+  await ioredis.quit();
+
+  const server3 = { host: '127.0.0.1', port: portOf(3) };
+  const reader = { username: 'reader', password };
+  const trust = { ca: readTls('client-app').ca };
+  const withPassword = new Redis({ ...server3, ...reader, tls: trust });
+  expect(await withPassword.get('k')).toBe('v');
+  await withPassword.quit();
+  for (const RESP of [2, 3] as const) {
+    const client = createClient({ ...reader, RESP, socket: { ...server3, ...trust, tls: true } });
+    await client.connect();
+    expect(await client.get('k')).toBe('v');
+    await expect(client.del('k')).rejects.toThrow(/^NOPERM/);
+    await client.close();
+  }
+});
+
+test('the subcommands authenticate, and explain why they are refused', async () => {
+  const ca = ['--tls-ca', pathOf('ca.crt')];
+  vi.stubEnv('RSL_PASSWORD', 'wrong');
+  const wrongPassword = runCli(3, 'status', ...ca, '--user', 'root');
+  vi.unstubAllEnvs();
+  const root = ['--user', 'root', '--password-file', pathOf('password')];
+  const results = await Promise.all([
+    runCli(1, 'backup', '--to', pathOf('backup'), ...tlsArgs('client-admin')),
+    runCli(3, 'leader', ...ca, ...root),
+    runCli(1, 'members', 'remove', '3', ...tlsArgs('client-app')),
+    runCli(1, 'status', ...ca),
+    runCli(1, 'status'),
+    wrongPassword,
+  ]);
+  expect(results).toEqual(
+    [
+      /^0 .*"digest"/,
+      /^0 .*"leader"/,
+      /^1 rsl-server: NOPERM .*needs the role admin/,
+      /^1 rsl-server: ERR TLS: a TLS certificate is required/,
+      /^1 rsl-server: ERR TLS: the port accepts only TLS/,
+      /^1 rsl-server: WRONGPASS /,
+    ].map((pattern) => expect.stringMatching(pattern)),
+  );
+  await servers[0]?.waitForEvent('missing-role');
+  await servers[2]?.waitForEvent('wrong-password');
+  expect(servers.map(({ output }) => output).join()).not.toMatch(/sesame|PRIVATE KEY/);
+});
+
+test('the session port applies the same roles', async () => {
+  const connect = (options: object, tls: object) => {
+    const addresses = sessionAddresses.slice(2);
+    const connector = tcpConnector({ tls });
+    const client = connectClient({ group: 'default', addresses, connector, codec: textCodec, ...options });
+    onTestFinished(() => client.close());
+    return client;
+  };
+  const denied = { code: 'RSL_PERMISSION_DENIED' };
+  const app = connect({}, readTls('client-app'));
+  expect(await app.propose(['INCR', 'session'], { timeoutMs: 60_000 })).toBe(1);
+  await expect(app.propose({ multi: [['FLUSHALL']] })).rejects.toMatchObject(denied);
+  const trust = { ca: readTls('client-app').ca };
+  const reader = connect({ auth: { username: 'reader', password } }, trust);
+  expect(await reader.query(['GET', 'session'])).toBe('1');
+  await expect(reader.propose(['DEL', 'session'])).rejects.toMatchObject(denied);
+  const stranger = connect({}, trust).query(['GET', 'session']);
+  await expect(stranger).rejects.toMatchObject({ code: 'RSL_AUTH_FAILED' });
+});
+
+test('a server joins with only its own certificate, and SIGHUP does not stop one without TLS', async () => {
+  await certs('member', '4');
+  const listen = `127.0.0.1:${await freePort()}`;
+  const joiner = spawnServer('join', 4, '--listen', listen, '--member', `127.0.0.1:${portOf(1)}`);
+  const addresses = ['--listen', `127.0.0.1:${await freePort()}`, '--client', '127.0.0.1:0'];
+  const plain = new ServerProcess('start', '--id', '5', '--data', pathOf('5'), ...addresses);
+  onTestFinished(async () => void (await Promise.all([joiner, plain].map(kill))));
+  await joiner.waitForEvent('ready');
+  const client = await RedisClient.connect(await plain.clientPort());
+  plain.signal('SIGHUP');
+  await plain.waitForEvent('reloaded');
+  expect(await client.call('PING')).toBe('PONG');
+});
+
+test('rotating the CA and all certificates with SIGHUP fails no command', async () => {
+  // This handshake stalls for the whole rotation, until the server gives up on it.
+  const stalled = await RedisClient.connect(portOf(1));
+  stalled.send('\x16\x03\x01');
+  const old = readTls('client-app');
+  const connectAll = (): Promise<RedisClient[]> =>
+    Promise.all(ports.map((port) => RedisClient.connectTls(port, readTls('client-app'))));
+  const connector = tcpConnector({ tls: old });
+  const options = { group: 'default', addresses: sessionAddresses, connector, codec: textCodec };
+  const session = connectClient(options);
+  onTestFinished(() => session.close());
+  let clients = await connectAll();
+  const replies: unknown[] = [];
+  let isRunning = true;
+  const keepSending = async (send: () => Promise<unknown>): Promise<void> => {
+    while (isRunning) replies.push(await send().catch(String));
+  };
+  const load = [0, 1, 2].map((i) => keepSending(async () => clients[i]?.call('INCR', 'n')));
+  load.push(keepSending(() => session.propose(['INCR', 'n'], { timeoutMs: 60_000 })));
+  const waitForProgress = async (): Promise<void> => {
+    const count = replies.length;
+    await expect.poll(() => replies.length).toBeGreaterThan(count + 40);
+  };
+
+  for (const [i, step] of ['rotate-ca', 'renew', 'retire-ca'].entries()) {
+    await waitForProgress();
+    await certs(step);
+    for (const server of servers) server.signal('SIGHUP');
+    const countReloads = ({ lines }: ServerProcess): number =>
+      lines.filter(({ event }) => event === 'reloaded').length;
+    await expect.poll(() => servers.map(countReloads)).toEqual([i + 1, i + 1, i + 1]);
+    await connector.reloadTls(readTls('client-app'));
+    clients = await connectAll();
+    await waitForProgress();
+  }
+  isRunning = false;
+  await Promise.all(load);
+
+  expect(replies.filter((reply) => typeof reply !== 'number')).toEqual([]);
+  expect(await clients[0]?.call('GET', 'n')).toBe(`${replies.length}`);
+  for (const port of ports) {
+    const client = await RedisClient.connectTls(port, { ...old, ca: readTls('client-app').ca });
+    expect(await client.call('PING')).toEqual({ text: expect.stringContaining('trusted CA') });
+  }
+  await stalled.waitForClose();
+  await expect.poll(() => servers[0]?.output).toContain('did not complete the TLS handshake');
+});
