@@ -17,6 +17,7 @@ import type {
 import { InvalidOptionError } from '@rsl/core';
 import type { ClientServer, Users } from '@rsl/core/client';
 import type { Snapshots } from '@rsl/snapshot';
+import type { TlsControl } from '@rsl/transport-tcp';
 import { createMembers, type Members } from './members.ts';
 import { NodeEventEmitter } from './node-events.ts';
 
@@ -30,6 +31,7 @@ export interface NodeParts {
   readonly snapshots: Snapshots;
   readonly configChange: ConfigChange;
   readonly users: Users | undefined;
+  readonly tls: TlsControl;
 }
 
 const noCalls = Object.freeze({});
@@ -41,12 +43,14 @@ export class RunningNode extends NodeEventEmitter {
   readonly members: Members;
   readonly snapshots: Snapshots;
   readonly replica: NodeReplica;
+  readonly reloadTls: TlsControl['reloadTls'];
+  readonly tlsStatus: TlsControl['tlsStatus'];
   /** Set by `startNode`, before it resolves. */
   clients: ClientServer | undefined;
   readonly #instance: MachineInstance | undefined;
   readonly #users: Users | undefined;
 
-  constructor({ configChange, instance, replica, snapshots, users }: NodeParts) {
+  constructor({ configChange, instance, replica, snapshots, tls, users }: NodeParts) {
     super(replica);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noCalls;
@@ -54,6 +58,8 @@ export class RunningNode extends NodeEventEmitter {
     this.members = createMembers(replica, configChange);
     this.snapshots = snapshots;
     this.replica = replica;
+    this.reloadTls = tls.reloadTls;
+    this.tlsStatus = tls.tlsStatus;
     this.#instance = instance;
     this.#users = users;
   }

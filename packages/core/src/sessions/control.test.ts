@@ -15,6 +15,7 @@ const bytesOf = (text: string): Uint8Array => Uint8Array.from(Buffer.from(text, 
 
 const commands: readonly (readonly [SessionControl, string])[] = [
   [{ kind: 'open', ttlMs: 30_000 }, '01' + '30750000'],
+  [{ kind: 'open', ttlMs: 30_000, owner: 'ab' }, '81' + '30750000' + '026162'],
   [{ kind: 'close', key }, '02' + '0605040302010000' + '0d0c0b0a'],
   [
     { kind: 'keep-alive', key, acknowledged: 2 ** 53 - 1 },

@@ -5,7 +5,7 @@
 import { FrameError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
-import { type ControlType, FrameSplitter, WireViolation } from './framing.ts';
+import { type ControlType, FrameSplitter, type SplitterEvents, WireViolation } from './framing.ts';
 import type { Handshake } from './handshake.ts';
 import { LivenessMonitor } from './liveness.ts';
 import {
@@ -15,7 +15,8 @@ import {
   WriteScheduler,
 } from './write-scheduler.ts';
 import type { ConnectionContext } from './context.ts';
-import type { SocketLike } from './socket-like.ts';
+import type { DialPhase } from './dial-failure.ts';
+import type { SocketLike, SocketSecurity } from './socket-like.ts';
 
 /** Once this many bytes are queued, they are written immediately instead of at the next flush. */
 const flushBytes = 64 * 1024;
@@ -47,7 +48,11 @@ export interface ConnectionOwner<Hello = Handshake> {
 /** `Hello` is the type of the peer's handshake, which differs between replicas and clients. */
 export class Connection<Hello = Handshake> {
   readonly remote: string;
+  /** The host, without the port. */
+  readonly remoteAddress: string | undefined;
   owner: ConnectionOwner<Hello>;
+  /** When the socket was accepted or dialed, in the time of the context's clock. */
+  openedAtMs: number;
   readonly #socket: SocketLike;
   readonly #context: ConnectionContext;
   readonly #limits: ClientTransportLimits;
@@ -63,12 +68,17 @@ export class Connection<Hello = Handshake> {
   #writing: WriteBatch | undefined;
   #writesStarted = 0;
   #writesFinished = 0;
+  /** The number of ticks since the last write began. */
+  #writeTicks = 0;
   #flushScheduled = false;
   readonly #liveness: LivenessMonitor;
   /** The socket's `writableLength` at the last tick. */
   #unsentBytes = 0;
   #pendingPing: number | undefined;
   #pendingPong: number | undefined;
+  #isAdmitted = false;
+  /** The bytes that may still be sent and received. See `limitUntilAdmitted`. */
+  #allowedBytes = Infinity;
 
   constructor(
     socket: SocketLike,
@@ -79,6 +89,8 @@ export class Connection<Hello = Handshake> {
   ) {
     this.#socket = socket;
     this.remote = remote;
+    this.remoteAddress = socket.remoteAddress;
+    this.openedAtMs = context.time.nowMs;
     this.#limits = protocol.limits;
     this.#helloReader = protocol.createReader();
     this.#context = context;
@@ -96,12 +108,12 @@ export class Connection<Hello = Handshake> {
   }
 
   /**
-   * Ends the handshake and starts framing. With `onControl`, the connection carries control
+   * Ends the handshake and starts framing. With `channels`, the connection carries control
    * messages and one numbered channel per Paxos group. Without it, all frames use channel 0.
    */
   startFrames(
     peerFrameBytesMax: number,
-    onControl?: (type: ControlType, channel: number, body: Uint8Array) => void,
+    channels?: Pick<SplitterEvents, 'control' | 'acceptsLargeFrame'>,
   ): void {
     requires(() => this.#splitter === undefined, 'peering-13 framing starts only once');
     this.#writeLimits.frameBytesMax = Math.min(peerFrameBytesMax, this.#limits.frameBytesMax);
@@ -115,17 +127,56 @@ export class Connection<Hello = Handshake> {
       pong: (number) => {
         if (this.#liveness.completeProbe(number)) this.owner.onAlive();
       },
-      ...(onControl === undefined ? {} : { control: onControl }),
+      ...channels,
     });
+  }
+
+  /** Closes the connection if it carries more than `bytesMax` before it is first admitted. */
+  limitUntilAdmitted(bytesMax: number): void {
+    this.#allowedBytes = bytesMax;
+    this.#scheduler.usesSmallSlabs = true;
+  }
+
+  /** True while the connection serves a peer that some group lists. It is then never evicted. */
+  get isAdmitted(): boolean {
+    return this.#isAdmitted;
+  }
+
+  set isAdmitted(isAdmitted: boolean) {
+    this.#isAdmitted = isAdmitted;
+    this.#scheduler.usesSmallSlabs = !isAdmitted;
+    if (isAdmitted) this.#allowedBytes = Infinity;
+  }
+
+  /** Closes immediately, even during a graceful close, to make room for a new connection. */
+  evict(reason: string): void {
+    const { counters, strangerLog } = this.#context;
+    counters.increment(`evicted.${reason}`);
+    const message = `closed a connection that was not admitted: ${reason}`;
+    strangerLog.writeLimited('warn', `evicted ${reason}`, { remote: this.remote }, message);
+    if (this.#closed) this.close();
+    else this.#abort(reason);
   }
 
   onceClosed(listener: () => void): void {
     this.#socket.once('close', listener);
   }
 
-  /** A dialer sends its handshake once it is connected, so this also shows that it got that far. */
-  get hasSentHandshake(): boolean {
-    return this.#hasSentHandshake;
+  get dialPhase(): DialPhase {
+    // A dialer sends its handshake once it is connected.
+    return this.#hasSentHandshake ? 'connected' : (this.#socket.dialPhase ?? 'connecting');
+  }
+
+  get security(): SocketSecurity | undefined {
+    return this.#socket.security;
+  }
+
+  /**
+   * Whether the kernel's buffer was full during the last write. A TLS write always completes in the
+   * next iteration of the event loop or later, so it must have outlasted two ticks to show that.
+   */
+  get #wasWriteBlocked(): boolean {
+    return this.security?.isEncrypted !== true || this.#writeTicks >= 2;
   }
 
   sendHandshake(bytes: Uint8Array): void {
@@ -176,7 +227,9 @@ export class Connection<Hello = Handshake> {
     const { nowMs } = this.#context.time;
     // Our ping may be stuck behind a slow write, so write progress also shows that the peer is up.
     const unsentBytes = this.#socket.writableLength;
-    if (unsentBytes < this.#unsentBytes) this.#liveness.recordActivity(nowMs);
+    const isProgress = unsentBytes < this.#unsentBytes && this.security?.isEncrypted !== true;
+    if (isProgress) this.#liveness.recordActivity(nowMs);
+    this.#writeTicks += 1;
     this.#unsentBytes = unsentBytes;
     if (this.#paused) {
       // We are not reading the peer's pings, so send unsolicited pongs to show that we are alive.
@@ -228,6 +281,9 @@ export class Connection<Hello = Handshake> {
     } catch (error) {
       this.#onReceiveError(error);
     }
+    // Checked afterwards, because these bytes may have contained the join that admits the peer.
+    this.#allowedBytes -= bytes.length;
+    if (this.#allowedBytes < 0 && !this.#closed) this.evict('too-much-traffic');
   }
 
   /** Counts and logs a protocol violation, then closes the connection. */
@@ -235,7 +291,7 @@ export class Connection<Hello = Handshake> {
     const defaultReason = this.#splitter === undefined ? 'handshake' : 'refused';
     const reason = error instanceof WireViolation ? error.reason : defaultReason;
     this.#context.counters.increment(`invalid.${reason}`);
-    this.#context.log.writeLimited(
+    this.#context.strangerLog.writeLimited(
       'warn',
       `${this.#socket.remoteAddress} ${reason}`,
       { code: error.code, peer: this.remote, reason, error: error.message },
@@ -310,8 +366,10 @@ export class Connection<Hello = Handshake> {
     if (batch === undefined) return;
     this.#writing = batch;
     this.#writesStarted += 1;
+    this.#writeTicks = 0;
     this.#context.counters.bytesOut += batch.bytes;
     this.#context.counters.writes += 1;
+    this.#allowedBytes -= batch.bytes;
     this.#writeChunks(batch, this.#onWritten);
     // An empty socket buffer means that the kernel accepted the whole batch synchronously.
     if (this.#socket.writableLength === 0) this.#completeWrite();
@@ -339,7 +397,7 @@ export class Connection<Hello = Handshake> {
     if (this.#closed || this.#writesFinished !== this.#writesStarted || this.#writing === undefined)
       return;
     // The kernel's buffer was full and has drained, so the peer must be reading.
-    this.#liveness.recordActivity(this.#context.time.nowMs);
+    if (this.#wasWriteBlocked) this.#liveness.recordActivity(this.#context.time.nowMs);
     this.#completeWrite();
     this.#write();
     if (!this.#closed) this.#scheduler.emitDrains();

@@ -2,7 +2,7 @@
  * A transport between replicas over TCP or RDMA. It has one listener, one link (a pair of
  * connections) to each other process, and one endpoint per group. The endpoints share the links.
  */
-import { createHash } from 'node:crypto';
+import { randomBytes } from 'node:crypto';
 import { InvalidOptionError, type Limits, type ProcessContext } from '@rsl/core';
 import type { LocalIdentity, Transport, TransportEvents } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '../address.ts';
@@ -10,8 +10,9 @@ import { tickMs } from '../connection/pause-tolerant-clock.ts';
 import type { IncomingJoin } from '../link/channel.ts';
 import { PeerEndpoint } from './peer-endpoint.ts';
 import { groupBytesMax } from '../connection/framing.ts';
-import { checkJoin, reportJoinRefused } from '../link/admission.ts';
-import { isStoreId } from '../link/join-codec.ts';
+import { checkCertificate, checkJoin, reportJoinRefused } from '../link/admission.ts';
+import { processIdOf } from '../connection/handshake.ts';
+import { isStoreId, undisclosedResponder } from '../link/join-codec.ts';
 import { LinkManager } from '../link/link-manager.ts';
 import type { PeeringSettings } from '../options.ts';
 import { PeerHandshakeHandler } from '../link/peer-handshake-handler.ts';
@@ -32,8 +33,6 @@ export class PeerTransport implements Transport {
   readonly #listener: PeerListener;
   readonly #endpoints = new Map<string, PeerEndpoint>();
   readonly #stopTicking: () => void;
-  readonly #nonce: number;
-  #processId = '';
   #address = '';
   #closing: Promise<void> | undefined;
 
@@ -41,11 +40,14 @@ export class PeerTransport implements Transport {
     const { clock, random, logger, limits } = processContext;
     let linkCount = 0;
     this.#limits = limits;
-    this.#nonce = random.nextInt(2 ** 48);
+    // Not from `random`, which may be seeded and therefore predictable.
+    const processSecret = randomBytes(8).toString('hex');
     const context: TransportContext = {
       ...createConnectionContext(settings, clock, logger),
       random,
-      processId: () => this.#processId,
+      processSecret,
+      processId: processIdOf(processSecret),
+      groupCount: () => this.#endpoints.size,
       nextLinkNumber: () => (linkCount += 1),
     };
     this.#context = context;
@@ -61,9 +63,7 @@ export class PeerTransport implements Transport {
   ): Promise<PeerTransport> {
     const transport = new PeerTransport(options, context);
     try {
-      const address = formatAddress(await transport.#listener.listen(options.listen));
-      transport.#address = address;
-      transport.#processId = deriveProcessId(address, transport.#nonce);
+      transport.#address = formatAddress(await transport.#listener.listen(options.listen));
       return transport;
     } catch (error) {
       transport.#stopTicking();
@@ -86,12 +86,18 @@ export class PeerTransport implements Transport {
       this.#endpoints.delete(group);
     });
     this.#endpoints.set(group, endpoint);
+    this.#links.linkDeps.backend.onGroupOpened?.(group, local.id);
     return endpoint;
   }
 
   /** Cumulative counters, listed in the README of @rsl/transport-tcp. */
   counters(): Readonly<Record<string, number>> {
     return { ...this.#context.counters.read(), ...this.#links.linkDeps.backend.counters?.() };
+  }
+
+  /** Reopens the links whose security is outdated, one at a time. */
+  renewLinks(): Promise<void> {
+    return this.#links.renewal.start();
   }
 
   close(): Promise<void> {
@@ -110,6 +116,9 @@ export class PeerTransport implements Transport {
   /** A join is a peer's request to use a link for one group. Routes it to the group's endpoint. */
   #routeJoin(join: IncomingJoin): void {
     const { group, link, peer } = join;
+    // This comes first, so that a false claim learns nothing and cannot disturb the real replica.
+    const problem = checkCertificate(link.votes, group, peer.id, this.#context);
+    if (problem !== undefined) return link.refuse(join, problem.reason);
     const endpoint = this.#endpoints.get(group);
     const refusal = endpoint === undefined ? 'no-such-group' : checkJoin(peer, endpoint.local);
     if (refusal === undefined && endpoint !== undefined) {
@@ -124,7 +133,10 @@ export class PeerTransport implements Transport {
       id: local.id,
     };
     reportJoinRefused({ group, ...peer }, link.votes.remote, reason, this.#context, responder);
-    link.refuse(join, reason, responder);
+    // A group's name lets anyone try to join it, so a stranger learns no name that it did not send.
+    const disclosed =
+      endpoint && responder ? { ...responder, groupCount: 1 } : undisclosedResponder;
+    link.refuse(join, reason, link.isAdmitted ? responder : responder && disclosed);
   }
 
   #tick(): void {
@@ -134,11 +146,6 @@ export class PeerTransport implements Transport {
     this.#links.tick();
     sockets.tick(time.nowMs);
   }
-}
-
-/** Includes the address, so that two transports with the same random seed get different IDs. */
-function deriveProcessId(address: string, nonce: number): string {
-  return createHash('sha256').update(`${address} ${nonce}`).digest('hex').slice(0, 16);
 }
 
 function validateIdentity({ group, id, store, instance }: LocalIdentity): void {
