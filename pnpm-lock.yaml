@@ -213,6 +213,9 @@ importers:
 
   apps/server:
     dependencies:
+      '@peculiar/x509':
+        specifier: 'catalog:'
+        version: 3.1.0(@peculiar/asn1-schema@3.1.1(asn1js@4.1.0))(asn1js@4.1.0)
       '@rsl/config-change':
         specifier: workspace:^
         version: link:../../packages/config-change
@@ -243,6 +246,9 @@ importers:
       pino:
         specifier: 'catalog:'
         version: 10.4.0
+      reflect-metadata:
+        specifier: 'catalog:'
+        version: 0.2.2
     devDependencies:
       '@rsl/certificates':
         specifier: workspace:*

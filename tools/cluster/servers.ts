@@ -155,7 +155,11 @@ export class ServerProcess {
 
   get endpoint(): Endpoint {
     const { certificates, clientPort, host } = this.options;
-    return { host: host.address, port: clientPort, ...(certificates && { tls: certificates.admin }) };
+    return {
+      host: host.address,
+      port: clientPort,
+      ...(certificates && { tls: certificates.admin }),
+    };
   }
 
   /** Null while the process runs, and after it was killed by a signal. */

@@ -58,7 +58,12 @@ test('commands that are pipelined behind AUTH wait for it, whatever their size',
   const value = 'x'.repeat(200_000);
   const client = await connect();
   expect(
-    await client.pipeline(['AUTH', secret], ['SET', 'k', value], ['STRLEN', 'k'], ['ACL', 'WHOAMI']),
+    await client.pipeline(
+      ['AUTH', secret],
+      ['SET', 'k', value],
+      ['STRLEN', 'k'],
+      ['ACL', 'WHOAMI'],
+    ),
   ).toEqual(['OK', 'OK', value.length, 'default']);
   expect(
     await client.pipeline(['DEL', 'k'], ['AUTH', 'reader', secret], ['DEL', 'k'], ['GET', 'k']),
@@ -175,7 +180,11 @@ test('no reply or log line repeats a password', async () => {
 
 test('removing a user, or CLIENT KILL, closes only the connections of that user', async () => {
   const { keyspace, logIn, users } = await start();
-  const [writer, reader, root] = [await logIn('default'), await logIn('reader'), await logIn('root')];
+  const [writer, reader, root] = [
+    await logIn('default'),
+    await logIn('reader'),
+    await logIn('root'),
+  ];
   await writer.pipeline(['MULTI'], ['SET', 'k', 'v']);
   users.reload(usersFile.replace(/^default.*/, ''));
   expect(await writer.call('EXEC')).toBeUndefined();

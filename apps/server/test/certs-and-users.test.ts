@@ -16,7 +16,8 @@ afterEach(() => rmSync(dir, { recursive: true }));
 
 const certs = (...args: string[]): Promise<string> => runOffline('certs', ...args, '--dir', dir);
 const read = (file: string): string => readFileSync(join(dir, file), 'utf8');
-const namesIn = (file: string): string | undefined => new X509Certificate(read(file)).subjectAltName;
+const namesIn = (file: string): string | undefined =>
+  new X509Certificate(read(file)).subjectAltName;
 const modeOf = (file: string): number => statSync(join(dir, file)).mode & 0o777;
 const readAll = (): string[] => readdirSync(dir).map(read);
 

@@ -43,7 +43,11 @@ function write(name: string, contents: string): string {
 
 async function start(settings: Partial<SecuritySettings> = {}) {
   const logger = recordingLogger();
-  const [tlsCert, tlsKey, tlsCa] = [write('cert', own.cert), write('key', own.key), write('ca', ca)];
+  const [tlsCert, tlsKey, tlsCa] = [
+    write('cert', own.cert),
+    write('key', own.key),
+    write('ca', ca),
+  ];
   const files = { tlsCert, tlsKey, tlsCa, allowPlaintext: false, group };
   const security = new ServerSecurity({ ...files, ...settings }, logger);
   const { acceptor: tls, users } = security;
@@ -67,7 +71,9 @@ test("a certificate's role applies without AUTH, and again after RESET", async (
   expect(
     await client.pipeline(['AUTH', 'root', 'sesame'], ['DEL', 'k'], ['RESET'], ['DEL', 'k']),
   ).toEqual(['OK', 0, 'RESET', noPerm]);
-  expect(await client.call('INFO', 'security')).toMatch(/rsl_tls_cert_expires_in_seconds:315\d{5}\r/);
+  expect(await client.call('INFO', 'security')).toMatch(
+    /rsl_tls_cert_expires_in_seconds:315\d{5}\r/,
+  );
 });
 
 const past = { notBefore: new Date(0), notAfter: new Date(1_000) };

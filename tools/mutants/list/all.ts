@@ -32,6 +32,7 @@ import { lostTailMutants } from './lost-tail.ts';
 import { machineMutants } from './machine.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
 import { sessionMutants } from './sessions.ts';
+import { serverAccessMutants } from './server-access.ts';
 import { serverCommandMutants } from './server-commands.ts';
 import { serverStateMutants } from './server-state.ts';
 import { simulatedMutants } from './simulated.ts';
@@ -77,6 +78,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotMutants,
   ...valueMutants,
   ...serverStateMutants,
+  ...serverAccessMutants,
   ...serverCommandMutants,
   ...simulatedMutants,
   ...machineSimulationMutants,

@@ -125,7 +125,10 @@ const snapshotOptionsOf = (settings: StartSettings): NodeSnapshotOptions => ({
 });
 
 /** Serves *session clients*, those that use @rsl/core/client, if `--session-listen` is set. */
-function createSessionListener(settings: StartSettings, security: ServerSecurity): Factory<ClientListener> | false {
+function createSessionListener(
+  settings: StartSettings,
+  security: ServerSecurity,
+): Factory<ClientListener> | false {
   const { sessionListen, allowPlaintext, maxConnections: connectionsMax } = settings;
   if (sessionListen === undefined) return false;
   const { tls } = security;
@@ -142,7 +145,10 @@ interface StartContext {
   readonly logger: Logger;
 }
 
-function serveRedis({ settings, ...rest }: StartContext, { acceptor, users }: ServerSecurity): Promise<RespServer> {
+function serveRedis(
+  { settings, ...rest }: StartContext,
+  { acceptor, users }: ServerSecurity,
+): Promise<RespServer> {
   const limits = {
     ...defaultClientLimits,
     connectionsMax: settings.maxConnections,

@@ -185,7 +185,11 @@ export class Connection implements ClientContext {
     if (isGuest(this.principal)) {
       const bytesMax = limits.guestBytesMax;
       this.#guestUsage ??= { bytes: this.#parser.bufferedBytes, commands: 0 };
-      this.#parser.limits = { argumentsMax: 16, commandBytesMax: bytesMax, inlineBytesMax: bytesMax };
+      this.#parser.limits = {
+        argumentsMax: 16,
+        commandBytesMax: bytesMax,
+        inlineBytesMax: bytesMax,
+      };
     } else {
       this.#guestUsage = undefined;
       this.#parser.limits = limits;
@@ -409,7 +413,9 @@ export class Connection implements ClientContext {
     if (/^(post|host:)$/i.test(name)) return this.#destroy();
     if (isGuest(this.principal)) return this.#replyError(this.#access.refuseGuest());
     // The command may be a misspelled AUTH, so its arguments may contain a password.
-    this.#replyError(formatUnknownCommand(name, this.server.users === undefined ? args : undefined));
+    this.#replyError(
+      formatUnknownCommand(name, this.server.users === undefined ? args : undefined),
+    );
   }
 
   #replyError(text: string): void {

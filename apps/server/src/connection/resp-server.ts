@@ -2,12 +2,23 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { ListenError, type Logger, type Replica } from '@rsl/core';
 import type { Users } from '@rsl/core/client';
-import { type AcceptedConnection, formatAddress, type HostPort, type TlsAcceptor } from '@rsl/transport-tcp';
+import {
+  type AcceptedConnection,
+  formatAddress,
+  type HostPort,
+  type TlsAcceptor,
+} from '@rsl/transport-tcp';
 import type { ClientLimits } from '../client-limits.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import { Slab } from '../resp/slab.ts';
-import { anonymous, isGuest, member, type Principal, unrestricted } from '../security/access-level.ts';
+import {
+  anonymous,
+  isGuest,
+  member,
+  type Principal,
+  unrestricted,
+} from '../security/access-level.ts';
 import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
@@ -28,6 +39,8 @@ export interface RespServerOptions {
   readonly limits: ClientLimits;
   readonly logger: Logger;
 }
+
+const plaintext = { identity: undefined, isEncrypted: false, isMember: false };
 
 export class RespServer {
   readonly #server: Server;
@@ -91,7 +104,7 @@ export class RespServer {
       clients: { [Symbol.iterator]: () => this.#connections.values() },
     };
     server.on('connection', (socket) => {
-      if (tls === undefined) this.#accept({ socket, identity: undefined, isEncrypted: false });
+      if (tls === undefined) this.#accept({ socket, ...plaintext });
       else tls.accept(socket, (accepted) => this.#accept(accepted));
     });
     server.on('error', (error) => {
@@ -171,7 +184,7 @@ export class RespServer {
   /** Returns who a client is before it sends a password. */
   #identify({ identity, isEncrypted, isMember }: AcceptedConnection): Principal {
     if (identity?.role !== undefined) return { name: identity.name, level: identity.role };
-    if (isMember === true) return member;
+    if (isMember) return member;
     return isEncrypted || this.#context.users !== undefined ? anonymous : unrestricted;
   }
 

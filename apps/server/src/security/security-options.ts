@@ -16,7 +16,8 @@ export interface SecuritySettings extends TlsFiles {
 
 export function addSecurityOptions(command: Command): void {
   const modeHelp = 'step in moving a running group to TLS (default: tls-only)';
-  const clientCertsHelp = '"optional" also accepts clients with only a password (default: required)';
+  const clientCertsHelp =
+    '"optional" also accepts clients with only a password (default: required)';
   command
     .option('--tls-cert <path>', 'certificate of this member; enables TLS on every port')
     .option('--tls-key <path>', 'private key of --tls-cert')

@@ -16,7 +16,11 @@ type Entry = readonly [role: Role, requiredArgs: number, run: Subcommand, option
 const subcommands: Readonly<Record<string, Entry>> = {
   ID: ['read-only', 0, ({ id }, _, reply) => reply.integer(id)],
   SETNAME: ['read-only', 1, handleSetName],
-  GETNAME: ['read-only', 0, ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name))],
+  GETNAME: [
+    'read-only',
+    0,
+    ({ name }, _, reply) => (name === '' ? reply.null() : reply.bulk(name)),
+  ],
   SETINFO: ['read-only', 2, setInfo],
   INFO: ['read-only', 0, (context, _, reply) => reply.verbatim(formatClientInfo(context))],
   LIST: ['admin', 0, listClients],

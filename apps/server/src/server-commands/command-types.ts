@@ -3,7 +3,11 @@ import type { ReadLevel, Replica } from '@rsl/core';
 import type { Users } from '@rsl/core/client';
 import type { TlsControl } from '@rsl/transport-tcp';
 import type { Args } from '../args.ts';
-import { type CommandSpec, roleOfStateCommand, type StateCommand } from '../state-commands/command.ts';
+import {
+  type CommandSpec,
+  roleOfStateCommand,
+  type StateCommand,
+} from '../state-commands/command.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { MembersAdmin } from '../members/members-admin.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';

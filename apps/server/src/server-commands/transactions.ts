@@ -2,7 +2,12 @@
 import type { TransactionCommand } from './command-types.ts';
 
 /** Each command in a transaction needs its own role as well. */
-const common = { keys: [0, 0, 0], flags: ['noscript', 'fast'], group: 'transactions', role: 'read-only' } as const;
+const common = {
+  keys: [0, 0, 0],
+  flags: ['noscript', 'fast'],
+  group: 'transactions',
+  role: 'read-only',
+} as const;
 
 export const transactionCommands: readonly TransactionCommand[] = [
   { ...common, kind: 'multi', name: 'multi', arity: 1, summary: 'Starts a transaction.' },

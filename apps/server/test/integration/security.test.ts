@@ -88,7 +88,16 @@ test('redis-cli, ioredis, node-redis and openssl s_client connect', async () => 
   expect((await run('redis-cli', [...cliArgs, 'SET', 'k', 'v'])).stdout).toBe('OK\n');
 
   const opensslArgs = ['-connect', `127.0.0.1:${portOf(2)}`, '-quiet', '-verify_return_error'];
-  const openssl = run('openssl', ['s_client', ...opensslArgs, '-cert', cert, '-key', key, '-CAfile', ca]);
+  const openssl = run('openssl', [
+    's_client',
+    ...opensslArgs,
+    '-cert',
+    cert,
+    '-key',
+    key,
+    '-CAfile',
+    ca,
+  ]);
   openssl.child.stdin?.end('GET k\r\nQUIT\r\n');
   expect((await openssl).stdout).toBe('$1\r\nv\r\n+OK\r\n');
 
@@ -145,7 +154,13 @@ test('the session port applies the same roles', async () => {
   const connect = (options: object, tls: object) => {
     const addresses = sessionAddresses.slice(2);
     const connector = tcpConnector({ tls });
-    const client = connectClient({ group: 'default', addresses, connector, codec: textCodec, ...options });
+    const client = connectClient({
+      group: 'default',
+      addresses,
+      connector,
+      codec: textCodec,
+      ...options,
+    });
     onTestFinished(() => client.close());
     return client;
   };

@@ -17,6 +17,7 @@ import { systemClock } from '../system-clock.ts';
 import type { TlsControl, TlsOptions } from './api.ts';
 import { dialMember, explainTlsError } from './dial.ts';
 import { type SecuredSocket, TlsHandshakes } from './handshakes.ts';
+import { hasMember } from './identity.ts';
 import { describeTlsRefusal } from './refusals.ts';
 
 /** Options for {@link tlsAcceptor}. */
@@ -30,6 +31,8 @@ export interface TlsAcceptorOptions {
   readonly handshakesMax?: number;
   /** Time allowed from `accept` to the end of the handshake. Defaults to 5000. */
   readonly handshakeTimeoutMs?: number;
+  /** Also accepts the certificates of the group's members. Defaults to false. */
+  readonly acceptsMembers?: boolean;
   /** Encodes the reply to a refused client, given a phrase that says why. Default: a line. */
   readonly formatRefusal?: (description: string) => string;
 }
@@ -44,6 +47,8 @@ export interface AcceptedConnection {
   /** Undefined if the client presented no certificate, or if the mode allowed plaintext. */
   readonly identity: ClientIdentity | undefined;
   readonly isEncrypted: boolean;
+  /** Whether `acceptsMembers` is set and the certificate is that of a member of the group. */
+  readonly isMember: boolean;
 }
 
 /** Secures the sockets of clients that a `net.Server` has accepted. */
@@ -61,9 +66,10 @@ const acceptorRanges = {
 
 /** Creates an acceptor for the clients of one group. Throws RSL_INVALID_OPTION. */
 export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
-  const otherNames = ['tls', 'group', 'logger', 'formatRefusal'];
+  const otherNames = ['tls', 'group', 'logger', 'formatRefusal', 'acceptsMembers'];
   const limits = parseNumericOptions(acceptorRanges, options, otherNames);
   const { formatRefusal = (text) => `${text}\r\n`, group, logger = stderrLogger } = options;
+  const acceptsMembers = options.acceptsMembers === true;
   const security = new SecurityOptions({ tls: options.tls }, 'member');
   const tls = security.openTls({ clock: systemClock, logger });
   const time = new PauseTolerantClock(systemClock);
@@ -86,11 +92,12 @@ export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
       const { remoteAddress: host = 'unknown', remotePort: port = 0 } = raw;
       handshakes.add(raw, formatAddress({ host, port }), (socket) => {
         const { security: session } = socket;
-        const problem = session.checkClient(group);
+        const isMember = acceptsMembers && hasMember(session.identities, group);
+        const problem = isMember ? session.checkAnyone() : session.checkClient(group);
         session.isClient = true;
         if (problem === undefined) {
           const { isEncrypted } = session;
-          return onAccepted({ socket, identity: session.clientOf(group), isEncrypted });
+          return onAccepted({ socket, identity: session.clientOf(group), isEncrypted, isMember });
         }
         tls.report('refused', session.remote, problem);
         refuse(socket, formatRefusal(describeTlsRefusal(problem.reason)));
