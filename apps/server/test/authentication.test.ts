@@ -94,7 +94,7 @@ test('a wrong password is logged and changes nothing', async () => {
   expect(await reader.call('CLIENT', 'INFO')).toMatch(/ name= .* user=reader resp=2 /);
 });
 
-test('HELLO authenticates, names the connection and selects the protocol; RESET undoes it', async () => {
+test('HELLO sets the user, the name and the protocol, and RESET undoes it', async () => {
   const client = await (await start()).connect();
   const hello = await client.call('HELLO', 3, 'SETNAME', 'app', 'AUTH', 'root', secret);
   expect((hello as Map<string, unknown>).get('proto')).toBe(3);

@@ -19,7 +19,7 @@ import type {
   DirectoryOptions,
   InitOptions,
   IssueOptions,
-} from './certs-command.ts';
+} from './certs-options.ts';
 
 /** Every member's certificate lists these, so that an operator can connect on its machine. */
 const loopbackHosts = ['localhost', '127.0.0.1', '::1'];

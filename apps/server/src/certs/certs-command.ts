@@ -1,6 +1,5 @@
 /** Defines the `certs` subcommands, which manage a directory of certificates. */
 import { isIP } from 'node:net';
-import type { PeerAddress, Role } from '@rsl/core';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import {
   parseBoundedInteger,
@@ -10,31 +9,13 @@ import {
 } from '../cli-common/option-parsers.ts';
 import { parseMemberList } from '../members/member-list.ts';
 import type * as Actions from './certs-actions.ts';
-
-export interface DirectoryOptions {
-  readonly dir: string;
-}
-
-export interface IssueOptions extends DirectoryOptions {
-  /** How long a new certificate is valid. */
-  readonly days: number;
-}
-
-export interface InitOptions extends IssueOptions {
-  readonly group: string;
-  readonly members: readonly PeerAddress[];
-  /** Names and addresses that every member's certificate lists. */
-  readonly host: readonly string[];
-}
-
-export interface AddOptions extends IssueOptions {
-  /** Defaults to the group of the certificates in the directory. */
-  readonly group?: string;
-  readonly replace: boolean;
-}
-
-export type AddMemberOptions = AddOptions & Pick<InitOptions, 'host'>;
-export type AddClientOptions = AddOptions & { readonly role: Role };
+import type {
+  AddClientOptions,
+  AddMemberOptions,
+  DirectoryOptions,
+  InitOptions,
+  IssueOptions,
+} from './certs-options.ts';
 
 const defaultMembers = '1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403';
 

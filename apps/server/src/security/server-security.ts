@@ -59,7 +59,7 @@ export class ServerSecurity {
     return this.#reloading;
   }
 
-  /** The two parts are independent, so that a bad certificate cannot delay the removal of a user. */
+  /** The parts are independent, so that a bad certificate cannot delay the removal of a user. */
   async #reloadFiles(): Promise<void> {
     const parts = { users: () => this.#reloadUsers(), certificates: () => this.#reloadTls() };
     let hasFailed = false;

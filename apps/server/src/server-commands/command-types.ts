@@ -120,7 +120,7 @@ export interface ServerContext {
 }
 
 export interface ServerCounters {
-  /** The number of open connections, without guests. The next four fields are totals since startup. */
+  /** Open connections, without guests. The next four fields are totals since startup. */
   connections: number;
   accepted: number;
   rejected: number;

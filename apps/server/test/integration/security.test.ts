@@ -176,7 +176,7 @@ test('the session port applies the same roles', async () => {
   await expect(stranger).rejects.toMatchObject({ code: 'RSL_AUTH_FAILED' });
 });
 
-test('a server joins with only its own certificate, and SIGHUP does not stop one without TLS', async () => {
+test('a server joins with its own certificate, and one without TLS survives SIGHUP', async () => {
   await certs('member', '4');
   const listen = `127.0.0.1:${await freePort()}`;
   const joiner = spawnServer('join', 4, '--listen', listen, '--member', `127.0.0.1:${portOf(1)}`);

@@ -1,0 +1,27 @@
+/** The parsed options of the `certs` subcommands. */
+import type { PeerAddress, Role } from '@rsl/core';
+
+export interface DirectoryOptions {
+  readonly dir: string;
+}
+
+export interface IssueOptions extends DirectoryOptions {
+  /** How long a new certificate is valid. */
+  readonly days: number;
+}
+
+export interface InitOptions extends IssueOptions {
+  readonly group: string;
+  readonly members: readonly PeerAddress[];
+  /** Names and addresses that every member's certificate lists. */
+  readonly host: readonly string[];
+}
+
+export interface AddOptions extends IssueOptions {
+  /** Defaults to the group of the certificates in the directory. */
+  readonly group?: string;
+  readonly replace: boolean;
+}
+
+export type AddMemberOptions = AddOptions & Pick<InitOptions, 'host'>;
+export type AddClientOptions = AddOptions & { readonly role: Role };
