@@ -77,7 +77,6 @@ export class Cluster {
     });
     const server = await RespServer.listen({
       listen: { host: '127.0.0.1', port: 0 },
-      allowPlaintext: false,
       replica,
       machine,
       limits: defaultClientLimits,

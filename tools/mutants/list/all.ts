@@ -37,6 +37,7 @@ import { machineMutants } from './machine.ts';
 import { multiPaxosMutants } from './multi-paxos.ts';
 import { requestedSnapshotMutants } from './requested-snapshots.ts';
 import { sessionMutants } from './sessions.ts';
+import { serverAccessMutants } from './server-access.ts';
 import { serverCommandMutants } from './server-commands.ts';
 import { serverStateMutants } from './server-state.ts';
 import { simulatedMutants } from './simulated.ts';
@@ -85,6 +86,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotMutants,
   ...valueMutants,
   ...serverStateMutants,
+  ...serverAccessMutants,
   ...serverCommandMutants,
   ...simulatedMutants,
   ...machineSimulationMutants,

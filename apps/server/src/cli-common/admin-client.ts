@@ -1,6 +1,17 @@
 /** A minimal RESP client for the subcommands that manage a running server. */
 import { connect, type Socket } from 'node:net';
-import { formatAddress, type HostPort } from '@rsl/transport-tcp';
+import { silentLogger } from '@rsl/core';
+import { dialTls, formatAddress, type HostPort, type TlsOptions } from '@rsl/transport-tcp';
+import { toFlagError } from '../security/tls-files.ts';
+import type { Credentials } from '../server-commands/command-types.ts';
+
+/** Where a server accepts Redis clients, and how to authenticate to it. */
+export interface ServerAddress extends HostPort {
+  readonly tls?: TlsOptions;
+  /** With `tls`, the group that the server must belong to. Defaults to any group. */
+  readonly group?: string;
+  readonly credentials?: Credentials;
+}
 
 const replyTimeoutMs = 5_000;
 /** A limit that exceeds the size of any valid reply to an admin command. */
@@ -19,9 +30,9 @@ export class AdminClient {
   #pending: { resolve: (reply: Buffer) => void; reject: (error: Error) => void } | undefined;
   #failure: Error | undefined;
 
-  constructor(address: HostPort) {
+  constructor(address: HostPort, socket: Socket) {
     this.#address = formatAddress(address);
-    this.#socket = connect({ ...address, timeout: replyTimeoutMs });
+    this.#socket = socket;
     this.#socket.setNoDelay(true);
     this.#socket.on('data', (chunk) => this.#onData(chunk));
     this.#socket.on('error', (error) => this.#fail(error.message));
@@ -80,7 +91,9 @@ export class AdminClient {
     const pending = this.#pending;
     this.#pending = undefined;
     this.#socket.setTimeout(0);
-    if (reply instanceof Error) pending?.reject(reply);
+    // A server that refuses the connection sends its reason without waiting for a request.
+    if (reply instanceof Error && pending === undefined) this.#failure ??= reply;
+    else if (reply instanceof Error) pending?.reject(reply);
     else pending?.resolve(reply);
   }
 
@@ -116,13 +129,22 @@ function parseReply(bytes: Buffer): Buffer | Error | number | undefined {
 }
 
 export async function withAdminClient<T>(
-  address: HostPort,
+  address: ServerAddress,
   use: (client: AdminClient) => Promise<T>,
 ): Promise<T> {
-  const adminClient = new AdminClient(address);
+  const adminClient = new AdminClient(address, await openSocket(address));
   try {
+    const { credentials } = address;
+    if (credentials) await adminClient.request('AUTH', credentials.username, credentials.password);
     return await use(adminClient);
   } finally {
     adminClient.close();
   }
+}
+
+async function openSocket({ group, host, port, tls }: ServerAddress): Promise<Socket> {
+  if (tls === undefined) return connect({ host, port, timeout: replyTimeoutMs });
+  return dialTls({ host, port }, { tls, group, logger: silentLogger }).catch((error: unknown) => {
+    throw toFlagError(error);
+  });
 }

@@ -1,19 +1,24 @@
 /** `rsl-server join`: starts a replica that trusts a group's members, and waits to be added. */
 import { InvalidOptionError, type PeerAddress, type ReplicaStatus } from '@rsl/core';
-import { formatAddress, type HostPort } from '@rsl/transport-tcp';
-import { withAdminClient } from '../cli-common/admin-client.ts';
+import { formatAddress } from '@rsl/transport-tcp';
+import { type ServerAddress, withAdminClient } from '../cli-common/admin-client.ts';
+import { withCredentials } from '../cli-common/credential-options.ts';
 import { hasLog } from './log-store.ts';
 import type { JoinSettings } from './start-settings.ts';
 import { startServer } from './start.ts';
 
 export async function joinGroup({ member, ...settings }: JoinSettings): Promise<void> {
-  const members = await fetchMembers(member, settings);
+  const server = { ...withCredentials(member, settings), group: settings.group };
+  // In this mode, the other members may not accept TLS yet.
+  const { tls: _, ...plaintextServer } = server;
+  const isPlaintext = settings.tlsMode === 'dial-plaintext';
+  const members = await fetchMembers(isPlaintext ? plaintextServer : server, settings);
   await startServer({ ...settings, bootstrap: false, members });
 }
 
 /** Fetches the member list. If that fails on a restart, returns []: the log has the list too. */
 async function fetchMembers(
-  member: HostPort,
+  member: ServerAddress,
   { group, id, listen, ...settings }: Omit<JoinSettings, 'member'>,
 ): Promise<readonly PeerAddress[]> {
   const isRestart = hasLog(settings);
@@ -34,5 +39,5 @@ async function fetchMembers(
   return members;
 }
 
-export const fetchStatus = (address: HostPort): Promise<ReplicaStatus> =>
+export const fetchStatus = (address: ServerAddress): Promise<ReplicaStatus> =>
   withAdminClient(address, (server) => server.requestJson<ReplicaStatus>('RSL.STATUS'));

@@ -1,10 +1,12 @@
 /** The validated options of `rsl-server start` and `rsl-server join`. */
 import type { LeaseOptions, PeerAddress } from '@rsl/core';
 import type { HostPort } from '@rsl/transport-tcp';
+import type { PasswordFlags } from '../cli-common/credential-options.ts';
+import type { SecuritySettings } from '../security/security-options.ts';
 
 export type LogFormat = 'json' | 'pretty';
 
-export interface StartSettings {
+export interface StartSettings extends SecuritySettings {
   readonly id: number;
   readonly group: string;
   /** The initial members. Once the replica is in a group, it uses its stored membership instead. */
@@ -33,8 +35,6 @@ export interface StartSettings {
   readonly bootstrap: boolean;
   /** If true, a member that restarts with an empty disk becomes a voter again automatically. */
   readonly renewLostStores: boolean;
-  /** Allow listening on an address other than loopback, although traffic is not encrypted. */
-  readonly allowPlaintext: boolean;
   /** Slots whose commands are not executed. Must be the same on every replica. */
   readonly skipSlots: readonly number[];
   /** Slots to remove from the skipped slots that the log records. */
@@ -73,7 +73,8 @@ export interface StartSettings {
   readonly retainBytes: number;
 }
 
-export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'> {
+/** The password is for the request to `member`. A certificate makes it unnecessary. */
+export interface JoinSettings extends Omit<StartSettings, 'bootstrap' | 'members'>, PasswordFlags {
   /** The address on which any existing member serves Redis clients. */
   readonly member: HostPort;
 }

@@ -14,6 +14,7 @@ export const leaderCommand: AsyncCommand = {
   keys: [0, 0, 0],
   flags: ['admin', 'noscript', 'loading', 'stale'],
   group: 'server',
+  role: 'admin',
   summary: `Shows or moves the leadership (${validNames}). Option: TIMEOUT <ms>.`,
   async run({ limits, replica }, args) {
     const [name = 'show', ...words] = args.texts(0);

@@ -1,0 +1,95 @@
+/** Loads a server's certificates and users, and reloads them on SIGHUP. */
+import type { Logger } from '@rsl/core';
+import { createUsers, type Users } from '@rsl/core/client';
+import {
+  type TlsAcceptor,
+  type TlsControl,
+  type TlsOptions,
+  tlsAcceptor,
+} from '@rsl/transport-tcp';
+import { readOptionFile } from '../cli-common/read-secret.ts';
+import type { SecuritySettings } from './security-options.ts';
+import { readTlsFiles, toFlagError, usesTls } from './tls-files.ts';
+
+export class ServerSecurity {
+  /** The `tls` option for the peer and session ports, as of startup. Undefined without TLS. */
+  readonly tls: TlsOptions | undefined;
+  /** Secures the Redis port. */
+  readonly acceptor: TlsAcceptor | undefined;
+  readonly users: Users | undefined;
+  readonly #settings: SecuritySettings;
+  readonly #logger: Logger;
+  readonly #ports: TlsControl[] = [];
+  #reloading = Promise.resolve();
+  #isReloadQueued = false;
+
+  /** Throws RSL_INVALID_OPTION if a file is missing or invalid. */
+  constructor(settings: SecuritySettings & { readonly group: string }, logger: Logger) {
+    const { group, tlsClientCerts, tlsMode: mode, usersFile } = settings;
+    this.#settings = settings;
+    this.#logger = logger;
+    try {
+      if (usersFile !== undefined) this.users = createUsers(readUsersFile(usersFile));
+      if (!usesTls(settings)) return;
+      const requiresClientCertificate = tlsClientCerts !== 'optional';
+      const tls = { ...readTlsFiles(settings), mode, requiresClientCertificate };
+      const formatRefusal = (description: string): string => `-ERR TLS: ${description}\r\n`;
+      const options = { tls, group, logger, formatRefusal, acceptsMembers: true };
+      this.tls = tls;
+      this.acceptor = this.watch(tlsAcceptor(options));
+    } catch (error) {
+      throw toFlagError(error);
+    }
+  }
+
+  /** Includes `port` in every reload, and returns it. */
+  watch<Port extends TlsControl>(port: Port): Port {
+    this.#ports.push(port);
+    return port;
+  }
+
+  /** Logs the outcome, and never rejects. Calls during a reload cause one more reload after it. */
+  reload(): Promise<void> {
+    if (this.#isReloadQueued) return this.#reloading;
+    this.#isReloadQueued = true;
+    this.#reloading = this.#reloading.then(() => {
+      this.#isReloadQueued = false;
+      return this.#reloadFiles();
+    });
+    return this.#reloading;
+  }
+
+  /** The parts are independent, so that a bad certificate cannot delay the removal of a user. */
+  async #reloadFiles(): Promise<void> {
+    const parts = { users: () => this.#reloadUsers(), certificates: () => this.#reloadTls() };
+    let hasFailed = false;
+    for (const [part, reload] of Object.entries(parts)) {
+      try {
+        await reload();
+      } catch (cause) {
+        hasFailed = true;
+        const { message: error } = toFlagError(cause) as Error;
+        const message = `failed to reload the ${part}; the previous ones stay in use`;
+        this.#logger.error({ event: 'reload-failed', error }, message);
+      }
+    }
+    if (hasFailed) return;
+    const fields = { event: 'reloaded', users: this.users?.size, tls: this.acceptor?.tlsStatus() };
+    const hasFiles = (this.users ?? this.tls) !== undefined;
+    this.#logger.info(fields, hasFiles ? 'reloaded the files' : 'there are no files to reload');
+  }
+
+  #reloadUsers(): void {
+    const { usersFile } = this.#settings;
+    if (usersFile !== undefined) this.users?.reload(readUsersFile(usersFile));
+  }
+
+  /** All ports validate in the same way, so an invalid file is rejected by the first one. */
+  async #reloadTls(): Promise<void> {
+    if (this.tls === undefined) return;
+    const files = readTlsFiles(this.#settings);
+    for (const port of this.#ports) await port.reloadTls(files);
+  }
+}
+
+const readUsersFile = (path: string): string => readOptionFile('--users-file', path);
