@@ -34,6 +34,14 @@ export class MembershipOperator {
     return known.sort((a, b) => b.number - a.number)[0];
   }
 
+  /** True if the server answers its clients, whether or not it is a member. */
+  isAnswering({ endpoint }: ServerProcess): Promise<boolean> {
+    return connectAndSend(endpoint, ['RSL.MEMBERS', 'LIST'], hangTimeoutMs).then(
+      () => true,
+      () => false,
+    );
+  }
+
   /** Retries until exactly `to` are the members and the previous members are no longer needed. */
   async changeMembers(to: readonly number[]): Promise<void> {
     const isChanged = async (): Promise<boolean> => {

@@ -105,7 +105,7 @@ test('a removed member that keeps running is admitted only for lingerMs', async 
   await group.start(3, [1, 2]);
   await group.layer(1).change({ add: [memberAt(3)] }, { timeoutMs });
   await group.layer(1).change({ remove: [3] }, { timeoutMs });
-  await untilAlarm(3, 'not-admitted');
+  await until('3 is refused', () => /was removed/.test(alarmOf(3, 'not-admitted')?.message ?? ''));
   const digest = group.digest(3);
   await group.proposeCommands(1, 3);
   await pass(2_000);

@@ -60,10 +60,8 @@ try {
 async function replaceAll(): Promise<void> {
   // Start the new servers before measuring, because their startup takes CPU time from the others.
   for (const server of servers.slice(3)) server.start();
-  await pWaitFor(async () => {
-    const knownIds = (await operator.fetchMembership())?.members.map(({ id }) => id) ?? [];
-    return servers.every(({ id }) => knownIds.includes(id));
-  }, waitOptions('the new servers to follow the group'));
+  for (const server of servers.slice(3))
+    await pWaitFor(() => operator.isAnswering(server), waitOptions('the new servers to start'));
   const endpoints = servers.map(({ endpoint }) => endpoint);
   const load = new FixedRateLoad(endpoints, { clients, perSecond });
   await pWaitFor(() => load.acknowledged.length > 0, waitOptions('the first write'));

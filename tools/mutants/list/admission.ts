@@ -4,6 +4,7 @@ import { inFile, type Mutant } from '../mutant.ts';
 const strangersTest = 'packages/core/test/strangers.test.ts';
 const admissionTest = 'packages/config-change/test/admission.test.ts';
 const trackerTest = 'packages/core/src/engine/membership-tracker.test.ts';
+const announcementsTest = 'packages/config-change/test/protocol/announcements.test.ts';
 const rule = 'R1';
 
 export const admissionMutants: readonly Mutant[] = [
@@ -87,7 +88,7 @@ export const admissionMutants: readonly Mutant[] = [
   ),
   ...inFile(
     'packages/config-change/src/protocol/extra-peers.ts',
-    [admissionTest, 'packages/config-change/test/protocol/announcements.test.ts'],
+    [admissionTest],
     [
       {
         name: 'disconnects removed members at the next change',

@@ -91,7 +91,7 @@ const waking: readonly Mutant[] = [
         name: 'does not wake when a connection changes',
         rule: 'L1',
         find: `this.wake();
-    if (up) {`,
+    if (up) this.#rollbackDetector`,
         replace: 'if (up) this.#rollbackDetector',
       },
     ],

@@ -123,7 +123,8 @@ test('a replica that skipped the target configuration does not report a refusal'
   // Replica 4 is not a voter, so it jumps to a configuration two numbers past its target.
   const cluster = createClusterWithObserver();
   const call = cluster.change(4, { cookie: 'x' });
-  cluster.until('the change is decided', () => cluster.checker.newestConfiguration.number === 3);
+  cluster.tick();
+  cluster.settle(); // The leader has the request, and proposes it at its next tick.
   cluster.isolate(4);
   cluster.wait(1_000);
   expect(cluster.checker.newestConfiguration.number).toBe(3);

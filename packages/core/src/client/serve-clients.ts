@@ -128,6 +128,7 @@ class Gateway<C, R> implements ClientServer {
     const stopTicks = clock.everyMs(gatewayTickMs, () => {
       for (const connection of this.#connections) connection.onTick();
       this.#sendStatusToSubscribers();
+      this.#dropClientsIfNotAdmitted();
     });
     this.#unsubscribe = () => {
       stopTicks();
@@ -179,6 +180,12 @@ class Gateway<C, R> implements ClientServer {
     for (const connection of this.#connections) connection.sendLeaderHint(hint);
   }
 
+  /** Such a replica can serve no call, so its clients move on instead of waiting for a timeout. */
+  #dropClientsIfNotAdmitted(): void {
+    if (this.#connections.size === 0 || !isNotAdmitted(this.#replica.status())) return;
+    for (const connection of this.#connections) if (!connection.isWatching) connection.end();
+  }
+
   #sendStatusToSubscribers(): void {
     const subscribers = [...this.#connections].filter(({ isWatching }) => isWatching);
     if (subscribers.length === 0) return;
@@ -187,8 +194,13 @@ class Gateway<C, R> implements ClientServer {
   }
 }
 
+const isNotAdmitted = ({ alarms }: ReplicaStatus): boolean =>
+  alarms.some(({ kind }) => kind === 'not-admitted');
+
 /** Completes the phrase "reached replica 1, which …" in the errors of clients. */
-function conditionOf({ leader, members, self }: ReplicaStatus): string {
+function conditionOf(status: ReplicaStatus): string {
+  const { leader, members, self } = status;
+  if (isNotAdmitted(status)) return 'is not a member, and is refused by the group';
   if (members.length === 0) return 'is not bootstrapped and has not joined a group';
   if (leader === undefined) return 'knows no leader (is a majority of the members up?)';
   return leader === self ? 'is the leader' : `follows replica ${leader}`;
