@@ -34,6 +34,8 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   'pre-vote': fromMembers,
   'pre-vote-granted': fromMembers,
   'timeout-now': fromMembers,
+  'transfer-request': { from: members, to: members },
+  'transfer-reply': { from: members, to: members },
   'lease-grant': fromMembers,
 
   // Catch-up. With a former member, only the slots up to its removal are exchanged.
