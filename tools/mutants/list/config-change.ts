@@ -354,7 +354,7 @@ const coreSupport: readonly Mutant[] = [
   {
     name: 'does not deliver a layer’s durable message to its own replica',
     rule: 'P2',
-    file: 'packages/core/src/engine/local-engine.ts',
+    file: 'packages/core/src/engine/effect-performer.ts',
     find: 'if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);',
     replace: 'return this.#sendLayerMessage(channel, to, message);',
     killers: ['packages/core/src/engine/local-engine.test.ts'],

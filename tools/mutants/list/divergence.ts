@@ -187,13 +187,14 @@ const engine = inFile(
     {
       name: 'quiesces without comparing the last slots',
       rule: 'P7',
-      find: 'this.#memberMonitor.requestAll();',
+      find: 'this.#components.memberMonitor.requestAll();',
       replace: '',
     },
     {
       name: 'serves linearizable reads before comparing checksums',
       rule: 'P7',
-      find: 'this.#memberMonitor.readGate.onReadReady(',
+      file: 'packages/core/src/engine/effect-performer.ts',
+      find: 'this.#components.memberMonitor.readGate.onReadReady(',
       replace: 'application.onReadReady(',
     },
   ],

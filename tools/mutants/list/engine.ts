@@ -52,15 +52,15 @@ const groupCommit = inFile(
   ],
 );
 
-const localEngine = inFile(
-  'packages/core/src/engine/local-engine.ts',
+const effectPerformer = inFile(
+  'packages/core/src/engine/effect-performer.ts',
   [localEngineTest],
   [
     {
       name: 'serves catch-up from the log before the dispatched slots are durable',
       rule: 'R1, P8',
-      find: 'return this.#afterDurable(() => this.#catchUpServer.serve(effect));',
-      replace: 'return this.#catchUpServer.serve(effect);',
+      find: 'return this.#afterDurable(() => this.#components.catchUpServer.serve(effect));',
+      replace: 'return this.#components.catchUpServer.serve(effect);',
     },
     {
       name: 'truncates the log only after a later decided-through record',
@@ -275,7 +275,7 @@ const inbound = inFile(
 
 export const engineMutants: readonly Mutant[] = [
   ...groupCommit,
-  ...localEngine,
+  ...effectPerformer,
   ...stateMachineRunner,
   ...proposalQueue,
   ...batcher,

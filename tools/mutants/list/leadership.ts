@@ -37,7 +37,7 @@ const leadershipTracker = inFile(
 );
 
 const stepDown = inFile(
-  'packages/core/src/engine/local-engine.ts',
+  'packages/core/src/engine/effect-performer.ts',
   [leadershipTest],
   [
     {

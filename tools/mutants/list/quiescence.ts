@@ -91,8 +91,8 @@ const waking: readonly Mutant[] = [
         name: 'does not wake when a connection changes',
         rule: 'L1',
         find: `this.wake();
-    if (up) this.#rollbackDetector`,
-        replace: 'if (up) this.#rollbackDetector',
+    if (up) rollbackDetector`,
+        replace: 'if (up) rollbackDetector',
       },
     ],
   ),

@@ -101,8 +101,8 @@ const localEngine: readonly Mutant[] = inFile(
     {
       name: 'does not report low disk space to a newly started protocol',
       rule: 'S5',
-      find: "if (this.#diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });",
-      replace: '',
+      find: "this.#inputs.push({ kind: 'storage', isDiskFull: true });",
+      replace: '{}',
     },
     {
       name: 'starts the protocol while a rolled-back store is being renewed',

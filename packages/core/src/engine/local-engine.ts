@@ -5,8 +5,6 @@
  * A replica is *admitted* (may vote) once it passes the *rollback check*, in which peers confirm
  * that its log is not an older copy. A *store ID* is the random ID of one incarnation of that log.
  */
-import { requires } from '@rsl/contracts';
-import type { MemberStatus, PeerStatus } from '../api.ts';
 import type { Application, Engine, EngineCalls, EngineMetrics, EngineStatus } from '../boundary.ts';
 import type { EngineMessage } from '../codec/engine-codec.ts';
 import { readFrame } from '../codec/frame.ts';
@@ -15,102 +13,39 @@ import { asRslError } from '../errors/as-rsl-error.ts';
 import {
   ClosedError,
   type DivergenceFinding,
-  IncompatibleError,
   type RslError,
   StoreRollbackError,
 } from '../errors/errors.ts';
 import { logStop } from '../events.ts';
-import type { Limits, Timings } from '../limits.ts';
-import type { Instrumentation } from '../metrics/instrumentation.ts';
-import type { Support } from '../options.ts';
-import { zeroBallot } from '../paxos/ballot.ts';
-import type { Effect } from '../paxos/effect.ts';
 import type { Input } from '../paxos/input.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
-import type { Member, Membership, ReplicaId } from '../paxos/membership.ts';
+import type { Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import type { Protocol, ProtocolFactory, ReplicaView, RestoredState } from '../paxos/protocol.ts';
+import type { Protocol, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { LayerCodec, LayerResponse } from '../ports/layer.ts';
-import type { Logger } from '../ports/logger.ts';
-import type { LogStore } from '../ports/log-store.ts';
-import type { Endpoint, PeerAddress, PeerIdentity, TransportEvents } from '../ports/transport.ts';
-import { unreachable } from '../unreachable.ts';
-import { Admission } from './admission/admission.ts';
-import { Batcher } from './batcher.ts';
-import { Bootstrapper } from './bootstrapper.ts';
-import { CatchUpServer } from './catch-up-server.ts';
-import { DiskSpaceMonitor } from './disk-space-monitor.ts';
+import type { LayerResponse } from '../ports/layer.ts';
+import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
+import type { Bootstrapper } from './bootstrapper.ts';
+import { createComponents, type EngineComponents } from './components.ts';
+import { EffectPerformer } from './effect-performer.ts';
+import { createEngineCalls } from './engine-calls.ts';
 import type { EngineContext } from './engine-context.ts';
-import { GroupCommit } from './group-commit.ts';
+import type { LocalEngineOptions } from './engine-options.ts';
 import { denied, foreignConfigurationOf, routeFrame } from './inbound.ts';
-import { ElectionControl, type ElectionState } from './leadership/election-control.ts';
-import { explainMissingLeader } from './leadership/election-report.ts';
-import { TransferCalls } from './leadership/transfer-calls.ts';
-import { describeConnections, peerStatusOf } from './members/connection-report.ts';
-import { LogGrowthMonitor } from './log-growth-monitor.ts';
+import { describeConnections } from './members/connection-report.ts';
 import { checkMemberCount } from './members/member-count.ts';
-import { memberHealthOf } from './members/member-health.ts';
-import { MemberMonitor } from './members/member-monitor.ts';
-import { MembershipTracker } from './membership-tracker.ts';
-import { carriesValues, Outbound } from './outbound.ts';
-import { Quiescence } from './quiescence.ts';
-import type { RecoveredState } from './recovery.ts';
-import { RollbackDetector } from './rollback-detector.ts';
-import { SuspendDetector } from './suspend-detector.ts';
-import { Ticker } from './ticker.ts';
-
-export interface LocalEngineOptions extends Instrumentation {
-  readonly group: string;
-  readonly self: ReplicaId;
-  readonly limits: Limits;
-  readonly timings: Timings;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly log: LogStore;
-  readonly recovered: RecoveredState;
-  readonly application: Application;
-  /** The message codec of each layer, keyed by channel (the layer's ID in frame headers). */
-  readonly layers: ReadonlyMap<number, LayerCodec>;
-  readonly makeProtocol: ProtocolFactory;
-  readonly peers: readonly PeerAddress[];
-  /** A random 48-bit number that identifies this run of the replica. */
-  readonly runId: number;
-  /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
-  readonly detectSuspends: boolean;
-  readonly support: Support;
-  /** The engine changes these values, and the protocol reads them. */
-  readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
-  readonly election: ElectionState;
-}
+import { carriesValues } from './outbound.ts';
+import { StatusReporter } from './status-reporter.ts';
 
 export class LocalEngine implements Engine, TransportEvents {
   readonly #options: LocalEngineOptions;
   readonly #clock: Clock;
   readonly #application: Application;
-  readonly #outbound = new Outbound(
-    () => this.#endpoint,
-    (to, bytes, kind) => this.#memberMonitor.admitFrame(to, bytes, kind),
-    (id) => this.#admission.classesOf(id),
-  );
-  readonly #memberMonitor: MemberMonitor;
-  readonly #groupCommit: GroupCommit;
-  readonly #catchUpServer: CatchUpServer;
-  readonly #diskSpace: DiskSpaceMonitor;
-  readonly #logGrowth: LogGrowthMonitor | undefined;
-  readonly #batcher: Batcher;
-  readonly #rollbackDetector: RollbackDetector;
-  readonly #ticker: Ticker;
-  readonly #bootstrapper: Bootstrapper;
-  readonly #membershipTracker: MembershipTracker;
-  readonly #quiescence: Quiescence;
-  readonly #transferCalls: TransferCalls;
-  readonly #election: ElectionControl;
-  readonly #suspendDetector: SuspendDetector | undefined;
-  readonly #admission: Admission;
-  /** The connected peers that may read the log. */
-  readonly #connected: ReadonlyMap<ReplicaId, PeerIdentity>;
+  readonly #components: EngineComponents;
+  readonly #effects: EffectPerformer;
+  readonly #statusReporter: StatusReporter;
+  readonly #calls: EngineCalls;
   #endpoint: Endpoint | undefined;
   #protocol: Protocol | undefined;
   #inputs: Input[] = [];
@@ -123,50 +58,32 @@ export class LocalEngine implements Engine, TransportEvents {
   #stopped = false;
   /** The log was rolled back to an older copy. The engine changes the store ID and then fails. */
   #isRolledBack = false;
-  /** The slot that ended the configuration, until a layer starts the next one in the same step. */
-  #unhandledStop: Slot | undefined;
   #failure: RslError | undefined;
 
   constructor(options: LocalEngineOptions) {
-    const { application, clock, limits, log, metrics, recovered, timings } = options;
-    const { membership, bootstrapMembership, storeVersions } = recovered;
-    const { commands: proposals, progress: execution } = application;
     this.#options = options;
-    this.#clock = clock;
-    this.#application = application;
-    this.#restored = recovered.restored;
+    this.#clock = options.clock;
+    this.#application = options.application;
+    this.#restored = options.recovered.restored;
+    const endpoint = (): Endpoint | undefined => this.#endpoint;
     const context = this.#createContext();
-    this.#groupCommit = new GroupCommit(
-      log,
-      ({ to, message }) => this.#deliverPaxosMessage(to, message),
-      (error) => this.fail(error),
-      metrics,
-    );
-    this.#catchUpServer = new CatchUpServer(context);
-    this.#diskSpace = new DiskSpaceMonitor(limits.logReserveBytes);
-    if (options.support.truncatesLog !== true)
-      this.#logGrowth = new LogGrowthMonitor(options.logger);
-    const group = new MemberMonitor(context, options);
-    this.#memberMonitor = group;
-    this.#batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
-    this.#rollbackDetector = new RollbackDetector(context, timings.statusIntervalMs, storeVersions);
-    this.#ticker = new Ticker(context, timings.tickMs, this.#batcher);
-    this.#bootstrapper = new Bootstrapper(context, membership, bootstrapMembership, options.peers);
-    this.#membershipTracker = new MembershipTracker(options.self);
-    this.#admission = new Admission(context, {
-      tracker: this.#membershipTracker,
-      limits,
-      timings,
-      executedThrough: () => this.executedThrough,
-      setPeers: (peers) => this.#endpoint?.setPeers(peers),
+    this.#components = createComponents(context, options, {
+      endpoint,
       onReader: (peer, up) => this.#onReader(peer, up),
-      onAlarms: (alarms) => group.setAdmissionAlarms(alarms),
+      fail: (error) => this.fail(error),
     });
-    this.#connected = this.#admission.readers;
-    this.#quiescence = new Quiescence(context, timings);
-    this.#election = new ElectionControl(context, options.election, this.#groupCommit);
-    this.#transferCalls = new TransferCalls(context, timings, () => this.#election.canLead);
-    this.#suspendDetector = options.detectSuspends ? new SuspendDetector(clock) : undefined;
+    this.#effects = new EffectPerformer(this.#components, options, {
+      isActive: () => !this.#stopped && !this.#isRolledBack,
+      onConfigured: (membership) => this.#onConfigured(membership),
+      wakeWithInput: (input) => this.#wakeWithInput(input),
+    });
+    this.#statusReporter = new StatusReporter(this.#components, options, {
+      endpoint,
+      view: () => this.#protocol?.view,
+      isStopped: () => this.#stopped,
+      failure: () => this.#failure,
+    });
+    this.#calls = createEngineCalls(this.#components, options);
   }
 
   #createContext(): EngineContext {
@@ -185,31 +102,32 @@ export class LocalEngine implements Engine, TransportEvents {
       versionAtStart: { store, count: startCount, nonce: lastStartNonce, position },
       currentVersion: () => ({ store, count, nonce: runId, position: log.info().position }),
       protocol: () => this.#protocol,
-      connectedPeers: () => this.#connected.values(),
-      peerStatus: (peer) => this.#peerStatus(peer),
-      allConnectedPeers: () => this.#admission.connectedPeers,
-      isMember: (id) => this.#admission.classesOf(id).has('member'),
-      refusalBy: (id) => this.#admission.refusalBy(id),
-      isClaimedByUnknownGroup: () => this.#admission.isClaimed,
-      setSeeds: (peers) => this.#admission.setSeeds(peers),
-      send: (to, message) => this.#outbound.sendEngineMessage(to, message),
+      connectedPeers: () => this.#components.admission.readers.values(),
+      peerStatus: (peer) => this.#statusReporter.peerStatus(peer),
+      allConnectedPeers: () => this.#components.admission.connectedPeers,
+      isMember: (id) => this.#components.admission.classesOf(id).has('member'),
+      refusalBy: (id) => this.#components.admission.refusalBy(id),
+      isClaimedByUnknownGroup: () => this.#components.admission.isClaimed,
+      setSeeds: (peers) => this.#components.admission.setSeeds(peers),
+      send: (to, message) => this.#components.outbound.sendEngineMessage(to, message),
       deliver: (to, message) => this.#deliverPaxosMessage(to, message),
       persist: (record, then) => this.#persistRecord(record, then),
       pushInput: (input) => this.#inputs.push(input),
       scheduleTick: () => this.#scheduleTick(),
       wake: () => this.wake(),
-      hasFreeSpace: () => !this.#diskSpace.isLow,
+      hasFreeSpace: () => !this.#components.diskSpace.isLow,
       isIdle: () => this.#isIdle(),
-      hasPassedRollbackCheck: () => this.#rollbackDetector.isAdmitted,
+      hasPassedRollbackCheck: () => this.#components.rollbackDetector.isAdmitted,
       onRollbackCheckPassed: () => this.#admit(),
-      flushStoreVersions: () => this.#rollbackDetector.flush(clock.nowMs()),
+      flushStoreVersions: () => this.#components.rollbackDetector.flush(clock.nowMs()),
       onBootstrapped: (membership) => this.#onBootstrapped(membership),
       onRollbackDetected: (seenPosition = position + 1) => this.#onRollbackDetected(seenPosition),
       onQuiesce: () => {
-        this.#ticker.onQuiesce();
-        this.#memberMonitor.requestAll(); // Compares the last slots before polling stops.
+        this.#components.ticker.onQuiesce();
+        // Compare the last slots before polling stops.
+        this.#components.memberMonitor.requestAll();
       },
-      onWake: () => this.#ticker.onWake(),
+      onWake: () => this.#components.ticker.onWake(),
     };
   }
 
@@ -223,8 +141,9 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** See `LayerContext.capabilitiesOf`. */
   capabilitiesOf(id: ReplicaId): Capabilities | undefined {
-    const isCurrent = id === this.#options.self || this.#memberMonitor.hasStatusOf(id);
-    return isCurrent ? this.#memberMonitor.capabilitiesOf(id) : undefined;
+    const { memberMonitor } = this.#components;
+    const isCurrent = id === this.#options.self || memberMonitor.hasStatusOf(id);
+    return isCurrent ? memberMonitor.capabilitiesOf(id) : undefined;
   }
 
   get isStopped(): boolean {
@@ -235,43 +154,43 @@ export class LocalEngine implements Engine, TransportEvents {
   start(open: (events: TransportEvents) => Endpoint, restored: RestoredState): void {
     this.#restored = restored;
     this.#endpoint = open(this);
-    this.#bootstrapper.start();
-    this.#ticker.start();
+    this.#components.bootstrapper.start();
+    this.#components.ticker.start();
   }
 
   // ---- calls from the application
 
   wake(): void {
     if (this.#stopped) return;
-    this.#quiescence.wake();
+    this.#components.quiescence.wake();
     this.#scheduleTurn();
   }
 
   /** Calls `run` once every slot passed to the application so far is durable in the log. */
   whenDurable(run: () => void): void {
-    this.#groupCommit.whenDurable(() => {
+    this.#components.groupCommit.whenDurable(() => {
       if (!this.#stopped) run();
     });
     this.#scheduleTurn();
   }
 
   get refusesCommands(): boolean {
-    return this.#diskSpace.isLow && this.#protocol?.view.role === 'phase2';
+    return this.#components.diskSpace.isLow && this.#protocol?.view.role === 'phase2';
   }
 
   /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
   get bootstrapper(): Pick<Bootstrapper, 'setInitialState' | 'setSnapshotMembership'> {
-    return this.#bootstrapper;
+    return this.#components.bootstrapper;
   }
 
   /** Call before `start`, with the last slot that the state included before the log's replay. */
   onStateRestored(through: Slot): void {
-    this.#memberMonitor.divergenceRecord.onRestored(through);
+    this.#components.memberMonitor.divergenceRecord.onRestored(through);
   }
 
   onLayerDivergence(channel: number, finding: DivergenceFinding | undefined): void {
     if (this.#stopped) return;
-    this.#runOrFail(() => this.#memberMonitor.onLayerDivergence(channel, finding));
+    this.#runOrFail(() => this.#components.memberMonitor.onLayerDivergence(channel, finding));
   }
 
   call<Name extends keyof EngineCalls>(
@@ -281,17 +200,6 @@ export class LocalEngine implements Engine, TransportEvents {
     this.wake();
     return Reflect.apply(this.#calls[name], undefined, args) as ReturnType<EngineCalls[Name]>;
   }
-
-  readonly #calls: EngineCalls = {
-    transfer: (call) => this.#transferCalls.add(call),
-    cancelTransfer: async (id) => this.#transferCalls.cancel(id),
-    handOver: () => this.#transferCalls.handOver(),
-    bootstrap: (members, timeoutMs) =>
-      this.#bootstrapper.bootstrap(members, this.#clock.nowMs() + timeoutMs),
-    setElectionPolicy: (policy) => this.#election.setPolicy(policy),
-    awaitHandover: () => this.#election.awaitHandover(),
-    setUserData: async (values) => void Object.assign(this.#options.userData, values),
-  };
 
   handleLayerResponse(channel: number, response: LayerResponse): void {
     if (this.#stopped) return;
@@ -304,65 +212,70 @@ export class LocalEngine implements Engine, TransportEvents {
 
   frame(from: PeerIdentity, bytes: Uint8Array): void {
     if (this.#stopped) return;
+    const { admission, election, memberMonitor, membershipTracker, outbound } = this.#components;
+    const { quiescence } = this.#components;
     const { counters, layers } = this.#options;
-    const { envelope } = this.#outbound;
-    const { membership } = this.#membershipTracker;
+    const { envelope } = outbound;
+    const { membership } = membershipTracker;
     const frame = readFrame(bytes);
-    const classes = this.#admission.classesOfSender(from);
+    const classes = admission.classesOfSender(from);
     const routed = routeFrame(from, frame, { classes, envelope, membership, layers });
-    this.#admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
+    admission.onFrame(from.id, frame, { classes, isDenied: routed === denied });
     const configuration = foreignConfigurationOf(routed);
     if (configuration > membership.number && classes.has('member'))
-      this.#runOrFail(() => this.#memberMonitor.onLaterConfiguration(from.id, configuration));
-    if ('otherGroup' in routed) this.#memberMonitor.onOtherGroup(from.id, routed.otherGroup);
+      this.#runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
+    if ('otherGroup' in routed) memberMonitor.onOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
     if (this.#isLogFull() && carriesValues(routed.message))
       return counters.increment('framesDroppedLogFull');
-    this.#quiescence.onPaxosMessage(from.id, routed.message.kind);
+    quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
-    if (!this.#election.holdsBack(input)) this.#inputs.push(input);
+    if (!election.holdsBack(input)) this.#inputs.push(input);
     this.#scheduleTurn();
   }
 
   /** A malformed `forward` message makes this throw FrameError, which the transport handles. */
   #onEngineMessage(from: PeerIdentity, message: EngineMessage): void {
-    this.#admission.onMessage(from, message);
+    const { admission, batcher, bootstrapper, memberMonitor, quiescence } = this.#components;
+    const { rollbackDetector } = this.#components;
+    admission.onMessage(from, message);
     switch (message.kind) {
       case 'forward':
-        this.#batcher.onMessage(from.id, message);
+        batcher.onMessage(from.id, message);
         return this.wake();
       case 'forward-ack':
-        this.#batcher.onMessage(from.id, message);
+        batcher.onMessage(from.id, message);
         return this.#scheduleTurn();
       case 'quiesce':
       case 'quiesce-ack':
       case 'wake':
-        this.#quiescence.onQuiescenceMessage(from, message);
+        quiescence.onQuiescenceMessage(from, message);
         return this.#scheduleTurn();
       case 'status-request':
-        return this.#runOrFail(() => this.#memberMonitor.onRequest(from.id, message));
+        return this.#runOrFail(() => memberMonitor.onRequest(from.id, message));
       case 'status-reply':
-        this.#runOrFail(() => this.#memberMonitor.onReply(from.id, message));
+        this.#runOrFail(() => memberMonitor.onReply(from.id, message));
         return this.#scheduleTurn();
       case 'store-version':
-        return this.#runOrFail(() => this.#rollbackDetector.onStoreVersion(from, message));
+        return this.#runOrFail(() => rollbackDetector.onStoreVersion(from, message));
       case 'store-version-reply':
-        return this.#runOrFail(() => this.#rollbackDetector.onStoreVersionReply(from, message));
+        return this.#runOrFail(() => rollbackDetector.onStoreVersionReply(from, message));
       default:
-        return this.#runOrFail(() => this.#bootstrapper.onMessage(from, message));
+        return this.#runOrFail(() => bootstrapper.onMessage(from, message));
     }
   }
 
   peer(peer: PeerIdentity, up: boolean): void {
-    if (!this.#stopped) this.#admission.onConnection(peer, up);
+    if (!this.#stopped) this.#components.admission.onConnection(peer, up);
   }
 
   #onReader(peer: PeerIdentity, up: boolean): void {
+    const { memberMonitor, rollbackDetector } = this.#components;
     this.wake();
-    if (up) this.#rollbackDetector.onPeerConnected(peer);
-    this.#memberMonitor.onPeer(peer.id, up);
+    if (up) rollbackDetector.onPeerConnected(peer);
+    memberMonitor.onPeer(peer.id, up);
     if (this.#protocol !== undefined) this.#inputs.push({ kind: 'connection', peer: peer.id, up });
     this.#application.emit('peer', { id: peer.id, up });
   }
@@ -375,7 +288,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   /** Queues an input, and restarts the ticks if they were stopped because the group was idle. */
   #wakeWithInput(input: Input): void {
-    this.#quiescence.wake();
+    this.#components.quiescence.wake();
     this.#inputs.push(input);
     this.#scheduleTurn();
   }
@@ -406,66 +319,71 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #turn(): void {
+    const { batcher, groupCommit, outbound, quiescence, transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
     if (read !== undefined) this.#inputs.push({ kind: 'read', read });
     this.#drainInputs();
-    this.#transferCalls.advance();
+    transferCalls.advance();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
       if (!this.#isLogFull()) {
-        this.#batcher.proposeOrForward(protocol, (value, isLast) => {
-          this.#quiescence.wake();
+        batcher.proposeOrForward(protocol, (value, isLast) => {
+          quiescence.wake();
           this.#step({ kind: 'propose', value, isLast });
           this.#options.metrics.onProposed(protocol.view.proposedThrough);
         });
       }
       this.#step({ kind: 'turn-end' });
       this.#drainInputs();
-      this.#batcher.sendAcks();
+      batcher.sendAcks();
     }
-    this.#groupCommit.flush();
-    this.#quiescence.onTurnEnd();
-    this.#outbound.onTurnEnd();
+    groupCommit.flush();
+    quiescence.onTurnEnd();
+    outbound.onTurnEnd();
     this.#application.onTurnEnd();
     if (isTick) this.#options.metrics.onTurnEnd();
   }
 
   /** True if the disk is full or too many writes are pending. No new values are accepted then. */
   #isLogFull(): boolean {
+    const { diskSpace, groupCommit } = this.#components;
     const { logQueueBytesMax } = this.#options.limits;
-    return this.#diskSpace.isExhausted || this.#groupCommit.pendingBytes > logQueueBytesMax;
+    return diskSpace.isExhausted || groupCommit.pendingBytes > logQueueBytesMax;
   }
 
   #isIdle(): boolean {
-    if (!this.#application.isIdle || !this.#batcher.isIdle || !this.#groupCommit.isIdle)
-      return false;
-    if (!this.#memberMonitor.isIdle || !this.#bootstrapper.isIdle) return false;
-    if (!this.#admission.isIdle) return false;
-    if (!this.#transferCalls.isIdle) return false;
-    return this.#rollbackDetector.isAdmitted && this.#inputs.length === 0 && !this.#diskSpace.isLow;
+    const { admission, batcher, bootstrapper, diskSpace, groupCommit } = this.#components;
+    const { memberMonitor, rollbackDetector, transferCalls } = this.#components;
+    if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
+    if (!memberMonitor.isIdle || !bootstrapper.isIdle) return false;
+    if (!admission.isIdle) return false;
+    if (!transferCalls.isIdle) return false;
+    return rollbackDetector.isAdmitted && this.#inputs.length === 0 && !diskSpace.isLow;
   }
 
   #tick(): void {
+    const { admission, batcher, bootstrapper, diskSpace, election, logGrowth } = this.#components;
+    const { memberMonitor, quiescence, rollbackDetector } = this.#components;
     this.#isTickDue = false;
     const nowMs = this.#clock.nowMs();
     this.#options.metrics.onTurnStart(nowMs);
     for (const read of this.#application.expire(nowMs))
       this.#inputs.push({ kind: 'cancel-read', read });
-    this.#admission.onTick(nowMs);
-    this.#bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
-    this.#rollbackDetector.onTick(nowMs);
-    this.#memberMonitor.onTick(nowMs);
-    this.#election.onTick(nowMs);
-    const acceptsCommands = !this.#isLogFull() && !this.#diskSpace.isLow;
-    this.#batcher.onTick(this.#protocol, acceptsCommands, nowMs);
+    admission.onTick(nowMs);
+    bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
+    rollbackDetector.onTick(nowMs);
+    memberMonitor.onTick(nowMs);
+    election.onTick(nowMs);
+    const acceptsCommands = !this.#isLogFull() && !diskSpace.isLow;
+    batcher.onTick(this.#protocol, acceptsCommands, nowMs);
     const logInfo = this.#options.log.info();
-    this.#logGrowth?.check(logInfo);
-    if (this.#diskSpace.update(logInfo.bytesFree)) {
-      this.#inputs.push({ kind: 'storage', isDiskFull: this.#diskSpace.isLow });
+    logGrowth?.check(logInfo);
+    if (diskSpace.update(logInfo.bytesFree)) {
+      this.#inputs.push({ kind: 'storage', isDiskFull: diskSpace.isLow });
     }
-    if (this.#quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
+    if (quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
   }
 
   /** Feeds inputs to the protocol until none remain. Effects may add inputs or execute slots. */
@@ -485,127 +403,26 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #step(input: Input): void {
+    const { admission, suspendDetector } = this.#components;
     const protocol = this.#protocol;
     if (protocol === undefined || this.#stopped) return;
-    const suspendDetector = this.#suspendDetector;
     const nowMs = suspendDetector?.nowMs() ?? this.#clock.nowMs();
     this.#options.metrics.nowMs = nowMs;
     if (suspendDetector?.consumeSuspend()) {
       this.#options.counters.increment('suspends');
-      for (const effect of protocol.step({ kind: 'suspended' }, nowMs)) this.#perform(effect);
+      for (const effect of protocol.step({ kind: 'suspended' }, nowMs))
+        this.#effects.perform(effect);
     }
-    for (const effect of protocol.step(input, nowMs)) this.#perform(effect);
-    this.#admission.flush();
-    if (this.#unhandledStop === undefined) return;
-    const problem = `the group changed its members in slot ${this.#unhandledStop}`;
-    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
+    for (const effect of protocol.step(input, nowMs)) this.#effects.perform(effect);
+    admission.flush();
+    this.#effects.checkStopHandled();
   }
 
-  // ---- effects
-
-  #perform(effect: Effect): void {
-    const { application, counters, log, logger, metrics } = this.#options;
-    switch (effect.kind) {
-      case 'persist':
-        return this.#groupCommit.add(effect.records, effect.then);
-      case 'send':
-        return this.#outbound.sendPaxosMessage(effect.to, effect.message);
-      case 'execute':
-        metrics.onDecided(effect.slot);
-        return application.execute(effect.slot, effect.value);
-      case 'reject':
-        return counters.increment('valuesRejected');
-      case 'read-ready':
-        return this.#memberMonitor.readGate.onReadReady(effect.read);
-      case 'serve':
-        return this.#afterDurable(() => this.#catchUpServer.serve(effect));
-      case 'snapshot-needed':
-        counters.increment('snapshotsNeeded');
-        return this.#memberMonitor.onSnapshotNeeded(effect.neededSlot);
-      case 'stopped':
-        this.#unhandledStop = effect.slot;
-        return counters.increment('configurationsEnded');
-      case 'configured':
-        this.#unhandledStop = undefined;
-        return this.#onConfigured(effect.membership);
-      case 'reconfiguration-complete':
-        this.#admission.onHandedOver(this.#membershipTracker.membership.number);
-        return this.#bootstrapper.onReconfigurationComplete();
-      case 'set-extra-peers':
-        return this.#admission.setExtraPeers(effect.peers);
-      case 'truncate-log':
-        // Truncate at once. If a snapshot skipped slots, the log lacks their values, so it must
-        // drop those slots before a later record marks them as decided.
-        return log.truncate(effect.before);
-      case 'leading':
-      case 'recovered':
-      case 'following':
-      case 'transfer-reply':
-      case 'stalled':
-        return this.#performLeadership(effect);
-      case 'alarm':
-        counters.increment('alarms');
-        return logger.error({ what: effect.reason }, 'alarm');
-      case 'installed':
-        this.#memberMonitor.divergenceRecord.onSnapshotInstalled(effect.slot);
-        return application.onSnapshotInstalled(effect.slot);
-      case 'layer-send':
-        return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
-      case 'layer-send-durable':
-        return this.#afterDurable(() => this.#routeLayerMessage(effect));
-      case 'layer-request':
-        return application.handleLayerRequest(effect.channel, effect.request);
-      default:
-        return unreachable(effect);
-    }
-  }
-
-  #performLeadership(
-    effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
-  ): void {
-    const { application, counters, metrics } = this.#options;
-    switch (effect.kind) {
-      case 'leading':
-        counters.increment('leading');
-        return application.leadership.begin(effect.ballot);
-      case 'recovered':
-        counters.increment('recovered');
-        return application.leadership.markRecovered(effect.ballot);
-      case 'following':
-        application.leadership.end();
-        metrics.onLeadershipLost();
-        return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
-      case 'transfer-reply':
-        return this.#transferCalls.onReply(effect);
-      case 'stalled':
-        return this.#election.onStalled(effect.slot);
-      default:
-        return unreachable(effect);
-    }
-  }
-
-  /** Calls `run` once this turn's writes are durable, unless the engine is shutting down. */
-  #afterDurable(run: () => void): void {
-    this.#groupCommit.whenDurable(() => {
-      if (!this.#stopped && !this.#isRolledBack) run();
-    });
-  }
-
-  #sendLayerMessage(channel: number, to: ReplicaId, message: object): void {
-    const codec = this.#options.layers.get(channel);
-    requires(() => codec !== undefined, 'effect-1 a layer sends only on a registered channel');
-    if (codec !== undefined) this.#outbound.sendLayerMessage(to, channel, codec, message);
-  }
-
-  /** A layer may send a message to its own replica, to learn when earlier writes are durable. */
-  #routeLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
-    if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
-    this.#wakeWithInput({ kind: 'layer-message', channel, from: to, message });
-  }
+  // ---- services for the components
 
   #deliverPaxosMessage(to: ReplicaId, message: Message): void {
     if (this.#stopped || this.#isRolledBack) return;
-    if (to !== this.#options.self) return this.#outbound.sendPaxosMessage(to, message);
+    if (to !== this.#options.self) return this.#components.outbound.sendPaxosMessage(to, message);
     this.#inputs.push({ kind: 'message', from: to, message });
     this.#scheduleTurn();
   }
@@ -626,21 +443,23 @@ export class LocalEngine implements Engine, TransportEvents {
     // enter this configuration by itself, and `#onConfigured` repeats the rollback check if needed.
     if (this.#protocol !== undefined) return;
     this.#setMembership(membership);
-    this.#admission.flush();
-    this.#rollbackDetector.start(membership, this.#options.recovered.info.created);
+    this.#components.admission.flush();
+    this.#components.rollbackDetector.start(membership, this.#options.recovered.info.created);
   }
 
   #onConfigured(membership: Membership): void {
+    const { bootstrapper, rollbackDetector } = this.#components;
     this.#setMembership(membership);
-    this.#bootstrapper.onConfigured(membership);
-    this.#rollbackDetector.onConfigured(membership, this.#options.recovered.info.created);
+    bootstrapper.onConfigured(membership);
+    rollbackDetector.onConfigured(membership, this.#options.recovered.info.created);
   }
 
   #setMembership(membership: Membership): void {
+    const { admission, memberMonitor, outbound } = this.#components;
     checkMemberCount(membership, this.#options.limits);
-    this.#outbound.setMembership(membership);
-    this.#admission.setMembership(membership);
-    this.#memberMonitor.onMembership(membership);
+    outbound.setMembership(membership);
+    admission.setMembership(membership);
+    memberMonitor.onMembership(membership);
     this.#application.emit('configuration', { membership });
   }
 
@@ -648,7 +467,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #admit(): void {
     const { runId: nonce, recovered } = this.#options;
     this.#persistRecord({ kind: 'start', count: recovered.startCount + 1, nonce }, () => {
-      this.#rollbackDetector.onAdmitted();
+      this.#components.rollbackDetector.onAdmitted();
       if (this.#protocol !== undefined) this.#wakeWithInput({ kind: 'admitted' });
       else if (!this.#isRolledBack) this.#startProtocol();
     });
@@ -656,14 +475,14 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #startProtocol(): void {
     const { layers, makeProtocol } = this.#options;
-    this.#protocol = makeProtocol(this.#membershipTracker.membership, this.#restored);
+    this.#protocol = makeProtocol(this.#components.membershipTracker.membership, this.#restored);
     this.#reportedExecutedThrough = this.#application.progress.executedThrough;
     this.#inputs.push(...this.#earlyLayerResponses.splice(0));
     if (layers.size > 0) {
-      for (const id of this.#connected.keys())
+      for (const id of this.#components.admission.readers.keys())
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
     }
-    if (this.#diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
+    if (this.#components.diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
     this.#scheduleTurn();
   }
 
@@ -694,73 +513,31 @@ export class LocalEngine implements Engine, TransportEvents {
   /** Rejects all pending calls. Does not close the log or the transport; their owner does that. */
   stop(): void {
     if (this.#stopped) return;
+    const { admission, bootstrapper, rollbackDetector, ticker, transferCalls } = this.#components;
     this.#stopped = true;
-    this.#ticker.stop();
-    if (this.#failure === undefined) this.#rollbackDetector.close();
+    ticker.stop();
+    if (this.#failure === undefined) rollbackDetector.close();
     this.#endpoint?.close();
     this.#inputs = [];
-    this.#admission.close();
+    admission.close();
     this.#application.leadership.end();
     this.#application.close(this.#failure);
-    this.#bootstrapper.close(
+    bootstrapper.close(
       new ClosedError('the replica stopped before bootstrap completed', { cause: this.#failure }),
     );
     const cause = this.#failure;
-    this.#transferCalls.close(new ClosedError('the replica stopped during a transfer', { cause }));
+    transferCalls.close(new ClosedError('the replica stopped during a transfer', { cause }));
     this.#application.emit('stopped', { error: this.#failure });
   }
 
   // ---- status
 
   status(): EngineStatus {
-    const { mode, bytesUsed, bytesFree, firstSlot } = this.#options.log.info();
-    const view = this.#protocol?.view;
-    const failure = this.#failure;
-    const { membership } = this.#membershipTracker;
-    const members = membership.members.map((member) => this.#memberStatus(member, view));
-    return {
-      state: this.#stopped ? 'stopped' : stateOf(view),
-      reason: failure === undefined ? undefined : { code: failure.code, message: failure.message },
-      alarms: this.#memberMonitor.alarms,
-      isQuiescent: this.#quiescence.isQuiescent,
-      leader: view?.leader?.id,
-      leaderCookie:
-        view?.role === 'phase2' ? this.#options.userData.leaderCookie : view?.leader?.cookie,
-      noLeaderReason: view?.leader === undefined ? explainMissingLeader(members) : undefined,
-      election: this.#memberMonitor.ownElection,
-      ballot: view?.promised ?? zeroBallot,
-      configuration: membership.number,
-      members,
-      peers: (membership.members.length > 0 ? [] : this.#membershipTracker.seeds)
-        .slice(0, this.#options.limits.membersMax) // Bounds the status.
-        .map((peer) => this.#peerStatus(peer)),
-      firstSlot: view?.firstSlot ?? firstSlot,
-      dispatchedThrough: view?.dispatchedThrough ?? this.executedThrough,
-      skippedSlots: this.#options.recovered.skippedSlots,
-      log: { mode, bytesUsed, bytesFree },
-      counters: this.counters(),
-    };
+    return this.#statusReporter.status();
   }
 
   describeConnections(): string {
     return describeConnections(this.status(), this.#options.self);
-  }
-
-  #memberStatus(member: Member, view: ReplicaView | undefined): MemberStatus {
-    const { id, role, store } = member;
-    const { self, userData } = this.#options;
-    const applicationVersion = this.#memberMonitor.capabilitiesOf(id)?.supported.applicationVersion;
-    const election = this.#memberMonitor.electionOf(id);
-    const status = { ...this.#peerStatus(member), store, role, applicationVersion, election };
-    if (view?.role !== 'phase2' || this.#stopped) return status;
-    const own = { executedThrough: this.executedThrough, votePayload: userData.votePayload };
-    const reported = id === self ? own : this.#memberMonitor.lastReplyOf(id);
-    const sources = { view, endpoint: this.#endpoint, reported, nowMs: this.#clock.nowMs() };
-    return { ...status, health: memberHealthOf(member, sources) };
-  }
-
-  #peerStatus(peer: PeerAddress | Member): PeerStatus {
-    return peerStatusOf(peer, this.#options.self, this.#admission, this.#endpoint);
   }
 
   /** Returns undefined: the application runs on this thread and shares the engine's `Metrics`. */
@@ -769,15 +546,6 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   counters(): Record<string, number> {
-    const { framesSent, framesDropped } = this.#outbound;
-    const { appends } = this.#groupCommit;
-    return { ...this.#options.counters.counts, framesSent, framesDropped, appends };
+    return this.#statusReporter.counters();
   }
-}
-
-function stateOf(view: ReplicaView | undefined): EngineStatus['state'] {
-  if (view === undefined) return 'waiting';
-  if (!view.isVoter) return 'non-voter';
-  if (view.role === 'phase2') return 'leader';
-  return view.role === 'follower' ? 'follower' : 'candidate';
 }

@@ -1,0 +1,102 @@
+/** Creates the stateful components that the engine's event loop drives, and connects them. */
+import type { RslError } from '../errors/errors.ts';
+import type { Endpoint, PeerIdentity } from '../ports/transport.ts';
+import { Admission } from './admission/admission.ts';
+import { Batcher } from './batcher.ts';
+import { Bootstrapper } from './bootstrapper.ts';
+import { CatchUpServer } from './catch-up-server.ts';
+import { DiskSpaceMonitor } from './disk-space-monitor.ts';
+import type { EngineContext } from './engine-context.ts';
+import type { LocalEngineOptions } from './engine-options.ts';
+import { GroupCommit } from './group-commit.ts';
+import { ElectionControl } from './leadership/election-control.ts';
+import { TransferCalls } from './leadership/transfer-calls.ts';
+import { LogGrowthMonitor } from './log-growth-monitor.ts';
+import { MemberMonitor } from './members/member-monitor.ts';
+import { MembershipTracker } from './membership-tracker.ts';
+import { Outbound } from './outbound.ts';
+import { Quiescence } from './quiescence.ts';
+import { RollbackDetector } from './rollback-detector.ts';
+import { SuspendDetector } from './suspend-detector.ts';
+import { Ticker } from './ticker.ts';
+
+export interface EngineComponents {
+  readonly admission: Admission;
+  readonly batcher: Batcher;
+  readonly bootstrapper: Bootstrapper;
+  readonly catchUpServer: CatchUpServer;
+  readonly diskSpace: DiskSpaceMonitor;
+  readonly election: ElectionControl;
+  readonly groupCommit: GroupCommit;
+  /** Undefined if a layer truncates the log. */
+  readonly logGrowth: LogGrowthMonitor | undefined;
+  readonly memberMonitor: MemberMonitor;
+  readonly membershipTracker: MembershipTracker;
+  readonly outbound: Outbound;
+  readonly quiescence: Quiescence;
+  readonly rollbackDetector: RollbackDetector;
+  readonly suspendDetector: SuspendDetector | undefined;
+  readonly ticker: Ticker;
+  readonly transferCalls: TransferCalls;
+}
+
+/** What individual components need from the event loop, besides the shared `EngineContext`. */
+interface ComponentHost {
+  /** Undefined until the engine has started. */
+  readonly endpoint: () => Endpoint | undefined;
+  /** Called when a peer that may read the log connects or disconnects. */
+  readonly onReader: (peer: PeerIdentity, up: boolean) => void;
+  readonly fail: (error: RslError) => void;
+}
+
+/** The components' constructors must not call `context` methods that use other components. */
+export function createComponents(
+  context: EngineContext,
+  options: LocalEngineOptions,
+  { endpoint, fail, onReader }: ComponentHost,
+): EngineComponents {
+  const { application, clock, limits, log, logger, metrics, timings } = options;
+  const { membership, bootstrapMembership, storeVersions } = options.recovered;
+  const { commands: proposals, progress: execution } = application;
+  const groupCommit = new GroupCommit(
+    log,
+    ({ to, message }) => context.deliver(to, message),
+    fail,
+    metrics,
+  );
+  const group = new MemberMonitor(context, options);
+  const batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
+  const membershipTracker = new MembershipTracker(options.self);
+  const admission = new Admission(context, {
+    tracker: membershipTracker,
+    limits,
+    timings,
+    executedThrough: () => application.progress.executedThrough,
+    setPeers: (peers) => endpoint()?.setPeers(peers),
+    onReader,
+    onAlarms: (alarms) => group.setAdmissionAlarms(alarms),
+  });
+  const election = new ElectionControl(context, options.election, groupCommit);
+  return {
+    admission,
+    batcher,
+    bootstrapper: new Bootstrapper(context, membership, bootstrapMembership, options.peers),
+    catchUpServer: new CatchUpServer(context),
+    diskSpace: new DiskSpaceMonitor(limits.logReserveBytes),
+    election,
+    groupCommit,
+    logGrowth: options.support.truncatesLog === true ? undefined : new LogGrowthMonitor(logger),
+    memberMonitor: group,
+    membershipTracker,
+    outbound: new Outbound(
+      endpoint,
+      (to, bytes, kind) => group.admitFrame(to, bytes, kind),
+      (id) => admission.classesOf(id),
+    ),
+    quiescence: new Quiescence(context, timings),
+    rollbackDetector: new RollbackDetector(context, timings.statusIntervalMs, storeVersions),
+    suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,
+    ticker: new Ticker(context, timings.tickMs, batcher),
+    transferCalls: new TransferCalls(context, timings, () => election.canLead),
+  };
+}

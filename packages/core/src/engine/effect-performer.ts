@@ -1,0 +1,150 @@
+/**
+ * Performs the *effects* that the pure protocol returns: log writes, messages, and calls to the
+ * application, which runs the state machine. *Layers* are protocol plug-ins, and a *turn* is one
+ * pass of the engine's event loop.
+ */
+import { requires } from '@rsl/contracts';
+import { IncompatibleError } from '../errors/errors.ts';
+import type { Effect } from '../paxos/effect.ts';
+import type { Input } from '../paxos/input.ts';
+import type { Membership, ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import { unreachable } from '../unreachable.ts';
+import type { EngineComponents } from './components.ts';
+import type { LocalEngineOptions } from './engine-options.ts';
+
+/** What performing effects needs from the event loop. */
+interface EffectHost {
+  /** False once the engine has stopped, or has found that its log is an older copy. */
+  isActive(): boolean;
+  onConfigured(membership: Membership): void;
+  /** Queues an input for the protocol and schedules a turn. */
+  wakeWithInput(input: Input): void;
+}
+
+export class EffectPerformer {
+  readonly #components: EngineComponents;
+  readonly #options: LocalEngineOptions;
+  readonly #host: EffectHost;
+  /** The slot that ended the configuration, until a layer starts the next one in the same step. */
+  #unhandledStop: Slot | undefined;
+
+  constructor(components: EngineComponents, options: LocalEngineOptions, host: EffectHost) {
+    this.#components = components;
+    this.#options = options;
+    this.#host = host;
+  }
+
+  perform(effect: Effect): void {
+    const { application, counters, log, logger, metrics } = this.#options;
+    switch (effect.kind) {
+      case 'persist':
+        return this.#components.groupCommit.add(effect.records, effect.then);
+      case 'send':
+        return this.#components.outbound.sendPaxosMessage(effect.to, effect.message);
+      case 'execute':
+        metrics.onDecided(effect.slot);
+        return application.execute(effect.slot, effect.value);
+      case 'reject':
+        return counters.increment('valuesRejected');
+      case 'read-ready':
+        return this.#components.memberMonitor.readGate.onReadReady(effect.read);
+      case 'serve':
+        return this.#afterDurable(() => this.#components.catchUpServer.serve(effect));
+      case 'snapshot-needed':
+        counters.increment('snapshotsNeeded');
+        return this.#components.memberMonitor.onSnapshotNeeded(effect.neededSlot);
+      case 'stopped':
+        this.#unhandledStop = effect.slot;
+        return counters.increment('configurationsEnded');
+      case 'configured':
+        this.#unhandledStop = undefined;
+        return this.#host.onConfigured(effect.membership);
+      case 'reconfiguration-complete':
+        return this.#onReconfigurationComplete();
+      case 'set-extra-peers':
+        return this.#components.admission.setExtraPeers(effect.peers);
+      case 'truncate-log':
+        // Truncate at once. If a snapshot skipped slots, the log lacks their values, so it must
+        // drop those slots before a later record marks them as decided.
+        return log.truncate(effect.before);
+      case 'leading':
+      case 'recovered':
+      case 'following':
+      case 'transfer-reply':
+      case 'stalled':
+        return this.#performLeadership(effect);
+      case 'alarm':
+        counters.increment('alarms');
+        return logger.error({ what: effect.reason }, 'alarm');
+      case 'installed':
+        this.#components.memberMonitor.divergenceRecord.onSnapshotInstalled(effect.slot);
+        return application.onSnapshotInstalled(effect.slot);
+      case 'layer-send':
+        return this.#sendLayerMessage(effect.channel, effect.to, effect.message);
+      case 'layer-send-durable':
+        return this.#afterDurable(() => this.#routeLayerMessage(effect));
+      case 'layer-request':
+        return application.handleLayerRequest(effect.channel, effect.request);
+      default:
+        return unreachable(effect);
+    }
+  }
+
+  /** Call after each protocol step. Throws if no layer has continued an ended configuration. */
+  checkStopHandled(): void {
+    if (this.#unhandledStop === undefined) return;
+    const problem = `the group changed its members in slot ${this.#unhandledStop}`;
+    throw new IncompatibleError(`${problem}; add the config-change layer to this replica`);
+  }
+
+  #performLeadership(
+    effect: Effect & { kind: 'leading' | 'recovered' | 'following' | 'transfer-reply' | 'stalled' },
+  ): void {
+    const { application, counters, metrics } = this.#options;
+    switch (effect.kind) {
+      case 'leading':
+        counters.increment('leading');
+        return application.leadership.begin(effect.ballot);
+      case 'recovered':
+        counters.increment('recovered');
+        return application.leadership.markRecovered(effect.ballot);
+      case 'following':
+        application.leadership.end();
+        metrics.onLeadershipLost();
+        return application.emit('following', { leader: effect.leader, cookie: effect.cookie });
+      case 'transfer-reply':
+        return this.#components.transferCalls.onReply(effect);
+      case 'stalled':
+        return this.#components.election.onStalled(effect.slot);
+      default:
+        return unreachable(effect);
+    }
+  }
+
+  #onReconfigurationComplete(): void {
+    const { admission, bootstrapper, membershipTracker } = this.#components;
+    admission.onHandedOver(membershipTracker.membership.number);
+    bootstrapper.onReconfigurationComplete();
+  }
+
+  /** Calls `run` once this turn's writes are durable, unless the engine is shutting down. */
+  #afterDurable(run: () => void): void {
+    this.#components.groupCommit.whenDurable(() => {
+      if (this.#host.isActive()) run();
+    });
+  }
+
+  #sendLayerMessage(channel: number, to: ReplicaId, message: object): void {
+    const codec = this.#options.layers.get(channel);
+    requires(() => codec !== undefined, 'effect-1 a layer sends only on a registered channel');
+    if (codec !== undefined)
+      this.#components.outbound.sendLayerMessage(to, channel, codec, message);
+  }
+
+  /** A layer may send a message to its own replica, to learn when earlier writes are durable. */
+  #routeLayerMessage({ channel, message, to }: Effect & { kind: 'layer-send-durable' }): void {
+    if (to !== this.#options.self) return this.#sendLayerMessage(channel, to, message);
+    this.#host.wakeWithInput({ kind: 'layer-message', channel, from: to, message });
+  }
+}

@@ -1,0 +1,19 @@
+/** Routes each call that the application makes with `Engine.call` to the component that owns it. */
+import type { EngineCalls } from '../boundary.ts';
+import type { EngineComponents } from './components.ts';
+import type { LocalEngineOptions } from './engine-options.ts';
+
+export function createEngineCalls(
+  { bootstrapper, election, transferCalls }: EngineComponents,
+  { clock, userData }: LocalEngineOptions,
+): EngineCalls {
+  return {
+    transfer: (call) => transferCalls.add(call),
+    cancelTransfer: async (id) => transferCalls.cancel(id),
+    handOver: () => transferCalls.handOver(),
+    bootstrap: (members, timeoutMs) => bootstrapper.bootstrap(members, clock.nowMs() + timeoutMs),
+    setElectionPolicy: (policy) => election.setPolicy(policy),
+    awaitHandover: () => election.awaitHandover(),
+    setUserData: async (values) => void Object.assign(userData, values),
+  };
+}

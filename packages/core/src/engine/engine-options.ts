@@ -1,0 +1,38 @@
+/** What the engine, the part of a replica that runs the protocol, is created with. */
+import type { Application } from '../boundary.ts';
+import type { Limits, Timings } from '../limits.ts';
+import type { Instrumentation } from '../metrics/instrumentation.ts';
+import type { Support } from '../options.ts';
+import type { ReplicaId } from '../paxos/membership.ts';
+import type { ProtocolFactory } from '../paxos/protocol.ts';
+import type { Clock } from '../ports/clock.ts';
+import type { LayerCodec } from '../ports/layer.ts';
+import type { LogStore } from '../ports/log-store.ts';
+import type { Logger } from '../ports/logger.ts';
+import type { PeerAddress } from '../ports/transport.ts';
+import type { ElectionState } from './leadership/election-control.ts';
+import type { RecoveredState } from './recovery.ts';
+
+export interface LocalEngineOptions extends Instrumentation {
+  readonly group: string;
+  readonly self: ReplicaId;
+  readonly limits: Limits;
+  readonly timings: Timings;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly log: LogStore;
+  readonly recovered: RecoveredState;
+  readonly application: Application;
+  /** The message codec of each layer, keyed by channel (the layer's ID in frame headers). */
+  readonly layers: ReadonlyMap<number, LayerCodec>;
+  readonly makeProtocol: ProtocolFactory;
+  readonly peers: readonly PeerAddress[];
+  /** A random 48-bit number that identifies this run of the replica. */
+  readonly runId: number;
+  /** Whether to detect that the machine was suspended, after which a lease cannot be trusted. */
+  readonly detectSuspends: boolean;
+  readonly support: Support;
+  /** The engine changes these values, and the protocol reads them. */
+  readonly userData: { leaderCookie: string | undefined; votePayload: bigint };
+  readonly election: ElectionState;
+}
