@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { Cluster } from './cluster.ts';
 import type { RedisClient } from './redis-client.ts';
+import { textOf } from './resp-reader.ts';
 
 let cluster: Cluster;
 let clients: RedisClient[];
@@ -28,7 +29,7 @@ test('a write acknowledged by one replica is visible on all replicas', async () 
 test('INFO shows the health of every member, on the leader only', async () => {
   await clients[0]?.call('SET', 'a', '1');
   const infos = await Promise.all(
-    clients.map(async (client) => `${await client.call('INFO', 'rsl')}`),
+    clients.map(async (client) => textOf(await client.call('INFO', 'rsl'))),
   );
   for (const info of infos) {
     const lines = info.match(/^rsl_health_\d:connection_failures=0,.*,vote_payload=-?\d+/gm) ?? [];

@@ -100,3 +100,7 @@ function toMap(items: RespValue[] | undefined): ReadonlyMap<RespValue, RespValue
   }
   return map;
 }
+
+/** The text of a string reply or of an error reply. */
+export const textOf = (value: unknown): string =>
+  value instanceof RespError ? value.text : String(value);

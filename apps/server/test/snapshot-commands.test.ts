@@ -4,7 +4,7 @@ import type { SnapshotMeta, SnapshotReader } from '@rsl/core/protocol';
 import type { SavedSnapshot, Snapshots } from '@rsl/snapshot';
 import { afterEach, expect, test } from 'vitest';
 import { SnapshotAdmin } from '../src/snapshots/snapshot-admin.ts';
-import { RespError } from './resp-reader.ts';
+import { textOf } from './resp-reader.ts';
 import { ServerUnderTest } from './server-under-test.ts';
 
 const membership = {
@@ -102,9 +102,6 @@ async function startServer() {
   server = await ServerUnderTest.start({}, admin);
   return { fake, admin, client: await server.client(), other: await server.client() };
 }
-
-const textOf = (value: unknown): string =>
-  value instanceof RespError ? value.text : String(value);
 
 test('SAVE blocks later commands on its own connection only', async () => {
   const { fake, client, other } = await startServer();

@@ -243,11 +243,12 @@ describe('exclusive and last commands', () => {
   });
 
   test.for([1, 3])('a last command ends the term of a leader of %i', async (replicas) => {
-    const { cluster, leader, second = leader } = await setUp({ replicas });
+    const { cluster, leader, second } = await setUp({ replicas });
+    const origin = replicas === 1 ? leader : second;
     const from = (await leader.barrier('linearizable')) + 1;
     const { ballot } = leader.status();
     await Promise.all(
-      ['a', 'L', 'b'].map((text) => second.propose(bytesOf(text), { last: text === 'L' })),
+      ['a', 'L', 'b'].map((text) => origin.propose(bytesOf(text), { last: text === 'L' })),
     );
     const next = await cluster.leader();
     expect(next.status().ballot.round).toBe(ballot.round + 1);

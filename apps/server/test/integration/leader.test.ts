@@ -1,5 +1,6 @@
 /** Tests `rsl-server leader`, and the handover on SIGTERM, with three real server processes. */
 import { expect, onTestFinished, test } from 'vitest';
+import { textOf } from '../resp-reader.ts';
 import { ServerGroup } from '../server-group.ts';
 
 async function startGroup(): Promise<ServerGroup> {
@@ -29,7 +30,7 @@ test('the leader subcommands show and move leadership, and SIGTERM hands it over
   })();
   await group.stop(1);
   // Without a handover, the followers would name the stopped leader until their election timeout.
-  const { leader } = JSON.parse(String(await observer.call('RSL.LEADER'))) as { leader: unknown };
+  const { leader } = JSON.parse(textOf(await observer.call('RSL.LEADER'))) as { leader: unknown };
   expect([2, 3]).toContain(leader);
   controller.abort();
   await writes;
@@ -46,7 +47,7 @@ test('the leader subcommands change who may lead', async () => {
   const client = await group.connect(2);
   onTestFinished(() => client.close());
   const call = async (...args: string[]): Promise<unknown> =>
-    JSON.parse(String(await client.call('RSL.LEADER', ...args)));
+    JSON.parse(textOf(await client.call('RSL.LEADER', ...args)));
   expect(await call('PRIORITY', '-3')).toMatchObject({ priority: -3 });
   expect(await call('EVICT', '1')).toMatchObject({ withholdsVotesFrom: [1] });
   expect(await call('ELECTION-TIMEOUT', '5000')).toMatchObject({ electionTimeoutMsMin: 5_000 });

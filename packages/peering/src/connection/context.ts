@@ -68,7 +68,7 @@ export interface TransportContext extends ConnectionContext {
   /** The hash of `processSecret`, which identifies this transport until it closes. */
   readonly processId: string;
   /** Returns the number of groups that the transport serves. */
-  groupCount(): number;
+  readonly groupCount: () => number;
   /** Returns 1, 2, 3 … for successive links (connection pairs) that this process dials. */
   nextLinkNumber(): number;
 }

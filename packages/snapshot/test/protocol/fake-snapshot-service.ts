@@ -97,6 +97,7 @@ export class FakeSnapshotService {
       case 'verdict-overdue':
       case 'divergence-ended':
       case 'save-needed':
+      case 'fetch-ended':
         return;
       case 'read':
         return this.#read(request);

@@ -116,9 +116,9 @@ export interface TlsControl {
    * Rejects with RSL_INVALID_OPTION, and changes nothing, if `tls` was not set at the start, if an
    * option is invalid, or if the new options would refuse this member's own certificate.
    */
-  reloadTls(changes: TlsOptions): Promise<void>;
+  readonly reloadTls: (changes: TlsOptions) => Promise<void>;
   /** Returns undefined if `tls` is not set. */
-  tlsStatus(): TlsStatus | undefined;
+  readonly tlsStatus: () => TlsStatus | undefined;
 }
 
 /**

@@ -156,7 +156,7 @@ describe('tlsAcceptor', () => {
     const acceptor = tlsAcceptor({ tls, group: 'test', logger, formatRefusal });
     const server = createServer((raw) =>
       acceptor.accept(raw, ({ identity, socket }) => {
-        socket.on('data', (bytes) => socket.write(`${identity?.name} ${bytes}`));
+        socket.on('data', (bytes) => socket.write(`${identity?.name} ${bytes.toString()}`));
       }),
     );
     await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -52,7 +52,7 @@ class ScryptThread {
 
   #stop(error: unknown): void {
     this.isUsable = false;
-    for (const { reject } of this.#waiters.splice(0)) reject(error);
+    for (const waiter of this.#waiters.splice(0)) waiter.reject(error);
     void this.#worker.terminate();
   }
 }

@@ -28,7 +28,10 @@ export interface TransferAttemptContext {
   /** False while the member may still be bound by a lease that it granted before a restart. */
   canCampaign(id: ReplicaId, nowMs: number): boolean;
   /** Sorts followers by how well they would lead, best first. */
-  rank(followers: readonly FollowerProgress[], nowMs: number): readonly FollowerProgress[];
+  readonly rank: (
+    followers: readonly FollowerProgress[],
+    nowMs: number,
+  ) => readonly FollowerProgress[];
 }
 
 export class TransferAttempt {
