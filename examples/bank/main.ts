@@ -1,14 +1,19 @@
-/** Runs the bank as three processes, kills all of them, and restores them from a snapshot. */
+/**
+ * Runs the bank as three processes, kills all of them, and restores them from a snapshot. The
+ * optional argument is a directory of certificates.
+ */
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { restoreBackup } from '@rsl/snapshot/offline';
 import getPort from 'get-port';
 
+const [certs] = process.argv.slice(2);
+const flags = certs === undefined ? [] : ['--certs', resolve(certs)];
 const cwd = await mkdtemp(join(tmpdir(), 'rsl-bank-'));
 const freeAddress = async (): Promise<string> => `127.0.0.1:${await getPort()}`;
 const addresses = [await freeAddress(), await freeAddress(), await freeAddress()];
@@ -19,8 +24,8 @@ process.on('exit', () => {
 
 /** Starts a program, and resolves with the first line that it prints. */
 async function start(program: string, args: readonly string[]): Promise<string> {
-  const path = join(import.meta.dirname, program);
-  const child = spawn(process.execPath, [path, ...args], { cwd, stdio: ['ignore', 'pipe', 2] });
+  const argv = [join(import.meta.dirname, program), ...flags, ...args];
+  const child = spawn(process.execPath, argv, { cwd, stdio: ['ignore', 'pipe', 2] });
   running.add(child.on('exit', () => running.delete(child)));
   assert.ok(child.stdout);
   for await (const line of createInterface(child.stdout)) return line;
@@ -65,10 +70,12 @@ await checkServers([1, 2, 3], 15, 2);
 assert.equal(await runClient(), 'alice has 3');
 console.log('the state is intact after a restore from a snapshot, without any log');
 
-// The new server has no data, and the logs begin after the restore, so it must copy a snapshot.
+// Given a fourth address, server 1 adds that server and then moves the leadership. The new server
+// has no data, and the logs begin after the restore, so it must copy a snapshot.
+await stopAll('SIGTERM');
 addresses.push(await freeAddress());
-await checkServers([4], 5, 3);
-console.log('a fourth server has joined');
+await Promise.all([checkServers([1, 2, 3], 20, 3), checkServers([4], 5, 3)]);
+console.log('a fourth server has joined, and the leadership has moved');
 
 await stopAll('SIGTERM');
 await rm(cwd, { recursive: true });

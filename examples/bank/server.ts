@@ -1,9 +1,15 @@
-/** The same program on every machine: `node server.js ID ADDRESS_1 ADDRESS_2 ADDRESS_3`. */
+/** The same program on every machine: `node server.js [--certs DIRECTORY] ID ADDRESS...`. */
 import { once } from 'node:events';
+import { parseArgs } from 'node:util';
 import { startNode } from '@rsl/node';
 import { bank } from './bank.ts';
+import { readTls } from './tls.ts';
 
-const [id = '', first = '', second = '', third = '', fourth] = process.argv.slice(2);
+const { values, positionals } = parseArgs({
+  options: { certs: { type: 'string' } },
+  allowPositionals: true,
+});
+const [id = '', first = '', second = '', third = '', fourth] = positionals;
 const terminated = once(process, 'SIGTERM');
 
 await using node = await startNode({
@@ -11,11 +17,16 @@ await using node = await startNode({
   id: Number(id),
   members: { 1: first, 2: second, 3: third, ...(fourth && { 4: fourth }) },
   dataDir: `data/${id}`,
+  tls: readTls(values.certs, `member-${id}`),
 });
 node.once('leading', ({ signal }) => runCronJobs(signal));
 
-// Adding a member that the group already has does nothing, so every server may make this call.
-if (fourth) await node.members.add({ 4: fourth });
+// Only a member can add a server. Adding one that the group already has does nothing.
+if (fourth && node.id === 1) {
+  await node.members.add({ 4: fourth });
+  // Whichever member leads hands over to another one, without failing any command.
+  await node.transferLeadership();
+}
 
 // Each server deposits into its own account at every start.
 const account = `server-${id}`;

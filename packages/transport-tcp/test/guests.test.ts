@@ -25,7 +25,7 @@ import {
 
 afterEach(closeAll);
 
-/** Opens replica 1, which lists nobody. Its time stands still until the test advances `clock`. */
+/** Opens replica 1, which lists nobody. Its time is frozen until the test advances `clock`. */
 async function openHost(options: TestPeerOptions = {}) {
   const clock = new ManualClock();
   const host = await openTestPeer(1, { clock, ...options });

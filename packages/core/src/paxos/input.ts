@@ -55,7 +55,7 @@ export type Input =
   | { readonly kind: 'policy'; readonly policy: ElectionPolicy }
   /** Lists the members whose wall clocks disagree with a quorum. Others are preferred as leader. */
   | { readonly kind: 'clock-skew'; readonly skewed: readonly ReplicaId[] }
-  /** Peers confirmed that this replica's log was not restored from an old copy, so it may vote. */
+  /** Peers confirmed that this replica's log was not rolled back, so it may vote. */
   | { readonly kind: 'admitted' }
   /** Ticks have resumed. They were stopped while the group was idle. */
   | { readonly kind: 'woken' }

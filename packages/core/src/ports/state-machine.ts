@@ -24,7 +24,7 @@ export interface SlotContext {
 export interface Batch extends SlotContext {
   /** The number of commands; 0 if the batch only advances time. */
   readonly count: number;
-  /** Command `i` is `bytes.subarray(start(i), end(i))`. You may keep but not modify the bytes. */
+  /** Command `i` is `bytes.subarray(start(i), end(i))`. The bytes may be kept but not changed. */
   readonly bytes: Uint8Array;
   /** Returns the offset of command `i` in `bytes`. */
   start(i: number): number;

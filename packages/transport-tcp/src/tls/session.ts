@@ -52,7 +52,7 @@ export class TlsSession implements SocketSecurity {
     return this.handshake.ownFingerprint !== chain[0]?.fingerprint256;
   }
 
-  /** The check that applies whoever the other end claims to be. */
+  /** The check that applies regardless of the identity that the other end claims. */
   checkAnyone(): TlsProblem | undefined {
     if (this.isEncrypted || this.#owner.settings.mode !== 'tls-only') return this.problem;
     return { reason: 'tls-required', detail: 'it uses plaintext, but the mode is tls-only' };
