@@ -13,7 +13,7 @@ const testsIn = (text: string): { title: string; file: string }[] =>
     file: join('docs/reference', link),
   }));
 
-/** The first argument of each call of `test` or `test.each(…)`. Skipped tests do not count. */
+/** The first argument of each `test`, `test.each(…)` or `test.for(…)`, unless it is skipped. */
 const titlesIn = (file: string): string[] =>
   source.nodes(source.parse(file)).flatMap((node) => {
     if (!ts.isCallExpression(node)) return [];
@@ -21,7 +21,7 @@ const titlesIn = (file: string): string[] =>
       ? node.expression.expression
       : node.expression;
     const name =
-      ts.isPropertyAccessExpression(callee) && callee.name.text === 'each'
+      ts.isPropertyAccessExpression(callee) && ['each', 'for'].includes(callee.name.text)
         ? callee.expression
         : callee;
     const [title] = node.arguments;

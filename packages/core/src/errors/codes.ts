@@ -26,8 +26,8 @@ export const errorCodes = {
   RSL_CLIENT_REFUSED: {
     class: 'ClientRefusedError',
     outcome: 'not-executed',
-    meaning: "Each of a client's addresses belongs to another group or speaks another protocol.",
-    action: 'The message says what each address answered. Correct `group` or `addresses`.',
+    meaning: "Each of a client's addresses has another group or protocol, or failed a TLS check.",
+    action: 'The message says what each address answered. Correct `group`, `addresses` or `tls`.',
   },
   RSL_AUTH_FAILED: {
     class: 'AuthenticationError',

@@ -38,7 +38,7 @@ export class UnreachableError extends RslError {
   }
 }
 
-/** Each of a client's addresses belongs to another group or speaks another protocol. */
+/** Each of a client's addresses has another group or protocol, or failed a TLS check. */
 export class ClientRefusedError extends RslError {
   override readonly name = 'ClientRefusedError';
   constructor(message: string, options?: ErrorOptions) {
