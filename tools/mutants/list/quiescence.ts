@@ -30,6 +30,12 @@ const quiescence: readonly Mutant[] = inFile(
       replace: 'return false;',
     },
     {
+      name: 'leaves the leader waiting when it declines to quiesce',
+      rule: 'L1',
+      find: "this.#context.send(ballot.proposer, { kind: 'wake', ballot });",
+      replace: 'void ballot;',
+    },
+    {
       name: 'quiesces while lagging behind the leader',
       rule: 'L6',
       find: 'if (executedThrough !== decidedThrough || !this.#canQuiesce(protocol)) return;',

@@ -127,13 +127,13 @@ test('an idle leader asks all members and quiesces once all have acknowledged', 
   expect(cluster.tick(1)).toEqual([]);
 });
 
-test('neither asks nor acknowledges when quiescence is disabled', () => {
+test('does not ask, and declines, when quiescence is disabled', () => {
   const cluster = new Cluster(3, 0);
   cluster.tick(1e9);
   expect(cluster.pending).toEqual([]);
   cluster.send(1, 2, { kind: 'quiesce', ballot: leaderBallot, round: 1, decidedThrough: 7 });
   cluster.tick(1);
-  expect([cluster.pending, cluster.quiescent]).toEqual([[], []]);
+  expect([cluster.pending, cluster.quiescent]).toEqual([['2>1 wake'], []]);
 });
 
 test('flushes store versions before quiescing', () => {
@@ -158,6 +158,8 @@ test('waits a full idle period before retrying a failed round', () => {
   cluster.tick(1_000);
   cluster.deliver();
   cluster.tick(100);
+  expect(cluster.pending).toEqual(['3>1 wake']);
+  cluster.deliver();
   cluster.heartbeat();
   cluster.busyProtocols.clear();
   cluster.tick(999);
@@ -218,6 +220,7 @@ test('a follower that was recently active does not acknowledge', () => {
   cluster.tick(400);
   cluster.deliver();
   expect(cluster.quiescent).toEqual([3]);
+  expect(cluster.tick(1)).toContain(1);
 });
 
 test('a follower acknowledges only its connected leader, and only at the same slot', () => {

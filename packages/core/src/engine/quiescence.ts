@@ -155,7 +155,7 @@ export class Quiescence {
     unacked.delete(this.#context.self.id);
     this.#attemptCount += 1;
     const round = this.#attemptCount;
-    // Time out well before followers would start an election for lack of heartbeats.
+    // Time out well before a follower that missed the request would start an election.
     this.#attempt = { ballot, round, untilMs: nowMs + electionTimeoutMsMin / 3, unacked };
     // An idle leader has dispatched every decided slot to the state machine.
     const request = { ballot, round, decidedThrough: dispatchedThrough };
@@ -173,18 +173,24 @@ export class Quiescence {
   #onRequest(from: PeerIdentity, request: QuiesceRequest): void {
     const nowMs = this.#context.clock.nowMs();
     const { electionTimeoutMsMin, quiesceAfterMs } = this.#timings;
-    if (!this.#isEnabled() || request.ballot.proposer !== from.id) return;
-    // Ignore the request if this replica was active recently.
-    if (!this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2) return;
+    if (request.ballot.proposer !== from.id) return;
+    const wasActive = !this.#isQuiescent && nowMs - this.#lastActiveMs < quiesceAfterMs / 2;
+    if (!this.#isEnabled() || wasActive) return this.#decline(request);
     this.#pendingRequest = { request, untilMs: nowMs + electionTimeoutMsMin / 3 };
+  }
+
+  /**
+   * Makes the leader resume its heartbeats. The attempt's own time limit follows from the leader's
+   * election timeout, which may be much longer than this replica's.
+   */
+  #decline({ ballot }: QuiesceRequest): void {
+    this.#pendingRequest = undefined;
+    this.#context.send(ballot.proposer, { kind: 'wake', ballot });
   }
 
   /** Retried on each turn until the request expires, because log writes may still be pending. */
   #tryAck({ request, untilMs }: PendingRequest, protocol: Protocol, nowMs: number): void {
-    if (nowMs >= untilMs) {
-      this.#pendingRequest = undefined;
-      return;
-    }
+    if (nowMs >= untilMs) return this.#decline(request);
     const { executedThrough, leader } = protocol.view;
     const { ballot, round, decidedThrough } = request;
     if (leader === undefined || !sameBallot(leader.ballot, ballot)) return;
