@@ -80,6 +80,19 @@ describe.each(['inline', 'thread'])('with isolation %s', (isolation) => {
     expect(g.layer(1).list).toEqual([meta]);
   });
 
+  test('saveNow needs no further slot after a restart without a snapshot', async () => {
+    const g = await start({});
+    await g.proposeCommands(3);
+    await g.until('an idle second', elapsed(1_000));
+    const { id } = await g.follower();
+    await g.stop(id);
+    await g.start(id);
+    const saving = g.layer(id).saveNow();
+    await g.until('the snapshot', () => slotsOf(id).length > 0);
+    const peer = await g.layer((await g.leader()).id).saveNow();
+    expect((await saving).meta).toEqual(peer.meta);
+  });
+
   test('fetchNow stores a newer snapshot of a peer, and reports if there is none', async () => {
     const g = await start({});
     await g.proposeCommands(3);

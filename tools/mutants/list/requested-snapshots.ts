@@ -21,8 +21,8 @@ export const requestedSnapshotMutants: readonly Mutant[] = inFile(
       name: 'gives a requested snapshot the membership of an earlier configuration',
       rule: 'R8',
       file: 'packages/snapshot/src/service/requested-saves.ts',
-      find: 'save.stopSlot < firstSlot && firstSlot <= save.slot',
-      replace: 'firstSlot <= save.slot',
+      find: 'stopSlot < firstSlot && firstSlot <= slot',
+      replace: 'firstSlot <= slot',
     },
     {
       name: 'writes an initial state under an earlier slot',

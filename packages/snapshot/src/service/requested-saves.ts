@@ -38,11 +38,10 @@ export class RequestedSaves {
     return oldest.slot;
   }
 
-  /** Offers a membership to the states that lack one. It applies if no stop lies in between. */
+  /** Offers a membership to the states that lack one. */
   onMembership(membership: Membership): void {
-    const { firstSlot } = membership;
     for (const save of this.#waiting) {
-      if (save.stopSlot < firstSlot && firstSlot <= save.slot) save.membership ??= membership;
+      if (appliesAfter(membership, save)) save.membership ??= membership;
     }
   }
 
@@ -60,6 +59,14 @@ export class RequestedSaves {
   async clear(): Promise<void> {
     await Promise.all(this.#waiting.splice(0).map(release));
   }
+}
+
+/** True if the configuration began at or before `slot`, and no stop has ended it since. */
+export function appliesAfter(
+  { firstSlot }: Membership,
+  { slot, stopSlot }: Pick<RequestedSave, 'slot' | 'stopSlot'>,
+): boolean {
+  return stopSlot < firstSlot && firstSlot <= slot;
 }
 
 /** An error in a state that is never saved has no consequence. */

@@ -14,7 +14,7 @@ import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
 import type { ProgressReporter } from './progress.ts';
-import { type Image, release, RequestedSaves } from './requested-saves.ts';
+import { appliesAfter, type Image, release, RequestedSaves } from './requested-saves.ts';
 import type { SavePolicy } from './save-policy.ts';
 import { saveAbortedError, saveImage } from './save-image.ts';
 
@@ -124,8 +124,7 @@ export class SnapshotSaver {
   }
 
   saveIfDue(): void {
-    const { appliedMembership, state } = this.#context;
-    const { membership } = appliedMembership;
+    const { state } = this.#context;
     if (this.#runningSave !== undefined || this.#isSuspended || this.#isClosed) return;
     const requested = this.#requested.take();
     if (requested !== undefined) {
@@ -134,6 +133,7 @@ export class SnapshotSaver {
       this.#waiters = this.#waiters.filter(({ slot }) => slot > requested.slot);
       return this.#start(this.#runSave(requested, waiters));
     }
+    const membership = this.#currentMembership;
     if (membership === undefined || !state.canSave || state.executedThrough === 0) return;
     if (this.#waiters.length === 0 && !this.#isDue) return;
     const waiters = this.#waiters.splice(0);
@@ -177,6 +177,18 @@ export class SnapshotSaver {
     this.#isClosed = true;
     await this.suspend();
     for (const { reject } of this.#waiters.splice(0)) reject(closedError());
+  }
+
+  /**
+   * After a replay, the engine reports the membership only with the next slot, which an idle group
+   * never decides. Callers of `saveNow` therefore get the log's, if it applies to the current slot.
+   */
+  get #currentMembership(): Membership | undefined {
+    const { appliedMembership, logMembership, state } = this.#context;
+    const { membership, stopSlot } = appliedMembership;
+    if (membership !== undefined || this.#waiters.length === 0) return membership;
+    const position = { slot: state.executedThrough, stopSlot };
+    return logMembership && appliesAfter(logMembership, position) ? logMembership : undefined;
   }
 
   get #isDue(): boolean {
