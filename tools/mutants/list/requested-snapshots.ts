@@ -22,7 +22,7 @@ export const requestedSnapshotMutants: readonly Mutant[] = inFile(
       rule: 'R8',
       file: 'packages/snapshot/src/service/requested-saves.ts',
       find: 'stopSlot < firstSlot && firstSlot <= slot',
-      replace: 'firstSlot <= slot',
+      replace: 'stopSlot >= 0 && firstSlot <= slot',
     },
     {
       name: 'writes an initial state under an earlier slot',

@@ -93,6 +93,13 @@ export const transferMutants: readonly Mutant[] = [
       replace: 'if (segments.some(isShared)) return segments;',
     },
     {
+      name: 'puts a change of the settings into the slot of an exclusive command',
+      rule: 'P9',
+      find: 'if (!segments.every(isShared)) this.#deferred.unshift(segments.splice(0));',
+      replace: '',
+      killers: ['packages/core/test/members/versions.test.ts'],
+    },
+    {
       name: 'proposes the deferred commands of an ended ballot',
       rule: 'P9',
       find: '      this.#deferred = [];\n',

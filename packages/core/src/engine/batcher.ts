@@ -163,19 +163,18 @@ export class Batcher {
     const timestampMs = group.timestampMs();
     if (timestampMs === undefined || this.#isAwaitingMembers()) return false;
     const segments = this.#dropOversized(this.#nextSegments(ballot));
-    const placement = segments[0] === undefined ? 'shared' : placementOf(segments[0]);
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
     // A change that is derived from outdated settings could raise the limit of an absent member.
     if (isFirst) this.#settingsSlot = group.hasUnknownMembers ? view.proposedThrough : 0;
-    if (placement === 'shared') this.#addSettingsChange(view, segments);
+    this.#addSettingsChange(view, segments);
     if (segments.length === 0 && !isFirst && !this.#isTimerDue(view, timestampMs)) return false;
     this.#lastBallot = ballot;
     const leaderTimeMs = isFirst ? 0 : Math.floor(this.#leaderTimeMs);
     this.#leaderTimeMs = isFirst ? 0 : this.#leaderTimeMs - leaderTimeMs;
     const value = sealBatch(timestampMs, ballot, segments, leaderTimeMs, group.isTimeDisputed);
-    propose(value, placement === 'last');
+    propose(value, segments[0] !== undefined && placementOf(segments[0]) === 'last');
     return true;
   }
 
@@ -204,6 +203,8 @@ export class Batcher {
     const settings = group.targetSettings(execution.settings);
     if (settings === execution.settings || execution.executedThrough < this.#settingsSlot) return;
     if (segments.length >= segmentsMax) return;
+    // An exclusive command may need the new settings, so it waits for the next slot.
+    if (!segments.every(isShared)) this.#deferred.unshift(segments.splice(0));
     this.#settingsSlot = view.proposedThrough + 1;
     // No replica has ID 0, so no caller waits for the result.
     const header = { origin: 0, runId: 0, firstSequence: 0, isControl: true };

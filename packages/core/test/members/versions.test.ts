@@ -89,6 +89,14 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
     expect(await group.proposeOnAll(2)).toEqual([2, 2, 2]);
   });
 
+  test('a new group runs its first command at its version, even an exclusive one', async () => {
+    const group = await new MixedGroup(isolation).bootstrap([v2]);
+    const result = group.replica(1).propose(commandOf(2), { exclusive: true });
+    expect(await outcomeOf(result)).toBe(2);
+    // Slot 1 changed the settings.
+    expect(group.machine(1).slots.at(-1)?.slot).toBe(2);
+  });
+
   test('a new group starts without a member that fails right after the bootstrap', async () => {
     const group = await new MixedGroup(isolation).bootstrap([v1, v1, v1]);
     await group.untilAll('admitted', ({ state }) => state !== 'waiting');
