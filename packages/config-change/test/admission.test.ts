@@ -154,3 +154,38 @@ test('a member that missed changes finds the group through a removed member', as
   await group.waitForConvergence([3, 4]);
   await until('2 retires', () => statusOf(2).reason?.code === 'RSL_RETIRED');
 });
+
+test('a member that missed the end of a change learns it from the joiners', async () => {
+  group = await new Group().bootstrap(three);
+  const leader = await group.leader(three);
+  const [other, lagging] = three.filter((id) => id !== leader) as [number, number];
+  await Promise.all([4, 5].map((id) => group.start(id, three)));
+  // The configuration exceeds the transport's limit for guests.
+  const edit = { add: [4, 5].map(memberAt), cookie: 'x'.repeat(8_192) };
+  const adding = group.layer(leader).change(edit, { timeoutMs: 3_000 });
+  group.replica(lagging).once('peer', () => {
+    group.shouldDeliver = (from, to) => from !== lagging && to !== lagging;
+  });
+  await adding;
+  await Promise.all([group.stop(leader), group.stop(other)]);
+  await pass(15_000);
+  expect(statusOf(lagging).configuration).toBe(1);
+  group.shouldDeliver = () => true;
+  await group.proposeCommands(await group.leader([lagging, 4, 5]), 1);
+});
+
+test('a quiescent group with a large configuration serves wiped and removed members', async () => {
+  group = await new Group({ timings: { quiesceAfterMs: 500 } }).bootstrap([1, 2, 3, 4]);
+  await group.stop(4);
+  await group.layer(1).change({ remove: [4], cookie: 'x'.repeat(8_192) }, { timeoutMs });
+  await group.proposeCommands(1, 3);
+  await until('the group quiesces', () => statusOf(1).isQuiescent);
+  await group.start(4, three);
+  await until('4 retires', () => statusOf(4).reason?.code === 'RSL_RETIRED');
+  await group.stop(3);
+  group.disks.delete(3);
+  await until('the group quiesces', () => statusOf(1).isQuiescent);
+  await group.start(3);
+  await group.waitForConvergence([1, 3]);
+  await group.layer(1).change({ renew: [3] }, { timeoutMs });
+});

@@ -35,3 +35,22 @@ test('seeds are trusted only while cut off, and not if the group has listed them
   expect(classesOf(5)).toEqual(['seed']);
   expect(classesOf(4)).toEqual(['former']);
 });
+
+test('a removed member is no seed after a restart, whichever store it claims', () => {
+  const { classesOf, tracker } = createTracker();
+  tracker.isCutOff = true;
+  expect(classesOf(4)).toEqual(['former']);
+  expect(classesOf(4, storeOf(9))).toEqual(['guest']);
+});
+
+test('a joiner is a seed only while cut off, and only if its change may have succeeded', () => {
+  const { classesOf, tracker } = createTracker();
+  tracker.setExtraPeers([{ id: 6, addresses: {}, class: 'joiner', store: undefined }]);
+  tracker.supersedeSeeds();
+  expect(classesOf(6)).toEqual(['joiner']);
+  tracker.setExtraPeers([]);
+  tracker.isCutOff = true;
+  expect(classesOf(6)).toEqual(['seed']);
+  tracker.supersedeSeeds();
+  expect(classesOf(6)).toEqual(['guest']);
+});

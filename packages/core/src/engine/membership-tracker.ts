@@ -22,10 +22,15 @@ export class MembershipTracker {
   #extraPeers: readonly ExtraPeer[] = [];
   #seeds: readonly PeerAddress[] = [];
   /**
-   * The IDs that the group has listed while this replica was in contact with it. They no longer
-   * count as seeds, because an operator's list usually still names members that were removed.
+   * The IDs that the group has removed, or has listed while this replica was in contact with it.
+   * They no longer count as seeds, because an operator's list usually still names removed members.
    */
   readonly #supersededSeeds = new Set<ReplicaId>();
+  /**
+   * The joiners of a change whose outcome this replica has not seen. They count as seeds, because
+   * the change may have succeeded, and they may be the only surviving replicas that know so.
+   */
+  #possibleMembers: readonly PeerAddress[] = [];
   /** Whether this replica lacks slots from before its configuration. */
   lacksEarlierSlots = false;
   /** Whether this replica has been out of contact with its group for so long that it asks seeds. */
@@ -47,7 +52,9 @@ export class MembershipTracker {
   /** The seeds that are trusted now. */
   get seeds(): readonly PeerAddress[] {
     if (this.#membership.number === 0) return this.#seeds;
-    return this.isCutOff ? this.#seeds.filter(({ id }) => !this.#supersededSeeds.has(id)) : [];
+    if (!this.isCutOff) return [];
+    const listed = this.#seeds.filter(({ id }) => !this.#supersededSeeds.has(id));
+    return [...listed, ...this.#possibleMembers];
   }
 
   /** A replica with neither a group nor seeds can only wait for a group to contact it. */
@@ -58,10 +65,15 @@ export class MembershipTracker {
   setMembership(membership: Membership): void {
     this.#membership = membership;
     if (membership.number >= this.latestNumber) this.#later = undefined;
+    this.#possibleMembers = [];
+    const { members, previous } = membership;
+    const removed = previous.filter(({ id }) => !members.some((member) => member.id === id));
+    for (const { id } of removed) this.#supersededSeeds.add(id);
   }
 
   setExtraPeers(peers: readonly ExtraPeer[]): void {
     this.#extraPeers = peers;
+    if (this.#joiners.length > 0) this.#possibleMembers = this.#joiners;
   }
 
   setSeeds(peers: readonly PeerAddress[]): void {
@@ -70,9 +82,8 @@ export class MembershipTracker {
 
   /** Called while this replica is in contact with the group of its configuration. */
   supersedeSeeds(): void {
-    const { members, previous } = this.#membership;
-    for (const { id } of members) this.#supersededSeeds.add(id);
-    for (const { id } of previous) this.#supersededSeeds.add(id);
+    for (const { id } of this.#membership.members) this.#supersededSeeds.add(id);
+    this.#possibleMembers = this.#joiners;
   }
 
   /** Records a configuration that a trusted peer has reported. */
@@ -110,6 +121,10 @@ export class MembershipTracker {
     const peers = new Map(lists.flat().map(({ id, addresses }) => [id, { id, addresses }]));
     peers.delete(this.#self);
     return [...peers.values()];
+  }
+
+  get #joiners(): readonly ExtraPeer[] {
+    return this.#extraPeers.filter((peer) => peer.class === 'joiner' && peer.id !== this.#self);
   }
 
   get #predecessors(): readonly Member[] {

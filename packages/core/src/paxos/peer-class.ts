@@ -12,7 +12,8 @@ import type { PeerAddress, StoreId } from './membership.ts';
  * - `joiner`: a pending membership change adds it.
  * - `leaving`: it was removed, and is still handing over or completing its clients' commands.
  * - `former`: the latest membership change removed it.
- * - `seed`: the operator listed its ID, and this replica has no group or cannot reach its group.
+ * - `seed`: this replica has no group or cannot reach its group, and the operator named the peer's
+ *   ID, either in a list or in a change whose outcome this replica has missed.
  */
 export type PeerClass =
   | 'member'
