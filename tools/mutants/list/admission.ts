@@ -51,14 +51,38 @@ export const admissionMutants: readonly Mutant[] = [
       {
         name: 'trusts a removed member that the operator still lists',
         rule,
-        find: 'for (const { id } of previous) this.#supersededSeeds.add(id);',
-        replace: 'void previous;',
+        find: 'for (const { id } of removed) this.#supersededSeeds.add(id);',
+        replace: 'void removed;',
+      },
+      {
+        name: 'forgets the joiners of a change whose outcome it missed',
+        rule: 'R5',
+        find: 'return [...listed, ...this.#possibleMembers];',
+        replace: 'return [...listed, ...this.#possibleMembers.slice(0, 0)];',
+      },
+      {
+        name: 'trusts the joiners of a failed change',
+        rule,
+        find: 'add(id);\n    this.#possibleMembers = this.#joiners;',
+        replace: 'add(id);',
       },
       {
         name: 'joins a group that the operator did not list',
         rule,
         find: 'this.#membership.number === 0 && this.#seeds.length === 0;',
         replace: 'this.#membership.number === 0;',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/core/src/engine/rollback-detector.ts',
+    ['packages/core/src/engine/rollback-detector.test.ts'],
+    [
+      {
+        name: 'lets invented stores evict the version of a member',
+        rule: 'S2',
+        find: 'stores.find((store) => !members.some((member) => member.store === store))',
+        replace: 'stores.find((store) => !members.some((member) => member.store === `-${store}`))',
       },
     ],
   ),

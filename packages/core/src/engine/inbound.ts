@@ -5,7 +5,7 @@ import { readMessage } from '../codec/message-codec.ts';
 import type { Input } from '../paxos/input.ts';
 import type { GroupId, Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
-import type { PeerClass } from '../paxos/peer-class.ts';
+import { type PeerClass, readerClasses } from '../paxos/peer-class.ts';
 import type { LayerCodec } from '../ports/layer.ts';
 import type { PeerIdentity } from '../ports/transport.ts';
 import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
@@ -50,6 +50,8 @@ export function routeFrame(from: PeerIdentity, frame: Frame, context: RoutingCon
   if (classes.has('guest')) return denied;
   if (frame.channel === channels.bootstrap) return routeEngineMessage(frame, classes);
   if (membership.number === 0) return { to: 'none', reason: 'framesDroppedBeforeBootstrap' };
+  // The alarm about another group ends when its peer disconnects, which only readers report.
+  if (frame.group !== envelope.group && !isAllowed(readerClasses, classes)) return denied;
   if (frame.group !== envelope.group)
     return { to: 'none', reason: 'framesDroppedWrongGroup', otherGroup: frame.group };
   if (frame.channel === channels.paxos) {

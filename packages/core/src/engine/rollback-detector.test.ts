@@ -375,3 +375,21 @@ test('flush reports and persists significant changes immediately', () => {
   cluster.detectors.get(2)?.flush(cluster.nowMs);
   expect(cluster.written.size).toBe(0);
 });
+
+test('a peer that invents stores cannot make a replica forget the version of a member', () => {
+  const cluster = startCluster();
+  const backup = { ...(cluster.stores.get(3) as Store) };
+  cluster.grow(3, 10);
+  cluster.tick(intervalMs);
+  cluster.stop(2);
+  cluster.stop(3);
+  const version = { count: 1, nonce: 1, position: 1 };
+  const message = { kind: 'store-version', wantsReply: false, atStartup: version } as const;
+  for (let store = 100; store < 400; store += 1)
+    cluster.detectors
+      .get(1)
+      ?.onStoreVersion({ id: 4, store: storeOf(store) }, { ...message, ...version });
+  cluster.stores.set(3, backup);
+  cluster.start(3);
+  expect(cluster.rollbacks.map(([id]) => id)).toEqual([3]);
+});

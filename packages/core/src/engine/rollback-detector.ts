@@ -36,7 +36,7 @@ type RollbackDetectorContext = Pick<
   | 'versionAtStart'
 >;
 
-/** The most stores to track. The store whose last report is oldest is evicted first. */
+/** The most stores to track. The non-member whose last report is oldest is evicted first. */
 const storesMax = 256;
 /** Peers' versions are persisted once their positions have grown this much and 10 s have passed. */
 const growthMin = 128;
@@ -209,11 +209,16 @@ export class RollbackDetector {
     this.#positionGrowth += isSameStart ? position - previous.position : growthMin;
     this.#versions.delete(version.store);
     this.#versions.set(version.store, { ...version, position });
-    for (const store of this.#versions.keys()) {
-      if (this.#versions.size <= storesMax) break;
-      this.#versions.delete(store);
-    }
+    while (this.#versions.size > storesMax) this.#evictStore();
     ensures(() => this.#versions.size <= storesMax, 'rollback-1 the tracked stores are bounded');
+  }
+
+  /** Members go last, or a peer could hide a member's rollback by inventing many stores. */
+  #evictStore(): void {
+    const members = this.#membership?.members ?? [];
+    const stores = [...this.#versions.keys()];
+    const nonMember = stores.find((store) => !members.some((member) => member.store === store));
+    this.#versions.delete(nonMember ?? (stores[0] as StoreId));
   }
 
   #shouldPersist(nowMs: number): boolean {

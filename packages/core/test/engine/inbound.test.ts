@@ -6,9 +6,9 @@ import { messageKinds, writeMessage } from '../../src/codec/message-codec.ts';
 import { routeFrame } from '../../src/engine/inbound.ts';
 import { MembershipTracker } from '../../src/engine/membership-tracker.ts';
 import type { Message } from '../../src/paxos/messages.ts';
-import { ballot, group, heartbeat, phase1a, phase2a, storeOf } from '../paxos/fixture.ts';
+import { ballot, group, heartbeat, member, phase1a, phase2a, storeOf } from '../paxos/fixture.ts';
 
-const membership = group(3, { group: 'aaaaaaaaaaaaaaaa' });
+const membership = group(3, { group: 'aaaaaaaaaaaaaaaa', previous: [member(4)] });
 const envelope: Envelope = {
   group: membership.group,
   configuration: membership.number,
@@ -50,6 +50,12 @@ describe('routeFrame', () => {
   test('drops frames from another group, including learn requests (S10)', () => {
     expect(route(paxosMessage, { group: 'bbbbbbbbbbbbbbbb' })).toBe('framesDroppedWrongGroup');
     expect(route(learnRequest, { group: 'bbbbbbbbbbbbbbbb' })).toBe('framesDroppedWrongGroup');
+  });
+
+  test('a removed member cannot raise the alarm about another group', () => {
+    const otherGroup = { group: 'bbbbbbbbbbbbbbbb' };
+    expect(route(learnRequest, {}, member(4))).toBe('protocol');
+    expect(route(learnRequest, otherGroup, member(4))).toBe('framesDroppedNonMember');
   });
 
   test('accepts learn requests from any store of a member, in any configuration (R1)', () => {

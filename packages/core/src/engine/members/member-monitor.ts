@@ -379,7 +379,7 @@ export class MemberMonitor implements GroupView {
     poll.unansweredSinceMs = undefined;
     this.#statuses.set(from, { reply, isCurrent: true });
     if (this.#isMember(from)) this.#compatibility.update(this.#membership);
-    // A peer that has only the ID of a member has no say on the time, the settings or the state.
+    // A peer that has only the ID of a member says what it supports, and nothing else.
     if (!this.#context.isMember(from)) return this.readGate.release();
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
     const problem = this.#compatibility.findProblem(from, reply, this.#membership);
