@@ -417,3 +417,12 @@ describe('sessions', () => {
     expect(owners).toEqual([undefined, 'ann', undefined, 'bob']);
   });
 });
+
+test("a client survives a server's frame limit that is too small for its hello", async () => {
+  const { connect, network } = await startGroup();
+  const connector = network.connector(clock, { frameBytesMax: 1, sendQueueBytesMax: 1_000 });
+  const status = connect('ann', { connector }).client.status({ timeoutMs: 100 });
+  const failure = status.catch((error: Error) => error.message);
+  await wait(200);
+  expect(await failure).toContain('frameBytesMax is too small for the hello');
+});

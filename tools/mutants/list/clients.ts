@@ -283,8 +283,14 @@ const oversizedResponses = inFile(
     {
       name: 'throws an uncaught error for a response too large for a frame',
       rule: 'bounds',
-      find: "if (!(error instanceof RangeError) || message.kind !== 'response') throw error;",
-      replace: 'if (message.kind !== undefined) throw error;',
+      find: 'if (!(error instanceof RangeError)) throw error;',
+      replace: "if (!(error instanceof RangeError) || message.kind === 'response') throw error;",
+    },
+    {
+      name: "throws an uncaught error if a client's frame limit is too small for a refusal",
+      rule: 'bounds',
+      find: 'this.end();\n        return true;',
+      replace: 'throw error;',
     },
   ],
 );

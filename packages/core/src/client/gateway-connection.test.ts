@@ -13,6 +13,7 @@ import { checkSegment, iterateCommands, encodeSegment } from '../codec/segment.t
 import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors.ts';
 import { silentLogger } from '../ports/logger.ts';
 import { AccessControl } from './access/access-control.ts';
+import { createUsers, type Users } from './access/users.ts';
 import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 import { encodeQueries, readResponse } from './query-batch.ts';
@@ -31,7 +32,7 @@ interface Proposed {
   readonly results: ResultListener;
 }
 
-function createFixture(commandsMax = 100) {
+function createFixture(commandsMax = 100, users?: Users) {
   const proposed: Proposed[] = [];
   const calls: string[] = [];
   const sent: ClientMessage[] = [];
@@ -92,7 +93,7 @@ function createFixture(commandsMax = 100) {
     },
     leaderHint: () => hint,
     commandsMax,
-    access: new AccessControl(undefined, silentLogger, { nowMs: () => 0 }),
+    access: new AccessControl(users, silentLogger, { nowMs: () => 0 }),
     defer: (run) => void deferred.push(run),
     onClosed: () => void (state.closeCount += 1),
   });
@@ -323,6 +324,33 @@ test('shortens or denies an oversized response, whether it is sent at once or qu
   request('x'.repeat(400));
   await turn();
   expect(sent.slice(1).map(answers)).toEqual(['about a', 'leader', 'RSL_QUERY_FAILED', 'denied']);
+});
+
+// The client chooses its frame limit, and nothing would catch an error in these places.
+test('closes a client whose frame limit is too small for the refusal of its password', async () => {
+  const { flow, receive, state, turn } = createFixture(100, createUsers(''));
+  state.frameBytesMax = 1;
+  receive({ kind: 'hello', version: 1, group: 'tested', auth: { username: '?', password: 'x' } });
+  await turn();
+  expect([flow, state.closeCount]).toEqual([['close'], 1]);
+});
+
+type Fixture = ReturnType<typeof createFixture>;
+
+test.each<[string, (fixture: Fixture) => void]>([
+  ['a status', ({ gateway }) => gateway.sendStatus(bytes('{}'))],
+  ['a leader hint', ({ gateway }) => gateway.sendLeaderHint(hint)],
+  ['an error', ({ proposed }) => proposed[0]?.results.error(0, new SessionExpiredError('ended'))],
+  ['a result', ({ proposed }) => proposed[0]?.results.result(0, bytes('1'))],
+])('closes a client whose frame limit is too small for %s', async (_, send) => {
+  const fixture = createFixture();
+  const { flow, handshake, receive, state, turn } = fixture;
+  handshake();
+  receive(commands(1, 'x'));
+  state.frameBytesMax = 1;
+  send(fixture);
+  await turn();
+  expect([flow, state.closeCount]).toEqual([['close'], 1]);
 });
 
 test('sends nothing after the connection has closed', async () => {

@@ -404,13 +404,20 @@ export class GatewayConnection implements ClientConnectionEvents {
     if (this.#backlog.length > 0) this.#updatePending(0);
   }
 
-  /** Returns false if the send queue is full. Shortens or denies an oversized response. */
+  /**
+   * Returns false if the send queue is full. Shortens or denies an oversized response. The client
+   * chooses the frame limit, so if another message does not fit, only its connection ends.
+   */
   #send(message: OutgoingMessage): boolean {
     const { connection } = this.#context;
     try {
       return connection.send(encodeClientMessage(message));
     } catch (error) {
-      if (!(error instanceof RangeError) || message.kind !== 'response') throw error;
+      if (!(error instanceof RangeError)) throw error;
+      if (message.kind !== 'response') {
+        this.end();
+        return true;
+      }
       const reason = `the response is too large: ${error.message}`;
       const tooLarge = new QueryFailedError(reason, { cause: error });
       const bytes = message.isQueryBatch ? shortenResponse(message.bytes, tooLarge) : undefined;
@@ -432,12 +439,12 @@ export class GatewayConnection implements ClientConnectionEvents {
   };
 
   #flush(): void {
-    if (this.#isClosed) return;
     while (this.#backlog.length > 0) {
       const [next] = this.#backlog;
       if (next === undefined || !this.#send(next)) return;
       this.#backlog.shift();
     }
+    if (this.#isClosed) return;
     const { connection } = this.#context;
     this.#results.flush(
       (parts) => connection.send(parts),

@@ -213,7 +213,14 @@ export class ReplicaConnection {
     if (!wasSafe || !canDial(this.#address, this.#options))
       return this.#failLogin(exposedPasswordError(this.#address));
     const hello = { kind: 'hello', group, version: clientProtocolVersion } as const;
-    this.#connection?.send(encodeClientMessage(auth === undefined ? hello : { ...hello, auth }));
+    const frame = encodeClientMessage(auth === undefined ? hello : { ...hello, auth });
+    try {
+      this.#connection?.send(frame);
+    } catch (error) {
+      // The other side chooses the frame limit, so a small one must not end this process.
+      if (!(error instanceof RangeError)) throw error;
+      this.disconnect(`frameBytesMax is too small for the hello: ${error.message}`, { error });
+    }
   }
 
   #onClosed(error: Error | undefined): void {
