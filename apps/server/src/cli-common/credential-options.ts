@@ -44,13 +44,18 @@ export const addPasswordOptions = (command: Command): Command =>
     .option('--password-file <path>', 'file with the password (default: $RSL_PASSWORD)');
 
 /** Reads the files that `flags` name. Throws RSL_INVALID_OPTION. */
-export function withCredentials(address: HostPort, flags: CredentialFlags): ServerAddress {
-  const tls = usesTls(flags) ? readTlsFiles(flags) : undefined;
+export function withCredentials(
+  address: HostPort,
+  flags: CredentialFlags,
+  { dialsTls = true } = {},
+): ServerAddress {
+  const tls = dialsTls && usesTls(flags) ? readTlsFiles(flags) : undefined;
   const credentials = readCredentials(flags);
   if (credentials && !tls && !flags.allowPlaintext && !isLoopback(address.host)) {
-    const reason = `required, or the password would reach ${formatAddress(address)} unencrypted`;
+    const exposure = `the password would reach ${formatAddress(address)} unencrypted`;
     const advice = 'on a fully trusted network, pass --allow-plaintext instead';
-    throw new InvalidOptionError('--tls-ca', `${reason}; ${advice}`);
+    if (dialsTls) throw new InvalidOptionError('--tls-ca', `required, or ${exposure}; ${advice}`);
+    throw new InvalidOptionError('--tls-mode', `must dial TLS, or ${exposure}; ${advice}`);
   }
   return { ...address, ...(tls && { tls }), ...(credentials && { credentials }) };
 }

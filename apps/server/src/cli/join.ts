@@ -8,11 +8,10 @@ import type { JoinSettings } from './start-settings.ts';
 import { startServer } from './start.ts';
 
 export async function joinGroup({ member, ...settings }: JoinSettings): Promise<void> {
-  const server = { ...withCredentials(member, settings), group: settings.group };
   // In this mode, the other members may not accept TLS yet.
-  const { tls: _, ...plaintextServer } = server;
-  const isPlaintext = settings.tlsMode === 'dial-plaintext';
-  const members = await fetchMembers(isPlaintext ? plaintextServer : server, settings);
+  const dialsTls = settings.tlsMode !== 'dial-plaintext';
+  const server = { ...withCredentials(member, settings, { dialsTls }), group: settings.group };
+  const members = await fetchMembers(server, settings);
   await startServer({ ...settings, bootstrap: false, members });
 }
 
