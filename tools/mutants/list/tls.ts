@@ -74,6 +74,12 @@ export const tlsMutants: readonly Mutant[] = [
     [peersTest],
     [
       {
+        name: "accepts a client's certificate that has the subject of a member",
+        rule: 'TLS',
+        find: "isOnlyClient && identity.kind === 'member'",
+        replace: "isOnlyClient && identity.kind === 'client'",
+      },
+      {
         name: "ignores the group in a member's certificate",
         rule: 'TLS',
         find: '(group === undefined || (identity.group ?? group) === group) &&',

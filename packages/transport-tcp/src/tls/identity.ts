@@ -33,12 +33,16 @@ export function findIdentities(
 ): TlsIdentity[] {
   const isSigned = trust === 'signed';
   const subject = isSigned ? parseSubject(certificate.subject ?? '', '\n') : undefined;
-  const listed = [...(rules.member ?? []), ...(rules.client ?? [])].filter(
-    ({ fingerprints, subjects }) =>
-      fingerprints.includes(certificate.fingerprint256) ||
-      (subject !== undefined && subjects.some((wanted) => hasAttributes(subject, wanted))),
-  );
   const named = isSigned ? parseUriIdentities(certificate.subjectAltName ?? '') : [];
+  // A client's name becomes its subject, and a client may well be named after a member's host.
+  const isOnlyClient = named.length > 0 && named.every(({ kind }) => kind === 'client');
+  const listed = [...(rules.member ?? []), ...(rules.client ?? [])].filter(
+    ({ fingerprints, identity, subjects }) =>
+      fingerprints.includes(certificate.fingerprint256) ||
+      (subject !== undefined &&
+        !(isOnlyClient && identity.kind === 'member') &&
+        subjects.some((wanted) => hasAttributes(subject, wanted))),
+  );
   return [
     ...listed.map(({ identity }) => identity),
     ...named.filter(({ kind }) => rules[kind] === undefined),

@@ -180,6 +180,14 @@ describe('identities from', () => {
     await untilLogged(acceptor.logLines, /identifies no member or client/);
   });
 
+  test('subjects do not make a member of a client that is named like one', async () => {
+    const members = { 1: { subject: 'CN=member 1' }, 2: { subject: 'CN=db2' } };
+    const client = { ...(await clientTls({ name: 'db2' })), members };
+    const { acceptor } = await dial({ ...tls1, members }, client);
+    await untilLogged(acceptor.logLines, /identifies client "db2"/);
+    expect(acceptor.peerEvents).toEqual([]);
+  });
+
   test('subjects need a trusted CA, even if a fingerprint is pinned too', async () => {
     const members = { 1: { fingerprint: fingerprintOf(tls1) }, 2: { subject: 'CN=member 2' } };
     const forged = { ...(await memberTls(2, {}, otherAuthority)), members };
