@@ -1,5 +1,5 @@
 /** Resends a client's session, status and watch requests until they are answered or time out. */
-import { AbortedError, OverloadedError, type RslError } from '../errors/errors.ts';
+import { AbortedError, OverloadedError, RslError } from '../errors/errors.ts';
 import type {
   ClientResponse,
   ClientRequest,
@@ -70,8 +70,16 @@ export class PendingRequests {
   pump(nowMs: number, send: (request: ClientRequest) => boolean): void {
     for (const pending of this.#pending.values()) {
       if (pending.isSent) continue;
-      if (!send({ ...pending.request, timeoutMs: remainingMs(pending.deadlineMs, nowMs) })) return;
-      pending.isSent = true;
+      const request = { ...pending.request, timeoutMs: remainingMs(pending.deadlineMs, nowMs) };
+      try {
+        if (!send(request)) return;
+        pending.isSent = true;
+      } catch (cause) {
+        if (!(cause instanceof RangeError)) throw cause;
+        const message = `the request is too large for this connection: ${cause.message}`;
+        const error = new RslError('RSL_COMMAND_TOO_LARGE', 'not-executed', message, { cause });
+        this.#fail(request.number, error);
+      }
     }
   }
 
