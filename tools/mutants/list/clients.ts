@@ -284,7 +284,8 @@ const oversizedResponses = inFile(
       name: 'throws an uncaught error for a response too large for a frame',
       rule: 'bounds',
       find: 'if (!(error instanceof RangeError)) throw error;',
-      replace: "if (!(error instanceof RangeError) || message.kind === 'response') throw error;",
+      replace:
+        "if (!(error instanceof RangeError) || 'isQueryBatch' in Object(message)) throw error;",
     },
     {
       name: "throws an uncaught error if a client's frame limit is too small for a refusal",
