@@ -103,7 +103,7 @@ export const messages: readonly Message[] = [
     round: 2 ** 33 + 1,
     executedThrough: 19,
     isDiskFull: true,
-    standing: { priority: -2, canLead: false, isLogStalled: true },
+    eligibility: { priority: -2, canLead: false, isLogStalled: true },
   },
   { kind: 'decided', ballot, base: 17, decidedThrough: 21 },
   { kind: 'pre-vote', ballot },

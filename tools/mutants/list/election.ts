@@ -62,14 +62,14 @@ const stalls = inFile('packages/core/src/paxos/election/stall-detector.ts', prot
   {
     name: 'steps down because a quorum has full disks',
     rule: 'L6',
-    find: '!isDiskFull && !standing.isLogStalled',
-    replace: '(isDiskFull || !standing.isLogStalled)',
+    find: '!isDiskFull && !eligibility.isLogStalled',
+    replace: '(isDiskFull || !eligibility.isLogStalled)',
   },
   {
     name: 'steps down because a quorum has slow disks',
     rule: 'L6',
-    find: '!isDiskFull && !standing.isLogStalled',
-    replace: '!isDiskFull && standing !== undefined',
+    find: '!isDiskFull && !eligibility.isLogStalled',
+    replace: '!isDiskFull && eligibility !== undefined',
   },
   {
     name: 'gives a large value no more time than a small one',

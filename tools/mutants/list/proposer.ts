@@ -210,8 +210,8 @@ const leadershipTransfer = inFile(
     {
       name: 'transfers leadership to a follower with a full disk',
       rule: 'S5',
-      find: 'standing.canLead && !isDiskFull &&',
-      replace: 'standing.canLead && (isDiskFull || true) &&',
+      find: 'eligibility.canLead && !isDiskFull &&',
+      replace: 'eligibility.canLead && (isDiskFull || true) &&',
     },
     {
       name: 'transfers leadership to a follower whose log is also slow',

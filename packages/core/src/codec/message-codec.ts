@@ -202,17 +202,19 @@ function readHeartbeat(fields: ByteReader): Message {
   return { kind: 'heartbeat', ballot, base, decidedThrough, round, leaseMs, cookie };
 }
 
-const replyFlags = { isDiskFull: 1, hasStanding: 2 };
+const replyFlags = { isDiskFull: 1, hasEligibility: 2 };
 
 function writeHeartbeatReply(reply: HeartbeatReply, fields: ByteWriter): void {
-  const { isDiskFull, standing } = reply;
+  const { isDiskFull, eligibility } = reply;
   fields.u64(reply.round);
   fields.u64(reply.executedThrough);
-  fields.u8((isDiskFull ? replyFlags.isDiskFull : 0) | (standing ? replyFlags.hasStanding : 0));
-  if (standing === undefined) return;
-  fields.i16(standing.priority);
-  fields.u8(standing.canLead ? 1 : 0);
-  fields.u8(standing.isLogStalled ? 1 : 0);
+  fields.u8(
+    (isDiskFull ? replyFlags.isDiskFull : 0) | (eligibility ? replyFlags.hasEligibility : 0),
+  );
+  if (eligibility === undefined) return;
+  fields.i16(eligibility.priority);
+  fields.u8(eligibility.canLead ? 1 : 0);
+  fields.u8(eligibility.isLogStalled ? 1 : 0);
 }
 
 function readHeartbeatReply(fields: ByteReader): HeartbeatReply {
@@ -222,10 +224,10 @@ function readHeartbeatReply(fields: ByteReader): HeartbeatReply {
   const flags = fields.u8();
   const isDiskFull = (flags & replyFlags.isDiskFull) !== 0;
   const reply = { kind: 'heartbeat-reply', ballot, round, executedThrough, isDiskFull } as const;
-  if ((flags & replyFlags.hasStanding) === 0) return reply;
+  if ((flags & replyFlags.hasEligibility) === 0) return reply;
   const priority = fields.i16();
   const canLead = fields.u8() === 1;
-  return { ...reply, standing: { priority, canLead, isLogStalled: fields.u8() === 1 } };
+  return { ...reply, eligibility: { priority, canLead, isLogStalled: fields.u8() === 1 } };
 }
 
 function readTimeoutNow(fields: ByteReader): Message {

@@ -1,6 +1,6 @@
 /** The leader's view of one follower in the current ballot, with go-back-N retransmission. */
 import { ensures, old, requires } from '@rsl/contracts';
-import { defaultStanding } from './election/policy.ts';
+import { defaultEligibility } from './election/policy.ts';
 import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
 
@@ -29,7 +29,7 @@ export class FollowerProgress implements FollowerView {
   sentAtMs: number | undefined;
   executedThrough: Slot = 0;
   isDiskFull = false;
-  standing = defaultStanding;
+  eligibility = defaultEligibility;
   /** Whether the follower has replied in this ballot. Nothing is resent until it has. */
   hasReplied = false;
   payload: bigint | undefined;

@@ -12,7 +12,7 @@
  * A replica that missed slots can send a learn-request to any other replica.
  */
 import type { Ballot } from './ballot.ts';
-import type { Standing } from './election/policy.ts';
+import type { Eligibility } from './election/policy.ts';
 import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
@@ -125,8 +125,8 @@ export interface HeartbeatReply {
   readonly executedThrough: Slot;
   /** The sender has no space for new values, so leadership must not be transferred to it. */
   readonly isDiskFull: boolean;
-  /** Omitted if it equals `defaultStanding`. */
-  readonly standing?: Standing;
+  /** Omitted if it equals `defaultEligibility`. */
+  readonly eligibility?: Eligibility;
 }
 
 /** Asks whether the receiver would promise a ballot above `ballot`. */

@@ -478,8 +478,12 @@ export class MultiPaxos implements Protocol {
     if (!this.#mayVoteFor(from)) return;
     const { executedThrough } = this.executor;
     const reply = { ballot, round, executedThrough, isDiskFull: this.#isDiskFull };
-    const standing = this.willingness.standing(nowMs);
-    this.#out.send(from, { kind: 'heartbeat-reply', ...reply, ...(standing && { standing }) });
+    const eligibility = this.willingness.eligibility(nowMs);
+    this.#out.send(from, {
+      kind: 'heartbeat-reply',
+      ...reply,
+      ...(eligibility && { eligibility }),
+    });
     this.acceptor.acknowledge(ballot, base, this.#out);
     this.leaseGrantor.onHeartbeat(message, nowMs, this.#out);
   }

@@ -9,7 +9,7 @@ import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts
 import { leadClauses, type NewLeaderState } from './contracts/lead.ts';
 import type { Adoption } from './election/adoption.ts';
 import { Candidacy } from './election/candidacy.ts';
-import { defaultStanding } from './election/policy.ts';
+import { defaultEligibility } from './election/policy.ts';
 import { FollowerTracker, type LeaderState } from './follower-tracker.ts';
 import type { Learner } from './learner.ts';
 import { type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
@@ -259,7 +259,7 @@ export class Proposer implements LeaderState {
     if (progress === undefined || message.round > this.#reads.round) return;
     progress.executedThrough = message.executedThrough;
     progress.isDiskFull = message.isDiskFull;
-    progress.standing = message.standing ?? defaultStanding;
+    progress.eligibility = message.eligibility ?? defaultEligibility;
     progress.hasReplied = true;
     this.#reads.onHeartbeatReply(from, message.round);
   }

@@ -101,7 +101,7 @@ export const message: Arbitrary<Message> = fc.oneof(
     round: u64,
     executedThrough: u64,
     isDiskFull: fc.boolean(),
-    standing: fc.record({ priority, canLead: fc.boolean(), isLogStalled: fc.boolean() }),
+    eligibility: fc.record({ priority, canLead: fc.boolean(), isLogStalled: fc.boolean() }),
   }),
   fc.record({ kind: kind('transfer-request'), ballot, to: transferTarget }),
   fc.record({

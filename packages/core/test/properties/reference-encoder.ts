@@ -80,7 +80,12 @@ function fieldsOf(m: Message): Buffer[] {
     case 'lease-grant':
       return [ballot(m.ballot), u64(m.round)];
     case 'heartbeat-reply':
-      return [ballot(m.ballot), u64(m.round), u64(m.executedThrough), ...replyFlagsAndStanding(m)];
+      return [
+        ballot(m.ballot),
+        u64(m.round),
+        u64(m.executedThrough),
+        ...replyFlagsAndEligibility(m),
+      ];
     case 'decided':
       return [ballot(m.ballot), u64(m.base), u64(m.decidedThrough)];
     case 'pre-vote':
@@ -140,9 +145,12 @@ export function recomputeChecksum(frame: Uint8Array): Uint8Array {
   return Uint8Array.from(bytes);
 }
 
-function replyFlagsAndStanding({ isDiskFull, standing }: Message & { kind: 'heartbeat-reply' }) {
-  if (standing === undefined) return [u8(Number(isDiskFull))];
-  const { canLead, isLogStalled, priority } = standing;
+function replyFlagsAndEligibility({
+  isDiskFull,
+  eligibility,
+}: Message & { kind: 'heartbeat-reply' }) {
+  if (eligibility === undefined) return [u8(Number(isDiskFull))];
+  const { canLead, isLogStalled, priority } = eligibility;
   const flags = u8(2 + Number(isDiskFull));
   return [flags, u16(priority & 0xffff), u8(Number(canLead)), u8(Number(isLogStalled))];
 }

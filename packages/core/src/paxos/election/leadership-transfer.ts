@@ -163,12 +163,13 @@ export class LeadershipTransfer {
     return this.willingVoters(nowMs)
       .filter(({ id }) => !this.#disconnected.has(id) && !this.#skewed.includes(id))
       .filter(
-        (voter) => !voter.standing.isLogStalled && voter.ackStalledMs(nowMs) < this.#stallMsMax / 2,
+        (voter) =>
+          !voter.eligibility.isLogStalled && voter.ackStalledMs(nowMs) < this.#stallMsMax / 2,
       );
   }
 
-  #isWilling({ id, isDiskFull, standing }: FollowerProgress): boolean {
-    return standing.canLead && !isDiskFull && !this.#willingness.withholdsVotesFrom(id);
+  #isWilling({ id, isDiskFull, eligibility }: FollowerProgress): boolean {
+    return eligibility.canLead && !isDiskFull && !this.#willingness.withholdsVotesFrom(id);
   }
 
   #outcomeWithoutAttempt(to: ReplicaId | undefined): TransferReply['outcome'] {
@@ -273,8 +274,8 @@ export class LeadershipTransfer {
     return followers.toSorted(
       (a, b) =>
         skewOf(a) - skewOf(b) ||
-        Number(a.standing.isLogStalled) - Number(b.standing.isLogStalled) ||
-        b.standing.priority - a.standing.priority ||
+        Number(a.eligibility.isLogStalled) - Number(b.eligibility.isLogStalled) ||
+        b.eligibility.priority - a.eligibility.priority ||
         a.ackStalledMs(nowMs) - b.ackStalledMs(nowMs) ||
         b.acceptedThrough - a.acceptedThrough,
     );

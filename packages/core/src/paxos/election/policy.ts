@@ -20,14 +20,14 @@ export interface ElectionPolicy {
 }
 
 /** What a follower reports to the leader about its fitness to be the next leader. */
-export interface Standing {
+export interface Eligibility {
   readonly priority: number;
   readonly canLead: boolean;
   /** The follower's log is slow to complete an append, which delays its votes under any leader. */
   readonly isLogStalled: boolean;
 }
 
-export const defaultStanding: Standing = { priority: 0, canLead: true, isLogStalled: false };
+export const defaultEligibility: Eligibility = { priority: 0, canLead: true, isLogStalled: false };
 
 type Refusals = Pick<ElectionPolicy, 'canLead' | 'withholdsVotesFrom'>;
 

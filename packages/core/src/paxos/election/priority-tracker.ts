@@ -97,7 +97,7 @@ export class PriorityTracker {
       this.#samples = { older: this.#samples.newer, newer: leader.dispatchedThrough, atMs: nowMs };
     this.#notePriorities(nowMs);
     const preferred = healthy.filter(
-      ({ id, standing }) => standing.priority > leader.priority && !this.#passedOver.has(id),
+      ({ id, eligibility }) => eligibility.priority > leader.priority && !this.#passedOver.has(id),
     );
     this.isWaiting = preferred.length > 0;
     const ready = preferred.filter(({ executedThrough }) => executedThrough >= this.#samples.older);
@@ -116,10 +116,10 @@ export class PriorityTracker {
     for (const [id, history] of this.#histories) {
       const progress = this.#proposer.progressOf(id);
       const silentMs = nowMs - (this.#proposer.reads?.lastContactMs(id) ?? -Infinity);
-      if (silentMs >= this.#timeoutMs || progress?.standing.canLead === false)
+      if (silentMs >= this.#timeoutMs || progress?.eligibility.canLead === false)
         this.#passedOver.delete(id);
       if (progress === undefined || this.#proposer.reads?.hasReplied(id, 1) !== true) continue;
-      const { priority } = progress.standing;
+      const { priority } = progress.eligibility;
       // A new priority is a new instruction from the operator, which takes effect promptly.
       if (priority !== (history.priority ?? priority)) history.probationTimeouts = 0;
       history.priority = priority;

@@ -63,7 +63,7 @@ export class StallDetector {
   #couldDecide(slot: Slot, canWrite: boolean, nowMs: number): boolean {
     const able = this.#proposer
       .responsiveVoters(nowMs)
-      .filter(({ isDiskFull, standing }) => !isDiskFull && !standing.isLogStalled)
+      .filter(({ isDiskFull, eligibility }) => !isDiskFull && !eligibility.isLogStalled)
       .filter(({ executedThrough }) => executedThrough >= slot - 1);
     return able.length + (canWrite ? 1 : 0) >= this.#quorum.size;
   }

@@ -109,7 +109,7 @@ export class TransferAttempt {
     const obstacles = this.#candidates.map((follower) => this.#obstacleOf(follower));
     // Each heartbeat interval, a member asks its `canLead` hook, which may just have changed.
     const isVetoRecent = nowMs - this.#startedAtMs < 2 * this.#context.timings.heartbeatMs;
-    if (isVetoRecent && this.#candidates.some(({ standing }) => !standing.canLead))
+    if (isVetoRecent && this.#candidates.some(({ eligibility }) => !eligibility.canLead))
       return undefined;
     if (!obstacles.includes(undefined))
       return obstacles.includes('unwilling') ? 'unwilling' : 'disconnected';

@@ -6,10 +6,10 @@ import type { ReplicaId } from '../membership.ts';
 import type { PaxosSettings } from '../settings.ts';
 import {
   canLead,
-  defaultStanding,
+  defaultEligibility,
   type ElectionPolicy,
   priorityMax,
-  type Standing,
+  type Eligibility,
   withholdsVotes,
 } from './policy.ts';
 
@@ -32,7 +32,7 @@ export class Willingness {
     this.#timings = settings.timings;
     this.#executor = executor;
     this.#learner = learner;
-    this.#policy = settings.policy ?? { ...defaultStanding, withholdsVotesFrom: [] };
+    this.#policy = settings.policy ?? { ...defaultEligibility, withholdsVotesFrom: [] };
   }
 
   setPolicy(policy: ElectionPolicy): void {
@@ -56,8 +56,8 @@ export class Willingness {
     this.#demotedUntilMs = untilMs;
   }
 
-  /** Returns undefined in place of `defaultStanding`. */
-  standing(nowMs: number): Standing | undefined {
+  /** Returns undefined in place of `defaultEligibility`. */
+  eligibility(nowMs: number): Eligibility | undefined {
     const { isLogStalled } = this;
     const canLead = this.canLead && !this.isClosing;
     const priority = nowMs < this.#demotedUntilMs ? -priorityMax - 1 : this.priority;
