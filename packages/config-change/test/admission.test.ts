@@ -19,7 +19,7 @@ const pass = (ms: number): Promise<void> => {
   return until(`${ms} ms`, () => clock.nowMs() >= endMs);
 };
 
-test('an uninvited replica reads and writes nothing, says so, and catches up once added', async () => {
+test('an uninvited replica gets nothing, says so, and catches up once added', async () => {
   const warnings: string[] = [];
   const warn: Logger['warn'] = (_, message) => void warnings.push(String(message));
   const logger: Logger = { ...silentLogger, warn };
@@ -43,7 +43,7 @@ test('an uninvited replica reads and writes nothing, says so, and catches up onc
   await until('the alarm ends', () => statusOf(4).alarms.length === 0);
 });
 
-test('a joiner cannot write or change the members, and stops reading if its change fails', async () => {
+test('a joiner can only read, and only until its change fails', async () => {
   group = await new Group().bootstrap(three);
   await group.proposeCommands(1, 3);
   const joiner = await group.start(4, three);

@@ -286,7 +286,7 @@ export class ConfigExchange {
     this.#extraPeers.onHandedOver(nowMs);
   }
 
-  /** Every member admits the joiners, because a joiner may know or choose any of them as a source. */
+  /** Every member admits the joiners, because a joiner may use any of them as a source. */
   #admitJoiners({ leader, role }: ReplicaView, nowMs: number): void {
     if (leader === undefined) this.#leaderlessAtMs = nowMs;
     const active = this.#coordinator.activeChange;

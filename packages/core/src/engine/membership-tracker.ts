@@ -103,7 +103,7 @@ export class MembershipTracker {
     return classes.size === 0 ? guestClasses : classes;
   }
 
-  /** The peers to stay connected to. If several lists have a peer, the last one's address is used. */
+  /** The peers to stay connected to. A peer's address comes from the last list that has it. */
   get dialedPeers(): readonly PeerAddress[] {
     const { members } = this.#membership;
     const lists = [this.seeds, this.#predecessors, this.#extraPeers, members, this.#successors];

@@ -250,7 +250,7 @@ test('a node that missed two changes finds the group once its list is updated', 
   await group.balanceOn(3);
   await group.stop(3);
   const added = await group.start(4, four);
-  await added.members.add(group.members(4));
+  await group.node(2).members.add(group.members(4));
   expect(await added.members.remove(1, { timeoutMs: 5_000 })).toMatchObject({ waitingFor: [3] });
   await added.commands.deposit({ id: 'alice', amount: 1n }, patiently);
   await group.stop(1, 2, 4);

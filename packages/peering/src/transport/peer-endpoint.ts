@@ -67,7 +67,6 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
       }
       // Do not throw: the address comes from the membership, and the peer can still dial us.
       peer.clearAddress();
-      if (Object.keys(addresses).length === 0) continue; // It is admitted, but not to be dialed.
       const problem = addressText === undefined ? 'is missing' : 'is not a valid host:port';
       this.#addressErrors.set(id, `its ${name} address ${problem}`);
       // A peer without any address is listed only so that it is admitted.

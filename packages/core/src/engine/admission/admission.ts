@@ -60,7 +60,7 @@ export class Admission {
   readonly readers = new Map<ReplicaId, PeerIdentity>();
   /** Trusted peers whose frames named a configuration that this replica does not know. */
   readonly #peersAhead = new Set<ReplicaId>();
-  /** An untrusted peer has acted as a member of this replica's group, in an unknown configuration. */
+  /** An untrusted peer has acted as a member of an unknown configuration of this group. */
   #claim: { readonly peer: ReplicaId; readonly sinceMs: number; readonly atMs: number } | undefined;
   #quorum: Quorum;
   #listedKey = '';
@@ -302,7 +302,7 @@ export class Admission {
 
   // ---- finding a group that has moved on
 
-  /** A quorum of a configuration either runs the group or learns its successor, and passes it on. */
+  /** A quorum of a configuration either runs the group, or learns and reports the next one. */
   #checkContact(nowMs: number): void {
     const tracker = this.#tracker;
     if (tracker.membership.number === 0) return;

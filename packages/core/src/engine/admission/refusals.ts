@@ -116,8 +116,10 @@ export class ReceivedRefusals {
     const first = refusals.find(([, { reason }]) => reason !== 'other-group');
     // A single member that lags refuses a new member too, so one that admits it is enough.
     if (first === undefined || this.#admitting.size > 0) return alarms;
-    const message = this.#describe(first[0], first[1].reason);
-    return [...alarms, { kind: 'not-admitted', member: this.#self, message }];
+    const [peer, { reason }] = first;
+    // `member` is the replica whose list or membership the operator must change.
+    const member = reason === 'not-listed' ? peer : this.#self;
+    return [...alarms, { kind: 'not-admitted', member, message: this.#describe(peer, reason) }];
   }
 
   #describe(peer: ReplicaId, reason: RefusalReason): string {

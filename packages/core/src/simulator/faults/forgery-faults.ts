@@ -75,7 +75,7 @@ export class ForgeryFaults {
     this.#run({ attacker, victim, membership }, process.replica.executedThrough + 1);
   }
 
-  /** The stopped former members, except those that the victim has reason to trust or to wait for. */
+  /** The stopped former members, except those that the victim still trusts or waits for. */
   #removedMembers(process: SimProcess, victim: MemoryEndpoint, latest: Membership): PeerIdentity[] {
     if (process.replica?.status().configuration !== latest.number) return [];
     return this.#configurations()
