@@ -32,7 +32,15 @@ test('a transfer and a change that run together both complete', async () => {
 });
 
 test('a replica that is not a member cannot move leadership', async () => {
-  const { group } = await setUp();
-  const outsider = await group.start(4, [1, 2, 3]);
-  await expect(outsider.campaign()).rejects.toMatchObject({ reason: 'outsider' });
+  const { group, leader } = await setUp();
+  const replica = await group.start(4, [1, 2, 3]);
+  await expect(replica.campaign()).rejects.toThrow('This replica cannot reach its group');
+
+  // Replica 5 never starts, so replica 4 is admitted as a joiner but does not become a member.
+  const change = group.layer(leader).change({ add: [4, 5].map(memberAt) }, { timeoutMs: 5_000 });
+  const failure = expect(change).rejects.toMatchObject({ code: 'RSL_CHANGE_UNFINISHED' });
+  await group.waitForConvergence([leader, 4]);
+  await expect(replica.campaign()).rejects.toMatchObject({ reason: 'caller-not-a-member' });
+  await failure;
+  expect(await group.leader([1, 2, 3])).toBe(leader);
 });

@@ -53,7 +53,7 @@ export class TransferApi {
         return 'it is an observer; promote it to a voter first';
       case 'no-other-voter':
         return 'the leader is the only voter; add a voter first';
-      case 'outsider':
+      case 'caller-not-a-member':
         return `this replica is not a member; make the call on one of ${this.#memberIds}`;
       case 'disconnected':
         return isAnyVoter

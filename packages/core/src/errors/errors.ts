@@ -125,8 +125,8 @@ export class BootstrapError extends RslError {
   }
 }
 
-/** Why leadership was not transferred. `outsider` means that the calling replica is no member. */
-export type TransferErrorReason = TransferFailure | 'outsider';
+/** Why leadership was not transferred. */
+export type TransferErrorReason = TransferFailure | 'caller-not-a-member';
 
 /** `transferLeadership` or `campaign` did not make the target the leader. */
 export class TransferError extends RslError {

@@ -141,7 +141,8 @@ export class TransferCalls {
       return { failure: 'unwilling' };
     // A replica that has just been added needs a moment to learn that it is a member.
     const isOverdue = nowMs - call.startedAtMs >= this.#timings.electionTimeoutMsMin;
-    if (isOverdue && !memberOf(membership, self.id, self.store)) return { failure: 'outsider' };
+    if (isOverdue && !memberOf(membership, self.id, self.store))
+      return { failure: 'caller-not-a-member' };
     return undefined;
   }
 
