@@ -199,7 +199,7 @@ test.each([
   ['many arguments', '*17\r\n'],
   ['a long line', 'x'.repeat(5_000)],
   ['many empty lines', '\r\n'.repeat(3_000)],
-  ['many commands', 'RESET\n'.repeat(200)],
+  ['many commands', `${'RESET\n'.repeat(200)}PING\n`],
 ])('a client that sends %s before it authenticates is disconnected', async (_, bytes) => {
   const { connect, lines } = await start();
   const client = await connect();
@@ -222,6 +222,7 @@ test('clients that have not authenticated cannot crowd out the others', async ()
   const first = await logIn('root');
   const idle = [await connect(), await connect(), await connect()];
   const second = await logIn('root');
+  expect(await second.call('INFO')).toContain('rsl_closed_guests:1');
   await idle[0]?.waitForClose();
   expect([await first.call('PING'), await second.call('PING')]).toEqual(['PONG', 'PONG']);
   const full = respError('ERR max number of clients reached');

@@ -256,6 +256,23 @@ describe('exclusive and last commands', () => {
     expect(await slotsOf(leader, from)).toEqual([['a'], ['L'], ['b']]);
   });
 
+  test('a leader that is elected again does not propose what followed a last command', async () => {
+    const { leader, second } = await setUp();
+    const from = (await leader.barrier('linearizable')) + 1;
+    await Promise.all([
+      leader.propose(bytesOf('L'), { last: true }),
+      leader.propose(bytesOf('a')),
+      second.propose(bytesOf('M'), { last: true }),
+      second.propose(bytesOf('b')),
+    ]);
+    for (const replica of [leader, second]) {
+      await replica.campaign();
+      await replica.propose(bytesOf('end'));
+    }
+    const commands = (await slotsOf(leader, from)).flat();
+    expect(commands.toSorted()).toEqual(['L', 'M', 'a', 'b', 'end', 'end']);
+  });
+
   test('rejects invalid options, and a last command from a remote client', async () => {
     const { cluster, leader } = await setUp({ clientNetwork: new MemoryClientNetwork() });
     const client = cluster.client();

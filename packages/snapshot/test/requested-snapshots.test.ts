@@ -147,6 +147,14 @@ test('a flood of requests saves the first and last ones, each as of its slot', a
   await restored.close();
 });
 
+test('saveNow is not answered with a requested snapshot of an earlier slot', async () => {
+  const fixture = await new ServiceFixture(new RequestingMachine()).start(new MemorySnapshotDisk());
+  for (const n of [1, 2]) fixture.execute(`n=${n}`, 'save=1');
+  fixture.execute('n=3');
+  expect((await fixture.service.saveNow()).meta.slot).toBe(3);
+  await fixture.close();
+});
+
 test('a state that may be wrong is not saved on request', async () => {
   const fixture = await new ServiceFixture(new RequestingMachine()).start(new MemorySnapshotDisk());
   fixture.divergence = new DivergedError({ slot: 1, of: 'state', verdict: 'unknown', others: [2] });

@@ -125,6 +125,7 @@ test.each([
   harness.propose(1, 'x');
   harness.wait(5_000);
   expect(leadersOf(harness)).toEqual([1]);
+  expect(termsOf(harness, 1)).toBe(1);
 });
 
 test('a large value gets more time to be decided', () => {
