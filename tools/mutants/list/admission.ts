@@ -10,7 +10,7 @@ const rule = 'R1';
 export const admissionMutants: readonly Mutant[] = [
   ...inFile(
     'packages/core/src/engine/admission/message-access.ts',
-    [strangersTest, admissionTest],
+    ['packages/core/test/engine/inbound.test.ts', strangersTest, admissionTest],
     [
       {
         name: 'learns decided values from a wiped member',

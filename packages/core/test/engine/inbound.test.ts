@@ -6,6 +6,7 @@ import { messageKinds, writeMessage } from '../../src/codec/message-codec.ts';
 import { routeFrame } from '../../src/engine/inbound.ts';
 import { MembershipTracker } from '../../src/engine/membership-tracker.ts';
 import type { Message } from '../../src/paxos/messages.ts';
+import { batch } from '../frame-samples.ts';
 import { ballot, group, heartbeat, member, phase1a, phase2a, storeOf } from '../paxos/fixture.ts';
 
 const membership = group(3, { group: 'aaaaaaaaaaaaaaaa', previous: [member(4)] });
@@ -17,15 +18,25 @@ const envelope: Envelope = {
 const sender = { id: 2, store: storeOf(2) };
 
 /** Routes `message` with a modified envelope. Returns its destination, or the drop reason. */
-function route(message: Message, overrides: Partial<Envelope> = {}, from = sender): string {
+function route(
+  message: Message,
+  overrides: Partial<Envelope> = {},
+  from = sender,
+  current = membership,
+): string {
   const writer = new FrameWriter();
   const [channel, kind] = messageKinds[message.kind];
   writer.begin(channel, kind, { ...envelope, ...overrides });
   writeMessage(message, writer);
   const bytes = new Uint8Array(Buffer.concat(writer.end()));
   const tracker = new MembershipTracker(1);
-  tracker.setMembership(membership);
-  const context = { classes: tracker.classify(from), envelope, membership, layers: new Map() };
+  tracker.setMembership(current);
+  const context = {
+    classes: tracker.classify(from),
+    envelope,
+    membership: current,
+    layers: new Map(),
+  };
   const routed = routeFrame(from, readFrame(bytes), context);
   return routed.to === 'none' ? routed.reason : routed.to;
 }
@@ -63,6 +74,20 @@ describe('routeFrame', () => {
       route(learnRequest, { configuration: 2 }, { id, store: storeOf(7) });
     expect(routeFrom(2)).toBe('protocol');
     expect(routeFrom(7)).toBe('framesDroppedNonMember');
+  });
+
+  test('accepts the values of earlier configurations only from a known store (R1)', () => {
+    const values = [batch];
+    const reply: Message = {
+      kind: 'learn-reply',
+      fromSlot: 1,
+      values,
+      firstSlot: 1,
+      decidedThrough: 1,
+    };
+    const current = { ...membership, firstSlot: 10 };
+    expect(route(reply, {}, sender, current)).toBe('protocol');
+    expect(route(reply, {}, { id: 2, store: storeOf(7) }, current)).toBe('framesDroppedNonMember');
   });
 
   test('drops messages in a ballot that belongs to another proposer (P1)', () => {

@@ -136,7 +136,7 @@ test('refuses to renegotiate', async () => {
   const raw = new RawTlsClient(address, { ...app, maxVersion: 'TLSv1.2' });
   await raw.exchange(rawClientHello, 16);
   const failure = once(raw.socket, 'error');
-  raw.socket.renegotiate({}, () => {});
+  raw.socket.renegotiate({}, () => raw.socket.destroy(new Error('the server renegotiated')));
   expect(await failure).toMatchObject([{ code: 'ERR_SSL_NO_RENEGOTIATION' }]);
 });
 

@@ -156,6 +156,8 @@ test("a member cannot take another's place with its process ID or its replica ID
   const real = await openLink(tls2, 2);
   real.votes.socket.write(encodeEnvelope('opened', 1));
   await until(() => peer.up.has(2), 'the real replica is up');
+  await openLink(tls3, 2);
+  expect(peer.peerEvents).toEqual(['up 2']);
 });
 
 test('checks the group of each join on a shared link', async () => {
@@ -287,6 +289,8 @@ describe('reloadTls', () => {
     await acceptor.reloadTls({ ca: authority.cert });
     await untilLastError(dialer, 1, /neither signed/);
     expect(acceptor.peerEvents).toEqual(['up 2', 'down 2']);
+    const closed = acceptor.logLines.find(({ message }) => message.startsWith('closed the conn'));
+    expect(closed?.message).toMatch(/neither signed/);
   });
 
   test('closes a connection whose certificate has lost its identity', async () => {
