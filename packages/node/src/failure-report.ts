@@ -108,7 +108,7 @@ export class FailureReporter {
         .reverse()
         .slice(this.#keep - 1))
         rmSync(join(directory, name));
-      writeFileSync(file, `${JSON.stringify(report, null, 2)}\n`, { mode: 0o600 });
+      writeFileSync(file, `${JSON.stringify(report, omitUserData, 2)}\n`, { mode: 0o600 });
       this.#logger.error({ event: 'report', file }, 'wrote a diagnostic report');
     } catch (err) {
       this.#logger.warn({ err, directory }, 'failed to write a diagnostic report');
@@ -167,11 +167,14 @@ function stackFramesOf({ message, stack = '' }: Error): string[] {
 }
 
 function describeReplica(replica: ReportedReplica): object {
-  const { leaderCookie: _cookie, reason: _reason, ...status } = replica.status();
+  const { reason: _reason, ...status } = replica.status();
   const { counters: _counters, ...metrics } = replica.metrics();
-  const members = status.members.map(({ health: _health, ...member }) => member);
-  return { status: { ...status, members }, metrics, limits: replica.limits };
+  return { status, metrics, limits: replica.limits };
 }
+
+/** The application sets these fields, which appear in several places of the status. */
+const omitUserData = (key: string, value: unknown): unknown =>
+  key === 'leaderCookie' || key === 'votePayload' ? undefined : value;
 
 function describeProcess(): object {
   // Otherwise the report looks up the host name of every open socket, which can take seconds.
