@@ -171,18 +171,18 @@ describe('setElectionTimeout', () => {
     await until('another leader', () => terms.length > 0);
   });
 
-  test('a leader that fails to quiesce causes no election on faster followers', async ({
-    skip,
-  }) => {
-    if (clusterMode.useWorker) skip('an engine on a worker thread never becomes quiescent');
-    await startLed({ timings: { quiesceAfterMs: 3_000 } });
-    await cluster.replica(1).setElectionTimeout(3_000);
-    await pass(2_500);
-    // Recent activity keeps both followers from acknowledging the leader's request.
-    for (const replica of othersOf(1)) await replica.setElectionTimeout(150);
-    await untilQuiescent();
-    expect(terms).toEqual([]);
-  });
+  // An engine on a worker thread never becomes quiescent.
+  if (!clusterMode.useWorker) {
+    test('a leader that fails to quiesce causes no election on faster followers', async () => {
+      await startLed({ timings: { quiesceAfterMs: 3_000 } });
+      await cluster.replica(1).setElectionTimeout(3_000);
+      await pass(2_500);
+      // Recent activity keeps both followers from acknowledging the leader's request.
+      for (const replica of othersOf(1)) await replica.setElectionTimeout(150);
+      await untilQuiescent();
+      expect(terms).toEqual([]);
+    });
+  }
 
   test('rejects invalid settings', async () => {
     await start({ replicas: 1, lease, ...quiescent });

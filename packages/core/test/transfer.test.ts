@@ -131,16 +131,18 @@ describe('transferLeadership', () => {
     expect(restarted.executedThrough).toBeGreaterThan(20);
   });
 
-  test('wakes a quiescent group', async ({ skip }) => {
-    if (clusterMode.useWorker) skip('an engine on a worker thread never becomes quiescent');
-    const { cluster, second, third } = await setUp({ timings: { quiesceAfterMs: 300 } });
-    const isQuiescent = () => [...cluster.replicas.values()].every((r) => r.status().isQuiescent);
-    await until('quiescence', isQuiescent);
-    expect(await durationOf(() => second.transferLeadership(third.id))).toBeLessThan(quickMs);
-    await until('quiescence again', isQuiescent);
-    await third.close();
-    expect(await durationOf(writeThrough(second))).toBeLessThan(quickMs);
-  });
+  // An engine on a worker thread never becomes quiescent.
+  if (!clusterMode.useWorker) {
+    test('wakes a quiescent group', async () => {
+      const { cluster, second, third } = await setUp({ timings: { quiesceAfterMs: 300 } });
+      const isQuiescent = () => [...cluster.replicas.values()].every((r) => r.status().isQuiescent);
+      await until('quiescence', isQuiescent);
+      expect(await durationOf(() => second.transferLeadership(third.id))).toBeLessThan(quickMs);
+      await until('quiescence again', isQuiescent);
+      await third.close();
+      expect(await durationOf(writeThrough(second))).toBeLessThan(quickMs);
+    });
+  }
 });
 
 describe('campaign', () => {
