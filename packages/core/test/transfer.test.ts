@@ -58,7 +58,7 @@ function startLoad(calls: readonly (() => Promise<unknown>)[]) {
 
 const writeThrough = (target: Pick<Replica, 'propose'>) => () => target.propose(bytesOf('x'));
 
-/** Returns the commands of each slot that has any, from slot `from` to the last executed one. */
+/** Returns the commands of each non-empty slot, from `from` to the last executed slot. */
 async function slotsOf(replica: Replica, from: number): Promise<string[][]> {
   const through = await replica.barrier('linearizable');
   const slots: string[][] = [];

@@ -40,7 +40,7 @@ export interface EngineComponents {
   readonly transferCalls: TransferCalls;
 }
 
-/** What individual components need from the event loop, besides the shared `EngineContext`. */
+/** What some components need from the event loop that the shared `EngineContext` lacks. */
 interface ComponentHost {
   /** Undefined until the engine has started. */
   readonly endpoint: () => Endpoint | undefined;
