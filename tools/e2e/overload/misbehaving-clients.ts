@@ -5,7 +5,6 @@ import type { ServerProcess } from '../../cluster/servers.ts';
 import { encodeCommand } from './encode-command.ts';
 
 interface Misbehavior {
-  readonly description: string;
   readonly port: 'clientPort' | 'sessionPort' | 'peerPort';
   /** Each server gets this many new connections per second. The client never closes one. */
   readonly perSecond: number;
@@ -16,29 +15,27 @@ interface Misbehavior {
 const largeValue = 'x'.repeat(400_000);
 const setLarge = encodeCommand('SET', 'unfinished', largeValue);
 const multi = encodeCommand('MULTI');
-const redis = (description: string, perSecond: number, text: string): Misbehavior => ({
-  description,
+const costlyReads = encodeCommand('SMEMBERS', 'many').repeat(2_000);
+const nothing = Buffer.alloc(0);
+const garbage = Buffer.alloc(4_096, 0xff);
+const onRedisPort = (perSecond: number, text: string): Misbehavior => ({
   port: 'clientPort',
   perSecond,
   bytes: Buffer.from(text),
 });
 
-const misbehaviors: readonly Misbehavior[] = [
-  redis('stays idle', 10, ''),
-  redis('never reads its replies', 1, encodeCommand('GET', 'large').repeat(1_000)),
-  redis('stops in the middle of a command', 3, setLarge.slice(0, -10)),
-  redis('never ends its transaction', 2, multi + setLarge),
-  redis('sends a protocol error', 2, '*1\r\n$-7\r\n'),
-  redis(
-    'sends a costly transaction',
-    0.2,
-    multi + encodeCommand('SMEMBERS', 'many').repeat(2_000) + encodeCommand('EXEC'),
-  ),
-  ...(['sessionPort', 'peerPort'] as const).flatMap((port) => [
-    { description: 'stays idle', port, perSecond: 2, bytes: Buffer.alloc(0) },
-    { description: 'sends garbage', port, perSecond: 2, bytes: Buffer.alloc(4_096, 0xff) },
-  ]),
-];
+const misbehaviors = {
+  idle: onRedisPort(10, ''),
+  unreadReplies: onRedisPort(1, encodeCommand('GET', 'large').repeat(1_000)),
+  unfinishedCommand: onRedisPort(3, setLarge.slice(0, -10)),
+  unfinishedTransaction: onRedisPort(2, multi + setLarge),
+  protocolError: onRedisPort(2, '*1\r\n$-7\r\n'),
+  costlyTransaction: onRedisPort(0.2, multi + costlyReads + encodeCommand('EXEC')),
+  idleSession: { port: 'sessionPort', perSecond: 2, bytes: nothing },
+  garbageSession: { port: 'sessionPort', perSecond: 2, bytes: garbage },
+  idlePeer: { port: 'peerPort', perSecond: 2, bytes: nothing },
+  garbagePeer: { port: 'peerPort', perSecond: 2, bytes: garbage },
+} satisfies Record<string, Misbehavior>;
 
 /** Creates the keys that the misbehaving clients read. */
 export async function prepareLargeKeys(client: Redis): Promise<void> {
@@ -53,7 +50,7 @@ export async function prepareLargeKeys(client: Redis): Promise<void> {
 /** Starts every misbehavior on every server. The returned function ends all connections. */
 export function startMisbehavingClients(servers: readonly ServerProcess[]): () => void {
   const sockets = new Set<Socket>();
-  const timers = misbehaviors.map(({ bytes, perSecond, port }) =>
+  const timers = Object.values(misbehaviors).map(({ bytes, perSecond, port }) =>
     setInterval(() => {
       for (const { options } of servers) {
         const socket = connect({ host: options.host.address, port: options[port] }).pause();
