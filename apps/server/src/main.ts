@@ -2,6 +2,7 @@
 /** The entry point of `rsl-server`. README.md describes the command line. */
 import { backupActions } from './backup/backup-actions.ts';
 import { fetchStatus, joinGroup } from './cli/join.ts';
+import { printFailure } from './cli/logger.ts';
 import { createProgram } from './cli/program.ts';
 import { resetTime } from './cli/reset-time.ts';
 import { startServer } from './cli/start.ts';
@@ -26,6 +27,6 @@ try {
   }).parseAsync();
 } catch (error) {
   const exitCode = exitCodeOf(error);
-  if (exitCode !== 0) process.stderr.write(`${formatFailure(error)}\n`);
+  if (exitCode !== 0) printFailure(formatFailure(error));
   process.exit(exitCode);
 }

@@ -1,5 +1,5 @@
 /** Runs `rsl-server` as a child process, and collects its output and log lines. */
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
@@ -15,6 +15,9 @@ function pathOf(file: string): string {
   return fileURLToPath(new URL(file, import.meta.url));
 }
 
+export const spawnServer = (args: readonly string[], stdio: StdioOptions): ChildProcess =>
+  spawn(process.execPath, [...program, ...args], { stdio });
+
 type LogLine = Readonly<Record<string, unknown>>;
 
 export class ServerProcess {
@@ -26,9 +29,7 @@ export class ServerProcess {
   #onLine: () => void = () => undefined;
 
   constructor(...args: readonly string[]) {
-    this.#child = spawn(process.execPath, [...program, ...args], {
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
+    this.#child = spawnServer(args, ['ignore', 'pipe', 'pipe']);
     this.#child.stderr?.on('data', (bytes) => {
       this.#stderr += String(bytes);
     });

@@ -1,5 +1,6 @@
 /** A replica failure that happens while the server is still starting. */
 import { StorageError } from '@rsl/core';
+import { LogSink } from '@rsl/core/protocol';
 import { expect, test, vi } from 'vitest';
 import { backupActions } from '../src/backup/backup-actions.ts';
 import { KeyValueMachine } from '../src/key-value-machine.ts';
@@ -25,7 +26,7 @@ class FailingReplica extends FakeReplica {
 
 test('the process exits if the replica stops before clients are served', async () => {
   const exit = vi.spyOn(process, 'exit').mockReturnValue(undefined as never);
-  const writeStderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const writeStderr = vi.spyOn(LogSink.prototype, 'write').mockReturnValue();
   const replica = new FailingReplica(new KeyValueMachine(1_000));
   started.replica = replica;
   replica.fail(new StorageError('RSL_STORAGE_FAILED', 'the disk is gone'));

@@ -35,7 +35,9 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
   /**
    * The replicas that this one trusts to tell it the group's configuration (membership), while it
    * has none or cannot reach the members that it knows. A new replica without any trusts the first
-   * group that contacts it.
+   * group that contacts it. If a member is not at its stored address, the replica also tries the
+   * one listed here, so a group can start again after its addresses have changed. To store the new
+   * addresses, use `change({ move })` of @rsl/config-change. The list never changes the members.
    */
   readonly peers?: readonly PeerAddress[];
   readonly limits?: Partial<Limits>;
@@ -348,10 +350,10 @@ export interface Leadership {
 }
 
 /**
- * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. As
- * with any EventEmitter, an exception in a listener is an uncaught exception; the replica itself is
- * unaffected. Each `leading` is followed by at most one `recovered` with the same ballot and then,
- * unless the replica stops, by `following`.
+ * Maps each event to its arguments. Listeners run asynchronously, in the order of the events. If
+ * one throws or rejects, the error is logged, except that for `error` and `stopped` it is an
+ * uncaught exception. Each `leading` is followed by at most one `recovered` with the same ballot
+ * and then, unless the replica stops, by `following`.
  */
 export interface ReplicaEvents {
   /** This replica became leader. It may not have executed all earlier slots yet. */

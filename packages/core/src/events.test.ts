@@ -3,6 +3,7 @@ import { errorMonitor, once } from 'node:events';
 import { expect, test, vi } from 'vitest';
 import { RetiredError, StorageError } from './errors/errors.ts';
 import { ReplicaEmitter, ReplicaEventQueue } from './events.ts';
+import { silentLogger } from './ports/logger.ts';
 import { systemClock } from './ports/system-clock.ts';
 
 const up = { id: 2, up: true };
@@ -24,7 +25,7 @@ function createFixture(beforeAttach: (queue: ReplicaEventQueue) => void = () => 
   const closing = new Promise<void>((resolve) => (finishClose = resolve));
   const replica = new (class extends ReplicaEmitter {
     close = (): Promise<void> => closing;
-  })(queue, clock);
+  })(queue, clock, { ...silentLogger, error: (_, message) => void history.push(message) });
   const flush = async (): Promise<void> => {
     const nextTick = vi.spyOn(process, 'nextTick').mockImplementation((run) => {
       try {
@@ -63,6 +64,18 @@ test('a listener that throws causes an uncaught exception, and later events arri
   queue.emit('stopped', { error });
   await flush();
   expect(history).toEqual(['uncaught: a bug', 'stopped']);
+});
+
+test('logs a listener that fails while the replica runs, and calls the others', async () => {
+  const { queue, replica, history, flush } = createFixture();
+  replica.on('peer', () => {
+    throw new Error('a bug');
+  });
+  replica.on('peer', (): unknown => Promise.reject(new Error('another bug')));
+  replica.on('peer', () => history.push('peer'));
+  queue.emit('peer', up);
+  await flush();
+  expect(history).toEqual(['an event listener failed', 'peer', 'an event listener failed']);
 });
 
 test('emits stopped once, after error, and no event after it', async () => {

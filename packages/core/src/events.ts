@@ -3,6 +3,7 @@ import { EventEmitter, errorMonitor } from 'node:events';
 import type { Alarm, ReplicaEvents } from './api.ts';
 import { ClosedError, type RslError } from './errors/errors.ts';
 import type { Clock } from './ports/clock.ts';
+import { callListener } from './ports/guarded-logger.ts';
 import type { Logger } from './ports/logger.ts';
 
 /** The events that the engine and the application report. `error` is derived from `stopped`. */
@@ -80,14 +81,15 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   #stop: EventPayload<'stopped'> | undefined;
   #isStopHandled = false;
 
-  constructor(queue: ReplicaEventQueue, clock: Clock) {
+  constructor(queue: ReplicaEventQueue, clock: Clock, logger: Logger) {
     super();
     this.#clock = clock;
     queue.attach({
       wants: (event) => event === 'stopped' || this.listenerCount(event) > 0,
       deliver: (event, payload) => {
-        if (event === 'stopped') this.#onStopped(payload as EventPayload<'stopped'>);
-        else runListeners(() => this.#untyped.emit(event, payload));
+        if (event === 'stopped') return this.#onStopped(payload as EventPayload<'stopped'>);
+        for (const listener of this.#untyped.rawListeners(event))
+          callListener(logger, this, event, listener, [payload]);
       },
     });
   }
@@ -163,7 +165,10 @@ export abstract class ReplicaEmitter extends EventEmitter<ReplicaEvents> {
   }
 }
 
-/** An exception becomes an uncaught exception, without unwinding the code that delivers events. */
+/**
+ * For `error` and `stopped`, whose listeners may throw in order to end the process. An exception
+ * becomes an uncaught exception, without unwinding the code that delivers events.
+ */
 function runListeners(emit: () => unknown): void {
   try {
     emit();

@@ -96,7 +96,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
   #closing: Promise<void> | undefined;
 
   constructor(options: ReplicaOptions<C, R>, context: RunningReplicaContext<C, R>) {
-    super(context.events, context.clock);
+    super(context.events, context.clock, context.logger);
     this.id = options.self;
     this.limits = context.limits;
     this.#options = options;
@@ -281,7 +281,7 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
       alarms: [...application.alarms, ...status.alarms],
       pendingCommands: commands,
       pendingBytes: bytes,
-      counters: { ...status.counters, ...application.counters() },
+      counters: this.#combineCounters(status.counters),
     };
   }
 
@@ -289,8 +289,14 @@ export class RunningReplica<C, R> extends ReplicaEmitter implements Replica<C, R
     checkOptionNames(options, { reset: true });
     const { reset = false } = options;
     const { application, engine } = this.#context;
-    const counters = { ...engine.counters(), ...application.counters() };
+    const counters = this.#combineCounters(engine.counters());
     return { ...application.metrics.snapshot(counters, reset), ...engine.metrics(reset) };
+  }
+
+  #combineCounters(ofEngine: Readonly<Record<string, number>>): Record<string, number> {
+    const { application, logger } = this.#context;
+    const logLinesDropped = (ofEngine.logLinesDropped ?? 0) + (logger.droppedLines ?? 0);
+    return { ...ofEngine, ...application.counters(), logLinesDropped };
   }
 
   async close(options: CloseOptions = noOptions): Promise<void> {

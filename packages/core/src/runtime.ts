@@ -7,6 +7,7 @@ import { defaultLimits, type Limits } from './limits.ts';
 import { mergeWithDefaults, optionValueMax } from './options.ts';
 import type { Clock } from './ports/clock.ts';
 import type { LogStore } from './ports/log-store.ts';
+import { guardLogger } from './ports/guarded-logger.ts';
 import type { Logger } from './ports/logger.ts';
 import { stderrLogger } from './ports/stderr-logger.ts';
 import type { Factory, ProcessContext } from './ports/factory.ts';
@@ -86,7 +87,7 @@ export class Runtime<T extends Transport = Transport> {
     }
     const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
     const logger = options.logger ?? stderrLogger;
-    const context: ProcessContext = { limits, clock, random, logger };
+    const context: ProcessContext = { limits, clock, random, logger: guardLogger(logger) };
     return new Runtime(options, context, await transport.open(context));
   }
 
@@ -145,7 +146,8 @@ export class Runtime<T extends Transport = Transport> {
   }
 
   #withSharedOptions<C, R>(options: RuntimeReplicaOptions<C, R>): ReplicaOptions<C, R> {
-    const { clock, random, logger, limits } = this.#context;
+    const { clock, random, limits } = this.#context;
+    const { logger } = this.#options;
     const values = new Map<string, unknown>(Object.entries(options));
     for (const name of sharedOptions) {
       if (values.get(name) === undefined) continue;

@@ -1,5 +1,7 @@
 /** The factory for a log on non-volatile memory, passed to a replica as its `log` option. */
-import { statSync } from 'node:fs';
+import { type Stats, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { InvalidOptionError } from '@rsl/core';
 import type { Factory, LogFactory, LogStore } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
@@ -17,12 +19,16 @@ export interface NvmLogArguments {
  */
 export function nvmLog(path: string, options: NvmLogOptions = {}): LogFactory {
   const resolved = resolveOptions(path, options);
+  if (statOf(path)?.isDirectory() === true) {
+    const reason = `${path} is a directory; name a file in it, such as ${join(path, 'rsl.log')}`;
+    throw new InvalidOptionError('path', reason);
+  }
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: (context) => NvmLogStore.open(path, resolved, context),
     size: () => ({
       // An existing log keeps its size, whatever `bytes` is.
-      capacityBytes: sizeOf(path) || resolved.bytes,
+      capacityBytes: statOf(path)?.size || resolved.bytes,
       slotOverheadBytes: 128,
     }),
     remote: {
@@ -37,11 +43,11 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): LogFactory {
 export const remoteNvmLog = ({ path, options }: NvmLogArguments): Factory<LogStore> =>
   nvmLog(path, options);
 
-/** Returns 0 if the file is missing or cannot be read. Opening the log reports why. */
-function sizeOf(path: string): number {
+/** Returns undefined if the file is missing or cannot be read. Opening the log reports why. */
+function statOf(path: string): Stats | undefined {
   try {
-    return statSync(path).size;
+    return statSync(path);
   } catch {
-    return 0;
+    return undefined;
   }
 }

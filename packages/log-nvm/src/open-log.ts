@@ -2,7 +2,7 @@
 import fs from 'node:fs';
 import { CorruptionError, InvalidOptionError, StorageError } from '@rsl/core';
 import type { OpenContext } from '@rsl/core/protocol';
-import { compareFileIds, type CopyStatus } from '@rsl/storage';
+import { compareFileIds, type CopyStatus, warnNotMoved } from '@rsl/storage';
 import { createLog } from './create.ts';
 import { fileIdOfPath, removeTempFiles } from './temp-file.ts';
 import { noPersistentMemoryError, openFailedError, toStorageError } from './errors.ts';
@@ -10,7 +10,7 @@ import type { NvmIdentity } from './identity.ts';
 import { type MetadataArea, readMetadataArea, writeMetadataArea } from './metadata-area.ts';
 import { layout } from './layout.ts';
 import type { NativeLog } from './native-log.ts';
-import type { ResolvedOptions } from './options.ts';
+import { defaultOptions, type ResolvedOptions } from './options.ts';
 import { RingState } from './ring-state.ts';
 import { corruptRecordError, readChunks, scanRing } from './scan.ts';
 
@@ -63,7 +63,7 @@ export async function openLog(
 function recoverState(
   path: string,
   native: NativeLog,
-  { moved }: ResolvedOptions,
+  { bytes, moved }: ResolvedOptions,
   context: OpenContext,
 ): { readonly state: RingState; readonly copied: CopyStatus } {
   const status = native.open();
@@ -71,9 +71,17 @@ function recoverState(
   const metadata = readMetadataArea(native, path);
   checkIdentity(path, metadata.identity, context);
   checkRingSize(native.readState().ringBytes, context);
+  const { ringBytes } = native.readState();
+  if (bytes !== ringBytes && bytes !== defaultOptions.bytes) {
+    context.logger.warn(
+      { event: 'ignored-option', option: 'bytes', path, given: bytes, actual: ringBytes },
+      'ignoring the given size, because an existing log keeps its own; see growNvmLog',
+    );
+  }
   const state = readOrRepairRing(path, native, metadata, context);
   const origin = fileIdOfPath(path);
   const copied = compareFileIds(metadata.identity.origin, origin);
+  if (copied === 'no' && moved) warnNotMoved(context.logger, path);
   if (copied === 'no' || !moved) return { state, copied };
   // The `moved` option declares that the file is not a copy, so record this file as the original.
   state.identity = { ...state.identity, origin };

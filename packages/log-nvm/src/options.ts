@@ -30,7 +30,7 @@ export interface NvmLogOptions {
 
 export type ResolvedOptions = Required<NvmLogOptions>;
 
-const defaultOptions: ResolvedOptions = {
+export const defaultOptions: ResolvedOptions = {
   bytes: 256 * MiB,
   requirePmem: false,
   assumePmem: false,

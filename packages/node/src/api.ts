@@ -83,7 +83,9 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
   /**
    * The members by ID, as in `{ 1: 'db1:7001', 2: 'db2:7001', 3: 'db3:7001' }`. Pass the same list
    * to every node at every start. The first start creates a group of these members, once all are
-   * up. After that, the list only tells a node where to listen and where to find the group.
+   * up. After that, the list only tells a node where to listen and where to find the group. If
+   * addresses change, restart the nodes with a corrected list: they find each other without a
+   * quorum, and each node then stores its own new address in the group's configuration.
    */
   readonly members: MemberAddresses;
   /**

@@ -1,6 +1,5 @@
 /** Prepares the data directory of a node that starts a new group with a given state. */
-import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import * as offline from '@rsl/snapshot/offline';
 import { describe } from './addresses.ts';
@@ -51,15 +50,10 @@ async function targetOf({
 }: NewNode): Promise<offline.RestoreTarget> {
   if (typeof dataDir !== 'string' || dataDir === '')
     throw new InvalidOptionError('dataDir', `expected a path, got ${describe(dataDir)}`);
-  const names = await readdir(dataDir).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return [];
-    throw error;
-  });
-  // A mount point has `lost+found`, and a failed attempt may leave an empty `snapshots`.
-  const used = names.find((name) => name !== 'lost+found' && name !== 'snapshots');
+  const used = await offline.findExistingFile(dataDir);
   if (used === undefined) return { to: join(dataDir, 'snapshots'), group };
   throw new InvalidOptionError(
     'dataDir',
-    `${dataDir} already contains ${used}; use a new directory`,
+    `${dataDir} already contains ${relative(dataDir, used)}; use a new directory`,
   );
 }

@@ -5,6 +5,7 @@ import {
   IllegalChangeError,
   InvalidOptionError,
   type MemberStatus,
+  type PeerAddress,
   type Replica,
   type ReplicaId,
 } from '@rsl/core';
@@ -80,7 +81,7 @@ export interface Members {
     ids: ReplicaId | readonly ReplicaId[],
     options?: ChangeCallOptions,
   ): Promise<MembersChangeResult>;
-  /** Changes the addresses of members. */
+  /** Changes the addresses of members. Succeeds without a change if they already have them. */
   move(members: MemberAddresses, options?: ChangeCallOptions): Promise<MembersChangeResult>;
   /** Restores the votes of members whose data was lost, copied or rolled back. */
   renew(
@@ -176,7 +177,7 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   };
 }
 
-/** Skips the additions that are already done, because every node may run the same program. */
+/** Skips the additions and moves that are already done, because every node may run the same program. */
 async function applyEdit(
   replica: MembersReplica,
   layer: ConfigChange,
@@ -192,7 +193,12 @@ async function applyEdit(
       return !member || member.role !== role || !haveSameAddresses(member.addresses, addresses);
     });
   };
-  const isDone = (): boolean => isOnlyAdding && findMissing().length === 0;
+  const { move = [] } = edit;
+  const isOnlyMoving = move.length > 0 && Object.values(edit).flat().length === move.length;
+  const isMoved = ({ addresses, id }: PeerAddress): boolean =>
+    replica.status().members.some((m) => m.id === id && haveSameAddresses(m.addresses, addresses));
+  const isDone = (): boolean =>
+    isOnlyMoving ? move.every(isMoved) : isOnlyAdding && findMissing().length === 0;
   try {
     if (!isDone()) {
       const result = await layer.change({ ...edit, add: findMissing() }, options);

@@ -1,18 +1,15 @@
 /** Logs what an operator must do if the group's configuration does not match this node. */
 import type { EventEmitter } from 'node:events';
-import type { Logger, PeerAddress, Replica, ReplicaEvents } from '@rsl/core';
-import { peerAddressOf } from './addresses.ts';
+import type { Logger, Replica, ReplicaEvents } from '@rsl/core';
 
 export interface ListedNode {
-  /** This node's entry in the `members` option, if it has one. */
-  readonly listed: PeerAddress | undefined;
   /** Whether this node, if started without data, would create a group of only itself. */
   readonly bootstrapsAlone: boolean;
 }
 
 export function logMembershipProblems(
   replica: Pick<Replica, 'status'> & EventEmitter<ReplicaEvents>,
-  { bootstrapsAlone, listed }: ListedNode,
+  { bootstrapsAlone }: ListedNode,
   logger: Logger,
 ): void {
   let checkedConfiguration = 0;
@@ -40,17 +37,11 @@ export function logMembershipProblems(
       logger.warn(
         { event: 'non-voter', store, memberStore: member.store },
         'the data of this member was lost or copied, so it does not vote until it is renewed; if ' +
-          `the leader does not do that, ${advise('renew', self)}`,
+          `the leader does not do that, renew member ${self} with node.members.renew() or ` +
+          '`rsl-server members renew`',
       );
     }
-    const [given, stored] = [listed ?? member, member].map((m) => peerAddressOf(m.addresses));
-    if (given === stored) return;
-    const problem = `the group knows this node as ${stored}, but its own list has ${given}`;
-    logger.warn({ event: 'address', given, stored }, `${problem}; ${advise('move', self)}`);
   };
   replica.on('configuration', check);
   check();
 }
-
-const advise = (action: string, id: number): string =>
-  `${action} member ${id} with node.members.${action}() or \`rsl-server members ${action}\``;

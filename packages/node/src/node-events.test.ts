@@ -1,7 +1,7 @@
 /** Listeners that are added while a node already leads. */
 import { EventEmitter } from 'node:events';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { ReplicaEvents } from '@rsl/core';
+import { type ReplicaEvents, silentLogger } from '@rsl/core';
 import { expect, test, vi } from 'vitest';
 import { NodeEventEmitter } from './node-events.ts';
 
@@ -9,7 +9,7 @@ class TestNode extends NodeEventEmitter {
   readonly replica: EventEmitter;
 
   constructor(replica = new EventEmitter()) {
-    super(replica as EventEmitter<ReplicaEvents>);
+    super(replica as EventEmitter<ReplicaEvents>, silentLogger);
     this.replica = replica;
   }
 

@@ -3,7 +3,8 @@
  * later `await`, so events that report a lasting condition also reach listeners that come late.
  */
 import { EventEmitter } from 'node:events';
-import type { Leadership, ReplicaEvents } from '@rsl/core';
+import type { Leadership, Logger, ReplicaEvents } from '@rsl/core';
+import { callListener } from '@rsl/core/protocol';
 import type { NodeEvents } from './api.ts';
 
 type EventName = keyof NodeEvents;
@@ -25,6 +26,7 @@ interface Condition {
 export class NodeEventEmitter extends EventEmitter {
   readonly #conditions = new Map<EventName, Condition>();
   readonly #replica: EventEmitter;
+  readonly #logger: Logger;
   readonly #stopForwarders = {
     error: (error: unknown) => this.#emitInOrder('error', [error]),
     stopped: (stopped: unknown) => {
@@ -33,8 +35,9 @@ export class NodeEventEmitter extends EventEmitter {
   };
 
   /** Passes on the events of `replica`, which must not have emitted any yet. */
-  constructor(replica: EventEmitter<ReplicaEvents>) {
+  constructor(replica: EventEmitter<ReplicaEvents>, logger: Logger) {
     super();
+    this.#logger = logger;
     this.#replica = replica as EventEmitter;
     const whileLeading = (event: 'leading' | 'recovered') => (leadership: Leadership) =>
       this.begin(event, [leadership], leadership.signal);
@@ -72,7 +75,14 @@ export class NodeEventEmitter extends EventEmitter {
 
   #emitInOrder(event: EventName, args: unknown[]): void {
     this.#notifyLateListeners();
-    this.emit(event, ...args);
+    if (event === 'error') this.emit(event, ...args);
+    else for (const listener of this.rawListeners(event)) this.#call(event, listener, args);
+  }
+
+  /** Logs a listener that fails. One for `stopped` may throw in order to end the process. */
+  #call(event: EventName, listener: object, args: unknown[]): void {
+    if (event === 'stopped') Reflect.apply(listener as Listener, this, args);
+    else callListener(this.#logger, this, event, listener, args);
   }
 
   // `once` and `prependOnceListener` call these methods too.
@@ -124,7 +134,7 @@ export class NodeEventEmitter extends EventEmitter {
         condition.notified.add(listener.listener ?? listener);
         condition.isEmitting = true;
         try {
-          listener.apply(this, condition.args);
+          this.#call(event, listener, condition.args);
         } finally {
           condition.isEmitting = false;
         }

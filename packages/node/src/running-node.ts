@@ -6,6 +6,7 @@ import type {
   ExecutedSlot,
   ExecutedStreamOptions,
   Invocation,
+  Logger,
   MachineInstance,
   Replica,
   ReplicaId,
@@ -25,6 +26,7 @@ import { NodeEventEmitter } from './node-events.ts';
 export type NodeReplica = Replica<Invocation, unknown>;
 
 export interface NodeParts {
+  readonly logger: Logger;
   readonly replica: NodeReplica;
   /** Undefined for a byte-level state machine. */
   readonly instance: MachineInstance | undefined;
@@ -50,8 +52,8 @@ export class RunningNode extends NodeEventEmitter {
   readonly #instance: MachineInstance | undefined;
   readonly #users: Users | undefined;
 
-  constructor({ configChange, instance, replica, snapshots, tls, users }: NodeParts) {
-    super(replica);
+  constructor({ configChange, instance, logger, replica, snapshots, tls, users }: NodeParts) {
+    super(replica, logger);
     this.id = replica.id;
     this.commands = instance?.commands(replica) ?? noCalls;
     this.queries = instance?.queries(replica) ?? noCalls;

@@ -11,9 +11,11 @@ import { resolveLogger } from '@rsl/core/protocol';
 import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { GroupFinder } from './group-finder.ts';
+import { warnOfIgnoredOptions } from './ignored-options.ts';
 import { logMembershipProblems } from './membership-warnings.ts';
 import { controlTls, type Network, resolveNetwork } from './network.ts';
 import { checkNodeOptions, defaultGroup, resolveMachine, sharedOptionsOf } from './options.ts';
+import { OwnAddressUpdater } from './own-address.ts';
 import { type NodeReplica, RunningNode } from './running-node.ts';
 import { resolveStorage } from './storage.ts';
 
@@ -44,6 +46,7 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const changes = configChange({ renewsLostStores: options.renewsLostStores ?? true, onRetired });
   const replica = await startReplica<Invocation, unknown>({
     ...sharedOptionsOf(options),
+    logger,
     group,
     self: id,
     stateMachine,
@@ -58,13 +61,22 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   reporter.watch(replica);
   const tls = controlTls(network.tlsPorts);
   // Subscribe before the next await, so that no event of the replica is missed.
-  const node = new RunningNode({ replica, instance, snapshots, configChange: changes, tls, users });
+  const parts = { replica, instance, snapshots, configChange: changes, tls, users, logger };
+  const node = new RunningNode(parts);
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && own !== undefined && members.length === 1;
-  logMembershipProblems(replica, { listed: own, bootstrapsAlone }, logger);
+  logMembershipProblems(replica, { bootstrapsAlone }, logger);
+  warnOfIgnoredOptions(options, { members, network, status: replica.status(), logger });
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
     node.clients = await serve(replica, network, { stateMachine, users, logger });
+    const { dataDir, listen } = options;
+    await new OwnAddressUpdater(replica, node.members, {
+      members,
+      listen,
+      dataDir,
+      logger,
+    }).start();
   });
   finder.start();
   return node;

@@ -1,5 +1,6 @@
 /** Detects a log file that was copied or restored from a backup, and so may lack recent votes. */
 import fs from 'node:fs';
+import type { Logger } from '@rsl/core';
 
 /** Identifies a physical file. A field is 0 if it is unknown. */
 export interface FileId {
@@ -30,3 +31,11 @@ export function compareFileIds(recorded: FileId, actual: FileId): CopyStatus {
 }
 
 const differ = (a: bigint, b: bigint): boolean => a !== 0n && b !== 0n && a !== b;
+
+/** For a log that is opened with the `moved` option, but whose files are the original ones. */
+export function warnNotMoved(logger: Logger, path: string): void {
+  logger.warn(
+    { event: 'ignored-option', option: 'moved', path },
+    'ignoring `moved`, because the log was not moved; remove the option, or a copy could vote',
+  );
+}

@@ -16,6 +16,7 @@ export {
   type FileId,
   statFileId,
   unknownFileId,
+  warnNotMoved,
 } from './file-id.ts';
 export { decodeSkippedSlots } from './skipped-slots-codec.ts';
 export { type SlotIndexEntry, SlotIndex, type ValueLocation } from './slot-index.ts';

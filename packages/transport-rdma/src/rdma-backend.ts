@@ -1,5 +1,4 @@
 /** Connects processes through one RDMA device. Each connection uses one queue pair (a "lane"). */
-import { lookup } from 'node:dns';
 import { isIP } from 'node:net';
 import {
   type TransportBackend,
@@ -10,6 +9,7 @@ import {
   type PeerHandler,
   type Handshake,
   type HostPort,
+  lookUpHost,
   type PeerListener,
   type ConnectionProtocol,
   type TransportContext,
@@ -51,7 +51,7 @@ export class RdmaBackend implements TransportBackend {
     const socket = new RdmaSocket(lanes.network, address.host);
     const connection = new Connection(socket, formatAddress(address), protocol, context, owner);
     socket.reader = connection;
-    resolveHost(address.host, (error, host) => {
+    const cancel = resolveHost(address.host, (error, host) => {
       if (socket.isClosed) return;
       if (error !== null) {
         socket.fail(error);
@@ -70,12 +70,18 @@ export class RdmaBackend implements TransportBackend {
         process.nextTick(() => socket.fail(cause));
       }
     });
+    connection.onceClosed(cancel);
     return connection;
   }
 }
 
 /** Resolves the host name on every call, so that a replica can move to another machine. */
-function resolveHost(host: string, callback: (error: Error | null, host: string) => void): void {
-  if (isIP(host) !== 0) callback(null, host);
-  else lookup(host, callback);
+function resolveHost(
+  host: string,
+  callback: (error: Error | null, host: string) => void,
+): () => void {
+  if (isIP(host) === 0)
+    return lookUpHost(host, {}, (error, address) => callback(error, address as string));
+  callback(null, host);
+  return () => {};
 }

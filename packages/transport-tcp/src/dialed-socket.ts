@@ -10,6 +10,7 @@ import {
   formatAddress,
   type HostPort,
   type SocketLike,
+  withHostLookup,
 } from '@rsl/peering';
 import type { Security } from './security-options.ts';
 import { dialMember, explainTlsError } from './tls/dial.ts';
@@ -117,7 +118,7 @@ export class DialedSocket extends EventEmitter implements SocketLike {
           onSecured: (session) => this.#onOpen(session),
           onRefused: (error) => this.#onRefused(error),
         })
-      : connect({ ...target, onread });
+      : withHostLookup((lookup) => connect({ ...target, onread, lookup }));
     this.#socket = socket.setNoDelay(true).setKeepAlive(true, keepAliveDelayMs);
     socket.once('connect', () => {
       if (isTls) this.dialPhase = 'tls';

@@ -8,6 +8,7 @@ import {
   InvalidOptionError,
   stderrLogger,
 } from '@rsl/core';
+import { guardLogger } from '@rsl/core/protocol';
 import {
   type HandshakeContext,
   isLoopback,
@@ -44,7 +45,7 @@ export class TcpClientConnector implements ClientConnector, ClientConnectionOwne
     const settings = parseConnectorOptions(options);
     this.limits = settings;
     this.#clock = options.clock ?? systemClock;
-    const { logger = stderrLogger } = options;
+    const logger = guardLogger(options.logger ?? stderrLogger);
     this.context = createClientConnectionContext(settings, this.#clock, logger);
     const securityOptions = new SecurityOptions(options, 'client');
     this.reloadTls = securityOptions.control.reloadTls;

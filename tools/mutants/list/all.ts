@@ -28,6 +28,7 @@ import { awaitingSnapshotMutants } from './awaiting-snapshot.ts';
 import { machineSimulationMutants } from './machine-simulation.ts';
 import { misconfigurationMutants } from './misconfiguration.ts';
 import { nodeMutants } from './node.ts';
+import { operationsMutants } from './operations.ts';
 import { phase1Mutants } from './phase1.ts';
 import { proposerMutants } from './proposer.ts';
 import { readMutants } from './reads.ts';
@@ -78,6 +79,7 @@ export const mutants: readonly Mutant[] = [
   ...clientAccessMutants,
   ...bootstrapMutants,
   ...nodeMutants,
+  ...operationsMutants,
   ...codecMutants,
   ...logFileMutants,
   ...logWriteMutants,

@@ -3,8 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
 import { openDecidedLog } from '@rsl/log-file/inspect';
-import { replay, restoreBackup } from '@rsl/snapshot/offline';
-import { isEmptyDirectory } from '../cli-common/is-empty-directory.ts';
+import { findExistingFile, replay, restoreBackup } from '@rsl/snapshot/offline';
 import { printJson, stderrLogger } from '../cli-common/output.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { recover } from '../recover/recover.ts';
@@ -20,7 +19,7 @@ export const backupActions: BackupActions = {
   },
 
   async restore({ backup, data, group, slot }) {
-    if (!(await isEmptyDirectory(data))) {
+    if ((await findExistingFile(data)) !== undefined) {
       throw new InvalidOptionError('data', `${data} is not empty; restore into an empty directory`);
     }
     const to = join(data, 'snapshots');

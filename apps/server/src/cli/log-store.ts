@@ -19,5 +19,6 @@ export function selectLog(settings: StartSettings): FileLogOptions | LogFactory 
   return log === undefined ? { direct, moved } : nvmLog(log, { bytes, moved });
 }
 
+/** The log's directory alone means nothing, because it may be the root of a new volume. */
 export const hasLog = ({ data, log }: Pick<StartSettings, 'data' | 'log'>): boolean =>
-  existsSync(log ?? join(data, 'log'));
+  existsSync(log ?? join(data, 'log', 'identity'));

@@ -1,5 +1,10 @@
-/** Creates the server's logger, which writes JSON or human-readable lines to stdout. */
-import { type DestinationStream, type Logger, pino, stdTimeFunctions } from 'pino';
+/**
+ * The output of a running server: JSON or human-readable log lines on stdout, and fatal errors on
+ * stderr. Neither can block or stop the server, so it must not use `process.stdout` or `stderr`.
+ */
+import { inspect } from 'node:util';
+import { LogSink } from '@rsl/core/protocol';
+import { type Logger, pino, stdTimeFunctions } from 'pino';
 import type { LogFormat } from './start-settings.ts';
 
 export interface LoggingOptions {
@@ -8,28 +13,48 @@ export interface LoggingOptions {
   readonly format: LogFormat;
 }
 
-/** Writes synchronously, so that the last lines before a crash are not lost. */
+const droppedMessage = 'log lines were dropped, because the output was blocked or failed';
+
+const stderr = new LogSink({
+  destination: 2,
+  formatNotice: (dropped) => `rsl-server: ${dropped} ${droppedMessage}`,
+});
+
+export const printFailure = (text: string): void => stderr.write(text);
+
 export function createLogger({ id, level, format }: LoggingOptions): Logger {
-  const stdout = pino.destination({ dest: 1, sync: true });
-  const destination = format === 'json' ? stdout : prettyDestination(stdout);
-  return pino({ level, base: { replica: id }, timestamp: stdTimeFunctions.isoTime }, destination);
+  const render = (json: string): string => (format === 'json' ? json.trimEnd() : prettify(json));
+  const stdout = new LogSink({
+    destination: 1,
+    formatNotice(dropped) {
+      const header = { level: pino.levels.values.warn, time: new Date(), replica: id };
+      const fields = { event: 'log-lines-dropped', dropped, msg: droppedMessage };
+      return render(JSON.stringify({ ...header, ...fields }));
+    },
+  });
+  const options = { level, base: { replica: id }, timestamp: stdTimeFunctions.isoTime };
+  const logger = pino(options, { write: (json) => stdout.write(render(json)) });
+  return Object.defineProperty(logger, 'droppedLines', { get: () => stdout.droppedLines });
 }
 
-/** Reformats each JSON line as `22:58:03.120 WARN <replica ID> <message> · field=value`. */
-function prettyDestination(stdout: DestinationStream): DestinationStream {
-  return {
-    write(line) {
-      const fields: unknown = JSON.parse(line);
-      if (typeof fields !== 'object' || fields === null) return;
-      const { time, level, replica, msg, ...rest } = fields as Record<string, unknown>;
-      const label = (pino.levels.labels[Number(level)] ?? 'info').toUpperCase().padEnd(5);
-      const pairs = Object.entries(rest).map(([name, value]) => `${name}=${formatValue(value)}`);
-      const tail = pairs.length === 0 ? '' : ` · ${pairs.join(' ')}`;
-      stdout.write(
-        `${String(time).slice(11, 23)} ${label} ${String(replica)} ${String(msg)}${tail}\n`,
-      );
-    },
-  };
+/** Node would print these itself, and wait for as long as stderr is blocked. */
+export function captureProcessOutput(logger: Logger): void {
+  process.removeAllListeners('warning').on('warning', ({ message, name }) => {
+    logger.warn({ event: 'process-warning', name }, message);
+  });
+  process.on('uncaughtException', (error) => {
+    printFailure(`rsl-server: uncaught exception: ${inspect(error)}`);
+    process.exit(1);
+  });
+}
+
+/** Reformats a JSON line as `22:58:03.120 WARN <replica ID> <message> · field=value`. */
+function prettify(json: string): string {
+  const { time, level, replica, msg, ...rest } = JSON.parse(json) as Record<string, unknown>;
+  const label = (pino.levels.labels[Number(level)] ?? 'info').toUpperCase().padEnd(5);
+  const pairs = Object.entries(rest).map(([name, value]) => `${name}=${formatValue(value)}`);
+  const tail = pairs.length === 0 ? '' : ` · ${pairs.join(' ')}`;
+  return `${String(time).slice(11, 23)} ${label} ${String(replica)} ${String(msg)}${tail}`;
 }
 
 const formatValue = (value: unknown): string =>

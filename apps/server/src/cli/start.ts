@@ -11,8 +11,9 @@ import { acceptsPlaintext } from '../security/security-options.ts';
 import { ServerSecurity } from '../security/server-security.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
 import { logNodeEvents } from './event-logging.ts';
+import { findIgnoredFlags } from './ignored-flags.ts';
 import { selectLog } from './log-store.ts';
-import { createLogger } from './logger.ts';
+import { captureProcessOutput, createLogger, printFailure } from './logger.ts';
 import { createTransportFactory } from './replica-transport.ts';
 import type { StartSettings } from './start-settings.ts';
 import { scaleSlowThresholds, scaleTimings } from './timings.ts';
@@ -30,9 +31,12 @@ const retireTimeoutMs = 15_000;
 export async function startServer(settings: StartSettings): Promise<void> {
   const { id, logLevel: level, logFormat: format } = settings;
   const logger = createLogger({ id, level, format });
+  captureProcessOutput(logger);
   const security = new ServerSecurity(settings, logger);
   process.on('SIGHUP', () => void security.reload());
   warnOfExposure(settings, logger);
+  for (const { option, reason } of findIgnoredFlags(settings))
+    logger.warn({ event: 'ignored-option', option }, `ignoring ${option}: ${reason}`);
   const machine = new KeyValueMachine(settings.maxOutputBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
   const node = await openNode(settings, machine, snapshotAdmin, security, logger);
@@ -89,6 +93,7 @@ function openNode(
     id,
     group,
     members: Object.fromEntries(members.map((member) => [member.id, member.addresses])),
+    listen: formatAddress(settings.listen),
     dataDir: settings.data,
     bootstrap,
     renewsLostStores: settings.renewLostStores,
@@ -179,7 +184,7 @@ function installShutdown(
     isStopping = true;
     logger.info({ event: 'stopping', reason }, 'stopping');
     setTimeout(() => {
-      process.stderr.write(`rsl-server: did not stop within ${shutdownTimeoutMs} ms\n`);
+      printFailure(`rsl-server: did not stop within ${shutdownTimeoutMs} ms`);
       process.exit(1);
     }, shutdownTimeoutMs).unref();
     await server.close(clientCloseTimeoutMs);
@@ -195,7 +200,7 @@ function installShutdown(
   }
   void stopped.then((error) => {
     if (error === undefined) return;
-    process.stderr.write(`${formatFailure(error)}\n`);
+    printFailure(formatFailure(error));
     // RSL_RETIRED means that the replica was removed. Exit with 0, so no supervisor restarts it.
     void stop(error.code, error.code === 'RSL_RETIRED' ? 0 : 1);
   });

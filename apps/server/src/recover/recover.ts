@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { InvalidOptionError } from '@rsl/core';
 import { type LockedLog, lockLog } from '@rsl/log-file';
-import { isEmptyDirectory } from '../cli-common/is-empty-directory.ts';
+import { findExistingFile } from '@rsl/snapshot/offline';
 import { printJson, printToStderr } from '../cli-common/output.ts';
 import { formatNextSteps, formatSurvivorSummary } from './messages.ts';
 import type { RecoverOptions } from './recover-command.ts';
@@ -25,7 +25,7 @@ export async function recover(
   operator: OperatorConsole = createOperatorConsole(),
 ): Promise<void> {
   const { data, to, yes } = options;
-  if (!(await isEmptyDirectory(to))) {
+  if ((await findExistingFile(to)) !== undefined) {
     throw new InvalidOptionError('to', `${to} is not empty; recover into an empty directory`);
   }
   if (!yes && operator.prompt === undefined) {

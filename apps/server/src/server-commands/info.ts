@@ -113,11 +113,12 @@ const sections: Readonly<
   }),
   Snapshots: ({ snapshots }): InfoFields =>
     snapshots === undefined ? {} : snapshotInfoFields(snapshots.status),
-  Stats: ({ counters }) => ({
+  Stats: ({ counters }, status) => ({
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,
     closed_connections: counters.closedByServer,
     total_commands_processed: counters.commands,
+    rsl_log_lines_dropped: status.counters.logLinesDropped ?? 0,
   }),
   Security: securityInfoFields,
   Replication: (_, status) => ({

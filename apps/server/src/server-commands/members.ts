@@ -1,4 +1,5 @@
 /** RSL.MEMBERS, the server side of `rsl-server init` and `rsl-server members`. */
+import { IllegalChangeError } from '@rsl/core';
 import type { Args } from '../args.ts';
 import { parseMemberList } from '../members/member-list.ts';
 import type { MembersAdmin, MembersReport } from '../members/members-admin.ts';
@@ -92,7 +93,13 @@ async function change(
 ): Promise<object> {
   const subcommand = findMembersSubcommand(name);
   const edit = withCommandError(() => subcommand?.parse(words, admin.layer.group) ?? {});
-  const { waitingFor, membership } = await admin.change(edit, options);
+  const { waitingFor, membership } = await admin.change(edit, options).catch((error: unknown) => {
+    const { group } = admin.layer;
+    // A member that was restarted at a new address has usually stored that address by itself.
+    const isDone = error instanceof IllegalChangeError && error.rule === 'is-change';
+    if (!isDone || edit.move === undefined || group === undefined) throw error;
+    return { waitingFor: group.waitingFor, membership: group };
+  });
   const { firstSlot, members, number } = membership;
   return { number, firstSlot, members: members.map(({ id }) => id), waitingFor };
 }

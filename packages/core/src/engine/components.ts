@@ -69,6 +69,7 @@ export function createComponents(
   const membershipTracker = new MembershipTracker(options.self);
   const admission = new Admission(context, {
     tracker: membershipTracker,
+    peers: options.peers ?? [],
     limits,
     timings,
     executedThrough: () => application.progress.executedThrough,

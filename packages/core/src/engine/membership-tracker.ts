@@ -123,6 +123,14 @@ export class MembershipTracker {
     return [...peers.values()];
   }
 
+  /** The dialed peers whose addresses come from a configuration. */
+  get dialedMembers(): readonly Member[] {
+    const listed = [...this.#predecessors, ...this.#membership.members, ...this.#successors];
+    const members = new Map(listed.map((member) => [member.id, member]));
+    members.delete(this.#self);
+    return [...members.values()];
+  }
+
   get #joiners(): readonly ExtraPeer[] {
     return this.#extraPeers.filter((peer) => peer.class === 'joiner' && peer.id !== this.#self);
   }

@@ -2,7 +2,8 @@
 
 /**
  * A structured logger; a pino logger can be passed directly. Processing commands logs nothing
- * except warnings about slow operations, at most three per second.
+ * except warnings about slow operations, at most three per second. A method should not block. If it
+ * throws or returns a promise that rejects, the line is counted as dropped, and nothing else fails.
  */
 export interface Logger {
   /** Logs details that are useful only for troubleshooting. */
@@ -13,6 +14,8 @@ export interface Logger {
   warn(fields: object, message: string): void;
   /** Logs failures that need attention. The error, if any, is in `fields.err`. */
   error(fields: object, message: string): void;
+  /** The lines that this logger has lost, if it counts them. Part of `logLinesDropped`. */
+  readonly droppedLines?: number;
 }
 
 /** A logger that discards everything. */

@@ -1,6 +1,8 @@
 /** The default `Logger`, which writes warnings and errors to stderr. */
 import { inspect } from 'node:util';
 import { InvalidOptionError } from '../errors/errors.ts';
+import { guardLogger } from './guarded-logger.ts';
+import { LogSink } from './log-sink.ts';
 import type { Logger } from './logger.ts';
 
 /** Each level has its own budget, so that a flood of warnings cannot hide an error. */
@@ -9,7 +11,15 @@ const windowMs = 10_000;
 const lineLengthMax = 2_000;
 const causesMax = 4;
 
+const sink = new LogSink({
+  destination: 2,
+  formatNotice: (count) =>
+    `${new Date().toISOString()} rsl warning: ${count} log lines were dropped, because stderr ` +
+    'was blocked or failed',
+});
+
 class LevelWriter {
+  droppedLines = 0;
   readonly #level: string;
   #windowStartMs = -Infinity;
   #written = 0;
@@ -25,30 +35,19 @@ class LevelWriter {
       this.#windowStartMs = nowMs;
       this.#written = 0;
     }
-    if (this.#written >= linesPerWindowMax) return void (this.#dropped += 1);
+    if (this.#written >= linesPerWindowMax) {
+      this.#dropped += 1;
+      this.droppedLines += 1;
+      return;
+    }
     this.#written += 1;
     const dropped = this.#dropped > 0 ? ` (${this.#dropped} earlier lines were dropped)` : '';
     this.#dropped = 0;
     const text = `rsl ${this.#level}${source}: ${message}${describeFields(fields, message)}`;
     // Peers and clients choose some of this text, which must not forge lines or drive a terminal.
     const line = text.slice(0, lineLengthMax).replace(/\s*\p{Cc}[\p{Cc}\s]*/gu, ' ');
-    try {
-      process.stderr.write(`${new Date().toISOString()} ${line}${dropped}\n`, onWritten);
-    } catch {
-      // There is nowhere left to report this.
-    }
+    sink.write(`${new Date().toISOString()} ${line}${dropped}`);
   }
-}
-
-const ignore = (): void => {};
-
-/**
- * A failed write, such as EPIPE, is followed by an `error` event that would end the process. Other
- * listeners may not prevent that: the one that a worker thread's pipe adds emits the error again.
- */
-function onWritten(error: Error | null | undefined): void {
-  if (error && !process.stderr.listeners('error').includes(ignore))
-    process.stderr.on('error', ignore);
 }
 
 function describeFields(fields: object, message: string): string {
@@ -88,20 +87,24 @@ const createLogger = (source: string): Logger => ({
   info() {},
   warn: (fields, message) => warnings.write(source, fields, message),
   error: (fields, message) => errors.write(source, fields, message),
+  get droppedLines() {
+    return sink.droppedLines + warnings.droppedLines + errors.droppedLines;
+  },
 });
 
 /**
  * The default logger. It writes each warning and error to stderr as one line, and discards the
  * other levels. A process writes at most 50 warnings and 50 errors in 10 seconds; the next line
- * says how many were dropped. It never throws, even if stderr is closed.
+ * says how many were dropped. It writes to the descriptor, not through `process.stderr`, and never
+ * blocks or throws. If stderr is stuck or fails, lines are dropped, and a later line says how many.
  */
 export const stderrLogger: Logger = createLogger('');
 
 const levels = ['debug', 'info', 'warn', 'error'] as const;
 
 /**
- * Applies the default to a `logger` option. Lines on stderr then name the group and `member`.
- * Throws RSL_INVALID_OPTION if the logger lacks a method.
+ * Applies the default to a `logger` option. Lines on stderr then name the group and `member`. The
+ * result never throws. This function throws RSL_INVALID_OPTION if the logger lacks a method.
  */
 export function resolveLogger(
   logger: Logger | undefined,
@@ -110,6 +113,6 @@ export function resolveLogger(
 ): Logger {
   if (logger !== undefined && levels.some((level) => typeof logger?.[level] !== 'function'))
     throw new InvalidOptionError('logger', `expected the methods ${levels.join(', ')}`);
-  if (logger !== undefined && logger !== stderrLogger) return logger;
+  if (logger !== undefined && logger !== stderrLogger) return guardLogger(logger);
   return createLogger(` [group ${group}, ${member === 'client' ? member : `replica ${member}`}]`);
 }

@@ -48,6 +48,7 @@ test('stays bounded without acks and still delivers the final state', () => {
   expect(roles.at(-1)).toEqual(leading(9_999));
   expect(delivered.findLast(({ kind }) => kind === 'peer')).toEqual(peer(2, true));
   expect(queue.logLinesDropped).toBeGreaterThan(0);
+  expect(delivered.at(-1)).toMatchObject({ fields: { dropped: queue.logLinesDropped } });
 });
 
 test('coalescing keeps the latest event per peer and role changes since the last end', () => {

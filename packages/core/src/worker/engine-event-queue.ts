@@ -10,6 +10,7 @@ export class EngineEventQueue {
   readonly #send: (events: readonly EngineEvent[]) => void;
   #queue: EngineEvent[] = [];
   #isAwaitingAck = false;
+  #logLinesReported = 0;
   logLinesDropped = 0;
 
   constructor(send: (events: readonly EngineEvent[]) => void) {
@@ -38,6 +39,13 @@ export class EngineEventQueue {
     this.#isAwaitingAck = true;
     const events = this.#queue;
     this.#queue = [];
+    const dropped = this.logLinesDropped - this.#logLinesReported;
+    this.#logLinesReported = this.logLinesDropped;
+    if (dropped > 0) {
+      const fields = { event: 'log-lines-dropped', dropped };
+      const message = 'log lines were dropped, because the application thread was blocked';
+      events.push({ kind: 'log', level: 'warn', fields, message });
+    }
     this.#send(events);
   }
 

@@ -19,7 +19,7 @@ import { createFileSystem, type FileSystem } from '../format/file-system.ts';
 import { Appender } from './appender.ts';
 import { supportsDirectIo } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
-import type { CopyStatus } from '@rsl/storage';
+import { type CopyStatus, warnNotMoved } from '@rsl/storage';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import type { ResolvedOptions } from '../options.ts';
@@ -101,6 +101,7 @@ export async function openLogComponents<S extends SegmentCatalog>(
   const { state, recovered } = await recoverState(setup, identity, newestEndMarker(markers));
   const spares = recoverSpares(setup);
   await setup.afterRecovery?.(state);
+  if (options.moved && recovered.copiedSegments.size === 0) warnNotMoved(context.logger, directory);
   const copied = resolveCopyStatus(recovered, options, files);
   return { ...createComponents(setup, state, recovered, spares, markers), created, copied };
 }

@@ -18,7 +18,7 @@ test('a group starts from a created snapshot, and another from a rewritten one',
   expect(await group.node(2).commands.deposit({ id: 'alice', amount: 1n }, patiently)).toBe(8n);
   const { location: backup } = await group.node(2).snapshots.saveNow();
   await expect(restoreBackup({ dataDir: group.dataDir(1), backup })).rejects.toThrow(
-    /already contains log/,
+    /already contains (address\.json|log)/,
   );
 
   await rewriteSnapshot({

@@ -116,8 +116,8 @@ test('an observer is promoted, demoted, moved and removed, and stops quietly', a
   await group.node(2).members.demote([2]);
   await group.stop(2);
   const moved = await group.start(2, [], { members: { 1: group.address(1), 2: group.address(5) } });
-  expect(group.warnings.join()).toMatch(/2: the group knows this node as .*members\.move/);
-  await members.move({ 2: group.address(5) });
+  await expect.poll(() => members.list()[1]?.address).toBe(group.address(5));
+  await members.move({ 2: group.address(5) }); // The node has already stored this address.
   expect(members.list()[1]).toMatchObject({ role: 'observer', address: group.address(5) });
   const stopped = once(moved, 'stopped'); // This rejects if `error` is emitted first.
   await members.remove(2);

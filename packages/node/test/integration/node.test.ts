@@ -23,7 +23,7 @@ function connectTo(address: string, options: Partial<ConnectOptions<typeof bank>
 test('a node runs commands, queries, sessions and streams, and is closed by disposal', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1], alone);
-  expect(readdirSync(group.dataDir(1))).toEqual(['log', 'snapshots']);
+  expect(readdirSync(group.dataDir(1))).toEqual(['address.json', 'log', 'snapshots']);
   expect(await node.queries.balance('alice', { consistency: 'local' })).toBe(5n);
   await expect(node.commands.deposit({ id: 'bob', amount: 1n })).rejects.toThrow(ApplicationError);
   const session = await node.openSession();

@@ -13,10 +13,10 @@ export interface SocketSecurity {
   readonly fingerprint: string | undefined;
   /** A new connection would use another certificate of ours, or TLS instead of plaintext. */
   readonly isOutdated: boolean;
-  /** Says why the other end may not act as replica `id` of `group`, if it may not. */
+  /** Says why the other end may not act as replica `id` (or any) of `group`, if it may not. */
   checkMember(
     group: string,
-    id: number,
+    id?: number,
   ): { readonly reason: RefusalReason; readonly detail: string } | undefined;
 }
 

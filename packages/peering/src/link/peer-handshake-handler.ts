@@ -18,7 +18,10 @@ export class PeerHandshakeHandler implements PeerHandler {
   /** Oldest first. A refused connection stays until its socket has closed. */
   readonly #connections = new Set<Connection>();
 
-  constructor(linkManager: LinkManager) {
+  readonly #onHello: (connection: Connection) => void;
+
+  constructor(linkManager: LinkManager, onHello: (connection: Connection) => void) {
+    this.#onHello = onHello;
     this.limits = linkManager.linkDeps.limits;
     this.#linkManager = linkManager;
   }
@@ -37,6 +40,7 @@ export class PeerHandshakeHandler implements PeerHandler {
     const reason = isFull() ? 'too-many-connections' : checkHello(hello, processId);
     this.#connections.add(connection);
     connection.onceClosed(() => this.#connections.delete(connection));
+    this.#onHello(connection);
     if (reason === undefined) this.#linkManager.onHello(connection, hello);
     else refuseConnection(connection, hello, reason, linkDeps);
   }

@@ -6,6 +6,8 @@ import { randomBytes } from 'node:crypto';
 import { InvalidOptionError, type Limits, type ProcessContext } from '@rsl/core';
 import type { LocalIdentity, Transport, TransportEvents } from '@rsl/core/protocol';
 import { formatAddress, type HostPort } from '../address.ts';
+import type { Connection } from '../connection/connection.ts';
+import { escapeText } from '../connection/dial-failure.ts';
 import { tickMs } from '../connection/pause-tolerant-clock.ts';
 import type { IncomingJoin } from '../link/channel.ts';
 import { PeerEndpoint } from './peer-endpoint.ts';
@@ -52,7 +54,8 @@ export class PeerTransport implements Transport {
     };
     this.#context = context;
     this.#links = new LinkManager({ backend, context, limits }, (join) => this.#routeJoin(join));
-    this.#listener = backend.createListener(context, new PeerHandshakeHandler(this.#links));
+    const handler = new PeerHandshakeHandler(this.#links, (from) => this.#warnOfOtherGroup(from));
+    this.#listener = backend.createListener(context, handler);
     this.#stopTicking = clock.everyMs(tickMs, () => this.#tick());
   }
 
@@ -137,6 +140,20 @@ export class PeerTransport implements Transport {
     const disclosed =
       endpoint && responder ? { ...responder, groupCount: 1 } : undisclosedResponder;
     link.refuse(join, reason, link.isAdmitted ? responder : responder && disclosed);
+  }
+
+  /** With TLS, a member of another group sees our certificate and sends no join to refuse. */
+  #warnOfOtherGroup({ remote, security }: Connection): void {
+    let detail: string | undefined;
+    for (const group of this.#endpoints.keys()) {
+      const problem = security?.checkMember(group);
+      if (problem === undefined) return;
+      detail ??= problem.detail;
+    }
+    if (detail === undefined) return;
+    const message = `${remote} is not a member of a group in this process: ${escapeText(detail)}`;
+    const key = `${security?.fingerprint} other-group`;
+    this.#context.strangerLog.writeLimited('warn', key, { remote }, message);
   }
 
   #tick(): void {

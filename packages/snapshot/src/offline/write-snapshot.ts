@@ -5,6 +5,7 @@ import { FileSnapshotStore } from '../store/file-snapshot-store.ts';
 import { nodeFileSystem } from '../store/file-system.ts';
 import { saveImage } from '../service/save-image.ts';
 import { resolveStoreOptions } from '../store/store-options.ts';
+import { findExistingFile } from './find-existing-file.ts';
 
 export interface WriteSnapshotOptions {
   /** Created if it does not exist. */
@@ -39,10 +40,6 @@ export async function writeSnapshot({
 }
 
 async function assertEmpty(directory: string): Promise<void> {
-  const names = await nodeFileSystem.list(directory).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return [];
-    throw error;
-  });
-  if (names.length === 0) return;
+  if ((await findExistingFile(directory)) === undefined) return;
   throw new InvalidOptionError('to', `${directory} is not empty; specify an empty directory`);
 }

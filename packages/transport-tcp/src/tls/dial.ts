@@ -1,7 +1,7 @@
 /** Opens a TLS connection, and checks that a member answered. */
 import { isIP, type OnReadOpts, type Socket } from 'node:net';
 import { connect } from 'node:tls';
-import { DialError, type HostPort, lingerMs } from '@rsl/peering';
+import { DialError, type HostPort, lingerMs, withHostLookup } from '@rsl/peering';
 import type { TlsContext } from './context.ts';
 import { encodeNotice, type TlsProblem } from './refusals.ts';
 import type { TlsSession } from './session.ts';
@@ -23,14 +23,17 @@ export interface TlsDial {
 export function dialMember(tls: TlsContext, dial: TlsDial): Socket {
   const { group, onread, remote, target } = dial;
   const { settings, socketOptions } = tls;
-  const socket = connect({
-    ...target,
-    ...socketOptions,
-    ...(onread && { onread }),
-    ...(isIP(target.host) === 0 && { servername: target.host }),
-    // A certificate is bound to a member, not to a host name.
-    checkServerIdentity: () => undefined,
-  });
+  const socket = withHostLookup((lookup) =>
+    connect({
+      ...target,
+      lookup,
+      ...socketOptions,
+      ...(onread && { onread }),
+      ...(isIP(target.host) === 0 && { servername: target.host }),
+      // A certificate is bound to a member, not to a host name.
+      checkServerIdentity: () => undefined,
+    }),
+  );
   const refuse = (problem: TlsProblem): void => {
     tls.report('refused', remote, problem);
     socket.end(dial.sendsNotice ? encodeNotice(problem.reason) : '').resume();

@@ -1,6 +1,7 @@
 /** TLS for other protocols, such as that of Redis, with the certificates and checks of RSL. */
 import type { Socket } from 'node:net';
 import { type ClientIdentity, ConnectError, type Logger, stderrLogger } from '@rsl/core';
+import { guardLogger } from '@rsl/core/protocol';
 import {
   describeDialError,
   describeDialTimeout,
@@ -68,7 +69,8 @@ const acceptorRanges = {
 export function tlsAcceptor(options: TlsAcceptorOptions): TlsAcceptor {
   const otherNames = ['tls', 'group', 'logger', 'formatRefusal', 'acceptsMembers'];
   const limits = parseNumericOptions(acceptorRanges, options, otherNames);
-  const { formatRefusal = (text) => `${text}\r\n`, group, logger = stderrLogger } = options;
+  const { formatRefusal = (text) => `${text}\r\n`, group } = options;
+  const logger = guardLogger(options.logger ?? stderrLogger);
   const acceptsMembers = options.acceptsMembers === true;
   const security = new SecurityOptions({ tls: options.tls }, 'member');
   const tls = security.openTls({ clock: systemClock, logger });
@@ -129,7 +131,8 @@ export interface DialTlsOptions {
  * its reason is the first data on the socket.
  */
 export async function dialTls(target: HostPort, options: DialTlsOptions): Promise<Socket> {
-  const { group, handshakeTimeoutMs = 5_000, logger = stderrLogger } = options;
+  const { group, handshakeTimeoutMs = 5_000 } = options;
+  const logger = guardLogger(options.logger ?? stderrLogger);
   const security = new SecurityOptions({ tls: options.tls }, 'client');
   const tls = security.openTls({ clock: systemClock, logger });
   const remote = formatAddress(target);

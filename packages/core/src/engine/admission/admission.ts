@@ -23,6 +23,7 @@ import type { Slot } from '../../paxos/slot.ts';
 import type { PeerAddress, PeerIdentity } from '../../ports/transport.ts';
 import type { EngineContext } from '../engine-context.ts';
 import { guestClasses, type MembershipTracker } from '../membership-tracker.ts';
+import { AddressChooser } from './address-chooser.ts';
 import { isAllowed } from './message-access.ts';
 import { ReceivedRefusals, SentRefusals } from './refusals.ts';
 
@@ -30,6 +31,8 @@ type AdmissionContext = Pick<EngineContext, 'clock' | 'logger' | 'protocol' | 's
 
 export interface AdmissionOptions {
   readonly tracker: MembershipTracker;
+  /** The replica's `peers` option. */
+  readonly peers: readonly PeerAddress[];
   readonly limits: Limits;
   readonly timings: Timings;
   executedThrough(): Slot;
@@ -54,6 +57,7 @@ export class Admission {
   readonly #options: AdmissionOptions;
   readonly #tracker: MembershipTracker;
   readonly #connections = new Map<ReplicaId, Connection>();
+  readonly #addresses: AddressChooser;
   readonly #sentRefusals: SentRefusals;
   readonly #receivedRefusals: ReceivedRefusals;
   /** The connected peers that may read the log. */
@@ -73,6 +77,7 @@ export class Admission {
     this.#options = options;
     this.#tracker = options.tracker;
     this.#quorum = new Quorum(options.tracker.membership);
+    this.#addresses = new AddressChooser(options.peers, context.logger);
     this.#sentRefusals = new SentRefusals(context);
     this.#receivedRefusals = new ReceivedRefusals(context.self.id);
   }
@@ -155,7 +160,7 @@ export class Admission {
   }
 
   #listPeers(): void {
-    const { dialedPeers } = this.#tracker;
+    const dialedPeers = this.#tracker.dialedPeers.map((peer) => this.#addresses.choose(peer));
     const inbound = [...this.#connections.values()]
       .filter(({ classes, peer }) => isListedWhileConnected(classes, peer, dialedPeers))
       .slice(0, this.#options.limits.membersMax)
@@ -277,6 +282,7 @@ export class Admission {
       this.#receivedRefusals.expire(nowMs);
       if (this.#claim && nowMs - this.#claim.atMs >= claimTtlMs) this.#claim = undefined;
       this.#checkContact(nowMs);
+      this.#chooseAddresses(nowMs);
       this.#askForConfiguration();
       this.#options.onAlarms(this.#alarms(nowMs));
     }
@@ -321,6 +327,12 @@ export class Admission {
     if (isCutOff === tracker.isCutOff) return;
     tracker.isCutOff = isCutOff;
     this.#reclassify();
+  }
+
+  #chooseAddresses(nowMs: number): void {
+    const isConnected = ({ id, store }: PeerIdentity): boolean => this.storeOf(id) === store;
+    if (this.#addresses.update(this.#tracker.dialedMembers, isConnected, nowMs))
+      this.#isStale = true;
   }
 
   /** Without a configuration, the bootstrapper does the asking. */

@@ -1,0 +1,37 @@
+/** Finds the options of `start` and `join` that have no effect in combination with the others. */
+import { acceptsPlaintext } from '../security/security-options.ts';
+import { numberOptions } from './number-options.ts';
+import type { StartSettings } from './start-settings.ts';
+
+export interface IgnoredFlag {
+  readonly option: string;
+  readonly reason: string;
+}
+
+export function findIgnoredFlags(settings: StartSettings): readonly IgnoredFlag[] {
+  const { id, log, logBytes, members, sessionListen, sharedKeyFile, transport } = settings;
+  const sessionAddress = members.find((member) => member.id === id)?.addresses.client;
+  const checks = [
+    {
+      option: '--log-bytes',
+      isIgnored: log === undefined && logBytes !== numberOptions.logBytes.defaultValue,
+      reason: 'it applies only to --log nvm:PATH',
+    },
+    {
+      option: '--shared-key-file',
+      isIgnored: sharedKeyFile !== undefined && transport === 'tcp',
+      reason: 'it protects only RDMA; to protect TCP, use --tls-cert',
+    },
+    {
+      option: '--allow-plaintext',
+      isIgnored: settings.allowPlaintext && !acceptsPlaintext(settings),
+      reason: 'in the TLS mode tls-only, every port refuses plaintext',
+    },
+    {
+      option: `the session address ${sessionAddress} in --members`,
+      isIgnored: sessionAddress !== undefined && sessionListen === undefined,
+      reason: 'this server accepts no session clients without --session-listen',
+    },
+  ];
+  return checks.filter(({ isIgnored }) => isIgnored);
+}

@@ -1,0 +1,51 @@
+/** Members that restart under other addresses than the configuration has. */
+import { expect, onTestFinished, test } from 'vitest';
+import { Group, memberAt } from './group.ts';
+
+const ids = [1, 2, 3];
+
+async function createGroup(): Promise<Group> {
+  const group = await new Group().bootstrap(ids);
+  onTestFinished(() => group.close());
+  await group.proposeCommands(1, 3);
+  return group;
+}
+
+async function restartAll(
+  group: Group,
+  actual: (id: number) => string,
+  listed = actual,
+): Promise<void> {
+  for (const id of ids) await group.stop(id);
+  const peers = ids.map((id) => ({ id, addresses: { memory: listed(id) } }));
+  for (const id of ids) {
+    group.addresses.set(id, actual(id));
+    group.overrides.set(id, { peers });
+    await group.start(id);
+  }
+}
+
+test.each([
+  ['new', (id: number) => `new:${id}`],
+  ['rotated', (id: number) => `memory:${(id % 3) + 1}`],
+])('a group restarts under %s addresses that `peers` lists', async (_, addressOf) => {
+  const group = await createGroup();
+  await restartAll(group, addressOf);
+  await group.leader(ids);
+  await group.proposeCommands(2, 3);
+  await group.waitForConvergence(ids);
+  expect(group.replica(1).status()).toMatchObject({ configuration: 1, members: ids.map(memberAt) });
+});
+
+test('outdated `peers` do not keep members from their stored addresses', async () => {
+  const group = await createGroup();
+  const move = ids.map((id) => ({ id, addresses: { memory: `new:${id}` } }));
+  await group.layer(1).change({ move });
+  await restartAll(
+    group,
+    (id) => `new:${id}`,
+    (id) => `memory:${id}`,
+  );
+  await group.leader(ids);
+  expect(group.replica(3).status().members).toMatchObject(move);
+});

@@ -1,0 +1,78 @@
+/** Keeps the failures of the user's logger and event listeners away from the replica. */
+import type { Logger } from './logger.ts';
+
+/** Calls `run`, and then `onSuccess` or `onFailure`. If it returns a promise, awaits that first. */
+export function callGuarded(
+  run: () => unknown,
+  onFailure: (error: unknown) => void,
+  onSuccess?: () => void,
+): void {
+  try {
+    const result = run() as Partial<PromiseLike<unknown>> | undefined;
+    if (typeof result?.then === 'function') return void result.then(onSuccess, onFailure);
+  } catch (error) {
+    return onFailure(error);
+  }
+  onSuccess?.();
+}
+
+/** Calls an event listener of `emitter`. If it throws or rejects, logs the error. */
+export function callListener(
+  logger: Logger,
+  emitter: object,
+  event: string,
+  listener: object,
+  args: readonly unknown[],
+): void {
+  callGuarded(
+    () => Reflect.apply(listener as () => unknown, emitter, args),
+    (err) => logger.error({ err, listener: event }, 'an event listener failed'),
+  );
+}
+
+class GuardedLogger implements Logger {
+  readonly #logger: Logger;
+  #failedCount = 0;
+  #unreportedCount = 0;
+
+  constructor(logger: Logger) {
+    this.#logger = logger;
+  }
+
+  get droppedLines(): number {
+    return this.#failedCount + (this.#logger.droppedLines ?? 0);
+  }
+
+  readonly debug = this.#guard('debug');
+  readonly info = this.#guard('info');
+  readonly warn = this.#guard('warn');
+  readonly error = this.#guard('error');
+
+  #guard(level: 'debug' | 'error' | 'info' | 'warn'): Logger['warn'] {
+    const onFailure = (): void => {
+      this.#failedCount += 1;
+      this.#unreportedCount += 1;
+    };
+    const onSuccess = (): void => this.#reportDropped();
+    return (fields, message) =>
+      callGuarded(() => this.#logger[level](fields, message), onFailure, onSuccess);
+  }
+
+  #reportDropped(): void {
+    const dropped = this.#unreportedCount;
+    if (dropped === 0) return;
+    this.#unreportedCount = 0;
+    const fields = { event: 'log-lines-dropped', dropped };
+    callGuarded(
+      () => this.#logger.warn(fields, 'log lines were dropped, because the logger failed'),
+      () => (this.#unreportedCount += dropped),
+    );
+  }
+}
+
+/**
+ * Returns a logger that never throws. A call for which `logger` throws or rejects counts in
+ * `droppedLines`, and a warning reports such lines once `logger` works again.
+ */
+export const guardLogger = (logger: Logger): Logger =>
+  logger instanceof GuardedLogger ? logger : new GuardedLogger(logger);

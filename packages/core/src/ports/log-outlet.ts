@@ -1,0 +1,161 @@
+/**
+ * Writes to stdout or stderr without ever waiting. `process.stdout` cannot do that: it blocks on a
+ * terminal or a file, and on a pipe it buffers without limit and keeps the process alive.
+ */
+import type { ChildProcess } from 'node:child_process';
+import fs from 'node:fs';
+import type { Socket } from 'node:net';
+import { isatty } from 'node:tty';
+import { startHelperProcess } from './helper-process.ts';
+
+export interface LogOutlet {
+  /**
+   * Writes `line`, which ends in a line break, from `offset` on. Returns the number of bytes taken,
+   * which is 0 if the destination is full. Throws if the destination has failed.
+   */
+  write(line: Uint8Array, offset: number): number;
+  /**
+   * Present if taking a line does not mean that it was written. Returns the outcomes of the lines
+   * that have finished since the last call, in order: true if the line was written.
+   */
+  takeOutcomes?(): readonly boolean[];
+}
+
+/** The part of a stream's internal handle that is used here. Node has no public equivalent. */
+interface StreamHandle {
+  readonly fd: number;
+  setBlocking(isBlocking: boolean): void;
+}
+
+const handleOf = (stream: unknown): StreamHandle | undefined =>
+  (Reflect.get(stream as object, '_handle') as StreamHandle | null) ?? undefined;
+
+/** Throws if the descriptor is closed. */
+export function openLogOutlet(fd: number): LogOutlet {
+  const stats = fs.fstatSync(fd);
+  // Windows has no non-blocking descriptors, and a device such as /dev/null never blocks.
+  if (process.platform === 'win32' || (stats.isCharacterDevice() && !isatty(fd)))
+    return { write: (line, offset) => writeNow(fd, line, offset) };
+  const reopened = stats.isFIFO() || isatty(fd) ? reopen(fd) : undefined;
+  if (reopened !== undefined) return { write: (line, offset) => writeNow(reopened, line, offset) };
+  const isStream = (stats.isFIFO() || stats.isSocket()) && (fd === 1 || fd === 2);
+  const handle = isStream ? handleOf(fd === 1 ? process.stdout : process.stderr) : undefined;
+  if (handle === undefined) return new RelayOutlet(fd);
+  return {
+    write(line, offset) {
+      // Other processes may share the descriptor, and any of them can make it blocking again.
+      handle.setBlocking(false);
+      return writeNow(fd, line, offset);
+    },
+  };
+}
+
+/** On Linux, returns a non-blocking descriptor whose mode no other process shares. */
+function reopen(fd: number): number | undefined {
+  const { O_NOCTTY, O_NONBLOCK, O_WRONLY } = fs.constants;
+  try {
+    return fs.openSync(`/proc/self/fd/${fd}`, O_WRONLY | O_NONBLOCK | O_NOCTTY);
+  } catch {
+    return undefined;
+  }
+}
+
+function writeNow(fd: number, bytes: Uint8Array, offset: number): number {
+  try {
+    return fs.writeSync(fd, bytes, offset);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return 0;
+    throw error;
+  }
+}
+
+/**
+ * Copies lines from stdin to descriptor 3, and answers each with 1 (written) or 0 (failed). A line
+ * may contain line breaks, so its final one is sent as NUL.
+ */
+const relayScript = `
+const fs = require('node:fs');
+const chunk = Buffer.alloc(65536);
+let rest = Buffer.alloc(0);
+let isMidLine = false;
+function copy(line) {
+  if (isMidLine) line = Buffer.concat([Buffer.of(10), line]);
+  for (let at = 0; at < line.length; ) {
+    try {
+      at += fs.writeSync(3, line, at);
+      isMidLine = line[at - 1] !== 10;
+    } catch (error) {
+      if (error.code !== 'EAGAIN') return 0;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+    }
+  }
+  return 1;
+}
+function read() {
+  try { return fs.readSync(0, chunk); } catch (e) { return e.code === 'EINTR' ? read() : 0; }
+}
+for (let length; (length = read()) > 0; ) {
+  rest = Buffer.concat([rest, chunk.subarray(0, length)]);
+  for (let end; (end = rest.indexOf(0)) >= 0; rest = rest.subarray(end + 1)) {
+    rest[end] = 10;
+    const outcome = copy(rest.subarray(0, end + 1));
+    try { fs.writeSync(1, Buffer.of(outcome)); } catch {}
+  }
+}`;
+
+/**
+ * A write to a file cannot be non-blocking, so a helper process does it. The helper also writes the
+ * lines that it has received if this process crashes. Without a helper, lines are written directly.
+ */
+class RelayOutlet implements LogOutlet {
+  readonly #fd: number;
+  #helper: ChildProcess | undefined;
+  #outcomes: boolean[] = [];
+  #unansweredCount = 0;
+
+  constructor(fd: number) {
+    this.#fd = fd;
+    const helper = startHelperProcess('rsl-log', relayScript, ['pipe', 'pipe', 'ignore', fd]);
+    this.#helper = helper;
+    for (const pipe of [helper?.stdin, helper?.stdout])
+      (pipe as Socket | undefined)?.on('error', () => {}).unref();
+    helper?.stdout?.on('data', (answers: Buffer) => this.#onAnswers(answers));
+    helper?.once('close', () => {
+      this.#helper = undefined;
+      this.#onAnswers(new Uint8Array(this.#unansweredCount));
+    });
+  }
+
+  write(line: Uint8Array, offset: number): number {
+    if (this.#helper === undefined) {
+      const taken = writeNow(this.#fd, line, offset);
+      if (offset + taken === line.length) this.#outcomes.push(true);
+      return taken;
+    }
+    const handle = handleOf(this.#helper.stdin);
+    if (handle === undefined) return 0; // The helper was killed, and `close` follows.
+    const terminated = Buffer.concat([line.subarray(0, -1), Buffer.of(0)]);
+    const taken = writeNow(handle.fd, terminated, offset);
+    if (offset + taken === line.length) this.#unansweredCount += 1;
+    return taken;
+  }
+
+  /** Also reads directly, because no `data` events arrive while the process exits. */
+  takeOutcomes(): readonly boolean[] {
+    const handle = this.#helper && handleOf(this.#helper.stdout);
+    if (handle !== undefined && this.#unansweredCount > 0) {
+      const answers = new Uint8Array(this.#unansweredCount);
+      try {
+        this.#onAnswers(answers.subarray(0, fs.readSync(handle.fd, answers)));
+      } catch {
+        // No answer is ready.
+      }
+    }
+    return this.#outcomes.splice(0);
+  }
+
+  #onAnswers(answers: Uint8Array): void {
+    this.#unansweredCount -= answers.length;
+    for (const answer of answers) this.#outcomes.push(answer === 1);
+  }
+}

@@ -1,0 +1,152 @@
+/** Queues log lines for stdout or stderr. A destination that blocks or fails only costs lines. */
+import { type LogOutlet, openLogOutlet } from './log-outlet.ts';
+
+export const queuedLogBytesMax = 1024 * 1024;
+const pollMs = 50;
+/** How often a destination that has failed is tried again, if nothing else is logged. */
+const retryMs = 1_000;
+/** At exit, a destination counts as stuck after this long without progress. */
+const stuckMs = 1_000;
+const exitWaitMsMax = 3_000;
+
+interface Line {
+  readonly bytes: Uint8Array;
+  /** For the notice about dropped lines, the number that it reports. Otherwise 0. */
+  readonly reportedCount: number;
+}
+
+/** Options for a `LogSink`. */
+export interface LogSinkOptions {
+  /** 1 for stdout or 2 for stderr. Tests pass a function that opens a fake destination. */
+  readonly destination: number | (() => LogOutlet);
+  /** Returns the line that reports dropped lines once the destination works again. */
+  formatNotice(droppedCount: number): string;
+}
+
+/**
+ * Writes lines without blocking, throwing or keeping the process alive. Up to 1 MiB of lines wait
+ * for a slow destination. When the process exits, they get up to 3 s, or 1 s without progress.
+ */
+export class LogSink {
+  readonly #options: LogSinkOptions;
+  #outlet: LogOutlet | undefined;
+  readonly #unsent: Line[] = [];
+  /** The lines that the outlet has taken, and whose outcome it has not reported yet. */
+  readonly #sent: Line[] = [];
+  /** The number of bytes of the first unsent line that the outlet has taken. */
+  #offset = 0;
+  #queuedBytes = 0;
+  #droppedLines = 0;
+  #unreportedCount = 0;
+  #hasFailed = false;
+  /** A failure cut a line short, so the next line must begin with a line break. */
+  #isMidLine = false;
+  #progressAtMs = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(options: LogSinkOptions) {
+    this.#options = options;
+  }
+
+  /** The number of lines that were lost so far. */
+  get droppedLines(): number {
+    return this.#droppedLines;
+  }
+
+  /** Writes `text` and a line break, at once if the destination has room. */
+  write(text: string): void {
+    const line = this.#encode(text, 0);
+    if (this.#queuedBytes + line.bytes.length > queuedLogBytesMax) this.#countDropped(line);
+    else this.#enqueue(line);
+    this.#flush();
+  }
+
+  #encode(text: string, reportedCount: number): Line {
+    const prefix = this.#isMidLine ? '\n' : '';
+    this.#isMidLine = false;
+    // A small `Buffer` would keep its whole pool alive, which the limit does not account for.
+    const bytes = new TextEncoder().encode(`${prefix}${text.replaceAll('\0', ' ')}\n`);
+    return { bytes, reportedCount };
+  }
+
+  #enqueue(line: Line): void {
+    if (this.#queuedBytes === 0) this.#progressAtMs = performance.now();
+    this.#unsent.push(line);
+    this.#queuedBytes += line.bytes.length;
+  }
+
+  #flush(): void {
+    this.#send();
+    if (!this.#hasFailed) this.#sendNotice();
+    if (this.#timer !== undefined || this.#queuedBytes + this.#unreportedCount === 0) return;
+    const onTimer = (): void => {
+      this.#timer = undefined;
+      this.#sendNotice();
+      this.#flush();
+    };
+    this.#timer = setTimeout(onTimer, this.#hasFailed ? retryMs : pollMs).unref();
+  }
+
+  #sendNotice(): void {
+    const count = this.#unreportedCount;
+    if (count === 0 || this.#queuedBytes > 0) return;
+    this.#unreportedCount = 0;
+    this.#enqueue(this.#encode(this.#options.formatNotice(count), count));
+    this.#send();
+  }
+
+  #send(): void {
+    for (let line = this.#unsent[0]; line !== undefined; line = this.#unsent[0]) {
+      let isWritten = true;
+      try {
+        const taken = this.#open().write(line.bytes, this.#offset);
+        if (taken === 0) break;
+        this.#offset += taken;
+        this.#progressAtMs = performance.now();
+        if (this.#offset < line.bytes.length) continue;
+      } catch {
+        isWritten = false;
+        this.#isMidLine ||= this.#offset > 0 || line.bytes[0] === 10;
+      }
+      this.#offset = 0;
+      this.#unsent.shift();
+      if (isWritten && this.#outlet?.takeOutcomes !== undefined) this.#sent.push(line);
+      else this.#finish(line, isWritten);
+    }
+    for (const isWritten of this.#outlet?.takeOutcomes?.() ?? []) {
+      const line = this.#sent.shift();
+      if (line !== undefined) this.#finish(line, isWritten);
+    }
+  }
+
+  #open(): LogOutlet {
+    if (this.#outlet !== undefined) return this.#outlet;
+    const { destination } = this.#options;
+    if (typeof destination === 'function') return (this.#outlet = destination());
+    this.#outlet = openLogOutlet(destination);
+    process.once('exit', () => this.#drain());
+    return this.#outlet;
+  }
+
+  #finish(line: Line, isWritten: boolean): void {
+    this.#queuedBytes -= line.bytes.length;
+    this.#progressAtMs = performance.now();
+    this.#hasFailed = !isWritten;
+    if (!isWritten) this.#countDropped(line);
+  }
+
+  #countDropped({ reportedCount }: Line): void {
+    if (reportedCount === 0) this.#droppedLines += 1;
+    this.#unreportedCount += Math.max(1, reportedCount);
+  }
+
+  /** Blocks, because the event loop has ended. */
+  #drain(): void {
+    const deadlineMs = performance.now() + exitWaitMsMax;
+    const cell = new Int32Array(new SharedArrayBuffer(4));
+    for (this.#flush(); this.#queuedBytes > 0; this.#flush()) {
+      if (performance.now() >= Math.min(deadlineMs, this.#progressAtMs + stuckMs)) return;
+      Atomics.wait(cell, 0, 0, 5);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+/** Groups whose members come back under new addresses. */
+import { expect, test } from 'vitest';
+import { TestGroup } from '../test-group.ts';
+
+const three = [1, 2, 3];
+
+test('all nodes restart with a corrected list, and the group stores the addresses', async () => {
+  const group = await TestGroup.create();
+  await group.startWithAccount(three);
+  for (const id of three) await group.balanceOn(id);
+  await group.stop(...three);
+  // Nodes 1 and 2 swap their addresses, and node 3 gets a new one.
+  const members = { 1: group.address(2), 2: group.address(1), 3: group.address(4) };
+  for (const id of three) await group.start(id, three, { members });
+  for (const id of three) expect(await group.balanceOn(id)).toBe(5n);
+  const stored = () =>
+    group
+      .node(1)
+      .members.list()
+      .map(({ address }) => address);
+  await expect.poll(stored, { timeout: 60_000 }).toEqual(Object.values(members));
+});
+
+test('an unchanged list does not undo a move, and its ignored parts are logged', async () => {
+  const group = await TestGroup.create();
+  const node = await group.startWithAccount([1], { bootstrap: true });
+  await node.members.move({ 1: 'proxy.example:7001' });
+  await group.stop(1);
+  const restarted = await group.start(1, [1, 2]);
+  expect(await group.balanceOn(1)).toBe(5n);
+  expect(restarted.members.list()).toMatchObject([{ address: 'proxy.example:7001' }]);
+  expect(group.warnings.join()).toContain('the group knows this node as proxy.example:7001');
+  expect(group.warnings.join()).toContain('has the IDs 1, 2, but the stored members are 1');
+});

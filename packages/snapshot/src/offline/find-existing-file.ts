@@ -1,0 +1,29 @@
+/** The check that keeps a restore from mixing its files with existing data. */
+import { readdir, stat } from 'node:fs/promises';
+import { join } from 'node:path';
+
+/** A data directory has one level of subdirectories. This also ends a cycle of symbolic links. */
+const depthMax = 2;
+
+/**
+ * Returns the path of a file under `directory`, or undefined if the directory is missing or unused.
+ * Empty subdirectories and `lost+found` do not count, because the directory and its subdirectories
+ * may be the roots of new volumes. Rejects if a directory cannot be read.
+ */
+export const findExistingFile = (directory: string): Promise<string | undefined> =>
+  findIn(directory, depthMax);
+
+async function findIn(directory: string, depth: number): Promise<string | undefined> {
+  const names = await readdir(directory).catch((error: NodeJS.ErrnoException) => {
+    if (error.code === 'ENOENT') return [];
+    throw error;
+  });
+  for (const name of names) {
+    if (name === 'lost+found') continue;
+    const path = join(directory, name);
+    const stats = await stat(path).catch(() => undefined);
+    const found = depth > 0 && stats?.isDirectory() === true ? await findIn(path, depth - 1) : path;
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

@@ -1,0 +1,55 @@
+/** Mutants of the rules for log output and for changed addresses. */
+import { inFile, type Mutant } from '../mutant.ts';
+
+const sinkTest = 'packages/core/src/ports/log-sink.test.ts';
+
+export const operationsMutants: readonly Mutant[] = [
+  ...inFile(
+    'packages/core/src/ports/log-sink.ts',
+    [sinkTest],
+    [
+      {
+        name: 'queues log lines without limit',
+        rule: 'L2',
+        find: 'line.bytes.length > queuedLogBytesMax',
+        replace: 'line.bytes.length > Infinity',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/core/src/ports/guarded-logger.ts',
+    [sinkTest],
+    [
+      {
+        name: 'lets the exception of a logger reach the replica',
+        rule: 'L2',
+        find: 'return onFailure(error);',
+        replace: 'throw error;',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/core/src/engine/admission/address-chooser.ts',
+    ['packages/core/src/engine/admission/address-chooser.test.ts'],
+    [
+      {
+        name: 'never returns from the listed address to the stored one',
+        rule: 'L2',
+        find: 'choice.usesListed = !choice.usesListed;',
+        replace: 'choice.usesListed = Boolean(choice);',
+      },
+    ],
+  ),
+  ...inFile(
+    'packages/node/src/own-address.ts',
+    ['packages/node/src/own-address.test.ts'],
+    [
+      {
+        name: 'an unchanged list of members undoes a move',
+        rule: 'L2',
+        find: 'history.listen === listen) return false;',
+        replace: 'history.listen === listen) return true;',
+      },
+    ],
+  ),
+];
