@@ -3,8 +3,8 @@
  * `members` option. A list that is merely outdated must not undo a deliberate `members.move`, so
  * the node remembers its earlier starts in `dataDir`, and acts only on an entry that has changed.
  */
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { dirname, resolve } from 'node:path';
+import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
@@ -71,11 +71,11 @@ export class OwnAddressUpdater {
     this.#file = options.dataDir && resolve(options.dataDir, 'address.json');
   }
 
-  /** Resolves after the file I/O of a usual start. Any change is made in the background. */
-  async start(): Promise<void> {
-    this.#history = await readHistory(this.#file);
+  /** Any change is made in the background. */
+  start(): void {
+    this.#history = readHistory(this.#file);
     const isFirstStart = this.#history === undefined;
-    if (isFirstStart) await this.#record();
+    if (isFirstStart) this.#record();
     this.#run(isFirstStart).catch((err: unknown) => {
       if (this.#replica.ended.aborted) return;
       this.#options.logger.warn({ event: 'address', err }, 'failed to store the new address');
@@ -91,7 +91,7 @@ export class OwnAddressUpdater {
     if (this.#differsFrom(stored) && isCandidate && this.#isPlausible(stored)) {
       await this.#move(stored);
     }
-    await this.#record();
+    this.#record();
     const current = this.#member?.addresses;
     if (current === undefined || !this.#differsFrom(current)) return;
     const given = this.#own.listed;
@@ -147,7 +147,8 @@ export class OwnAddressUpdater {
     return sleep(retryDelayMs, undefined, { signal: this.#replica.ended });
   }
 
-  async #record(): Promise<void> {
+  /** Synchronous, so that it cannot outlast `close`. It writes only after a change. */
+  #record(): void {
     const addresses = new Set(this.#history?.former).add(peerAddressOf(this.#own.listed));
     const text = JSON.stringify({
       ...this.#own,
@@ -156,27 +157,26 @@ export class OwnAddressUpdater {
     this.#recorded ??= JSON.stringify(this.#history);
     if (this.#file === undefined || text === this.#recorded || this.#replica.ended.aborted) return;
     this.#recorded = text;
-    await writeHistory(this.#file, text).catch((err: unknown) => {
+    try {
+      writeFileSync(`${this.#file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
+      renameSync(`${this.#file}.new`, this.#file);
+    } catch (err) {
+      // If the node keeps its log and snapshots elsewhere, `dataDir` may not exist.
+      if ((err as NodeJS.ErrnoException).code === 'ENOENT') return;
       const message = 'failed to record the address, so a later change of it may not be stored';
       this.#options.logger.warn({ event: 'address', err }, message);
-    });
+    }
   }
 }
 
 /** A missing or damaged file counts as a first start, which changes no address of a member. */
-async function readHistory(file: string | undefined): Promise<AddressHistory | undefined> {
+function readHistory(file: string | undefined): AddressHistory | undefined {
   if (file === undefined) return undefined;
-  const parsed = await readFile(file, 'utf8')
-    .then<unknown>(JSON.parse)
-    .catch(() => undefined);
-  if (!isRecord(parsed)) return undefined;
-  const { former, listed, listen } = parsed;
-  if (!isRecord(listed) || typeof listen !== 'string' || !Array.isArray(former)) return undefined;
-  return { listed: listed as Addresses, listen, former: former.map(String) };
-}
-
-async function writeHistory(file: string, text: string): Promise<void> {
-  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-  await writeFile(`${file}.new`, `${text}\n`, { flush: true, mode: 0o600 });
-  await rename(`${file}.new`, file);
+  try {
+    const { former, listed, listen } = JSON.parse(readFileSync(file, 'utf8')) as AddressHistory;
+    const isValid = isRecord(listed) && typeof listen === 'string' && Array.isArray(former);
+    return isValid ? { listed, listen, former } : undefined;
+  } catch {
+    return undefined;
+  }
 }

@@ -70,15 +70,10 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
     node.clients = await serve(replica, network, { stateMachine, users, logger });
-    const { dataDir, listen } = options;
-    await new OwnAddressUpdater(replica, node.members, {
-      members,
-      listen,
-      dataDir,
-      logger,
-    }).start();
   });
   finder.start();
+  const { dataDir, listen } = options;
+  new OwnAddressUpdater(replica, node.members, { members, listen, dataDir, logger }).start();
   return node;
 }
 

@@ -10,7 +10,7 @@ export const operationsMutants: readonly Mutant[] = [
     [
       {
         name: 'queues log lines without limit',
-        rule: 'L2',
+        rule: 'bounds',
         find: 'line.bytes.length > queuedLogBytesMax',
         replace: 'line.bytes.length > Infinity',
       },
@@ -22,7 +22,7 @@ export const operationsMutants: readonly Mutant[] = [
     [
       {
         name: 'lets the exception of a logger reach the replica',
-        rule: 'L2',
+        rule: 'bounds',
         find: 'return onFailure(error);',
         replace: 'throw error;',
       },
@@ -34,7 +34,7 @@ export const operationsMutants: readonly Mutant[] = [
     [
       {
         name: 'never returns from the listed address to the stored one',
-        rule: 'L2',
+        rule: 'R1',
         find: 'choice.usesListed = !choice.usesListed;',
         replace: 'choice.usesListed = Boolean(choice);',
       },
@@ -46,7 +46,7 @@ export const operationsMutants: readonly Mutant[] = [
     [
       {
         name: 'an unchanged list of members undoes a move',
-        rule: 'L2',
+        rule: 'R1',
         find: 'history.listen === listen) return false;',
         replace: 'history.listen === listen) return true;',
       },

@@ -1,4 +1,4 @@
-/** A server whose stdout blocks or fails keeps serving, counts the lost lines, and stops cleanly. */
+/** A server whose stdout blocks or fails keeps serving, counts the lost lines, and can stop. */
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -47,7 +47,8 @@ test('a pipe that is full from the start', async () => {
   expect((await serveAndStop(directory, fifo)).exitCode).toBe(0);
 });
 
-test.skipIf(!fs.existsSync('/dev/full'))('a full disk', async () => {
+test('a full disk', async ({ skip }) => {
+  if (!fs.existsSync('/dev/full')) skip('needs /dev/full');
   const { exitCode, info } = await serveAndStop(createDirectory(), '/dev/full');
   expect(info).toMatch(/rsl_log_lines_dropped:[1-9]/);
   expect(exitCode).toBe(0);

@@ -17,7 +17,8 @@ test('the helper answers like dns.lookup', async () => {
 
 const hasGlibc = JSON.stringify(process.report.getReport()).includes('glibcVersionRuntime');
 
-test.skipIf(!hasGlibc)('a process exits while its lookups hang', async () => {
+test('a process exits while its lookups hang', async ({ skip }) => {
+  if (!hasGlibc) skip('needs glibc');
   const directory = mkdtempSync(join(tmpdir(), 'rsl-dns-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   // glibc reads this file for a name without dots, and opening a FIFO waits for a writer.
