@@ -177,7 +177,7 @@ function parseChange(change: MembersChange, options: AddOptions): MembersEdit {
   };
 }
 
-/** Skips the additions and moves that are already done, because every node may run the same program. */
+/** Skips additions and moves that are already done, since every node may run the same program. */
 async function applyEdit(
   replica: MembersReplica,
   layer: ConfigChange,
