@@ -17,7 +17,7 @@ export class Args {
   clear(bytes: Buffer): void {
     this.bytes = bytes;
     this.count = 0;
-    if (this.#spans.length > 1_024 * initialCount) this.#spans = new Int32Array(2 * initialCount);
+    if (this.#spans.length > 16 * initialCount) this.#spans = new Int32Array(2 * initialCount);
   }
 
   add(start: number, end: number): void {

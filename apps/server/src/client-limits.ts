@@ -1,11 +1,17 @@
 /** Limits on the memory and time that this process spends on Redis clients. */
+import { defaultBufferBytesMax } from '@rsl/core/client';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
 
 export const defaultClientLimits = {
-  /** Further connections receive an error and are closed. */
+  /** A further connection, or one for which no file descriptor can be spared, is *surplus*. */
   connectionsMax: 4_096,
+  /** A surplus connection is refused unless it sends an operator's command within this time. */
+  surplusMsMax: 250,
+  surplusMax: 32,
+  /** Surplus connections that have sent such a command. A further one displaces an old one. */
+  operatorsMax: 8,
   /** A *guest* is a connection that has not authenticated. A further one displaces an old one. */
   guestsMax: 1_024,
   /** A guest is disconnected after this long. With TLS, the time starts after the handshake. */
@@ -20,17 +26,25 @@ export const defaultClientLimits = {
   inlineBytesMax: 64 * KiB,
   /** A *bundle* is a batch of one client's consecutive writes, or of its consecutive reads. */
   bundleBytesMax: 64 * KiB,
-  /** The server stops reading from a connection whose unanswered commands reach either limit. */
+  /**
+   * The server stops reading from a connection whose unanswered commands reach either limit. More
+   * than eight busy connections share eight times these limits equally.
+   */
   pendingCommandsMax: 16_384,
   pendingBytesMax: 1 * MiB,
-  /** The total size of all clients' commands that are partly received or not yet answered. */
-  bufferedBytesMax: 256 * MiB,
+  /** The memory of all connections' input, transactions, watched keys and unsent replies. */
+  bufferedBytesMax: defaultBufferBytesMax(),
   /** The server stops executing a connection's commands while its unsent replies exceed this. */
   outputPauseBytes: 1 * MiB,
   /** The maximum size of one reply. A larger reply closes the connection. */
   outputBytesMax: 64 * MiB,
   /** A client is disconnected if it stalls this long while sending a command or reading replies. */
   stallMs: 60_000,
+  /**
+   * A closing connection is destroyed this long after its last reply was sent, or after ten times
+   * as long if the client reads nothing.
+   */
+  lingerMs: 500,
   /** How long the server retries a command, including across leader changes. */
   timeoutMs: 10_000,
 } as const;

@@ -73,7 +73,7 @@ test('limits the size of a transaction and of the watched keys', async () => {
 });
 
 test('rejects a connection above the connection limit with an error', async () => {
-  const client = await startAndConnect({ connectionsMax: 1 });
+  const client = await startAndConnect({ connectionsMax: 1, surplusMsMax: 10 });
   expect(await client.call('PING')).toBe('PONG');
   const second = await server?.client();
   expect(await second?.reply()).toEqual(respError('ERR max number of clients reached'));
@@ -152,18 +152,19 @@ test('closes the connection if the reply to a command or transaction is too larg
   expect(await third?.call('LRANGE', 'l', 0, 2)).toHaveLength(3);
 });
 
-test('limits the total bytes buffered across all connections', async () => {
-  const first = await startAndConnect({ bufferedBytesMax: 300_000 });
+test('closes the oldest stalled client if all connections together hold too much', async () => {
+  const first = await startAndConnect({ bufferedBytesMax: 100_000 });
   const partialCommand = `*2\r\n$4\r\nECHO\r\n$200000\r\n${'x'.repeat(180_000)}`;
   first.send(partialCommand);
   await expect.poll(() => server?.server.counters.bufferedBytes).toBeGreaterThan(180_000);
   const second = await server?.client();
   second?.send(partialCommand);
-  expect(await second?.reply()).toMatchObject({
-    text: expect.stringMatching(/^RSL_OVERLOADED .* more than the 300000 /),
+  expect(await first.reply()).toMatchObject({
+    text: expect.stringMatching(/^RSL_OVERLOADED .* more than the 100000 /),
   });
-  await second?.waitForClose();
-  first.close();
+  await first.waitForClose();
+  second?.send(`${'x'.repeat(20_000)}\r\n`);
+  expect(await second?.reply()).toHaveLength(200_000);
   await expectServing();
 });
 

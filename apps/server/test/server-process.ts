@@ -25,8 +25,12 @@ export class ServerProcess {
   #stderr = '';
   #onLine: () => void = () => undefined;
 
-  constructor(...args: readonly string[]) {
-    this.#child = spawn(process.execPath, [...program, ...args], {
+  /** An array among `args` is a command that runs the server, such as `prlimit`. */
+  constructor(...args: readonly (string | readonly string[])[]) {
+    const wrapper = args.filter((arg) => typeof arg !== 'string').flat();
+    const words = args.filter((arg) => typeof arg === 'string');
+    const [file = '', ...rest] = [...wrapper, process.execPath, ...program, ...words];
+    this.#child = spawn(file, rest, {
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     this.#child.stderr?.on('data', (bytes) => {

@@ -79,7 +79,7 @@ export class FileLogStore implements LogStore {
     const isRange = () => Number.isSafeInteger(from) && Number.isSafeInteger(to);
     requires(isRange, 'file-8 a read range has integer bounds');
     if (this.#closing !== undefined) throw closedError();
-    return this.#reader.read(from, to, bytesMax);
+    return this.#components.descriptors.run(() => this.#reader.read(from, to, bytesMax));
   }
 
   truncate(before: Slot): void {
@@ -146,6 +146,7 @@ export class FileLogStore implements LogStore {
 
   async #close(): Promise<void> {
     const { appender, lock } = this.#components;
+    this.#components.descriptors.stop();
     await appender.drain();
     try {
       await closeLogComponents(this.#components);

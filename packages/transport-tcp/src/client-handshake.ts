@@ -30,7 +30,8 @@ const refusalDescriptions = {
   'peer-port': "an RSL peer-only port answered; use the replica's client address",
   'not-serving':
     'the replica is not serving clients; it is starting or stopping, or never called serveClients',
-  'too-many-connections': 'the replica has reached its connectionsMax for clients',
+  'too-many-connections':
+    'the replica has reached its connectionsMax for clients, or its limit on open files',
 };
 
 export function describeClientRefusal(reason: ClientRefusalReason): DialFailure {

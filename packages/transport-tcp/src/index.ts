@@ -44,6 +44,11 @@ export type {
   TcpConnectorOptions,
   TcpListenerOptions,
 } from './client-options.ts';
+export {
+  type DescriptorBudget,
+  descriptorBudget,
+  type InboundSocket,
+} from './descriptor-budget.ts';
 export type { TcpEndpointOptions, TcpOptions } from './options.ts';
 export type * from './tls/api.ts';
 export {

@@ -7,6 +7,7 @@ import { randomUUID } from 'node:crypto';
 import { ListenError } from '@rsl/core';
 import { groupBytesMax, type HandshakeContext, lingerMs } from '@rsl/peering';
 import { type ClientRefusalReason, refuseClient } from './client-handshake.ts';
+import { descriptorBudget } from './descriptor-budget.ts';
 import type { Inbound, Refusal } from './protocol-detector.ts';
 import { StreamRelay } from './stream-relay.ts';
 import type { ClientRoute } from './tcp-backend.ts';
@@ -196,6 +197,7 @@ export class SharedPortRoute implements ClientRoute {
     }
     const { streams } = this.#relay;
     if (streams.size - port.evictableCount >= this.clientsMax) return 'too-many-connections';
+    descriptorBudget.admit(stream);
     streams.forward(port.nextNumber(), stream, remote, client);
     return undefined;
   }

@@ -17,6 +17,7 @@ import {
   type TransportBackend,
 } from '@rsl/peering';
 import { refuseClient } from './client-handshake.ts';
+import { descriptorBudget } from './descriptor-budget.ts';
 import { DialedSocket, type DialTarget, keepAliveDelayMs } from './dialed-socket.ts';
 import { type Inbound, ProtocolDetector, type Refusal, type Router } from './protocol-detector.ts';
 import type { Security } from './security-options.ts';
@@ -65,7 +66,8 @@ function createPeerListener(
   const port = { security, clientGroup: () => clients?.group ?? '' };
   const listener = new SocketListener(context, unidentifiedMax, port, (protocol, inbound) => {
     if (protocol === 'client') return clients ? clients.admit(inbound) : refuseClient('peer-port');
-    startHandshake(pending, inbound);
+    const connection = startHandshake(pending, inbound);
+    descriptorBudget.admit(inbound.stream, () => connection.isAdmitted);
     return undefined;
   });
   return {
@@ -116,6 +118,15 @@ export function dial<Hello>(
   return connection;
 }
 
+const describeShortage = (): string =>
+  `the process is near its limit of ${descriptorBudget.limit} open files; raise it (ulimit -n)`;
+
+const refuseForDescriptors = (): Refusal => ({
+  ...refuseClient('too-many-connections'),
+  reason: 'too-many-open-files',
+  detail: describeShortage(),
+});
+
 /** How a port treats TLS. */
 export interface PortSecurity {
   readonly security: Security;
@@ -141,15 +152,20 @@ export class SocketListener {
     const { tls } = port.security;
     this.#context = context;
     this.#security = port.security;
+    const routeIfRoom: Router = (protocol, inbound) =>
+      protocol === 'client' && descriptorBudget.isInReserve(inbound.stream)
+        ? refuseForDescriptors()
+        : route(protocol, inbound);
     this.#detector = new ProtocolDetector(context, unidentifiedMax, (protocol, inbound) => {
       if (tls === undefined)
-        return screenPlaintextPort(protocol, inbound) ?? route(protocol, inbound);
+        return screenPlaintextPort(protocol, inbound) ?? routeIfRoom(protocol, inbound);
       const group = port.clientGroup();
       const { security: session } = inbound.stream;
       const isEncrypted = session?.isEncrypted !== false;
       const client = { group, identity: session?.clientOf(group), isEncrypted };
       return (
-        screenTlsPort(tls, protocol, inbound, group) ?? route(protocol, { ...inbound, client })
+        screenTlsPort(tls, protocol, inbound, group) ??
+        routeIfRoom(protocol, { ...inbound, client })
       );
     });
     this.#tlsHandshakes =
@@ -196,10 +212,18 @@ export class SocketListener {
   #onSocket(socket: Socket): void {
     const { remoteAddress: host = 'unknown', remotePort: port = 0 } = socket;
     const remote = formatAddress({ host, port });
+    descriptorBudget.track(socket, () => this.#onEvicted(remote));
     if (this.#tlsHandshakes === undefined) return this.#detector.add(socket, remote);
     this.#tlsHandshakes.add(socket, remote, (stream, waitedMs) =>
       this.#detector.add(stream, remote, waitedMs),
     );
+  }
+
+  #onEvicted(remote: string): void {
+    const { counters, strangerLog } = this.#context;
+    counters.increment('evicted.too-many-open-files');
+    const message = `closed a connection that was not admitted: ${describeShortage()}`;
+    strangerLog.writeLimited('warn', 'evicted too-many-open-files', { remote }, message);
   }
 
   #onAcceptError(error: Error): void {

@@ -100,6 +100,15 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     return this.#phase === 'open' ? (this.#queue?.queuedBytes ?? 0) : 0;
   }
 
+  get receiveBufferBytes(): number {
+    return this.#connection?.receiveBufferBytes ?? 0;
+  }
+
+  /** Called after each read from an inbound connection. */
+  onReceived(): void {
+    if (this.#phase === 'open') this.#events?.received?.();
+  }
+
   pause(): void {
     if (this.#phase === 'open') this.#connection?.pause();
   }
@@ -113,6 +122,10 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     if (!this.#markClosed()) return;
     if (wasOpen) this.#connection?.closeGracefully();
     else this.#connection?.close();
+  }
+
+  destroy(): void {
+    if (this.#markClosed()) this.#connection?.close();
   }
 
   /** Closes immediately and reports `error` through the `closed` event. */
@@ -134,6 +147,7 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
 
   tick(): void {
     this.#connection?.tick();
+    this.#connection?.trimReceiveBuffer();
   }
 
   onHandshake(connection: Connection<ClientHello>, hello: ClientHello): void {

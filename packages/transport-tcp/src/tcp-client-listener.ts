@@ -27,6 +27,7 @@ import {
   refuseClient,
 } from './client-handshake.ts';
 import type { ResolvedListenerSettings, ListenerSettings } from './client-options.ts';
+import { descriptorBudget } from './descriptor-budget.ts';
 import type { CheckedClient, Inbound } from './protocol-detector.ts';
 import { refusePeer } from './refuse-peer.ts';
 import type { Security } from './security-options.ts';
@@ -127,6 +128,10 @@ export class TcpClientListener
     const reason = group === this.group ? this.#makeRoom() : 'not-serving';
     if (reason !== undefined) return reason;
     const connection = startHandshake(this.#pending, inbound);
+    descriptorBudget.admit(inbound.stream, () => !this.#unauthenticated.has(connection));
+    inbound.stream.on('data', () => {
+      if (connection.owner instanceof TcpClientConnection) connection.owner.onReceived();
+    });
     if (inbound.client !== undefined) this.#checkedClients.set(connection, inbound.client);
     return undefined;
   }

@@ -4,6 +4,7 @@ import { acceptorMutants } from './acceptor.ts';
 import { clientAccessMutants } from './client-access.ts';
 import { clientMutants } from './clients.ts';
 import { clockMutants } from './clocks.ts';
+import { connectionBudgetMutants } from './connection-budgets.ts';
 import { compatibilityMutants } from './compatibility.ts';
 import { codecMutants } from './codec.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
@@ -97,6 +98,7 @@ export const mutants: readonly Mutant[] = [
   ...transportMutants,
   ...tlsMutants,
   ...guestMutants,
+  ...connectionBudgetMutants,
   ...admissionMutants,
   ...snapshotLayerMutants,
   ...snapshotServerMutants,

@@ -12,6 +12,11 @@ export class WatchedKeys {
   /** True if a WATCH failed, in which case it is unknown whether its keys have changed. */
   hasFailed = false;
 
+  /** `bytes` allows 16 bytes per key, but a string and its entry in `versions` take about 80. */
+  get memoryBytes(): number {
+    return 5 * this.bytes;
+  }
+
   get isEmpty(): boolean {
     return this.bytes === 0;
   }
@@ -36,11 +41,12 @@ export type CommandRun =
       answered: number;
     }
   /** A reply that is already encoded, and only waits for the earlier replies to be sent. */
-  | { readonly kind: 'reply'; readonly bytes: Uint8Array }
+  | { readonly kind: 'reply'; readonly latin1: string }
   | {
       readonly kind: 'async';
       readonly version: RespVersion;
       readonly handler: () => Promise<DeferredReply>;
+      readonly bytes: number;
     }
   /** RSL.SLOT, which returns the last executed slot. */
   | { readonly kind: 'slot'; readonly receivedAtMs: number; readonly version: RespVersion }
@@ -66,16 +72,21 @@ export function replyCountOf(run: CommandRun): number {
   return run.kind === 'write' || run.kind === 'read' ? run.bundle.count : 1;
 }
 
-export function memoryBytesOf(run: CommandRun): number {
+/** The estimated memory of the objects behind a run. */
+const runOverheadBytes = 256;
+
+export const memoryBytesOf = (run: CommandRun): number => runOverheadBytes + payloadBytesOf(run);
+
+function payloadBytesOf(run: CommandRun): number {
   switch (run.kind) {
     case 'write':
     case 'read':
       return run.bundle.capacity;
     case 'reply':
-      return run.bytes.length;
-    case 'async':
+      return run.latin1.length;
     case 'slot':
       return 0;
+    case 'async':
     case 'watch':
     case 'exec':
       return run.bytes;

@@ -1,7 +1,7 @@
 /** One Redis client connection: parses and dispatches its commands, and enforces its limits. */
 import type { Socket } from 'node:net';
 import type { ReadLevel } from '@rsl/core';
-import type { User } from '@rsl/core/client';
+import type { BufferAccount, BufferBudget, User, WorkShare } from '@rsl/core/client';
 import { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import { ProtocolError } from '../resp/protocol-error.ts';
@@ -10,13 +10,14 @@ import { RequestParser } from '../resp/request-parser.ts';
 import type { Slab } from '../resp/slab.ts';
 import { isGuest, type Principal } from '../security/access-level.ts';
 import { allCommands } from '../server-commands/command-table.ts';
-import type {
-  AsyncCommand,
-  ClientContext,
-  Login,
-  LoginCommand,
-  RedisCommand,
-  ServerContext,
+import {
+  type AsyncCommand,
+  type ClientContext,
+  type Login,
+  type LoginCommand,
+  type RedisCommand,
+  requiredRoleOf,
+  type ServerContext,
 } from '../server-commands/command-types.ts';
 import { formatWrongArity } from '../state/error-messages.ts';
 import { matchesArity, type StateCommand } from '../state-commands/command.ts';
@@ -29,16 +30,30 @@ import { Pipeline } from './pipeline.ts';
 /** A client counts as stalled after this many calls of `closeIfStalled` without progress. */
 export const checksPerStall = 3;
 
-export const serverFullMessage = 'ERR max number of clients reached';
+const serverFullMessage = 'ERR max number of clients reached';
+/** A closing connection whose client reads nothing is destroyed after this many `lingerMs`. */
+const lingersMax = 10;
 
 /** How a connection is counted. A *guest* is a connection that has not authenticated. */
 export interface Admission {
   /** Who the client is before it sends a password. */
   readonly principal: Principal;
-  /** Counts the connection towards `connectionsMax`. Returns false if that limit is reached. */
+  /** Counts the connection towards `connectionsMax`. Returns false if there is no room for it. */
   admit(): boolean;
+  /** Keeps a connection for which there is no room open for an operator, or renews its time. */
+  admitOperator(): void;
+  /** Counts and logs that the connection was refused for lack of room. */
+  onRefused(): void;
   /** Counts the connection as a guest again. */
   demote(): void;
+}
+
+/** What all connections of a server share. */
+export interface SharedResources {
+  /** Allocates reply buffers. */
+  readonly slab: Slab;
+  readonly budget: BufferBudget;
+  readonly share: WorkShare;
 }
 
 export class Connection implements ClientContext {
@@ -51,6 +66,8 @@ export class Connection implements ClientContext {
   libraryVersion = '';
   respVersion: RespVersion = 2;
   readLevel: ReadLevel = 'linearizable';
+  /** There was no room for this connection, so it may run only an operator's commands. */
+  isSurplus = false;
 
   readonly #socket: Socket;
   readonly #admission: Admission;
@@ -72,12 +89,20 @@ export class Connection implements ClientContext {
   /** No more commands are accepted. The connection closes after the last reply. */
   #isEnding = false;
   #isClosed = false;
-  #bufferedBytes = 0;
-  /** As of the last stall check: a number that changes whenever the client sends or reads data. */
+  readonly #account: BufferAccount;
+  #lingerTimer: NodeJS.Timeout | undefined;
+  /** As of the last stall check: the progress of the output if it is pending, else of the input. */
   #lastProgress = 0;
   #stalledChecks = 0;
 
-  constructor(id: number, socket: Socket, slab: Slab, server: ServerContext, admission: Admission) {
+  constructor(
+    id: number,
+    socket: Socket,
+    shared: SharedResources,
+    server: ServerContext,
+    admission: Admission,
+  ) {
+    const { budget, share, slab } = shared;
     this.id = id;
     this.server = server;
     this.address = `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`;
@@ -89,15 +114,23 @@ export class Connection implements ClientContext {
     });
     this.#parser = new RequestParser(server.limits);
     this.#updateGuestLimits();
-    this.#output = new OutputBuffer(socket, slab, server.limits, () => {
-      this.#pipeline.onOutputDrained();
-      this.#pump();
+    this.#output = new OutputBuffer(socket, shared, server.limits, {
+      onDrained: () => {
+        this.#pipeline.onOutputDrained();
+        this.#pump();
+      },
+      onFlushed: () => this.#account.update(),
     });
     this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
-    this.#pipeline = new Pipeline(server.replica, server.machine, server.limits, this.#output, {
-      onRunFinished: () => this.#pump(),
-      onReplyOverflow: () => this.#destroy(),
+    const { limits, machine, replica } = server;
+    this.#pipeline = new Pipeline(replica, machine, limits, this.#output, share, {
+      onProgress: () => this.#pump(),
+      onReplyOverflow: () => this.#destroy('reply-too-large'),
     });
+    this.#account = budget.open(
+      { measure: () => this.#measure(), evict: (reason) => this.#evict(reason) },
+      limits.outputBytesMax + 4 * limits.commandBytesMax,
+    );
     socket.on('data', (chunk) => {
       if (this.#isEnding) return;
       if (this.#guestUsage !== undefined) this.#guestUsage.bytes += chunk.length;
@@ -111,6 +144,8 @@ export class Connection implements ClientContext {
   }
 
   get #hasCapacity(): boolean {
+    if (this.#account.isOverShare && (!this.#pipeline.isIdle || this.#output.isBlocked))
+      return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
   }
 
@@ -133,12 +168,23 @@ export class Connection implements ClientContext {
     this.#pump();
   }
 
+  /** Tells a surplus client, after its pending replies, that there is no room for it. */
+  refuse(): void {
+    if (this.#isEnding || this.#isClosed) return;
+    this.#admission.onRefused();
+    this.#replyError(serverFullMessage);
+    this.closeAfterReplies();
+  }
+
+  /** Drops all buffers, and the commands that have not started. Idempotent. */
   onSocketClosed(): void {
-    this.#isClosed = true;
+    this.#isClosed = this.#isEnding = true;
+    clearInterval(this.#lingerTimer);
     this.#access.logOut();
     this.#pipeline.close();
-    this.server.counters.bufferedBytes -= this.#bufferedBytes;
-    this.#bufferedBytes = 0;
+    this.#output.discard();
+    this.#discardInput();
+    this.#account.close();
   }
 
   /** Called periodically. Counts a stall only if the server is waiting for the client. */
@@ -146,16 +192,16 @@ export class Connection implements ClientContext {
     const unsentBytes = this.#output.pendingBytes;
     const expectsInput = this.#parser.hasPartialCommand || this.#isEnding;
     const isWaitingForClient = unsentBytes > 0 || (expectsInput && this.#pipeline.isIdle);
-    const progress = this.#socket.bytesRead - unsentBytes;
+    const progress = unsentBytes > 0 ? this.#output.progress : this.#socket.bytesRead;
     const isStalled = isWaitingForClient && progress === this.#lastProgress;
     this.#lastProgress = progress;
     this.#stalledChecks = isStalled ? this.#stalledChecks + 1 : 0;
-    if (this.#stalledChecks >= checksPerStall) this.#destroy();
+    if (this.#stalledChecks >= checksPerStall) this.#destroy('stalled');
   }
 
   /** Parses commands while there is capacity, advances the pipeline, and applies backpressure. */
   #pump(): void {
-    if (this.#isPumping || this.#isClosed) return;
+    if (this.#isPumping || this.#socket.destroyed) return;
     this.#isPumping = true;
     try {
       while (this.#hasCapacity && !this.#isEnding) {
@@ -173,7 +219,9 @@ export class Connection implements ClientContext {
       this.#isPumping = false;
     }
     this.#pipeline.advance();
-    this.#updateBufferedBytes();
+    if (this.#isEnding) this.#discardInput();
+    this.#account.update();
+    if (this.#isClosed) return;
     if (this.#isEnding) this.#endIfIdle();
     else if (this.#hasCapacity) this.#socket.resume();
     else this.#socket.pause();
@@ -207,22 +255,27 @@ export class Connection implements ClientContext {
 
   #closeGuest(reason: string): void {
     this.server.refusals.add('guest-closed', { remote: this.address, reason });
-    this.#parser.discard();
     this.#closeWithError(`${reason} before authentication`);
   }
 
-  /** Closes this connection if its buffers grew and the server-wide total is over the limit. */
-  #updateBufferedBytes(): void {
-    const { counters, limits } = this.server;
-    const bytes = this.#isClosed ? 0 : this.#parser.bufferedBytes + this.#pipeline.pendingBytes;
-    counters.bufferedBytes += bytes - this.#bufferedBytes;
-    const grew = bytes > this.#bufferedBytes;
-    this.#bufferedBytes = bytes;
-    if (!grew || counters.bufferedBytes <= limits.bufferedBytesMax || this.#isEnding) return;
-    this.#closeWithError(
-      `RSL_OVERLOADED ${counters.bufferedBytes} bytes of client commands are pending, ` +
-        `more than the ${limits.bufferedBytesMax} allowed; retry with backoff`,
-    );
+  #measure(): number {
+    const transactionBytes = (this.#transaction?.capacity ?? 0) + this.#watches.memoryBytes;
+    const inputBytes = this.#parser.memoryBytes + transactionBytes + this.#pipeline.memoryBytes;
+    return inputBytes + this.#output.memoryBytes;
+  }
+
+  /** Explains the closing only if the error cannot be taken for the reply to an earlier command. */
+  #evict(reason: string): void {
+    this.server.refusals.add('buffers-full', { remote: this.address, reason });
+    const isAnswered = this.#pipeline.isIdle && this.#output.pendingBytes === 0;
+    if (!isAnswered || this.#isEnding || this.#isCheckingPassword) return this.#destroy();
+    this.#closeWithError(`RSL_OVERLOADED ${reason}; reconnect and retry with backoff`);
+    this.#pump();
+  }
+
+  #discardInput(): void {
+    this.#parser.discard();
+    this.#endTransaction();
   }
 
   /** Sends the error after all pending replies, then closes the connection. */
@@ -232,18 +285,54 @@ export class Connection implements ClientContext {
     this.#isEnding = true;
   }
 
-  #destroy(): void {
+  #destroy(event?: 'reply-too-large' | 'stalled'): void {
     if (this.#isClosed) return;
-    this.#isEnding = true;
+    if (event !== undefined) this.server.refusals.add(event, { remote: this.address });
     this.server.counters.closedByServer++;
     this.#socket.destroy();
+    this.onSocketClosed();
   }
 
   #endIfIdle(): void {
+    // Input is discarded from now on. Closing with unread input could discard the last replies.
     this.#socket.resume();
+    // A client that has only finished sending may take as long to read as any other.
+    if (!this.#inputHasEnded) this.#lingerTimer ??= this.#startLingering();
     if (!this.#pipeline.isIdle || this.#isCheckingPassword) return;
     this.#output.flush();
     this.#socket.end();
+  }
+
+  /** Releases the socket even if the client never reads, never closes, or keeps sending. */
+  #startLingering(): NodeJS.Timeout {
+    let [lingers, lastProgress] = [0, NaN];
+    const check = (): void => {
+      const { pendingBytes, progress } = this.#output;
+      const isDone = this.#socket.writableEnded && pendingBytes === 0;
+      const isWaiting = progress === lastProgress && (isDone || pendingBytes > 0);
+      lastProgress = progress;
+      lingers = isWaiting ? lingers + 1 : 0;
+      if (lingers >= (isDone ? 1 : lingersMax)) this.#socket.destroy();
+    };
+    process.nextTick(check);
+    return setInterval(check, this.server.limits.lingerMs).unref();
+  }
+
+  /** Whether a surplus connection may run the command. It is admitted if there is room by now. */
+  #admitsSurplus(command: RedisCommand | undefined): boolean {
+    if (this.#admission.admit()) {
+      this.isSurplus = false;
+      return true;
+    }
+    if (command === undefined || 'execute' in command) return false;
+    const { name } = command;
+    const { args } = this.#parser;
+    const isAdmin =
+      matchesArity(command, args.count + 1) && requiredRoleOf(command, args) === 'admin';
+    // Client libraries send these when they connect, so they do not mark an operator.
+    if (!isAdmin && !name.startsWith('rsl.')) return ['auth', 'hello', 'info'].includes(name);
+    this.#admission.admitOperator();
+    return true;
   }
 
   #dispatch(): void {
@@ -251,6 +340,7 @@ export class Connection implements ClientContext {
     this.server.counters.commands++;
     if (this.#guestUsage !== undefined) this.#guestUsage.commands++;
     const command = allCommands.find(args.bytes, nameStart, nameEnd);
+    if (this.isSurplus && !this.#admitsSurplus(command)) return this.refuse();
     if (command === undefined) return this.#rejectUnknown(nameStart, nameEnd);
     const error = matchesArity(command, args.count + 1)
       ? this.#access.findRefusal(command, args)
@@ -386,7 +476,9 @@ export class Connection implements ClientContext {
   }
 
   #completeLogin({ complete }: Login, user: User): void {
-    if (!this.#admission.admit()) return this.#closeWithError(serverFullMessage);
+    this.isSurplus = !this.#admission.admit();
+    if (this.isSurplus && user.role !== 'admin') return this.refuse();
+    if (this.isSurplus) this.#admission.admitOperator();
     this.#access.logIn(user);
     this.#updateGuestLimits();
     this.#reply(complete);
@@ -398,7 +490,8 @@ export class Connection implements ClientContext {
     args.clear(Buffer.from(this.#parser.args.texts(0).join(''), 'latin1'));
     let end = 0;
     for (const { length } of this.#parser.args.texts(0)) args.add(end, (end += length));
-    this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion);
+    const bytes = end + 16 * args.count;
+    this.#pipeline.enqueueAsync(() => command.run(this.server, args), this.respVersion, bytes);
   }
 
   #enqueueRead(command: StateCommand): void {
@@ -433,7 +526,7 @@ export class Connection implements ClientContext {
       writer.truncate(replyStart);
       writer.error(formatErrorReply(error));
     }
-    if (writer.overflowed) return this.#destroy();
+    if (writer.overflowed) return this.#destroy('reply-too-large');
     if (isIdle) this.#output.scheduleFlush();
     else this.#pipeline.enqueueReply(writer.take());
   }

@@ -7,6 +7,7 @@ import type { ClientLimits } from '../client-limits.ts';
 
 type GuestLimits = Pick<ClientLimits, 'guestMsMax' | 'guestsMax'>;
 
+/** The server also keeps its surplus connections, those beyond its limits, in such pools. */
 export class GuestPool {
   readonly #limits: GuestLimits;
   readonly #onExpelled: (socket: Socket, reason: string) => void;

@@ -1,28 +1,46 @@
 /** Buffers a connection's replies, so that the replies of one tick are sent in a single write. */
 import type { Socket } from 'node:net';
+import type { BufferBudget } from '@rsl/core/client';
 import { ReplyWriter } from '../resp/reply-writer.ts';
-import type { Slab } from '../resp/slab.ts';
+import { type Slab, slabBytes } from '../resp/slab.ts';
 import type { ClientLimits } from '../client-limits.ts';
 
 /** Encoded replies up to this size are copied into `reply` if it is not empty, to save a chunk. */
 const copiedBytesMax = 2 * 1024;
 const chunkBytes = 64 * 1024;
+/** The estimated memory of the objects behind a chunk that waits in the socket. */
+const chunkOverheadBytes = 256;
+
+export interface OutputCallbacks {
+  /** The buffer has become empty after it held replies back. */
+  onDrained(this: void): void;
+  onFlushed(this: void): void;
+}
 
 export class OutputBuffer {
   readonly reply: ReplyWriter;
   readonly #socket: Socket;
   readonly #pauseBytes: number;
-  readonly #onDrained: () => void;
+  readonly #budget: BufferBudget;
+  readonly #callbacks: OutputCallbacks;
   #chunks: Uint8Array[] = [];
   #queuedBytes = 0;
+  /** The memory that the chunks written since the socket was last empty keep alive. */
+  #retainedBytes = 0;
+  #lastRetained: ArrayBufferLike | undefined;
+  #writtenBytes = 0;
   #isFlushScheduled = false;
   readonly #flushCallback = (): void => this.flush();
 
-  /** `onDrained` is called when the buffer is no longer full. */
-  constructor(socket: Socket, slab: Slab, limits: ClientLimits, onDrained: () => void) {
+  constructor(
+    socket: Socket,
+    { budget, slab }: { readonly budget: BufferBudget; readonly slab: Slab },
+    limits: ClientLimits,
+    callbacks: OutputCallbacks,
+  ) {
     this.#socket = socket;
-    this.#onDrained = onDrained;
-    socket.on('drain', onDrained);
+    this.#budget = budget;
+    this.#callbacks = callbacks;
     this.#pauseBytes = limits.outputPauseBytes;
     this.reply = new ReplyWriter(slab, limits.outputBytesMax);
   }
@@ -32,8 +50,36 @@ export class OutputBuffer {
     return this.#socket.writableLength + this.#queuedBytes + this.reply.length;
   }
 
+  /** A number that changes whenever the kernel accepts output, even within one large write. */
+  get progress(): number {
+    const socket = this.#socket as Socket & { _handle?: { writeQueueSize?: number } | null };
+    return this.#writtenBytes - socket.writableLength - (socket['_handle']?.writeQueueSize ?? 0);
+  }
+
+  /** Omits one slab, which connections usually share, and which counts as their fixed cost. */
+  get memoryBytes(): number {
+    const inSocket = Math.max(this.#socket.writableLength, this.#retainedBytes - slabBytes);
+    return inSocket + this.#queuedBytes + this.reply.length;
+  }
+
   get isFull(): boolean {
-    return this.pendingBytes > this.#pauseBytes;
+    return this.memoryBytes > (this.#budget.isScarce ? this.#scarcePauseBytes : this.#pauseBytes);
+  }
+
+  get #scarcePauseBytes(): number {
+    return Math.min(this.#pauseBytes, chunkBytes);
+  }
+
+  /** True if the kernel has not accepted earlier replies. `onDrained` follows once it has. */
+  get isBlocked(): boolean {
+    return this.#retainedBytes > 0;
+  }
+
+  discard(): void {
+    this.reply.clear();
+    this.#chunks = [];
+    this.#queuedBytes = 0;
+    this.#lastRetained = undefined;
   }
 
   /** Appends replies that are already encoded. */
@@ -41,7 +87,8 @@ export class OutputBuffer {
     if (this.reply.length > 0 && bytes.length <= copiedBytesMax) this.reply.appendEncoded(bytes);
     else {
       this.#finishChunk();
-      this.#push(bytes);
+      const isSmallPart = bytes.buffer.byteLength > Math.max(slabBytes, 2 * bytes.length);
+      this.#push(isSmallPart ? Buffer.from(bytes) : bytes);
     }
     this.scheduleFlush();
   }
@@ -56,26 +103,41 @@ export class OutputBuffer {
 
   flush(): void {
     this.#isFlushScheduled = false;
-    const wasFull = this.isFull;
+    const mayBeFull = this.memoryBytes > this.#scarcePauseBytes;
     this.#finishChunk();
     this.#writeChunks();
-    // A synchronous write emits no `drain`, so report it here, after other connections have run.
-    if (wasFull && !this.isFull) setImmediate(this.#onDrained);
+    // `#onWritten` ignores a synchronous write, so report it here, after other connections have run.
+    if (mayBeFull && !this.isBlocked) setImmediate(this.#callbacks.onDrained);
+    this.#callbacks.onFlushed();
   }
 
   #writeChunks(): void {
     const chunks = this.#chunks;
     if (chunks.length === 0) return;
     this.#chunks = [];
+    this.#writtenBytes += this.#queuedBytes;
     this.#queuedBytes = 0;
     if (!this.#socket.writable) return;
-    if (chunks.length === 1) this.#socket.write(chunks[0] as Uint8Array);
+    if (chunks.length === 1) this.#socket.write(chunks[0] as Uint8Array, this.#onWritten);
     else {
       this.#socket.cork();
-      for (const chunk of chunks) this.#socket.write(chunk);
+      for (const chunk of chunks) this.#socket.write(chunk, this.#onWritten);
       this.#socket.uncork();
     }
+    if (this.#socket.writableLength === 0) return;
+    for (const { buffer } of chunks) {
+      const isNew = buffer !== this.#lastRetained;
+      this.#retainedBytes += chunkOverheadBytes + (isNew ? buffer.byteLength : 0);
+      this.#lastRetained = buffer;
+    }
   }
+
+  readonly #onWritten = (): void => {
+    if (this.#retainedBytes === 0 || this.#socket.writableLength > 0) return;
+    this.#retainedBytes = 0;
+    this.#lastRetained = undefined;
+    this.#callbacks.onDrained();
+  };
 
   #finishChunk(): void {
     if (this.reply.length > 0) this.#push(this.reply.take());

@@ -3,11 +3,19 @@
  * grouped into *runs*: consecutive writes form one run, as do consecutive reads, and any other
  * command is a run by itself. A *bundle* is the buffer that holds a run's encoded writes or reads.
  */
-import type { ReadLevel, Replica, ResultListener, RslError } from '@rsl/core';
+import {
+  OverloadedError,
+  type ReadLevel,
+  type Replica,
+  type ResultListener,
+  type RslError,
+} from '@rsl/core';
+import type { WorkShare } from '@rsl/core/client';
 import type { Args } from '../args.ts';
 import { BundleWriter, commandLength } from '../bundle/bundle-writer.ts';
 import type { ClientLimits } from '../client-limits.ts';
 import { Cursor } from '../encoding.ts';
+import { isRslError } from '../is-rsl-error.ts';
 import type { KeyValueMachine } from '../key-value-machine.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import type { DeferredReply } from '../server-commands/command-types.ts';
@@ -17,13 +25,18 @@ import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
 
 export interface PipelineCallbacks {
-  /** Called after each run, when the pipeline may have capacity for more commands. */
-  onRunFinished(): void;
+  /** Called when a run has finished or paused, which changes the capacity and the memory use. */
+  onProgress(): void;
   /** A reply exceeded the size limit, so the connection must be closed. */
   onReplyOverflow(): void;
 }
 
 const initialBundleBytes = 1_024;
+/**
+ * Each run takes a round trip, and its timeout is already running while it is queued. A long queue
+ * of short runs would therefore expire under load, although the server makes progress.
+ */
+const queuedRunsMax = 8;
 /** One cursor serves all connections, because each use of it is synchronous. */
 const cursor = new Cursor();
 
@@ -32,6 +45,7 @@ export class Pipeline implements ResultListener {
   readonly #machine: KeyValueMachine;
   readonly #limits: ClientLimits;
   readonly #output: OutputBuffer;
+  readonly #share: WorkShare;
   readonly #callbacks: PipelineCallbacks;
   readonly #runs: CommandRun[] = [];
   #currentRun: CommandRun | undefined;
@@ -41,18 +55,27 @@ export class Pipeline implements ResultListener {
   #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
   #pendingCommands = 0;
   #pendingBytes = 0;
+  /** The runs in `#runs`, except for encoded replies. */
+  #queuedRuns = 0;
+  /** Set if the last run timed out. It lifts `queuedRunsMax`, so an outage fails all runs soon. */
+  #timeoutError: unknown;
+  /** Time that a run spends waiting for the client to read does not count towards its timeout. */
+  #isWaitingForClient = false;
+  #resumedAtMs = 0;
 
   constructor(
     replica: Replica,
     machine: KeyValueMachine,
     limits: ClientLimits,
     output: OutputBuffer,
+    share: WorkShare,
     callbacks: PipelineCallbacks,
   ) {
     this.#replica = replica;
     this.#machine = machine;
     this.#limits = limits;
     this.#output = output;
+    this.#share = share;
     this.#callbacks = callbacks;
   }
 
@@ -61,13 +84,19 @@ export class Pipeline implements ResultListener {
   }
 
   /** The approximate memory used by unanswered commands. */
-  get pendingBytes(): number {
-    return this.#pendingBytes;
+  get memoryBytes(): number {
+    // A small bundle keeps a whole buffer of Node's pool alive.
+    return this.#pendingBytes + this.#queuedRuns * Buffer.poolSize;
   }
 
   get hasCapacity(): boolean {
     const { pendingBytesMax, pendingCommandsMax } = this.#limits;
-    return this.#pendingCommands < pendingCommandsMax && this.#pendingBytes < pendingBytesMax;
+    const { fraction } = this.#share;
+    return (
+      this.#pendingCommands < pendingCommandsMax * fraction &&
+      this.#pendingBytes < pendingBytesMax * fraction &&
+      (this.#queuedRuns < queuedRunsMax || this.#timeoutError !== undefined)
+    );
   }
 
   enqueueWrite(command: StateCommand, args: Args, version: RespVersion): void {
@@ -80,13 +109,14 @@ export class Pipeline implements ResultListener {
   }
 
   /** Queues an encoded reply after the pending commands. */
-  enqueueReply(bytes: Uint8Array): void {
-    this.#addRun({ kind: 'reply', bytes });
+  enqueueReply(bytes: Buffer): void {
+    // A copy, because `bytes` would keep a whole slab alive.
+    this.#addRun({ kind: 'reply', latin1: bytes.toString('latin1') });
   }
 
   /** `handler` runs after all earlier commands, and later commands wait for it. */
-  enqueueAsync(handler: () => Promise<DeferredReply>, version: RespVersion): void {
-    this.#addRun({ kind: 'async', version, handler });
+  enqueueAsync(handler: () => Promise<DeferredReply>, version: RespVersion, bytes: number): void {
+    this.#addRun({ kind: 'async', version, handler, bytes });
   }
 
   /** Queues RSL.SLOT, which returns the last slot executed after all earlier commands finish. */
@@ -95,7 +125,7 @@ export class Pipeline implements ResultListener {
   }
 
   enqueueWatch(keys: readonly string[], watches: WatchedKeys, version: RespVersion): void {
-    const { bytes } = watches;
+    const bytes = watches.memoryBytes;
     this.#addRun({ kind: 'watch', receivedAtMs: performance.now(), keys, watches, version, bytes });
   }
 
@@ -108,7 +138,7 @@ export class Pipeline implements ResultListener {
       this.#pendingCommands++;
       return;
     }
-    const bytes = watches.bytes + queued.capacity;
+    const bytes = watches.memoryBytes + 2 * queued.capacity;
     this.#addRun({
       kind: 'exec',
       receivedAtMs: performance.now(),
@@ -124,9 +154,11 @@ export class Pipeline implements ResultListener {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     while (this.#currentRun === undefined && !this.#isClosed) {
+      this.#isWaitingForClient ||= this.#output.isFull;
       if (this.#output.isFull) break;
       const next = this.#runs.shift();
       if (next === undefined) break;
+      if (next.kind !== 'reply') this.#queuedRuns--;
       this.#currentRun = next;
       this.#startRun(next);
     }
@@ -134,6 +166,8 @@ export class Pipeline implements ResultListener {
   }
 
   onOutputDrained(): void {
+    if (this.#isWaitingForClient) this.#resumedAtMs = performance.now();
+    this.#isWaitingForClient = false;
     const run = this.#pausedRun;
     this.#pausedRun = undefined;
     // The replica may have diverged or stopped during the pause, so it must allow the read again.
@@ -144,7 +178,10 @@ export class Pipeline implements ResultListener {
   }
 
   close(): void {
+    if (!this.isIdle) this.#share.busyCount--;
     this.#isClosed = true;
+    this.#currentRun = undefined;
+    this.#queuedRuns = 0;
     this.#runs.length = 0;
     this.#pausedRun = undefined;
     this.#pendingBytes = 0;
@@ -202,7 +239,9 @@ export class Pipeline implements ResultListener {
   }
 
   #fits(bundle: BundleWriter, version: RespVersion, length: number): boolean {
-    return bundle.version === version && bundle.length + length <= this.#limits.bundleBytesMax;
+    const { bundleBytesMax, pendingBytesMax } = this.#limits;
+    const bytesMax = Math.min(bundleBytesMax, (pendingBytesMax * this.#share.fraction) / 2);
+    return bundle.version === version && bundle.length + length <= bytesMax;
   }
 
   #newBundle(version: RespVersion, length: number): BundleWriter {
@@ -210,19 +249,24 @@ export class Pipeline implements ResultListener {
   }
 
   #addRun(run: CommandRun): void {
+    if (this.#isClosed) return;
+    if (this.isIdle) this.#share.busyCount++;
+    if (run.kind !== 'reply') this.#queuedRuns++;
     this.#runs.push(run);
     this.#pendingBytes += memoryBytesOf(run);
     this.#pendingCommands += replyCountOf(run);
   }
 
   #startRun(run: CommandRun): void {
+    // The replica would execute an expired write, but too late for its reply to report success.
+    if (this.#hasExpired(run)) return this.#failRun(this.#createExpiryError());
     switch (run.kind) {
       case 'write':
         return this.#propose(run.bundle, run.receivedAtMs);
       case 'read':
         return this.#whenReadable(run.level, run.receivedAtMs, () => this.#executeReads(run));
       case 'reply':
-        this.#output.append(run.bytes);
+        this.#output.append(Buffer.from(run.latin1, 'latin1'));
         return this.#finishRun();
       case 'async':
         return this.#runAsync(run);
@@ -270,8 +314,10 @@ export class Pipeline implements ResultListener {
       this.#output.scheduleFlush();
     }
     run.offset = cursor.offset;
-    if (cursor.offset === cursor.end) this.#finishRun();
-    else this.#pausedRun = run;
+    if (cursor.offset === cursor.end) return this.#finishRun();
+    this.#pausedRun = run;
+    this.#isWaitingForClient = true;
+    this.#callbacks.onProgress();
   }
 
   #runAsync({ handler, version }: CommandRun & { kind: 'async' }): void {
@@ -321,7 +367,23 @@ export class Pipeline implements ResultListener {
 
   /** The time left until the timeout, which starts when the run's first command is received. */
   #remainingMs(receivedAtMs: number): number {
-    return Math.max(1, Math.ceil(this.#limits.timeoutMs - (performance.now() - receivedAtMs)));
+    return Math.max(1, Math.ceil(this.#limits.timeoutMs - this.#elapsedMs(receivedAtMs)));
+  }
+
+  #elapsedMs(receivedAtMs: number): number {
+    return performance.now() - Math.max(receivedAtMs, this.#resumedAtMs);
+  }
+
+  #createExpiryError(): RslError {
+    const earlier = this.#timeoutError;
+    if (isRslError(earlier) && earlier.code === 'RSL_NOT_LEADER') return earlier;
+    const problem = `the command waited ${this.#limits.timeoutMs} ms for earlier commands`;
+    return new OverloadedError('timeoutMs', `${problem} and was not executed; retry with backoff`);
+  }
+
+  #hasExpired(run: CommandRun): boolean {
+    if (run.kind === 'reply' || run.kind === 'async') return false;
+    return this.#elapsedMs(run.receivedAtMs) >= this.#limits.timeoutMs;
   }
 
   /** Answers every remaining command of the current run with the error. */
@@ -333,16 +395,18 @@ export class Pipeline implements ResultListener {
     const answered = run.kind === 'read' ? run.answered : 0;
     for (let i = replyCountOf(run); i > answered; i--) this.#output.reply.error(text);
     this.#output.scheduleFlush();
-    this.#finishRun();
+    this.#finishRun(this.#hasExpired(run) ? error : undefined);
   }
 
-  #finishRun(): void {
+  #finishRun(timeoutError?: unknown): void {
     const run = this.#currentRun;
     if (run === undefined) return;
     this.#currentRun = undefined;
+    if (this.isIdle) this.#share.busyCount--;
+    if (run.kind !== 'reply') this.#timeoutError = timeoutError;
     this.#pendingCommands -= replyCountOf(run);
     this.#pendingBytes -= memoryBytesOf(run);
     this.advance();
-    this.#callbacks.onRunFinished();
+    this.#callbacks.onProgress();
   }
 }

@@ -1,9 +1,10 @@
 /** The TCP server for Redis clients. */
 import { createServer, type Server, type Socket } from 'node:net';
 import { ListenError, type Logger, type Replica } from '@rsl/core';
-import type { Users } from '@rsl/core/client';
+import { BufferBudget, type Users, WorkShare } from '@rsl/core/client';
 import {
   type AcceptedConnection,
+  descriptorBudget,
   formatAddress,
   type HostPort,
   type TlsAcceptor,
@@ -23,7 +24,7 @@ import { RefusalLog } from '../security/refusal-log.ts';
 import { allCommands } from '../server-commands/command-table.ts';
 import type { ServerContext, ServerCounters } from '../server-commands/command-types.ts';
 import type { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
-import { Connection, checksPerStall, serverFullMessage } from './connection.ts';
+import { Connection, checksPerStall, type SharedResources } from './connection.ts';
 import { GuestPool } from './guest-pool.ts';
 
 export interface RespServerOptions {
@@ -45,14 +46,15 @@ const plaintext = { identity: undefined, isEncrypted: false, isMember: false };
 export class RespServer {
   readonly #server: Server;
   readonly #connections = new Map<Socket, Connection>();
-  /** Each connection is either admitted or a guest, which is a client without a role. */
+  /** Each connection is admitted, a guest (a client without a role), surplus, or an operator's. */
   readonly #admitted = new Set<Socket>();
   readonly #guests: GuestPool;
+  readonly #surplus: GuestPool;
+  readonly #operators: GuestPool;
   readonly #tls: TlsAcceptor | undefined;
   readonly #context: ServerContext;
   readonly #logger: Logger;
-  /** Allocates reply buffers for all connections. */
-  readonly #slab = new Slab();
+  readonly #shared: SharedResources;
   readonly #stallTimer: NodeJS.Timeout;
   #nextClientId = 1;
 
@@ -79,6 +81,10 @@ export class RespServer {
       // An error reply would be taken for the reply to the client's next command.
       socket.destroy();
     });
+    this.#surplus = this.#createSurplusPool(limits.surplusMax, limits.surplusMsMax);
+    this.#operators = this.#createSurplusPool(limits.operatorsMax, limits.stallMs);
+    const budget = new BufferBudget(limits.bufferedBytesMax);
+    this.#shared = { slab: new Slab(), budget, share: new WorkShare() };
     const bound = server.address();
     const port = typeof bound === 'object' && bound !== null ? bound.port : options.listen.port;
     this.#context = {
@@ -93,25 +99,25 @@ export class RespServer {
       commands: allCommands.all,
       startedAtMs: Date.now(),
       address: formatAddress({ host: options.listen.host, port }),
-      counters: {
-        connections: 0,
-        accepted: 0,
-        rejected: 0,
-        commands: 0,
-        closedByServer: 0,
-        bufferedBytes: 0,
-      },
+      counters: createCounters(budget),
       clients: { [Symbol.iterator]: () => this.#connections.values() },
     };
     server.on('connection', (socket) => {
+      const remote = socket.remoteAddress;
+      descriptorBudget.track(socket, () => refusals.add('too-many-open-files', { remote }));
       if (tls === undefined) this.#accept({ socket, ...plaintext });
       else tls.accept(socket, (accepted) => this.#accept(accepted));
     });
-    server.on('error', (error) => {
-      this.#logger.warn({ error: error.message }, 'failed to accept a client');
-    });
+    server.on('error', (error) => refusals.add('accept-failed', { error: error.message }));
     this.#stallTimer = setInterval(() => this.#closeStalled(), limits.stallMs / checksPerStall);
     this.#stallTimer.unref();
+    warnOfOpenFilesLimit(limits.connectionsMax, options.logger);
+  }
+
+  #createSurplusPool(guestsMax: number, guestMsMax: number): GuestPool {
+    return new GuestPool({ guestsMax, guestMsMax }, (socket) =>
+      this.#connections.get(socket)?.refuse(),
+    );
   }
 
   /** The listen address, with the port that was actually bound. */
@@ -158,27 +164,39 @@ export class RespServer {
       this.#logger.debug({ error: error.message }, 'client connection failed');
     });
     const principal = this.#identify(accepted);
-    if (isGuest(principal)) this.#guests.add(socket);
-    else if (!this.#admit(socket)) {
-      socket.end(`-${serverFullMessage}\r\n`, () => socket.destroy());
-      return;
-    }
     this.#context.counters.accepted++;
-    const connection = new Connection(this.#nextClientId++, socket, this.#slab, this.#context, {
-      principal,
-      admit: () => this.#admit(socket),
-      demote: () => {
-        this.#release(socket);
-        this.#guests.add(socket);
+    const connection: Connection = new Connection(
+      this.#nextClientId++,
+      socket,
+      this.#shared,
+      this.#context,
+      {
+        principal,
+        admit: () => this.#admit(socket),
+        admitOperator: () => {
+          this.#leavePools(socket);
+          this.#operators.add(socket);
+          descriptorBudget.admit(socket);
+        },
+        onRefused: () => this.#onRefused(socket, connection.address),
+        demote: () => {
+          this.#release(socket);
+          this.#guests.add(socket);
+        },
       },
-    });
+    );
     this.#connections.set(socket, connection);
     socket.on('close', () => {
       this.#connections.delete(socket);
-      this.#guests.delete(socket);
+      this.#leavePools(socket);
       this.#release(socket);
       connection.onSocketClosed();
     });
+    if (isGuest(principal)) this.#guests.add(socket);
+    else if (!this.#admit(socket)) {
+      connection.isSurplus = true;
+      this.#surplus.add(socket);
+    }
   }
 
   /** Returns who a client is before it sends a password. */
@@ -190,13 +208,25 @@ export class RespServer {
 
   #admit(socket: Socket): boolean {
     const { counters, limits } = this.#context;
-    if (!this.#admitted.has(socket) && this.#admitted.size >= limits.connectionsMax) {
-      counters.rejected++;
-      return false;
-    }
-    this.#guests.delete(socket);
+    const isFull =
+      this.#admitted.size >= limits.connectionsMax || descriptorBudget.isInReserve(socket);
+    if (isFull && !this.#admitted.has(socket)) return false;
+    this.#leavePools(socket);
+    descriptorBudget.admit(socket);
     counters.connections = this.#admitted.add(socket).size;
     return true;
+  }
+
+  #onRefused(socket: Socket, remote: string): void {
+    const { counters, refusals } = this.#context;
+    counters.rejected++;
+    const fields = { remote, connections: counters.connections };
+    if (!descriptorBudget.isInReserve(socket)) refusals.add('too-many-connections', fields);
+    else refusals.add('too-many-open-files', { ...fields, limit: descriptorBudget.limit });
+  }
+
+  #leavePools(socket: Socket): void {
+    for (const pool of [this.#guests, this.#surplus, this.#operators]) pool.delete(socket);
   }
 
   #release(socket: Socket): void {
@@ -207,4 +237,24 @@ export class RespServer {
   #closeStalled(): void {
     for (const connection of this.#connections.values()) connection.closeIfStalled();
   }
+}
+
+const createCounters = (budget: BufferBudget): ServerCounters => ({
+  connections: 0,
+  accepted: 0,
+  rejected: 0,
+  commands: 0,
+  closedByServer: 0,
+  get bufferedBytes() {
+    return budget.bytes;
+  },
+});
+
+function warnOfOpenFilesLimit(connectionsMax: number, logger: Logger): void {
+  const { limit, reserve } = descriptorBudget;
+  if (connectionsMax <= limit - reserve) return;
+  logger.warn(
+    { event: 'open-files-limit', limit, reserve, connectionsMax },
+    'the limit on open files allows fewer clients than --max-connections; raise it (ulimit -n)',
+  );
 }

@@ -53,6 +53,11 @@ export class RequestParser {
     return this.#end - this.#commandStart;
   }
 
+  /** The whole input buffer, and the offsets of the arguments. Both grow by doubling. */
+  get memoryBytes(): number {
+    return this.#bytes.length + 16 * this.args.count;
+  }
+
   get hasPartialCommand(): boolean {
     return this.#end > this.#commandStart;
   }

@@ -1,6 +1,6 @@
 /** A bump allocator that reserves byte ranges, so that many small replies share one buffer. */
 
-const slabBytes = 64 * 1024;
+export const slabBytes = 64 * 1024;
 
 /** A slab is never reused. Any range in it keeps the whole slab alive, so do not retain ranges. */
 export class Slab {
@@ -20,6 +20,8 @@ export class Slab {
 
   /** Moves the end of a range. Returns false unless it is the latest range and still fits. */
   resize(bytes: Buffer, end: number, newEnd: number): boolean {
+    // The rest of an oversized slab stays unused, or a small range could keep all of it alive.
+    if (bytes.length > slabBytes) return false;
     if (bytes !== this.bytes || end !== this.offset || newEnd > bytes.length) return false;
     this.offset = newEnd;
     return true;

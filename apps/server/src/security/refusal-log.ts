@@ -6,6 +6,12 @@ const messages = {
   'not-authenticated': 'refused a command from a client that has not authenticated',
   'missing-role': 'refused a command that needs a higher role',
   'guest-closed': 'disconnected a client that has not authenticated',
+  'too-many-connections': 'refused a client at --max-connections',
+  'too-many-open-files': 'refused a client near the limit on open files; raise it (ulimit -n)',
+  'accept-failed': 'failed to accept a client',
+  'buffers-full': 'disconnected a client to free memory',
+  'reply-too-large': 'disconnected a client whose reply exceeds --max-output-bytes',
+  stalled: 'disconnected a client that made no progress for --stall-ms',
   revoked: 'disconnected a client whose user was removed or changed',
 } as const;
 

@@ -127,6 +127,6 @@ export interface ServerCounters {
   commands: number;
   /** Connections that the server closed for a protocol error, a stall or an exceeded limit. */
   closedByServer: number;
-  /** The memory held by partly received and unanswered commands, over all connections. */
-  bufferedBytes: number;
+  /** The memory that all connections hold for input and output. */
+  readonly bufferedBytes: number;
 }

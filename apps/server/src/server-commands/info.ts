@@ -101,7 +101,7 @@ const sections: Readonly<
     return {
       used_memory: heapUsed,
       used_memory_rss: rss,
-      buffered_command_bytes: counters.bufferedBytes,
+      client_buffer_bytes: counters.bufferedBytes,
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({

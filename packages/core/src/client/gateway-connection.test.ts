@@ -14,9 +14,11 @@ import { OverloadedError, RslError, SessionExpiredError } from '../errors/errors
 import { silentLogger } from '../ports/logger.ts';
 import { AccessControl } from './access/access-control.ts';
 import { createUsers, type Users } from './access/users.ts';
+import { BufferBudget } from './buffer-budget.ts';
 import { encodeClientMessage, type ClientMessage, readClientMessage } from './client-messages.ts';
 import { GatewayConnection } from './gateway-connection.ts';
 import { encodeQueries, readResponse } from './query-batch.ts';
+import { WorkShare } from './work-share.ts';
 
 const hint = { kind: 'leader', address: 'there', condition: 'is up' } as const;
 
@@ -32,7 +34,11 @@ interface Proposed {
   readonly results: ResultListener;
 }
 
-function createFixture(commandsMax = 100, users?: Users) {
+function createFixture(
+  commandsMax = 100,
+  users?: Users,
+  shared = { budget: new BufferBudget(), share: new WorkShare() },
+) {
   const proposed: Proposed[] = [];
   const calls: string[] = [];
   const sent: ClientMessage[] = [];
@@ -43,9 +49,10 @@ function createFixture(commandsMax = 100, users?: Users) {
     frameBytesMax: Infinity,
     proposeError: undefined as Error | undefined,
     closeCount: 0,
+    queryCount: 0,
   };
   const replica = {
-    limits: { commandBytesMax: 99 },
+    limits: { commandBytesMax: 99, frameBytesMax: 0, sendQueueBytesMax: 0 },
     status: () => ({ group: 'tested', self: 3 }),
     // Later than the barrier's slot: more slots execute before the query runs.
     executedThrough: 14,
@@ -88,11 +95,13 @@ function createFixture(commandsMax = 100, users?: Users) {
       close: () => void flow.push('close'),
     },
     query: (query) => {
+      state.queryCount += 1;
       if (query.length === 0) throw new Error('empty query');
       return bytes(`about ${text(query)}`);
     },
     leaderHint: () => hint,
     commandsMax,
+    ...shared,
     access: new AccessControl(users, silentLogger, { nowMs: () => 0 }),
     defer: (run) => void deferred.push(run),
     onClosed: () => void (state.closeCount += 1),
@@ -320,6 +329,7 @@ test('shortens or denies an oversized response, whether it is sent at once or qu
   await turn();
   state.isWritable = true;
   gateway.drain();
+  await turn();
   state.frameBytesMax = 200;
   request('x'.repeat(400));
   await turn();
@@ -372,4 +382,51 @@ test('rejects replica-only messages and commands without a session', () => {
   expect(() => receive({ kind: 'commands', timeoutMs: 1, segment: plain })).toThrow(
     'segment of session commands',
   );
+});
+
+const queryRequest = (number: number, query: string): ClientMessage => ({
+  kind: 'request',
+  number,
+  timeoutMs: 50,
+  body: { what: 'queries', consistency: 'local' },
+  bytes: encodeQueries([bytes(query)]),
+});
+
+test('runs no further query while the client does not read, and all of them afterwards', async () => {
+  const { gateway, handshake, receive, sent, state, turn } = createFixture();
+  handshake();
+  state.isWritable = false;
+  for (let i = 1; i <= 5; i += 1) receive(queryRequest(i, `q${i}`));
+  await turn();
+  expect(state.queryCount).toBe(1);
+  state.isWritable = true;
+  gateway.drain();
+  for (let i = 0; i < 5; i += 1) await turn();
+  expect(sent.slice(1).map(answers)).toEqual([1, 2, 3, 4, 5].map((i) => `about q${i}`));
+});
+
+test('closes a client whose unread results exceed the budget of all connections', async () => {
+  const shared = { budget: new BufferBudget(50_000), share: new WorkShare() };
+  const clients = [createFixture(100, undefined, shared), createFixture(100, undefined, shared)];
+  for (const { handshake, proposed, receive, state, turn } of clients) {
+    handshake();
+    state.isWritable = false;
+    receive(commands(1, 'a', 'b'));
+    proposed[0]?.results.result(0, new Uint8Array(15_000));
+    await turn();
+  }
+  expect(clients.map(({ state }) => state.closeCount)).toEqual([1, 0]);
+  expect(shared.share.busyCount).toBe(1);
+  // A closed connection executes no later input.
+  clients[0]?.receive(commands(3, 'c'));
+  expect(clients[0]?.proposed).toHaveLength(1);
+});
+
+test('pauses sooner when many connections are busy', () => {
+  const shared = { budget: new BufferBudget(), share: new WorkShare() };
+  shared.share.busyCount = 399;
+  const { flow, handshake, receive } = createFixture(100, undefined, shared);
+  handshake();
+  receive(commands(1, 'a', 'b'));
+  expect(flow).toEqual(['pause']);
 });

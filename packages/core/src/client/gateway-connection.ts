@@ -18,6 +18,7 @@ import { encodeSessionKey } from '../sessions/control.ts';
 import { type SessionKey, sessionIdOf, parseSessionId } from '../sessions/session-key.ts';
 import { unreachable } from '../unreachable.ts';
 import type { AccessControl, Principal, RefusalEvent } from './access/access-control.ts';
+import type { BufferAccount, BufferBudget } from './buffer-budget.ts';
 import {
   type ClientRequest,
   type ClientCommands,
@@ -33,6 +34,7 @@ import { relayTimeoutMs } from './client-options.ts';
 import { executeQueryBatch, shortenResponse } from './query-batch.ts';
 import { toWireError } from './wire-error.ts';
 import { ResultQueue } from './result-queue.ts';
+import type { WorkShare } from './work-share.ts';
 
 type Query = (query: Uint8Array) => Uint8Array;
 
@@ -54,6 +56,8 @@ export interface GatewayContext {
   readonly leaderHint: () => LeaderHint;
   /** Reading from the client pauses while this many commands and requests are pending. */
   readonly commandsMax: number;
+  readonly budget: BufferBudget;
+  readonly share: WorkShare;
   readonly defer: (run: () => void) => void;
   readonly onClosed: () => void;
 }
@@ -63,6 +67,11 @@ export const gatewayTickMs = 500;
 /** Counted in ticks, so that a blocked event loop does not use up a client's time to log in. */
 const loginTicksMax = 5_000 / gatewayTickMs;
 const timeoutMsMax = 2 ** 31 - 1;
+/** The estimated memory of the objects behind a waiting message, and behind a pending request. */
+const messageOverheadBytes = 512;
+const requestOverheadBytes = 4_096;
+/** While memory is scarce, a send queue of this size counts as a client that is not reading. */
+const slowReaderBytes = 1024 * 1024;
 const emptyBytes = new Uint8Array(0);
 const loginEvents: Readonly<Record<string, RefusalEvent>> = {
   RSL_OVERLOADED: 'auth-overloaded',
@@ -90,11 +99,21 @@ export class GatewayConnection implements ClientConnectionEvents {
   #hasResultBacklog = false;
   #isFlushScheduled = false;
   #pendingCount = 0;
+  readonly #account: BufferAccount;
+  /** The memory of `#backlog`, `#held` and the pending requests. */
+  #messageBytes = 0;
+  /** Resumes each request for queries that waits until the client has read earlier responses. */
+  #waitingQueries: (() => void)[] = [];
   /** Whether the client has subscribed to periodic status messages. */
   isWatching = false;
 
   constructor(context: GatewayContext) {
     this.#context = context;
+    const { frameBytesMax, sendQueueBytesMax } = context.replica.limits;
+    this.#account = context.budget.open(
+      { measure: () => this.#measure(), evict: (reason) => this.#evict(reason) },
+      sendQueueBytesMax + 2 * frameBytesMax,
+    );
     // Each pending read adds a listener. `commandsMax` bounds their number, so this is not a leak.
     setMaxListeners(0, this.#abort.signal);
     context.connection.setAuthenticated?.(false);
@@ -110,10 +129,18 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   #onMessage(message: ClientMessage, principal: Principal): void {
-    if (this.#held !== undefined) return void this.#held.push(message);
+    if (this.#isClosed) return;
+    if (this.#held !== undefined) {
+      this.#messageBytes += memoryBytesOf(message);
+      return void this.#held.push(message);
+    }
     if (message.kind === 'commands') return this.#onCommands(message, principal);
     if (message.kind === 'request') return void this.#onRequest(message, principal);
     throw new FrameError(`unexpected ${message.kind} message from a client`);
+  }
+
+  received(): void {
+    this.#updateMemory();
   }
 
   drain(): void {
@@ -121,7 +148,11 @@ export class GatewayConnection implements ClientConnectionEvents {
   }
 
   closed(): void {
+    if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#account.close();
+    if (this.#pendingCount > 0) this.#context.share.busyCount -= 1;
+    this.#waitingQueries = [];
     this.#abort.abort();
     this.#principal?.revoked?.removeEventListener('abort', this.#onRevoked);
     this.#results.clear();
@@ -135,8 +166,28 @@ export class GatewayConnection implements ClientConnectionEvents {
     this.#context.connection.close();
   }
 
+  #measure(): number {
+    const { queuedBytes, receiveBufferBytes = 0 } = this.#context.connection;
+    return queuedBytes + receiveBufferBytes + this.#results.memoryBytes + this.#messageBytes;
+  }
+
+  #updateMemory(): void {
+    this.#account.update();
+    this.#updatePending(0);
+  }
+
+  /** The client reconnects and resends its commands, which its session executes only once. */
+  #evict(reason: string): void {
+    const { access, connection } = this.#context;
+    access.logRefusal('buffers-full', connection.remote, { user: this.#principal?.name, reason });
+    connection.destroy?.();
+    this.end();
+  }
+
   onTick(): void {
-    if (this.#principal !== undefined) return;
+    // The send queue shrinks without an event.
+    this.#updateMemory();
+    if (this.#principal !== undefined || this.#isClosed) return;
     this.#loginTicks += 1;
     if (this.#loginTicks < loginTicksMax) return;
     this.#context.access.logRefusal('auth-timeout', this.#context.connection.remote);
@@ -223,6 +274,7 @@ export class GatewayConnection implements ClientConnectionEvents {
   async #holdUntil(slot: number, message: ClientCommands, principal: Principal): Promise<void> {
     const held = [message];
     this.#held = held;
+    this.#messageBytes += memoryBytesOf(message);
     this.#updatePending(0);
     try {
       const options = { timeoutMs: relayTimeoutMs, signal: this.#abort.signal };
@@ -230,6 +282,7 @@ export class GatewayConnection implements ClientConnectionEvents {
       if (this.#isClosed) return;
       this.#held = undefined;
       this.#awaitedSlot = slot;
+      for (const next of held) this.#messageBytes -= memoryBytesOf(next);
       for (const next of held) this.#onMessage(next, principal);
       this.#updatePending(0);
     } catch {
@@ -305,21 +358,28 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   async #onRequest(request: ClientRequest, principal: Principal): Promise<void> {
     const { bytes, number, body, timeoutMs } = request;
+    const memoryBytes = requestOverheadBytes + bytes.length;
+    this.#messageBytes += memoryBytes;
     this.#updatePending(1);
     try {
-      const response = await this.#handleRequest(body, bytes, clampTimeout(timeoutMs), principal);
-      const isQueryBatch = body.what === 'queries';
-      this.#sendOrQueue({ kind: 'response', number, ...response, isQueryBatch });
+      const options = clampTimeout(timeoutMs);
+      if (body.what === 'queries') await this.#query(request, body.consistency, options, principal);
+      else {
+        const response = await this.#handleRequest(body, options, principal);
+        this.#sendOrQueue({ kind: 'response', number, ...response });
+      }
     } catch (error) {
       this.#logIfDenied(error);
       if (!this.#isClosed) this.#sendOrQueue({ kind: 'denied', number, error: toWireError(error) });
     }
-    if (!this.#isClosed) this.#updatePending(-1);
+    this.#messageBytes -= memoryBytes;
+    this.#account.update();
+    this.#updatePending(-1);
+    this.#resumeNextQuery();
   }
 
   async #handleRequest(
-    body: RequestBody,
-    bytes: Uint8Array,
+    body: Exclude<RequestBody, { readonly what: 'queries' }>,
     options: { readonly timeoutMs: number },
     principal: Principal,
   ): Promise<Answer> {
@@ -341,8 +401,6 @@ export class GatewayConnection implements ClientConnectionEvents {
         // The client disconnects on this response, so the last results must precede it.
         this.#flush();
         return { slot: 0, bytes: emptyBytes };
-      case 'queries':
-        return this.#query(bytes, body.consistency, options, role);
       case 'status':
         return { slot: 0, bytes: Buffer.from(JSON.stringify(this.#context.replica.status())) };
       case 'watch':
@@ -353,19 +411,34 @@ export class GatewayConnection implements ClientConnectionEvents {
     }
   }
 
-  /** Runs all queries after one barrier. Returns the results and the slot that they reflect. */
+  /** Runs all queries after one barrier. Sends the results and the slot that they reflect. */
   async #query(
-    queries: Uint8Array,
+    { bytes: queries, number }: ClientRequest,
     consistency: ReadLevel,
     options: { readonly timeoutMs: number },
-    role: Role,
-  ): Promise<Answer> {
+    { role }: Principal,
+  ): Promise<void> {
     const { query, replica } = this.#context;
     if (query === undefined) throw new QueryFailedError('this replica does not support queries');
-    await replica.barrier(consistency, { ...options, signal: this.#abort.signal });
-    const run = this.#restrict(query, role);
+    const barrierOptions = { ...options, signal: this.#abort.signal };
+    await replica.barrier(consistency, barrierOptions);
+    // A small request can have a large response, so none is computed before it can be sent.
+    while (this.#backlog.length > 0) {
+      await new Promise<void>((resolve) => void this.#waitingQueries.push(resolve));
+      // The replica may have diverged or stopped in the meantime.
+      await replica.barrier('local', barrierOptions);
+    }
+    if (this.#isClosed) return;
+    const bytes = executeQueryBatch(queries, this.#restrict(query, role));
     // Report the current slot, because more slots may have executed since the barrier resolved.
-    return { slot: replica.executedThrough, bytes: executeQueryBatch(queries, run) };
+    const slot = replica.executedThrough;
+    this.#sendOrQueue({ kind: 'response', number, slot, bytes, isQueryBatch: true });
+    this.#account.update();
+  }
+
+  /** Each request that completes resumes the next one. */
+  #resumeNextQuery(): void {
+    if (this.#backlog.length === 0) this.#waitingQueries.shift()?.();
   }
 
   /** Wraps `query` so that it first checks the role that each query needs. */
@@ -385,10 +458,14 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   /** Adjusts the pending count (`delta` may be 0), then pauses or resumes reading as needed. */
   #updatePending(delta: number): void {
+    if (this.#isClosed) return;
+    const { connection, commandsMax, share } = this.#context;
+    share.busyCount += Math.sign(this.#pendingCount + delta) - Math.sign(this.#pendingCount);
     this.#pendingCount += delta;
-    const { connection, commandsMax } = this.#context;
+    const hasWork = this.#pendingCount > 0 || connection.queuedBytes > slowReaderBytes;
     const isFull =
-      this.#pendingCount >= commandsMax ||
+      this.#pendingCount >= commandsMax * share.fraction ||
+      (hasWork && this.#account.isOverShare) ||
       this.#held !== undefined ||
       this.#backlog.length > 0 ||
       this.#hasResultBacklog;
@@ -400,8 +477,10 @@ export class GatewayConnection implements ClientConnectionEvents {
 
   #sendOrQueue(message: OutgoingMessage): void {
     if (this.#isClosed) return;
-    if (this.#backlog.length > 0 || !this.#send(message)) this.#backlog.push(message);
-    if (this.#backlog.length > 0) this.#updatePending(0);
+    if (this.#backlog.length === 0 && this.#send(message)) return;
+    this.#backlog.push(message);
+    this.#messageBytes += memoryBytesOf(message);
+    this.#updateMemory();
   }
 
   /**
@@ -441,8 +520,9 @@ export class GatewayConnection implements ClientConnectionEvents {
   #flush(): void {
     while (this.#backlog.length > 0) {
       const [next] = this.#backlog;
-      if (next === undefined || !this.#send(next)) return;
+      if (next === undefined || !this.#send(next)) return this.#updateMemory();
       this.#backlog.shift();
+      this.#messageBytes -= memoryBytesOf(next);
     }
     if (this.#isClosed) return;
     const { connection } = this.#context;
@@ -451,7 +531,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       (result) => this.#onResultTooLarge(result),
     );
     this.#hasResultBacklog = !this.#results.isEmpty;
-    this.#updatePending(0);
+    this.#updateMemory();
+    this.#resumeNextQuery();
   }
 
   #onResultTooLarge({ firstSequence: sequence, offset, slot }: SegmentSession): void {
@@ -460,6 +541,11 @@ export class GatewayConnection implements ClientConnectionEvents {
     );
     this.#sendOrQueue({ kind: 'failed', slot, offset, sequence, error: toWireError(error) });
   }
+}
+
+function memoryBytesOf(message: ClientMessage): number {
+  if ('segment' in message) return messageOverheadBytes + message.segment.length;
+  return messageOverheadBytes + ('bytes' in message ? message.bytes.length : 0);
 }
 
 const clampTimeout = (timeoutMs: number): { readonly timeoutMs: number } => ({

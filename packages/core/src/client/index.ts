@@ -12,6 +12,12 @@ export {
   type User,
   type Users,
 } from './access/users.ts';
+export {
+  type BufferAccount,
+  BufferBudget,
+  type BufferHolder,
+  defaultBufferBytesMax,
+} from './buffer-budget.ts';
 export { type Client, connectClient } from './client.ts';
 export {
   type ClientLimits,
@@ -25,6 +31,7 @@ export { machineCodec } from '../machine/machine-codec.ts';
 export { hasRole, roles } from '../ports/roles.ts';
 export { machineCalls } from './machine-client.ts';
 export { type ClientServer, serveClients, type ServeClientsOptions } from './serve-clients.ts';
+export { WorkShare } from './work-share.ts';
 export type {
   ClientConnection,
   ClientConnectionEvents,

@@ -6,6 +6,9 @@ import { SegmentBuilder } from './segment-builder.ts';
 /** The limit on the result bytes in one frame. A frame with a single result may exceed it. */
 const frameResultBytesMax = 256 * 1024;
 
+/** The memory of a frame's builder, apart from its results. */
+const runOverheadBytes = 1_024;
+
 /** The results of consecutive commands of one session, which become one frame. */
 class ResultRun extends SegmentBuilder {
   readonly session: SegmentSession;
@@ -43,6 +46,13 @@ class ResultRun extends SegmentBuilder {
 
 export class ResultQueue {
   #runs: ResultRun[] = [];
+  /** The results and their offsets. */
+  #usedBytes = 0;
+
+  /** An upper bound, since the buffers grow by doubling. */
+  get memoryBytes(): number {
+    return 2 * this.#usedBytes + runOverheadBytes * this.#runs.length;
+  }
 
   get isEmpty(): boolean {
     return this.#runs.length === 0;
@@ -63,6 +73,7 @@ export class ResultQueue {
     const run = canExtendLast ? last : new ResultRun(session, sequence);
     if (!canExtendLast) this.#runs.push(run);
     run.add(bytes, start, end);
+    this.#usedBytes += end - start + 4;
   }
 
   /**
@@ -88,10 +99,11 @@ export class ResultQueue {
         sent += 1;
       }
     }
-    this.#runs.splice(0, sent);
+    for (const run of this.#runs.splice(0, sent)) this.#usedBytes -= run.usedBytes + 4 * run.count;
   }
 
   clear(): void {
     this.#runs = [];
+    this.#usedBytes = 0;
   }
 }

@@ -13,8 +13,10 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import { checkOptionNames, type OptionNames } from '../suggest.ts';
 import { AccessControl } from './access/access-control.ts';
 import { resolveUsers, type Users } from './access/users.ts';
+import { BufferBudget } from './buffer-budget.ts';
 import type { LeaderHint } from './client-messages.ts';
 import { GatewayConnection, gatewayTickMs } from './gateway-connection.ts';
+import { WorkShare } from './work-share.ts';
 
 /** Options for `serveClients`. */
 export interface ServeClientsOptions {
@@ -28,7 +30,10 @@ export interface ServeClientsOptions {
    * every plaintext client is an admin.
    */
   readonly users?: string | Uint8Array | Users | undefined;
-  /** Stops reading from a connection at this many pending commands: 1 to 2^20; default 16,384. */
+  /**
+   * Stops reading from a connection at this many pending commands: 1 to 2^20; default 16,384. More
+   * than eight busy connections share eight times this number equally.
+   */
   readonly connectionCommandsMax?: number;
   readonly logger?: Logger;
   readonly clock?: Clock;
@@ -90,6 +95,15 @@ export async function serveClients<C, R>(
   });
 }
 
+/** All listeners of a process share one budget. A simulated process has a clock of its own. */
+const budgets = new WeakMap<Clock, BufferBudget>();
+
+function budgetOf(clock: Clock): BufferBudget {
+  const budget = budgets.get(clock) ?? new BufferBudget();
+  budgets.set(clock, budget);
+  return budget;
+}
+
 type GatewayOptions = ServeClientsOptions &
   Required<Omit<ServeClientsOptions, 'stateMachine'>> & { readonly users: Users | undefined };
 
@@ -111,7 +125,8 @@ class Gateway<C, R> implements ClientServer {
     const access = new AccessControl(options.users, logger, clock);
     const leaderHint = (): LeaderHint => this.#leaderHint();
     const defer = (run: () => void): void => clock.defer(run);
-    const sharedOptions = { replica, query, queryRole, access, leaderHint, commandsMax, defer };
+    const bounds = { commandsMax, budget: budgetOf(clock), share: new WorkShare() };
+    const sharedOptions = { replica, query, queryRole, access, leaderHint, defer, ...bounds };
     listener.serve((connection: ClientConnection) => {
       const onClosed = (): void => void this.#connections.delete(gatewayConnection);
       const gatewayConnection = new GatewayConnection({ ...sharedOptions, connection, onClosed });

@@ -17,6 +17,8 @@ export interface ClientIdentity {
 export interface ClientConnectionEvents {
   /** Delivers a frame, whose bytes are valid only during the call. A throw ends the connection. */
   frame(frame: Uint8Array): void;
+  /** On a listener: called after each read, which may have changed `receiveBufferBytes`. */
+  received?(): void;
   /** Called after `send` has returned false, once there is space for the rejected frame. */
   drain(): void;
   /**
@@ -44,6 +46,8 @@ export interface ClientConnection {
   send(parts: readonly Uint8Array[]): boolean;
   /** The number of bytes waiting to be sent. */
   readonly queuedBytes: number;
+  /** The bytes of memory that are allocated for a partly received frame. */
+  readonly receiveBufferBytes?: number;
   /** Stops reading until `resume`. Frames that have already arrived may still be delivered. */
   pause(): void;
   /** Resumes reading, starting with the frames that were held back. */
@@ -56,6 +60,8 @@ export interface ClientConnection {
   setAuthenticated?(isAuthenticated: boolean): void;
   /** Sends the queued frames if that is possible without waiting, then closes. No event follows. */
   close(): void;
+  /** Like `close`, but discards the queued frames, so that their memory is free at once. */
+  destroy?(): void;
 }
 
 /** The replica's side of a client transport. */

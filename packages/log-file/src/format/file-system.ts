@@ -22,6 +22,12 @@ export interface FileSystem {
   syncDirectory(this: void, directory: string): void;
 }
 
+/** True if a file could not be opened because the process or the system has too many open. */
+export function isDescriptorShortage(error: unknown): boolean {
+  const code = (error as NodeJS.ErrnoException | undefined)?.code;
+  return code === 'EMFILE' || code === 'ENFILE';
+}
+
 export type Durability = 'durable' | 'none';
 
 /** Uses O_DSYNC rather than fsync, so that a failure to sync is reported by the affected write. */
@@ -84,7 +90,12 @@ interface PreallocateTask {
 }
 
 /** File operations other than appending. A spare is a preallocated future segment (log file). */
-export type FileTask =
+export type FileTask = FileOperation & {
+  /** An earlier attempt lacked a descriptor, possibly for the directory sync after its rename. */
+  readonly isRetry?: boolean;
+};
+
+type FileOperation =
   | PreallocateTask
   /** Writes the segment header into `spare`, and only then renames it to `file`. */
   | {
@@ -102,11 +113,14 @@ export type FileTask =
 
 /** Runs a task in steps, so that the caller can append to the log between steps. */
 export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
+  const isRenamed = (from: string, to: string): boolean =>
+    task.isRetry === true && !fs.existsSync(from) && fs.existsSync(to);
   switch (task.kind) {
     case 'preallocate':
       yield* preallocate(files, task);
       return;
     case 'activate': {
+      if (isRenamed(task.spare, task.file)) return files.syncDirectory(path.dirname(task.file));
       const fd = files.open(task.spare, 'existing');
       try {
         files.write(fd, headerWithFileId(task.header, statFileId(fd)), 0);
@@ -120,12 +134,12 @@ export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {
     case 'write':
       return writeNewFile(files, task.file, task.bytes);
     case 'rename':
-      files.rename(task.from, task.to);
+      if (!isRenamed(task.from, task.to)) files.rename(task.from, task.to);
       files.syncDirectory(path.dirname(task.to));
       return;
     case 'retire':
       if (task.spare === undefined) files.remove(task.file);
-      else files.rename(task.file, task.spare);
+      else if (!isRenamed(task.file, task.spare)) files.rename(task.file, task.spare);
       files.syncDirectory(path.dirname(task.file));
       return;
   }

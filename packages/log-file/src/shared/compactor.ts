@@ -21,6 +21,7 @@ import {
 } from '../format/record.ts';
 import type { Segment } from '../read/segment.ts';
 import { SegmentReader } from '../read/segment-reader.ts';
+import type { DescriptorWaiter } from '../write/descriptor-waiter.ts';
 import { recordBytesOf, type RecordOwner } from './record-owner.ts';
 import { lostDecidedKind, lostVoteKind } from '../format/shared-record.ts';
 import type { SharedLogState } from './shared-log-state.ts';
@@ -33,6 +34,7 @@ export const copyBytesMax = 1024 * 1024;
 export interface CompactorContext {
   readonly state: SharedLogState;
   readonly appender: Pick<Appender, 'append' | 'onTruncate'>;
+  readonly descriptors: DescriptorWaiter;
   readonly logger: Logger;
   readonly segmentBytes: number;
   /** True if the log is about to run out of segments. */
@@ -130,7 +132,7 @@ export class Compactor {
   }
 
   async #copyLiveRecords(segment: Segment): Promise<void> {
-    const reader = await SegmentReader.open(segment);
+    const reader = await this.#context.descriptors.run(() => SegmentReader.open(segment));
     const bytesMax = Math.min(copyBytesMax, this.#context.segmentBytes / 8);
     try {
       const { firstGroupNumber } = segment.header;

@@ -103,7 +103,9 @@ export class GroupLog implements LogStore {
     if (from < requestedFirstSlot) throw new LogTruncatedError(from, requestedFirstSlot);
     const located = this.#locateValues(from, to, bytesMax);
     const segments = new Set(located.map(({ segment }) => segment));
-    return withPinnedSegments([...segments], () => readValues(located));
+    return withPinnedSegments([...segments], () =>
+      this.#storage.descriptors.run(() => readValues(located)),
+    );
   }
 
   #locateValues(from: Slot, to: Slot, bytesMax: number): LocatedValue[] {

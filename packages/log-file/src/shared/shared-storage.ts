@@ -12,6 +12,7 @@ import { closeLogComponents, lockAndOpen, openLogComponents } from '../write/log
 import type { ResolvedOptions } from '../options.ts';
 import { type WriteGroup, type FileRecord, buildWriteGroup } from '../format/record.ts';
 import { planStoreIdChange } from '../write/store-id-change.ts';
+import type { DescriptorWaiter } from '../write/descriptor-waiter.ts';
 import { Compactor } from './compactor.ts';
 import type { RecordOwner } from './record-owner.ts';
 import { type OwnerEntry, sharedIdentity } from '../format/shared-record.ts';
@@ -40,6 +41,7 @@ export class SharedStorage {
     this.#compactor = new Compactor({
       state,
       appender,
+      descriptors: components.descriptors,
       logger: context.logger,
       segmentBytes: options.segmentBytes,
       isLowOnSpace: () => this.#totalFreeBytes() < 2 * options.segmentBytes,
@@ -146,7 +148,12 @@ export class SharedStorage {
     return Math.max(0, this.#totalFreeBytes() - this.options.segmentBytes);
   }
 
+  get descriptors(): DescriptorWaiter {
+    return this.#components.descriptors;
+  }
+
   async close(): Promise<void> {
+    this.descriptors.stop();
     await this.#compactor.stop();
     await this.#components.appender.drain();
     try {

@@ -10,7 +10,7 @@ import { statFileId } from '@rsl/storage';
 import { isDiskFullCode } from '../format/directory.ts';
 import type { EndMarker, StoredEndMarker } from '../format/end-marker.ts';
 import { encodeEndMarker, endMarkerFiles, newestEndMarker } from '../format/end-marker.ts';
-import type { FileSystem } from '../format/file-system.ts';
+import { type FileSystem, isDescriptorShortage } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
 import { fileOperationError } from './errors.ts';
 
@@ -119,7 +119,7 @@ export class EndMarkerWriter {
         logger.warn({ err: error, directory }, 'failed to write the end marker');
       this.#hasWarned = true;
       // A lack of disk space or of file descriptors is temporary.
-      if (isDiskFullCode(code) || code === 'EMFILE' || code === 'ENFILE') return;
+      if (isDiskFullCode(code) || isDescriptorShortage(error)) return;
       this.#isStopped = true;
       onFailed(fileOperationError(directory, error as Error));
     }

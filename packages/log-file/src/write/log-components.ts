@@ -21,6 +21,7 @@ import { supportsDirectIo } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import type { CopyStatus } from '@rsl/storage';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
+import { DescriptorWaiter } from './descriptor-waiter.ts';
 import { DiskMonitor } from './disk-monitor.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { type SegmentRecoveryResult, recordFileIds, recoverSegments } from '../read/recover.ts';
@@ -60,6 +61,8 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   readonly pool: SegmentPool;
   readonly diskMonitor: DiskMonitor;
   readonly writer: Writer;
+  /** Must be stopped before the log waits for its pending work in order to close. */
+  readonly descriptors: DescriptorWaiter;
   readonly appender: Appender;
   readonly endMarker: EndMarkerWriter;
 }
@@ -166,6 +169,15 @@ function resolveCopyStatus(
   return statuses.includes('files') ? 'files' : (statuses[0] ?? 'no');
 }
 
+const createWriter = <S extends SegmentCatalog>({
+  context,
+  files,
+  options,
+}: LogSetup<S>): Writer =>
+  options.sync === 'thread'
+    ? new ThreadWriter('durable')
+    : new InlineWriter(files, (run) => context.clock.defer(run));
+
 function createComponents<S extends SegmentCatalog>(
   setup: LogSetup<S>,
   state: S,
@@ -184,9 +196,8 @@ function createComponents<S extends SegmentCatalog>(
     onFileMissing: (cause) => appender.fail(fileMissingError(appender.activeFile.file, cause)),
   });
   const usesThread = options.sync === 'thread';
-  const writer =
-    setup.writer ??
-    (usesThread ? new ThreadWriter('durable') : new InlineWriter(files, (run) => clock.defer(run)));
+  const descriptors = new DescriptorWaiter(directory, clock, logger);
+  const writer = descriptors.wrap(setup.writer ?? createWriter(setup));
   const isDirect = options.direct && supportsDirectIo(state.current.file);
   if (options.direct && !isDirect) {
     logger.warn({ directory }, 'direct I/O is not supported here; using the page cache');
@@ -215,9 +226,9 @@ function createComponents<S extends SegmentCatalog>(
   };
   const appender: Appender = new Appender(
     { ...options, directory, isDirect, writeImmediately: usesThread },
-    { state, files, writer, pool, clock, random, onProgress },
+    { state, files, writer, pool, clock, random, descriptors, onProgress },
     isSyncMarkerNeeded,
   );
   endMarker.schedule();
-  return { ...setup, state, pool, diskMonitor, writer, appender, endMarker };
+  return { ...setup, state, pool, diskMonitor, writer, descriptors, appender, endMarker };
 }

@@ -4,6 +4,7 @@ import type { RslError } from '@rsl/core';
 import type { Random } from '@rsl/core/protocol';
 import { roundUp, unknownFileId } from '@rsl/storage';
 import { isDiskFullCode, segmentFile } from '../format/directory.ts';
+import type { DescriptorWaiter } from './descriptor-waiter.ts';
 import { fileOperationError, diskFullError } from './errors.ts';
 import type { FileSystem } from '../format/file-system.ts';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
@@ -26,6 +27,7 @@ export interface SegmentRotatorContext {
   readonly files: FileSystem;
   readonly pool: SegmentPool;
   readonly random: Random;
+  readonly descriptors: DescriptorWaiter;
 }
 
 /** `rotate` calls exactly one of these callbacks, possibly synchronously. */
@@ -93,21 +95,24 @@ export class SegmentRotator {
     carryOver: WriteGroup,
     callbacks: RotationCallbacks,
   ): void {
-    const { files, pool } = this.#context;
+    const { descriptors, files, pool } = this.#context;
     const { directory, isDirect } = this.#options;
     const file = segmentFile(directory, header.sequence);
-    pool.activate(spareFile, file, header, (error) => {
-      if (error !== undefined) return callbacks.onFailed(fileOperationError(directory, error));
+    const open = (): void => {
       try {
         const fd = files.open(file, 'existing', isDirect);
         files.close(this.#fd);
         this.#fd = fd;
         this.#activeFile = { file, inode: fs.fstatSync(fd).ino };
       } catch (cause) {
+        if (descriptors.retryLater(cause, open)) return;
         return callbacks.onFailed(fileOperationError(directory, cause as Error));
       }
       callbacks.onRotated(new Segment(file, header), carryOver);
-    });
+    };
+    pool.activate(spareFile, file, header, (error) =>
+      error === undefined ? open() : callbacks.onFailed(fileOperationError(directory, error)),
+    );
   }
 
   close(): void {

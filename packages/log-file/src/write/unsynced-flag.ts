@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { StorageError } from '@rsl/core';
 import { replaceFile } from '../format/directory.ts';
-import { createFileSystem } from '../format/file-system.ts';
+import { createFileSystem, isDescriptorShortage } from '../format/file-system.ts';
 import type { ResolvedOptions } from '../options.ts';
 
 export const unsyncedFlagFile = (directory: string): string => path.join(directory, 'unsynced');
@@ -18,7 +18,8 @@ const unknownBootId = 'unknown';
 function readBootId(): string {
   try {
     return fs.readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
-  } catch {
+  } catch (error) {
+    if (isDescriptorShortage(error)) throw error;
     return unknownBootId;
   }
 }
@@ -49,7 +50,7 @@ export async function syncAndClearUnsyncedFlag(directory: string): Promise<void>
     await syncFile(directory);
   } catch (error) {
     // After a failed fsync the disk's contents are unknown, even if a retry succeeds.
-    writeFlag(directory, unknownBootId);
+    if (!isDescriptorShortage(error)) writeFlag(directory, unknownBootId);
     throw error;
   }
   fs.rmSync(unsyncedFlagFile(directory));

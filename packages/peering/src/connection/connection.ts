@@ -199,6 +199,16 @@ export class Connection<Hello = Handshake> {
     return this.#scheduler.controlBytes;
   }
 
+  /** The memory that is allocated for a partly received frame. */
+  get receiveBufferBytes(): number {
+    return this.#splitter?.capacityBytes ?? 0;
+  }
+
+  /** Frees that memory unless it is in use. */
+  trimReceiveBuffer(): void {
+    this.#splitter?.trim();
+  }
+
   /** Stops reading, and stops timing out the peer. Bytes already read are still delivered. */
   pause(): void {
     if (this.#closed) return;

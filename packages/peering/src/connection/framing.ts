@@ -158,6 +158,15 @@ export class FrameSplitter {
     return this.#assembledBytes;
   }
 
+  get capacityBytes(): number {
+    return this.#assembly.length;
+  }
+
+  /** Frees the assembly buffer, unless it holds part of a frame. */
+  trim(): void {
+    if (this.#assembledBytes === 0 && this.#assembly.length > 0) this.#assembly = new Uint8Array(0);
+  }
+
   /** Continues the partially received frame. Returns the number of bytes consumed. */
   #continueFrame(chunk: Uint8Array): number {
     let consumed = 0;

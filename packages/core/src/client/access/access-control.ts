@@ -23,6 +23,7 @@ const refusalMessages = {
   'auth-timeout': 'closed a client connection that did not log in in time',
   'permission-denied': 'refused a client that lacks a role',
   'foreign-session': "refused a client's use of another user's session",
+  'buffers-full': 'closed a client connection to free memory',
 } as const;
 
 export type RefusalEvent = keyof typeof refusalMessages;

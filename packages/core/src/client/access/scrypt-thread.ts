@@ -3,6 +3,7 @@
  * runs on libuv's thread pool, where a flood of passwords would delay file I/O.
  */
 import { Worker } from 'node:worker_threads';
+import { OverloadedError } from '../../errors/errors.ts';
 
 export interface ScryptJob {
   readonly password: Uint8Array;
@@ -30,7 +31,7 @@ class ScryptThread {
 
   constructor() {
     this.#worker.on('message', (key: Uint8Array) => this.#onKey(key));
-    this.#worker.on('error', (error) => this.#stop(error));
+    this.#worker.on('error', (error) => this.#stop(explainStartFailure(error)));
     this.#worker.on('exit', () => this.#stop(new Error('the thread that runs scrypt exited')));
   }
 
@@ -55,6 +56,13 @@ class ScryptThread {
     for (const waiter of this.#waiters.splice(0)) waiter.reject(error);
     void this.#worker.terminate();
   }
+}
+
+/** A thread needs file descriptors. The next job starts a new thread, so the caller can retry. */
+function explainStartFailure(error: NodeJS.ErrnoException): Error {
+  if (error.code !== 'ERR_WORKER_INIT_FAILED') return error;
+  const problem = `the thread that checks passwords could not start (${error.message})`;
+  return new OverloadedError('openFilesMax', `${problem}; retry with backoff`);
 }
 
 let thread: ScryptThread | undefined;

@@ -1,0 +1,138 @@
+/**
+ * Bounds the memory that all client connections together hold, for input and for output.
+ *
+ * Above half of the budget, a connection that holds more than an equal share takes on no more work
+ * until its earlier work is done. A connection without such work is never held back, so stalled
+ * clients can neither starve the others nor deadlock them. Above the whole budget, the connections
+ * that have held the most memory for the longest time are closed.
+ */
+import { getHeapStatistics } from 'node:v8';
+
+/** Returns an eighth of the heap limit, and at least 16 MiB. */
+export const defaultBufferBytesMax = (): number =>
+  Math.max(16 * 1024 * 1024, Math.floor(getHeapStatistics().heap_size_limit / 8));
+
+/** A connection, as a {@link BufferBudget} sees it. */
+export interface BufferHolder {
+  /** Returns the bytes of memory that the connection holds now. */
+  measure(): number;
+  /** Must close the connection and drop its buffers. `reason` is a lower-case phrase. */
+  evict(reason: string): void;
+}
+
+interface Usage {
+  readonly holder: BufferHolder;
+  /** How much of `bytes` does not count while this connection is the largest. */
+  readonly extraBytesMax: number;
+  bytes: number;
+  /** The update at which `bytes` last doubled or halved, and its value at that time. */
+  progressAt: number;
+  progressBytes: number;
+}
+
+/** One connection's part of a {@link BufferBudget}. */
+export interface BufferAccount {
+  /** True if the connection should take on no more work until its earlier work is done. */
+  readonly isOverShare: boolean;
+  /** Measures the connection. This may evict any connection, including this one. */
+  update(): void;
+  /** Idempotent. */
+  close(): void;
+}
+
+/** The memory limit that a set of client connections share. */
+export class BufferBudget {
+  readonly bytesMax: number;
+  readonly #usages = new Set<Usage>();
+  #bytes = 0;
+  /** Serves as a clock, so that the choice of a connection to close is deterministic. */
+  #updates = 0;
+  #largest: Usage | undefined;
+  #isEvicting = false;
+
+  constructor(bytesMax: number = defaultBufferBytesMax()) {
+    this.bytesMax = bytesMax;
+  }
+
+  /** The sum of the latest measurements. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** True above half of the budget. */
+  get isScarce(): boolean {
+    return 2 * this.#bytes > this.bytesMax;
+  }
+
+  /**
+   * Adds a connection. The largest connection may exceed the budget by its `extraBytesMax`, so that
+   * the largest legal message works however small the budget is.
+   */
+  open(holder: BufferHolder, extraBytesMax: number): BufferAccount {
+    const usage = { holder, extraBytesMax, bytes: 0, progressAt: this.#updates, progressBytes: 0 };
+    this.#usages.add(usage);
+    const isOverShare = (): boolean =>
+      this.isScarce && 2 * usage.bytes * this.#usages.size > this.bytesMax;
+    return {
+      get isOverShare() {
+        return isOverShare();
+      },
+      update: () => this.#update(usage),
+      close: () => this.#close(usage),
+    };
+  }
+
+  get #countedBytes(): number {
+    const largest = this.#largest;
+    return this.#bytes - (largest ? Math.min(largest.bytes, largest.extraBytesMax) : 0);
+  }
+
+  #update(usage: Usage): void {
+    if (!this.#usages.has(usage)) return;
+    this.#updates += 1;
+    this.#measure(usage);
+    if (this.#countedBytes <= this.bytesMax || this.#isEvicting) return;
+    this.#isEvicting = true;
+    try {
+      this.#evict();
+    } finally {
+      this.#isEvicting = false;
+    }
+  }
+
+  #measure(usage: Usage): void {
+    const bytes = usage.holder.measure();
+    if (bytes >= 2 * usage.progressBytes || 2 * bytes <= usage.progressBytes) {
+      usage.progressAt = this.#updates;
+      usage.progressBytes = bytes;
+    }
+    this.#bytes += bytes - usage.bytes;
+    usage.bytes = bytes;
+    if (bytes > (this.#largest?.bytes ?? 0)) this.#largest = usage;
+  }
+
+  /** Frees an eighth of the budget, so that the cost of visiting every connection is rare. */
+  #evict(): void {
+    for (const usage of this.#usages) this.#measure(usage);
+    const score = ({ bytes, progressAt }: Usage): number =>
+      bytes * (1 + this.#updates - progressAt);
+    const bySize = [...this.#usages].sort((a, b) => a.bytes - b.bytes);
+    for (const usage of [...bySize].sort((a, b) => score(b) - score(a))) {
+      while (bySize.at(-1)?.bytes === 0) bySize.pop();
+      this.#largest = bySize.at(-1);
+      if (this.#countedBytes <= (7 / 8) * this.bytesMax) return;
+      const reason =
+        `client connections hold ${this.#bytes} bytes, more than the ${this.bytesMax} allowed, ` +
+        `and this one holds ${usage.bytes}`;
+      this.#close(usage);
+      usage.holder.evict(reason);
+    }
+  }
+
+  #close(usage: Usage): void {
+    if (!this.#usages.delete(usage)) return;
+    this.#bytes -= usage.bytes;
+    usage.bytes = 0;
+    if (this.#largest === usage) this.#largest = undefined;
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * Repeats file operations that failed because the process or the system had no free file
+ * descriptor. Such a failure says nothing about the disk, so the log waits instead of stopping.
+ */
+import type { Clock, Logger } from '@rsl/core';
+import { type FileTask, isDescriptorShortage } from '../format/file-system.ts';
+import type { IoCallback, Writer } from './writer.ts';
+
+const retryMs = 50;
+const warningIntervalMs = 10_000;
+
+export class DescriptorWaiter {
+  readonly #directory: string;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  #retries: (() => void)[] = [];
+  #stopTimer: (() => void) | undefined;
+  #warnedAtMs = -Infinity;
+  #isStopped = false;
+
+  constructor(directory: string, clock: Clock, logger: Logger) {
+    this.#directory = directory;
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  /** Returns false if `error` is final. Otherwise calls `retry` later. */
+  retryLater(error: unknown, retry: () => void): boolean {
+    if (this.#isStopped || !isDescriptorShortage(error)) return false;
+    const nowMs = this.#clock.nowMs();
+    if (nowMs - this.#warnedAtMs >= warningIntervalMs) {
+      this.#warnedAtMs = nowMs;
+      const message = 'the log is waiting for a file descriptor; raise the limit (ulimit -n)';
+      this.#logger.warn({ err: error, directory: this.#directory }, message);
+    }
+    this.#retries.push(retry);
+    this.#stopTimer ??= this.#clock.everyMs(retryMs, () => this.#retryAll());
+    return true;
+  }
+
+  /** Repeats `work` for as long as it rejects for lack of a descriptor. */
+  run<T>(work: () => Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const attempt = (): void => {
+        work().then(resolve, (error: Error) => this.retryLater(error, attempt) || reject(error));
+      };
+      attempt();
+    });
+  }
+
+  /** Returns a writer that repeats the tasks of `writer`. Its writes need no new descriptor. */
+  wrap(writer: Writer): Writer {
+    const run = (task: FileTask, done: IoCallback): void =>
+      writer.run(task, (error) => {
+        if (!this.retryLater(error, () => run({ ...task, isRetry: true }, done))) done(error);
+      });
+    return {
+      setBuffer: writer.setBuffer.bind(writer),
+      write: writer.write.bind(writer),
+      run,
+      close: () => writer.close(),
+    };
+  }
+
+  /** Gives each waiting operation one last attempt, so that closing the log cannot hang. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#retryAll();
+  }
+
+  #retryAll(): void {
+    this.#stopTimer?.();
+    this.#stopTimer = undefined;
+    for (const retry of this.#retries.splice(0)) retry();
+  }
+}

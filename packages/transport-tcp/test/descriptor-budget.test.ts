@@ -1,0 +1,56 @@
+/** Clients and unidentified connections leave file descriptors for the log and for peers. */
+import { EventEmitter } from 'node:events';
+import { afterEach, expect, test, vi } from 'vitest';
+import { DescriptorBudget, descriptorBudget } from '../src/descriptor-budget.ts';
+import {
+  closeAllClients,
+  connectPair,
+  createTestConnector,
+  openTestListener,
+} from './client-helpers.ts';
+import { until } from './peer-helpers.ts';
+
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await closeAllClients();
+});
+
+const createSocket = (fd: number, localPort = 1) =>
+  Object.assign(new EventEmitter(), { _handle: { fd }, localPort, destroy: vi.fn<() => void>() });
+
+test.each([
+  [128, 64],
+  [256, 128],
+  [1_024, 768],
+  [1_048_576, 1_032_192],
+])('with a limit of %i, clients may use the descriptors below %i', (limit, end) => {
+  const budget = new DescriptorBudget(() => limit);
+  expect([end - 1, end].map((fd) => budget.isInReserve(createSocket(fd)))).toEqual([false, true]);
+});
+
+test('a flood displaces its own oldest sockets, but no admitted one and none on another port', () => {
+  const budget = new DescriptorBudget(() => 1_024);
+  const [client, member, slowPeer] = [createSocket(1), createSocket(2), createSocket(3, 2)];
+  const flood = Array.from({ length: 500 }, (_, i) => createSocket(141 + i));
+  for (const socket of [client, member, slowPeer]) budget.track(socket, () => {});
+  budget.admit(client);
+  budget.admit(member, () => true);
+  const countOpen = () => flood.filter(({ destroy }) => destroy.mock.calls.length === 0).length;
+  for (const socket of flood.slice(0, -1)) budget.track(socket, () => {});
+  expect(countOpen()).toBe(500);
+  for (const socket of flood.slice(-1)) budget.track(socket, () => {});
+  expect(countOpen()).toBe(127);
+  for (const socket of [client, member, slowPeer, flood.at(-1)])
+    expect(socket?.destroy).not.toHaveBeenCalled();
+});
+
+test('a listener refuses a client that would take a reserved descriptor', async () => {
+  const [listener, connector] = [await openTestListener(), createTestConnector()];
+  const isInReserve = vi.spyOn(descriptorBudget, 'isInReserve').mockReturnValue(true);
+  const refused = connector.dial(listener.address);
+  await until(() => refused.events.length > 0);
+  expect(refused.error?.message).toContain('its limit on open files');
+  expect(listener.counter('refused.too-many-open-files')).toBe(1);
+  isInReserve.mockRestore();
+  await connectPair(connector, listener);
+});
