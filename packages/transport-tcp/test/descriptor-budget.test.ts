@@ -48,7 +48,7 @@ test('a listener refuses a client that would take a reserved descriptor', async 
   const [listener, connector] = [await openTestListener(), createTestConnector()];
   const isInReserve = vi.spyOn(descriptorBudget, 'isInReserve').mockReturnValue(true);
   const refused = connector.dial(listener.address);
-  await until(() => refused.events.length > 0);
+  await until(() => refused.events.length > 0, 'the listener answers');
   expect(refused.error?.message).toContain('its limit on open files');
   expect(listener.counter('refused.too-many-open-files')).toBe(1);
   isInReserve.mockRestore();

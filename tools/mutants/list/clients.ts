@@ -241,14 +241,14 @@ const gatewayConnection = inFile(
     {
       name: 'runs a query without waiting for its read level',
       rule: 'Q1',
-      find: 'await replica.barrier(consistency, { ...options, signal: this.#abort.signal });',
+      find: 'await replica.barrier(consistency, barrierOptions);',
       replace: "await replica.barrier('local', options);",
     },
     {
       name: 'does not limit a client’s pending commands',
       rule: 'bounds',
-      find: 'this.#pendingCount >= commandsMax ||',
-      replace: '',
+      find: 'this.#pendingCount >= commandsMax * share.fraction ||',
+      replace: 'commandsMax < 0 ||',
     },
     {
       name: 'keeps reading from a client that does not read its messages',
@@ -303,8 +303,8 @@ const resultQueue = inFile(
     {
       name: 'drops results when the send queue is full',
       rule: 'P9',
-      find: 'this.#runs.splice(0, sent);',
-      replace: 'this.#runs = [];',
+      find: 'this.#runs.splice(0, sent)',
+      replace: 'this.#runs.splice(0)',
     },
     {
       name: 'puts results of two sessions in one frame',

@@ -267,7 +267,7 @@ export class Connection implements ClientContext {
   /** Explains the closing only if the error cannot be taken for the reply to an earlier command. */
   #evict(reason: string): void {
     this.server.refusals.add('buffers-full', { remote: this.address, reason });
-    const isAnswered = this.#pipeline.isIdle && this.#output.pendingBytes === 0;
+    const isAnswered = !this.#isPumping && this.#pipeline.isIdle && this.#output.pendingBytes === 0;
     if (!isAnswered || this.#isEnding || this.#isCheckingPassword) return this.#destroy();
     this.#closeWithError(`RSL_OVERLOADED ${reason}; reconnect and retry with backoff`);
     this.#pump();

@@ -34,7 +34,7 @@ export const copyBytesMax = 1024 * 1024;
 export interface CompactorContext {
   readonly state: SharedLogState;
   readonly appender: Pick<Appender, 'append' | 'onTruncate'>;
-  readonly descriptors: DescriptorWaiter;
+  readonly descriptors: Pick<DescriptorWaiter, 'run'>;
   readonly logger: Logger;
   readonly segmentBytes: number;
   /** True if the log is about to run out of segments. */

@@ -55,6 +55,7 @@ async function openLogWith(records: readonly LogRecord[]) {
       },
       onTruncate: () => appender.onTruncate(),
     },
+    descriptors: { run: (work) => work() },
     logger: silentLogger,
     segmentBytes: 64,
     isLowOnSpace: () => true,
