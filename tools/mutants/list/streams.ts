@@ -104,8 +104,8 @@ const gatewayConnection = inFile(
     {
       name: 'reports an older slot than a query result reflects',
       rule: 'Q3',
-      find: 'slot: replica.executedThrough,',
-      replace: 'slot: replica.executedThrough - 1,',
+      find: 'const slot = replica.executedThrough;',
+      replace: 'const slot = replica.executedThrough - 1;',
     },
   ],
 );
