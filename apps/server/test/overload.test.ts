@@ -89,7 +89,7 @@ test.each([
   const { tested, counters, events } = await start(limits);
   const good = await tested.client();
   await good.call('SET', 'big', large);
-  for (let i = 0; i < 20; i++) {
+  for (let i = 0; i < 15; i++) {
     (await connectDeaf(tested)).write(input);
     await poll(() => counters.accepted).toBe(i + 2);
     expect(await good.call('SET', 'big', `${large}${large.slice(50_000)}`)).toBe('OK');

@@ -50,7 +50,7 @@ async function openFailingLog(shouldFail: (call: string) => boolean) {
   return { directory, log, state, withTimers };
 }
 
-test('rotation, recycling and a change of ID survive a shortage at each of their steps', async () => {
+test('rotation, recycling and a change of ID survive a shortage at each step', async () => {
   const counts = new Map<string, number>();
   const { directory, log, state, withTimers } = await openFailingLog((call) => {
     const count = (counts.get(call) ?? 0) + 1;

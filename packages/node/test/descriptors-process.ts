@@ -43,7 +43,7 @@ for (const descriptor of held) closeSync(descriptor);
 
 await writes;
 const isSaved = (await node.snapshots.saveNow()) !== undefined;
-const client = connect<typeof bank>({ addresses: [node.clients?.address ?? ''] });
+const client = connect<typeof bank>({ machine: bank, addresses: [node.clients?.address ?? ''] });
 const account = await client.queries.account('alice', patiently);
 console.log(JSON.stringify({ failedSave, isSaved, tags: account?.tags.size }));
 await client.close();

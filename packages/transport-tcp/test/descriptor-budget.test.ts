@@ -28,7 +28,7 @@ test.each([
   expect([end - 1, end].map((fd) => budget.isInReserve(createSocket(fd)))).toEqual([false, true]);
 });
 
-test('a flood displaces its own oldest sockets, but no admitted one and none on another port', () => {
+test('a flood displaces itself, but no admitted socket and none on another port', () => {
   const budget = new DescriptorBudget(() => 1_024);
   const [client, member, slowPeer] = [createSocket(1), createSocket(2), createSocket(3, 2)];
   const flood = Array.from({ length: 500 }, (_, i) => createSocket(141 + i));

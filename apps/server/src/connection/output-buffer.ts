@@ -106,7 +106,7 @@ export class OutputBuffer {
     const mayBeFull = this.memoryBytes > this.#scarcePauseBytes;
     this.#finishChunk();
     this.#writeChunks();
-    // `#onWritten` ignores a synchronous write, so report it here, after other connections have run.
+    // `#onWritten` ignores a synchronous write, so report it here, after other connections' work.
     if (mayBeFull && !this.isBlocked) setImmediate(this.#callbacks.onDrained);
     this.#callbacks.onFlushed();
   }

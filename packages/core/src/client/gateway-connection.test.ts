@@ -392,7 +392,7 @@ const queryRequest = (number: number, query: string): ClientMessage => ({
   bytes: encodeQueries([bytes(query)]),
 });
 
-test('runs no further query while the client does not read, and all of them afterwards', async () => {
+test('delays further queries until the client has read earlier responses', async () => {
   const { gateway, handshake, receive, sent, state, turn } = createFixture();
   handshake();
   state.isWritable = false;
