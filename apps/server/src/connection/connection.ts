@@ -124,7 +124,10 @@ export class Connection implements ClientContext {
     this.#deferredWriter = new ReplyWriter(slab, server.limits.outputBytesMax);
     const { limits, machine, replica } = server;
     this.#pipeline = new Pipeline(replica, machine, limits, this.#output, share, {
-      onProgress: () => this.#pump(),
+      onProgress: () => {
+        if (!this.#output.isBlocked) this.#account.onProgress();
+        this.#pump();
+      },
       onReplyOverflow: () => this.#destroy('reply-too-large'),
     });
     this.#account = budget.open(

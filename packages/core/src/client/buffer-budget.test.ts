@@ -32,6 +32,15 @@ test('closes stalled connections rather than a larger one that has just started'
   expect(budget.bytes).toBe(700);
 });
 
+test('spares an old connection that completes its work', () => {
+  const { evicted, open } = createFixture();
+  const steady = open('steady', 400);
+  open('stalled', 400);
+  steady.account.onProgress();
+  open('new', 300);
+  expect(evicted).toEqual(['stalled']);
+});
+
 test('measures again before it closes anything', () => {
   const { evicted, open } = createFixture();
   open('drained', 900).state.bytes = 0;

@@ -25,7 +25,7 @@ interface Usage {
   /** How much of `bytes` does not count while this connection is the largest. */
   readonly extraBytesMax: number;
   bytes: number;
-  /** The update at which `bytes` last doubled or halved, and its value at that time. */
+  /** The update at which `bytes` last doubled or halved or work was completed, and `bytes` then. */
   progressAt: number;
   progressBytes: number;
 }
@@ -36,6 +36,8 @@ export interface BufferAccount {
   readonly isOverShare: boolean;
   /** Measures the connection. This may evict any connection, including this one. */
   update(): void;
+  /** Reports completed work, so that a steady flow does not count as memory that is held. */
+  onProgress(): void;
   /** Idempotent. */
   close(): void;
 }
@@ -78,6 +80,7 @@ export class BufferBudget {
         return isOverShare();
       },
       update: () => this.#update(usage),
+      onProgress: () => void (usage.progressAt = this.#updates),
       close: () => this.#close(usage),
     };
   }

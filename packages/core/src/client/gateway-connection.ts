@@ -531,6 +531,8 @@ export class GatewayConnection implements ClientConnectionEvents {
       (result) => this.#onResultTooLarge(result),
     );
     this.#hasResultBacklog = !this.#results.isEmpty;
+    if (connection.queuedBytes < slowReaderBytes && !this.#hasResultBacklog)
+      this.#account.onProgress();
     this.#updateMemory();
     this.#resumeNextQuery();
   }
