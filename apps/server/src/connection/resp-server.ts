@@ -41,6 +41,9 @@ export interface RespServerOptions {
   readonly logger: Logger;
 }
 
+/** A client that overflows the kernel's queue waits for seconds. Node's default is 511. */
+const backlog = 4_096;
+
 const plaintext = { identity: undefined, isEncrypted: false, isMember: false };
 
 export class RespServer {
@@ -65,7 +68,7 @@ export class RespServer {
       server.once('error', (error) => {
         reject(new ListenError(formatAddress(options.listen), error));
       });
-      server.listen(options.listen.port, options.listen.host, resolve);
+      server.listen(options.listen.port, options.listen.host, backlog, resolve);
     });
     return new RespServer(server, options);
   }

@@ -80,7 +80,7 @@ export class BufferBudget {
         return isOverShare();
       },
       update: () => this.#update(usage),
-      onProgress: () => void (usage.progressAt = this.#updates),
+      onProgress: () => void (usage.progressAt = ++this.#updates),
       close: () => this.#close(usage),
     };
   }
