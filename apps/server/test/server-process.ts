@@ -15,8 +15,14 @@ function pathOf(file: string): string {
   return fileURLToPath(new URL(file, import.meta.url));
 }
 
-export const spawnServer = (args: readonly string[], stdio: StdioOptions): ChildProcess =>
-  spawn(process.execPath, [...program, ...args], { stdio });
+export function spawnServer(
+  args: readonly string[],
+  stdio: StdioOptions,
+  wrapper: readonly string[] = [],
+): ChildProcess {
+  const [file = '', ...rest] = [...wrapper, process.execPath, ...program, ...args];
+  return spawn(file, rest, { stdio });
+}
 
 type LogLine = Readonly<Record<string, unknown>>;
 
@@ -28,8 +34,11 @@ export class ServerProcess {
   #stderr = '';
   #onLine: () => void = () => undefined;
 
-  constructor(...args: readonly string[]) {
-    this.#child = spawnServer(args, ['ignore', 'pipe', 'pipe']);
+  /** An array among `args` is a command that runs the server, such as `prlimit`. */
+  constructor(...args: readonly (string | readonly string[])[]) {
+    const wrapper = args.filter((arg) => typeof arg !== 'string').flat();
+    const words = args.filter((arg) => typeof arg === 'string');
+    this.#child = spawnServer(words, ['ignore', 'pipe', 'pipe'], wrapper);
     this.#child.stderr?.on('data', (bytes) => {
       this.#stderr += String(bytes);
     });
