@@ -2,19 +2,31 @@
  * The key-value store as a replicated state machine. Each replicated command is a bundle: a
  * sequence of Redis commands from one client. The bundle's result is the RESP-encoded replies.
  */
-import type { Batch, BatchResults, Role, SlotContext, StateMachine } from '@rsl/core';
+import {
+  type Batch,
+  type BatchResults,
+  IncompatibleError,
+  type Role,
+  type SlotContext,
+  type StateMachine,
+} from '@rsl/core';
+import type { Refusal } from './bundle/bundle-budget.ts';
 import { bundleRoleOf } from './bundle/bundle-role.ts';
 import { bundleVersionOf } from './bundle/bundle-version.ts';
-import { executeNext } from './bundle/execute.ts';
+import { estimateNext, isFastById } from './bundle/estimate.ts';
+import { BundleExecutor } from './bundle/execute.ts';
+import { enterCommand } from './bundle/framing.ts';
 import { isReadOnlyBundle } from './bundle/read-only.ts';
 import { Cursor } from './encoding.ts';
+import { heapBytesFor } from './memory/memory-plan.ts';
 import { type ReplySink, nullReplySink } from './resp/reply-sink.ts';
 import { ReplyWriter } from './resp/reply-writer.ts';
 import { Slab } from './resp/slab.ts';
 import { applicationVersion } from './state/application-version.ts';
-import { Keyspace } from './state/keyspace.ts';
+import type { Keyspace } from './state/keyspace.ts';
 import { loadKeyspace } from './state/load.ts';
 import { saveKeyspace } from './state/save.ts';
+import { Work, workLimits, WorkMeter } from './state/work.ts';
 
 /**
  * The size limit for one bundle's replies. Replicas compare results, and cache them in the
@@ -28,21 +40,36 @@ const noResult = Buffer.alloc(0);
 
 export class KeyValueMachine implements StateMachine {
   readonly version = applicationVersion;
-  #keyspace = new Keyspace();
+  /** The commands and transactions that were refused since startup, not counting log replay. */
+  readonly refusals: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
+  #isLive = true;
+  readonly #executor = new BundleExecutor((refusal) => {
+    if (this.#isLive) this.refusals[refusal]++;
+  });
+  readonly #capacityBytes: number;
+  /** Queries cannot wait for a later turn of the event loop, so their rate of work is limited. */
+  readonly #queryMeter = new WorkMeter();
+  #lastQueryMs = 0;
+  /** Emptied before each read, because the connections pace their reads. */
+  readonly #readMeter = new WorkMeter();
+  readonly #readWork = new Work();
   readonly #cursor = new Cursor();
   /** Separate from `#cursor`, so that proposing never disturbs execution. */
   readonly #proposalCursor = new Cursor();
   readonly #writer: ReplyWriter;
   readonly #queryWriter: ReplyWriter;
 
-  constructor(queryReplyBytesMax: number, slab = new Slab()) {
+  /** The replica stops with an explanation if the keys outgrow `capacityBytes`. */
+  constructor(queryReplyBytesMax: number, capacityBytes = Infinity) {
+    const slab = new Slab();
+    this.#capacityBytes = capacityBytes;
     this.#writer = new ReplyWriter(slab, resultBytesMax);
     this.#queryWriter = new ReplyWriter(slab, queryReplyBytesMax);
   }
 
   /** Callers must not modify the keyspace. */
   get keyspace(): Keyspace {
-    return this.#keyspace;
+    return this.#executor.keyspace;
   }
 
   commandVersion(bytes: Uint8Array, start: number, end: number): number | undefined {
@@ -62,23 +89,43 @@ export class KeyValueMachine implements StateMachine {
   }
 
   execute(batch: Batch, results: BatchResults): void {
-    this.#keyspace.groupVersion = batch.version;
-    this.#keyspace.advanceTime(batch.timeMs);
+    const { keyspace } = this;
+    const writer = this.#writer;
+    keyspace.groupVersion = batch.version;
+    keyspace.advanceTime(batch.timeMs);
+    this.#isLive = batch.live;
     for (let i = 0; i < batch.count; i++) {
-      this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
+      const cursor = this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
+      if (cursor.offset < cursor.end) writer.version = cursor.readByte() === 3 ? 3 : 2;
       const isWanted = results.isWanted(i);
-      this.#executeBundle(isWanted ? this.#writer : nullReplySink, results);
-      results.push(isWanted ? this.#takeResult() : noResult);
+      this.#executor.executeLogged(cursor, isWanted ? writer : nullReplySink, results, i);
+      this.#checkCapacity(keyspace.usedBytes);
+      // A costly bundle stops being wanted if it was wanted only for comparison.
+      results.push(isWanted ? this.#takeResult(results.isWanted(i)) : noResult);
     }
+    this.#isLive = true;
   }
 
   timeReset(previousTimeMs: number, { timeMs }: SlotContext): void {
-    this.#keyspace.resetTime(previousTimeMs, timeMs);
+    this.keyspace.resetTime(previousTimeMs, timeMs);
+  }
+
+  /** Returns the steps that the next `read` would spend on visiting items. Keeps the cursor. */
+  estimateRead(cursor: Cursor): number {
+    const { end, offset } = cursor;
+    const id = enterCommand(cursor);
+    cursor.offset = offset;
+    cursor.end = end;
+    if (isFastById[id] === true) return 0;
+    const work = this.#readWork.reset(0);
+    estimateNext(cursor, 1, this.keyspace, work);
+    return work.steps > workLimits.stepsMax ? 0 : work.itemSteps;
   }
 
   /** Executes the next command of a read-only bundle. */
   read(cursor: Cursor, reply: ReplySink): void {
-    executeNext(cursor, this.#keyspace, reply);
+    this.#readMeter.steps = 0;
+    this.#executor.executeRead(cursor, reply, this.#readMeter);
   }
 
   /** Executes a read-only bundle from @rsl/core/client, and returns its RESP-encoded replies. */
@@ -89,8 +136,11 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#queryWriter;
     writer.version = version;
     cursor.offset = 1;
+    const nowMs = Math.floor(performance.now());
+    this.#queryMeter.drain((nowMs - this.#lastQueryMs) * workLimits.stepsPerMs);
+    this.#lastQueryMs = nowMs;
     try {
-      while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, writer);
+      this.#executor.executeQuery(cursor, writer, this.#queryMeter);
       if (writer.overflowed) throw new Error('the reply is larger than --max-output-bytes');
       return writer.take();
     } catch (error) {
@@ -100,27 +150,31 @@ export class KeyValueMachine implements StateMachine {
   }
 
   wakeAtMs(): number | undefined {
-    return this.#keyspace.nextExpiryMs;
+    return this.keyspace.nextExpiryMs;
   }
 
   save(version: number): Iterable<Uint8Array> {
-    return saveKeyspace(this.#keyspace, version);
+    return saveKeyspace(this.keyspace, version);
   }
 
   async load(chunks: AsyncIterable<Uint8Array>): Promise<void> {
-    this.#keyspace = await loadKeyspace(chunks);
+    this.#executor.keyspace = await loadKeyspace(chunks, (bytes) => this.#checkCapacity(bytes));
   }
 
-  #takeResult(): Uint8Array {
-    if (!this.#writer.overflowed) return this.#writer.take();
+  #takeResult(isWanted: boolean): Uint8Array {
+    if (isWanted && !this.#writer.overflowed) return this.#writer.take();
     this.#writer.clear();
     return noResult;
   }
 
-  /** The commands have the same effects and errors whether or not `reply` keeps their replies. */
-  #executeBundle(reply: ReplySink, results: BatchResults): void {
-    const cursor = this.#cursor;
-    if (cursor.offset < cursor.end) this.#writer.version = cursor.readByte() === 3 ? 3 : 2;
-    while (cursor.offset < cursor.end) executeNext(cursor, this.#keyspace, reply, results);
+  /** Without this check, V8 would abort the process, and leave no advice. */
+  #checkCapacity(usedBytes: number): void {
+    if (usedBytes <= this.#capacityBytes) return;
+    const heapMiB = Math.ceil(heapBytesFor(usedBytes) / 2 ** 20);
+    throw new IncompatibleError(
+      `this server has too little memory: the group's keys take ${usedBytes} bytes, but its heap ` +
+        `can hold only ${this.#capacityBytes}; restart it with ` +
+        `NODE_OPTIONS=--max-old-space-size=${heapMiB} or more, and raise any container limit`,
+    );
   }
 }

@@ -1,4 +1,5 @@
 /** Runs commands directly on the state machine, one at a time, with a manual clock. */
+import { Readable } from 'node:stream';
 import { Args } from '../src/args.ts';
 import { BundleWriter } from '../src/bundle/bundle-writer.ts';
 import { allCommands } from '../src/server-commands/command-table.ts';
@@ -10,8 +11,30 @@ import { FakeReplica } from './fake-replica.ts';
 import { RespReader, type RespValue } from './resp-reader.ts';
 
 export class Database {
-  readonly machine = new KeyValueMachine(64 * 1024 * 1024);
-  readonly replica = new FakeReplica(this.machine);
+  readonly machine: KeyValueMachine;
+  readonly replica: FakeReplica;
+
+  constructor(capacityBytes = Infinity) {
+    this.machine = new KeyValueMachine(64 * 1024 * 1024, capacityBytes);
+    this.replica = new FakeReplica(this.machine);
+  }
+
+  /** Returns a database that has loaded a snapshot of this one. */
+  async copy(capacityBytes = Infinity): Promise<Database> {
+    const copy = new Database(capacityBytes);
+    await copy.machine.load(Readable.from(this.machine.save(1)));
+    copy.replica.timeMs = this.replica.timeMs;
+    return copy;
+  }
+
+  /** Executes a bundle as `bundleOf` encodes it, and returns the decoded replies. */
+  runBundle(...commands: readonly (string | readonly string[])[]): RespValue[] {
+    const reader = new RespReader();
+    reader.push(this.replica.executeNow(bundleOf(...commands)));
+    const replies: RespValue[] = [];
+    while (reader.hasUnreadBytes) replies.push(reader.next() as RespValue);
+    return replies;
+  }
 
   /** Executes a state command and returns its decoded RESP2 reply. */
   run(...words: readonly (string | number)[]): RespValue | undefined {

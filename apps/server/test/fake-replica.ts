@@ -2,6 +2,7 @@
 import { EventEmitter } from 'node:events';
 import {
   type Alarm,
+  type CallOptions,
   ClosedError,
   defaultLimits,
   type ResultListener,
@@ -36,6 +37,11 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
   alarms: readonly Alarm[] = [];
   /** If false, the state machine is told that no result is needed, as on another replica. */
   wantsResults = true;
+  /** If true, results are wanted for comparison, unless they are summarized. */
+  comparesResults = false;
+  readonly summaries: number[] = [];
+  /** The signal of each call of `propose`. */
+  readonly signals: (AbortSignal | undefined)[] = [];
   /** The arguments of every `recordError` call. */
   readonly recordedErrors: { readonly code: string; readonly exception: unknown }[] = [];
   /** The proposals and barriers so far, in order. */
@@ -137,7 +143,8 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     throw new Error('the fake replica does not support sessions');
   }
 
-  async propose(command: Uint8Array): Promise<Uint8Array> {
+  async propose(command: Uint8Array, options: CallOptions = {}): Promise<Uint8Array> {
+    this.signals.push(options.signal);
     return await new Promise((resolve, reject) => {
       this.proposeMany([command], {
         result: (_, bytes) => resolve(bytes),
@@ -276,6 +283,7 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
     const ends: number[] = [];
     for (const command of commands) ends.push((ends.at(-1) ?? 0) + command.length);
     const results: Uint8Array[] = [];
+    let summarized = -1;
     this.#machine.execute(
       {
         slot: ++this.#slot,
@@ -290,7 +298,11 @@ export class FakeReplica extends EventEmitter<ReplicaEvents> implements Replica 
         session: () => undefined,
       },
       {
-        isWanted: () => this.wantsResults,
+        isWanted: (i) => this.wantsResults || (this.comparesResults && i !== summarized),
+        summarize: (summary) => {
+          summarized = results.length;
+          this.summaries.push(summary);
+        },
         push: (result) => results.push(result),
         recordError: (code, exception) => this.recordedErrors.push({ code, exception }),
       },

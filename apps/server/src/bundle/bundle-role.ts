@@ -4,7 +4,7 @@ import { hasRole } from '@rsl/core/client';
 import type { Cursor } from '../encoding.ts';
 import { roleOfStateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, skipWatchedKeys } from './execute.ts';
+import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
 /** Covers the commands up to the cursor's end. Throws MalformedError for invalid bytes. */
 export function bundleRoleOf(cursor: Cursor): Role {

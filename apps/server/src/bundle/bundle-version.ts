@@ -1,7 +1,7 @@
 /** Finds the application version that a bundle (a list of encoded Redis commands) needs. */
 import type { Cursor } from '../encoding.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, skipWatchedKeys } from './execute.ts';
+import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
 /**
  * Returns the highest version of the commands up to the cursor's end, or undefined if one of them

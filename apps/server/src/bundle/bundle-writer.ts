@@ -3,7 +3,7 @@ import type { Args } from '../args.ts';
 import { varintLength, writeVarint } from '../encoding.ts';
 import type { RespVersion } from '../resp/reply-writer.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { execCommandId } from './execute.ts';
+import { execCommandId } from './framing.ts';
 
 const capacityMin = 256;
 
@@ -21,6 +21,7 @@ export class BundleWriter {
   count = 0; // The number of commands. A transaction counts as one.
   /** The highest application version that a command in the bundle needs. */
   applicationVersion = 1;
+  hasTransaction = false;
   #bytes: Buffer;
   #offset = 1; // Byte 0 holds the RESP version.
 
@@ -73,6 +74,7 @@ export class BundleWriter {
     offset = writeVarint(this.#bytes, offset, queued.count);
     this.#offset = offset + queued.#bytes.copy(this.#bytes, offset, 1, queued.#offset);
     this.applicationVersion = Math.max(this.applicationVersion, queued.applicationVersion);
+    this.hasTransaction = true;
     this.count++;
   }
 

@@ -2,7 +2,7 @@
 import type { Cursor } from '../encoding.ts';
 import type { StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
-import { enterCommand, execCommandId, skipWatchedKeys } from './execute.ts';
+import { enterCommand, execCommandId, skipWatchedKeys } from './framing.ts';
 
 /** A `pure` command, such as PING, uses no state at all. */
 export const isReadOnlyCommand = ({ kind }: StateCommand): boolean =>

@@ -18,6 +18,7 @@ import { addInspectCommands, type InspectActions } from '../inspect/inspect-comm
 import { addLeaderCommands, type LeaderActions } from '../leader/leader-command.ts';
 import { parseMemberList } from '../members/member-list.ts';
 import { addMembersCommands, type MembersActions } from '../members/members-command.ts';
+import { maxMemoryBytesMin } from '../memory/memory-plan.ts';
 import { addSecurityOptions, checkSecuritySettings } from '../security/security-options.ts';
 import { addSnapshotCommands, type SnapshotActions } from '../snapshots/snapshot-command.ts';
 import { applicationVersion } from '../state/application-version.ts';
@@ -140,6 +141,11 @@ function addReplicaOptions(command: Command): Command {
       'the healthy voter with the highest one leads; -1000 to 1000 (default: 0)',
       parsePriority,
     )
+    .option(
+      '--max-memory <size>',
+      'refuse writes once the keys take this much, such as 500mb (default: derived from the heap)',
+      parseMaxMemory,
+    )
     .option('--veto', 'vote, but do not lead until `rsl-server leader veto off`');
   addSecurityOptions(command);
   for (const { flags, min, max, defaultValue, description } of Object.values(numberOptions)) {
@@ -174,6 +180,14 @@ function resolveSettings({ skipSlot, unskipSlot, ...flags }: StartFlags): StartS
     '--session-listen': flags.sessionListen,
   });
   return { ...flags, members, listen, skipSlots: skipSlot, unskipSlots: unskipSlot };
+}
+
+/** Accepts the binary units of redis.conf. */
+function parseMaxMemory(text: string): number {
+  const [, digits, unit = ''] = /^(\d{1,13})(kb|mb|gb|)$/.exec(text.toLowerCase()) ?? [];
+  const bytes = Number(digits) * 1024 ** ['', 'kb', 'mb', 'gb'].indexOf(unit);
+  if (bytes >= maxMemoryBytesMin && bytes <= 2 ** 40) return bytes;
+  throw new InvalidArgumentError('Expected 1mb to 1024gb, in bytes or with kb, mb or gb.');
 }
 
 /** Checks only the syntax. `startReplica` checks the duration against the replica's timeouts. */

@@ -48,6 +48,8 @@ export interface StartSettings extends SecuritySettings {
   readonly veto?: boolean;
   /** With `thread`, the protocol, log and transport run on a worker thread. */
   readonly isolation: 'inline' | 'thread';
+  /** The limit on the memory of the keys, in bytes. By default it is derived from the heap. */
+  readonly maxMemory?: number;
   readonly logLevel: string;
   readonly logFormat: LogFormat;
   // Each numeric setting below is described, with its flag and range, in number-options.ts.

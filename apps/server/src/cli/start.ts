@@ -7,6 +7,13 @@ import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
+import { LimitMonitor } from '../memory/limit-monitor.ts';
+import {
+  heapBytesFor,
+  type MemoryPlan,
+  planMemory,
+  readProcessLimits,
+} from '../memory/memory-plan.ts';
 import { acceptsPlaintext } from '../security/security-options.ts';
 import { ServerSecurity } from '../security/server-security.ts';
 import { SnapshotAdmin } from '../snapshots/snapshot-admin.ts';
@@ -33,7 +40,8 @@ export async function startServer(settings: StartSettings): Promise<void> {
   const security = new ServerSecurity(settings, logger);
   process.on('SIGHUP', () => void security.reload());
   warnOfExposure(settings, logger);
-  const machine = new KeyValueMachine(settings.maxOutputBytes);
+  const memory = chooseMemoryLimit(settings, logger);
+  const machine = new KeyValueMachine(settings.maxOutputBytes, memory.capacityBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);
   const node = await openNode(settings, machine, snapshotAdmin, security, logger);
   const { replica, clients: sessionServer } = node;
@@ -42,6 +50,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
   });
   snapshotAdmin.attach(node.snapshots);
   logNodeEvents(node, logger);
+  new LimitMonitor(replica, machine, memory, logger).start();
   const members = new MembersAdmin(node.members.layer, logger);
   const context = { settings, replica, machine, snapshots: snapshotAdmin, members, logger };
   const server = await serveRedis(context, security).catch(async (error: unknown) => {
@@ -63,6 +72,18 @@ export async function startServer(settings: StartSettings): Promise<void> {
     data: settings.data,
   };
   logger.info({ event: 'ready', group: settings.group, ...endpoints }, 'ready');
+}
+
+function chooseMemoryLimit({ maxMemory }: StartSettings, logger: Logger): MemoryPlan {
+  const plan = planMemory(readProcessLimits(), maxMemory);
+  if (maxMemory === undefined || maxMemory <= plan.safeBytesMax) return plan;
+  logger.warn(
+    { event: 'heap-too-small', maxMemory, ...plan, heapBytes: heapBytesFor(maxMemory) },
+    plan.bytesMax < maxMemory
+      ? 'lowered --max-memory to fit the heap; raise --max-old-space-size'
+      : '--max-memory leaves little room for snapshots; raise --max-old-space-size',
+  );
+  return plan;
 }
 
 /** Logs what `--allow-plaintext` or RDMA leaves unprotected. */

@@ -15,6 +15,7 @@ import type { StateCommand } from '../state-commands/command.ts';
 import { type CommandRun, memoryBytesOf, replyCountOf, type WatchedKeys } from './command-run.ts';
 import { formatErrorReply } from './error-reply.ts';
 import type { OutputBuffer } from './output-buffer.ts';
+import { type ReadAllowance, readScheduler } from './read-scheduler.ts';
 
 export interface PipelineCallbacks {
   /** Called after each run, when the pipeline may have capacity for more commands. */
@@ -37,6 +38,8 @@ export class Pipeline implements ResultListener {
   #currentRun: CommandRun | undefined;
   #isAdvancing = false;
   #isClosed = false;
+  /** Aborts a pending transaction when the client has gone, so that nobody computes its replies. */
+  #abandonment: AbortController | undefined;
   /** A read run that is paused until the output buffer drains. */
   #pausedRun: (CommandRun & { kind: 'read' }) | undefined;
   #pendingCommands = 0;
@@ -149,6 +152,7 @@ export class Pipeline implements ResultListener {
     this.#pausedRun = undefined;
     this.#pendingBytes = 0;
     this.#pendingCommands = 0;
+    this.#abandonment?.abort();
   }
 
   /** Called with the replies to the current run's writes. Empty `bytes` means they overflowed. */
@@ -240,10 +244,19 @@ export class Pipeline implements ResultListener {
   #propose(bundle: BundleWriter, receivedAtMs: number): void {
     try {
       const timeoutMs = this.#remainingMs(receivedAtMs);
+      if (bundle.hasTransaction) return this.#proposeAbortably(bundle, timeoutMs);
       this.#replica.proposeMany([bundle.bytes], this, { timeoutMs });
     } catch (error) {
       this.#failRun(error);
     }
+  }
+
+  #proposeAbortably(bundle: BundleWriter, timeoutMs: number): void {
+    const { signal } = (this.#abandonment ??= new AbortController());
+    this.#replica.propose(bundle.bytes, { signal, timeoutMs }).then(
+      (bytes) => this.result(0, bytes),
+      (error: RslError) => this.error(0, error),
+    );
   }
 
   /** Calls `onReady` once the local state is current enough for a read at `level`. */
@@ -258,13 +271,33 @@ export class Pipeline implements ResultListener {
     );
   }
 
-  #executeReads(run: CommandRun & { kind: 'read' }): void {
+  /** The replica may have diverged or stopped during the wait, so it must allow the read again. */
+  #deferReads(run: CommandRun & { kind: 'read' }, offset: number): void {
+    run.offset = offset;
+    readScheduler.enqueue(async (allowance) => {
+      try {
+        await this.#replica.barrier('local', { timeoutMs: this.#limits.timeoutMs });
+        if (!this.#isClosed) this.#executeReads(run, allowance);
+      } catch (error) {
+        if (!this.#isClosed) this.#failRun(error);
+      }
+    });
+  }
+
+  #executeReads(
+    run: CommandRun & { kind: 'read' },
+    allowance: ReadAllowance = readScheduler,
+  ): void {
     const { reply } = this.#output;
     const { bytes } = run.bundle;
     reply.version = run.bundle.version;
     cursor.reset(bytes, run.offset, bytes.length);
     while (cursor.offset < cursor.end && !this.#output.isFull) {
+      const steps = this.#machine.estimateRead(cursor);
+      if (!allowance.admit(steps)) return this.#deferReads(run, cursor.offset);
+      const replyStart = reply.length;
       this.#machine.read(cursor, reply);
+      allowance.chargeReply(reply.length - replyStart);
       run.answered += 1;
       if (reply.overflowed) return this.#callbacks.onReplyOverflow();
       this.#output.scheduleFlush();

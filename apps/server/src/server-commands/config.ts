@@ -18,9 +18,9 @@ export const configCommand: ConnectionCommand = {
     if (args.count < 2) {
       throw new CommandError("ERR wrong number of arguments for 'config|get' command");
     }
-    const patterns = args.texts(1).map(globToRegExp);
+    const patterns = args.texts(1).map((glob) => glob.toLowerCase());
     const matches = Object.entries(settingsOf(server)).filter(([name]) =>
-      patterns.some((pattern) => pattern.test(name)),
+      patterns.some((pattern) => matchesGlob(pattern, name)),
     );
     reply.map(matches.length);
     for (const [name, value] of matches) {
@@ -30,7 +30,7 @@ export const configCommand: ConnectionCommand = {
   },
 };
 
-function settingsOf({ address, limits }: ServerContext): Readonly<Record<string, string>> {
+function settingsOf({ address, limits, machine }: ServerContext): Readonly<Record<string, string>> {
   const colon = address.lastIndexOf(':');
   return {
     appendfsync: 'always',
@@ -38,7 +38,7 @@ function settingsOf({ address, limits }: ServerContext): Readonly<Record<string,
     bind: address.slice(0, colon),
     databases: '1',
     maxclients: String(limits.connectionsMax),
-    maxmemory: '0',
+    maxmemory: String(machine.keyspace.memoryLimits.reportedBytesMax),
     'maxmemory-policy': 'noeviction',
     port: address.slice(colon + 1),
     'proto-max-bulk-len': String(limits.commandBytesMax),
@@ -47,13 +47,20 @@ function settingsOf({ address, limits }: ServerContext): Readonly<Record<string,
   };
 }
 
-/** Supports `*` and `?`. Treats repeated `*` as one, to avoid catastrophic backtracking. */
-function globToRegExp(glob: string): RegExp {
-  const pattern = glob
-    .slice(0, 64)
-    .replace(/[\\^$.|+()[\]{}]/g, '\\$&')
-    .replace(/\*+/g, '*')
-    .replaceAll('*', '[^]*')
-    .replaceAll('?', '[^]');
-  return new RegExp(`^${pattern}$`, 'i');
+/**
+ * Supports `*` and `?`. A mismatch returns only to the last `*`, so the time is at most the product
+ * of the lengths. A regular expression would take exponential time for a pattern such as `*?*?*?x`.
+ */
+function matchesGlob(glob: string, name: string): boolean {
+  let [inGlob, inName, afterStar, starEnd] = [0, 0, -1, 0];
+  while (inName < name.length) {
+    if (glob[inGlob] === '*') [afterStar, starEnd] = [++inGlob, inName];
+    else if (glob[inGlob] === '?' || glob[inGlob] === name[inName]) {
+      inGlob++;
+      inName++;
+    } else if (afterStar < 0) return false;
+    else [inGlob, inName] = [afterStar, ++starEnd];
+  }
+  while (glob[inGlob] === '*') inGlob++;
+  return inGlob === glob.length;
 }

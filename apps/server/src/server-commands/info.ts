@@ -56,6 +56,8 @@ export const infoCommands: readonly ConnectionCommand[] = [
         address,
         applicationVersion: machine.version,
         keys,
+        usedMemory: machine.keyspace.usedBytes,
+        maxMemory: machine.keyspace.memoryLimits.reportedBytesMax,
         ...counters,
         snapshots: snapshots?.status,
         tls: tls?.tlsStatus(),
@@ -96,11 +98,17 @@ const sections: Readonly<
     connected_clients: counters.connections,
     maxclients: limits.connectionsMax,
   }),
-  Memory: ({ counters }) => {
+  Memory: ({ counters, machine }) => {
+    const { memoryLimits, usedBytes } = machine.keyspace;
     const { heapUsed, rss } = process.memoryUsage();
     return {
-      used_memory: heapUsed,
+      used_memory: usedBytes,
+      used_memory_heap: heapUsed,
       used_memory_rss: rss,
+      maxmemory: memoryLimits.reportedBytesMax,
+      maxmemory_policy: 'noeviction',
+      maxmemory_by_member: [...memoryLimits.byMember].map((limit) => limit.join('=')).join(),
+      oom_refusals: machine.refusals.memory,
       buffered_command_bytes: counters.bufferedBytes,
     };
   },
@@ -113,7 +121,8 @@ const sections: Readonly<
   }),
   Snapshots: ({ snapshots }): InfoFields =>
     snapshots === undefined ? {} : snapshotInfoFields(snapshots.status),
-  Stats: ({ counters }) => ({
+  Stats: ({ counters, machine: { refusals } }) => ({
+    work_refusals: refusals['too-costly'] + refusals.busy,
     total_connections_received: counters.accepted,
     rejected_connections: counters.rejected,
     closed_connections: counters.closedByServer,

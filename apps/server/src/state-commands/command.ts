@@ -3,6 +3,7 @@ import type { Role } from '@rsl/core';
 import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
+import type { Work } from '../state/work.ts';
 
 /** Key positions, as in Redis: −1 is the last argument, and 0 0 0 means no keys. */
 export type KeyPositions = readonly [first: number, last: number, step: number];
@@ -13,7 +14,10 @@ export interface CommandSpec {
   /** The number of arguments, including the name. −n means at least n. */
   readonly arity: number;
   readonly keys: KeyPositions;
-  /** As reported by COMMAND INFO. */
+  /**
+   * As reported by COMMAND INFO. A command that can grow the keyspace needs `denyoom`, which makes
+   * it fail when memory is full. A `fast` command visits no more items than it has arguments.
+   */
   readonly flags: readonly string[];
   /** The Redis command category, such as `string` or `hash`. */
   readonly group: string;
@@ -34,6 +38,12 @@ export interface StateCommand extends CommandSpec {
   readonly version: number;
   /** Set if the command needs a higher role than others of its kind. */
   readonly role?: 'admin';
+  /**
+   * Adds to `work` what `execute` would cost in the current state: the items that it visits, the
+   * stored strings that it returns, and any growth that its arguments do not contain. Must be
+   * cheap, change nothing and never throw. `arguments` states that none of these apply.
+   */
+  readonly estimate: 'arguments' | ((keyspace: Keyspace, args: Args, work: Work) => void);
   /**
    * Writes exactly one reply, or throws CommandError before replying or changing anything. Must be
    * deterministic, using only the keyspace and `args`. `args` excludes the command name.
@@ -59,4 +69,12 @@ export function matchesArity({ arity }: CommandSpec, count: number): boolean {
 /** Thrown to reject a command before it has any effect. The message is sent as the error reply. */
 export class CommandError extends Error {
   override readonly name = 'CommandError';
+
+  /** Has no stack trace, which would cost more than most commands do. */
+  constructor(message: string) {
+    const { stackTraceLimit } = Error;
+    Error.stackTraceLimit = 0;
+    super(message);
+    Error.stackTraceLimit = stackTraceLimit;
+  }
 }

@@ -28,6 +28,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: -3,
     summary: 'Sets the time to live of a key in seconds.',
+    estimate: 'arguments',
     execute: (keyspace, args, reply) => expire(keyspace, args, 1_000, reply),
   },
   {
@@ -37,6 +38,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: -3,
     summary: 'Sets the time to live of a key in milliseconds.',
+    estimate: 'arguments',
     execute: (keyspace, args, reply) => expire(keyspace, args, 1, reply),
   },
   {
@@ -46,6 +48,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the time to live of a key in seconds (-1: no expiry, -2: no such key).',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       const ttlMs = timeToLiveMs(keyspace, args);
       reply.integer(ttlMs < 0 ? ttlMs : Math.floor((ttlMs + 500) / 1_000));
@@ -58,6 +61,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the time to live of a key in milliseconds (-1: no expiry, -2: no such key).',
+    estimate: 'arguments',
     execute: (keyspace, args, reply) => reply.integer(timeToLiveMs(keyspace, args)),
   },
   {
@@ -67,6 +71,7 @@ export const expiryCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Removes the time to live of a key.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       const existing = keyspace.find(args.text(0));
       if (existing === undefined || existing.expireAtMs === 0) return reply.integer(0);

@@ -13,6 +13,7 @@ export const keyCommands: readonly StateCommand[] = [
     flags: ['write'],
     group: 'generic',
     summary: 'Deletes one or more keys.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       let deleted = 0;
       for (let i = 0; i < args.count; i++) {
@@ -34,6 +35,7 @@ export const keyCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'generic',
     summary: 'Counts how many of the keys exist. A repeated key counts each time.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       let count = 0;
       for (let i = 0; i < args.count; i++) {
@@ -52,6 +54,7 @@ export const keyCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'server',
     summary: 'Returns the number of keys.',
+    estimate: 'arguments',
     execute: (keyspace, _, reply) => reply.integer(keyspace.size),
   },
   {
@@ -65,6 +68,7 @@ export const keyCommands: readonly StateCommand[] = [
     group: 'server',
     role: 'admin',
     summary: 'Removes all keys.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       const isValid = args.count === 0 || args.is(0, 'ASYNC') || args.is(0, 'SYNC');
       if (args.count > 1 || !isValid) throw new CommandError(syntaxError);

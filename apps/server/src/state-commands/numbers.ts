@@ -22,6 +22,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Increments the integer value of a key by one. A missing key counts as 0.',
+    estimate: 'arguments',
     execute: (keyspace, args, reply) => addTo(keyspace, args, 1, reply),
   },
   {
@@ -31,6 +32,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 3,
     summary: 'Increments the integer value of a key by a number.',
+    estimate: 'arguments',
     execute: (keyspace, args, reply) => addTo(keyspace, args, requireInteger(args.text(1)), reply),
   },
   {
@@ -40,6 +42,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Decrements the integer value of a key by one. A missing key counts as 0.',
+    estimate: 'arguments',
     execute: (keyspace, args, reply) => addTo(keyspace, args, -1, reply),
   },
   {
@@ -49,6 +52,7 @@ export const numberCommands: readonly StateCommand[] = [
     version: 1,
     arity: 3,
     summary: 'Decrements the integer value of a key by a number.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       const delta = negateInt64(requireInteger(args.text(1)));
       if (delta === undefined) throw new CommandError('ERR decrement would overflow');

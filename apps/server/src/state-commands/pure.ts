@@ -13,6 +13,7 @@ export const pureCommands: readonly StateCommand[] = [
     version: 1,
     arity: -1,
     summary: 'Returns PONG, or the argument if there is one.',
+    estimate: 'arguments',
     execute(_, args, reply) {
       if (args.count > 1) throw new CommandError(formatWrongArity('ping'));
       if (args.count === 0) reply.simple('PONG');
@@ -26,6 +27,7 @@ export const pureCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Returns the argument.',
+    estimate: 'arguments',
     execute: (_, args, reply) => reply.bulk(args.text(0)),
   },
   {
@@ -36,6 +38,7 @@ export const pureCommands: readonly StateCommand[] = [
     arity: 1,
     group: 'transactions',
     summary: 'Stops watching all keys.',
+    estimate: 'arguments',
     execute: (_, _args, reply) => reply.simple('OK'),
   },
   {
@@ -45,6 +48,7 @@ export const pureCommands: readonly StateCommand[] = [
     version: 1,
     arity: 2,
     summary: 'Selects a database. Only database 0 exists.',
+    estimate: 'arguments',
     execute(_, args, reply) {
       const database = parseInteger(args.text(0));
       if (database === undefined) throw new CommandError(notAnInteger);

@@ -3,9 +3,10 @@ import type { Args } from '../args.ts';
 import type { ReplySink } from '../resp/reply-sink.ts';
 import type { Keyspace } from '../state/keyspace.ts';
 import { formatInvalidExpiry, syntaxError } from '../state/error-messages.ts';
+import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { computeExpireAtMs } from './expiry.ts';
-import { checkKeyLimit, requireInteger, stringOf } from './values.ts';
+import { checkKeyLimit, estimateString, requireInteger, stringOf } from './values.ts';
 
 interface SetOptions {
   condition: 'none' | 'NX' | 'XX';
@@ -26,6 +27,7 @@ export const setStringCommand: StateCommand = {
   flags: ['write', 'denyoom'],
   group: 'string',
   summary: 'Sets the string value of a key, ignoring its type.',
+  estimate: estimateSet,
   execute(keyspace, args, reply) {
     if (args.count > 2) return setWithOptions(keyspace, args, reply);
     const key = args.text(0);
@@ -35,6 +37,12 @@ export const setStringCommand: StateCommand = {
     reply.simple('OK');
   },
 };
+
+function estimateSet(keyspace: Keyspace, args: Args, work: Work): void {
+  for (let i = 2; i < args.count; i++) {
+    if (args.is(i, 'GET')) return estimateString(keyspace, args, work);
+  }
+}
 
 function setWithOptions(keyspace: Keyspace, args: Args, reply: ReplySink): void {
   const options = parseOptions(args);

@@ -4,6 +4,7 @@ import { expiryCommands } from './expiry.ts';
 import { hashCommands } from './hashes.ts';
 import { keyCommands } from './keys.ts';
 import { listCommands } from './lists.ts';
+import { memoryLimitCommand } from './memory-limit.ts';
 import { numberCommands } from './numbers.ts';
 import { pureCommands } from './pure.ts';
 import { setCommands } from './sets.ts';
@@ -20,7 +21,8 @@ export const stateCommands: readonly StateCommand[] = [
   ...setCommands,
 ];
 
+/** Also has the commands that only servers propose. */
 export const stateCommandById: readonly (StateCommand | undefined)[] = Array.from(
   { length: 256 },
-  (_, id) => stateCommands.find((command) => command.id === id),
+  (_, id) => [...stateCommands, memoryLimitCommand].find((command) => command.id === id),
 );

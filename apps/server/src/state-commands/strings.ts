@@ -1,13 +1,12 @@
 /** The string commands. SET is in set-string.ts. */
+import type { Args } from '../args.ts';
+import type { Keyspace } from '../state/keyspace.ts';
 import { stateLimits } from '../state/state-limits.ts';
 import { stringTooLong, formatWrongArity } from '../state/error-messages.ts';
+import type { Work } from '../state/work.ts';
 import { CommandError, type StateCommand } from './command.ts';
 import { setStringCommand } from './set-string.ts';
-import { checkKeyLimit, stringOf } from './values.ts';
-
-// V8 stores a concatenated string as a tree of fragments, each of which costs this much memory.
-// APPEND copies the string into one piece once the overhead exceeds the string's length.
-const fragmentOverheadBytes = 32;
+import { checkKeyLimit, estimateString, stringOf } from './values.ts';
 
 export const stringCommands: readonly StateCommand[] = [
   {
@@ -20,6 +19,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'string',
     summary: 'Returns the string value of a key.',
+    estimate: estimateString,
     execute(keyspace, args, reply) {
       const value = stringOf(keyspace.find(args.text(0)));
       if (value === undefined) reply.null();
@@ -37,6 +37,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     group: 'string',
     summary: 'Sets the string value of a key only if the key does not exist.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       const key = args.text(0);
       if (keyspace.find(key) !== undefined) return reply.integer(0);
@@ -55,6 +56,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     group: 'string',
     summary: 'Returns the previous string value of a key after setting it to a new value.',
+    estimate: estimateString,
     execute(keyspace, args, reply) {
       const key = args.text(0);
       const oldValue = stringOf(keyspace.find(key));
@@ -74,6 +76,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom', 'fast'],
     group: 'string',
     summary: 'Appends a string to the value of a key; creates the key if it does not exist.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       const key = args.text(0);
       const current = keyspace.find(key);
@@ -85,12 +88,7 @@ export const stringCommands: readonly StateCommand[] = [
         keyspace.put(key, args.text(1));
       } else {
         const entry = keyspace.makeWritable(current);
-        entry.value = oldValue + args.text(1);
-        entry.fragmentCount++;
-        if (entry.fragmentCount * fragmentOverheadBytes > length) {
-          entry.value = Buffer.from(entry.value, 'latin1').toString('latin1');
-          entry.fragmentCount = 0;
-        }
+        entry.append(args.text(1));
         keyspace.markChanged(entry);
       }
       reply.integer(length);
@@ -106,6 +104,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'string',
     summary: 'Returns the length of a string value.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       reply.integer(stringOf(keyspace.find(args.text(0)))?.length ?? 0);
     },
@@ -120,6 +119,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['readonly', 'fast'],
     group: 'string',
     summary: 'Returns the string values of one or more keys.',
+    estimate: estimateStrings,
     execute(keyspace, args, reply) {
       reply.array(args.count);
       for (let i = 0; i < args.count; i++) {
@@ -139,6 +139,7 @@ export const stringCommands: readonly StateCommand[] = [
     flags: ['write', 'denyoom'],
     group: 'string',
     summary: 'Sets the string values of one or more keys.',
+    estimate: 'arguments',
     execute(keyspace, args, reply) {
       if (args.count % 2 !== 0) throw new CommandError(formatWrongArity('mset'));
       checkKeyLimit(keyspace, args.count / 2);
@@ -149,3 +150,7 @@ export const stringCommands: readonly StateCommand[] = [
     },
   },
 ];
+
+function estimateStrings(keyspace: Keyspace, args: Args, work: Work): void {
+  for (let i = 0; i < args.count; i++) work.addString(keyspace.find(args.text(i))?.value);
+}

@@ -1,18 +1,18 @@
-/** Type and limit checks for commands that access the keyspace. A failure throws CommandError. */
+/** Checks and estimates that several commands share. A failed check throws CommandError. */
+import type { Args } from '../args.ts';
 import type {
   ReadonlyEntry,
-  HashValue,
-  SetValue,
   ReadonlyHashValue,
   ReadonlyList,
   ReadonlySetValue,
 } from '../state/entry.ts';
 import type { Keyspace } from '../state/keyspace.ts';
-import { LargeHash, LargeSet, smallItemsMax } from '../state/large-collections.ts';
+import { LargeHash, LargeSet } from '../state/large-collections.ts';
 import { List } from '../state/list.ts';
 import { tooManyItems, tooManyKeys, notAnInteger, wrongType } from '../state/error-messages.ts';
 import { type Integer, parseInteger } from '../state/integers.ts';
 import { stateLimits } from '../state/state-limits.ts';
+import type { Work } from '../state/work.ts';
 import { CommandError } from './command.ts';
 
 // The four accessors below return undefined for a missing key, and throw for the wrong type.
@@ -40,13 +40,15 @@ export function setOf(entry: ReadonlyEntry | undefined): ReadonlySetValue | unde
   throw new CommandError(wrongType);
 }
 
-/** Switches to the representation for large hashes if needed. Call it after adding fields. */
-export const upgradeHashIfLarge = (hash: HashValue): HashValue =>
-  hash instanceof Map && hash.size > smallItemsMax ? new LargeHash(hash) : hash;
+/** The estimate of a command that replies with the string at its first argument. */
+export function estimateString(keyspace: Keyspace, args: Args, work: Work): void {
+  work.addString(keyspace.find(args.text(0))?.value);
+}
 
-/** Switches to the representation for large sets if needed. Call it after adding members. */
-export const upgradeSetIfLarge = (members: SetValue): SetValue =>
-  members instanceof Set && members.size > smallItemsMax ? new LargeSet(members) : members;
+/** The estimate of a command that replies with the whole hash or set at its first argument. */
+export function estimateAllItems(keyspace: Keyspace, args: Args, work: Work): void {
+  work.addAllItems(keyspace.find(args.text(0)));
+}
 
 export function requireInteger(text: string): Integer {
   const value = parseInteger(text);

@@ -1,6 +1,9 @@
 /** A keyspace entry, and the types of value that it can hold. */
-import type { LargeHash, LargeSet } from './large-collections.ts';
+import { LargeHash, LargeSet, smallItemsMax } from './large-collections.ts';
 import { List } from './list.ts';
+import { fitsFragments, memoryModel, withSlack } from './memory-model.ts';
+
+export type ListEnd = 'left' | 'right';
 
 export type HashValue = Map<string, string> | LargeHash;
 export type SetValue = Set<string> | LargeSet;
@@ -18,8 +21,13 @@ export interface ReadonlyEntry {
   readonly value: string | ReadonlyList | ReadonlyHashValue | ReadonlySetValue;
   readonly version: number;
   readonly expireAtMs: number;
+  readonly itemTextBytes: number;
 }
 
+/**
+ * Change a value only through the methods here, which keep `itemTextBytes` correct, and then call
+ * `Keyspace.markChanged`. Each method requires a value of the matching type.
+ */
 export class Entry implements ReadonlyEntry {
   readonly key: string;
   value: Value;
@@ -33,6 +41,10 @@ export class Entry implements ReadonlyEntry {
   tableIndex = -1;
   /** The number of APPENDs since the string was last copied into one contiguous piece. */
   fragmentCount = 0;
+  /** The total length of the strings in a list, hash or set. */
+  itemTextBytes = 0;
+  /** This entry's part of `Keyspace.usedBytes`. */
+  countedBytes = 0;
   /** The number of saves begun before this object was created. Only later saves can read it. */
   readonly generation: number;
 
@@ -40,6 +52,71 @@ export class Entry implements ReadonlyEntry {
     this.key = key;
     this.value = value;
     this.generation = generation;
+  }
+
+  /** An upper estimate of the heap that the entry takes. It depends only on the key and value. */
+  get estimatedBytes(): number {
+    const { key, value } = this;
+    const { keyBytes, collectionBytes } = memoryModel;
+    if (typeof value === 'string') return keyBytes + key.length + withSlack(value.length);
+    const textBytes = key.length + withSlack(this.itemTextBytes);
+    return keyBytes + collectionBytes + textBytes + itemOverheadBytesOf(value);
+  }
+
+  append(text: string): void {
+    let value = (this.value as string) + text;
+    if (!fitsFragments(value.length, ++this.fragmentCount)) {
+      value = Buffer.from(value, 'latin1').toString('latin1');
+      this.fragmentCount = 0;
+    }
+    this.value = value;
+  }
+
+  pushItem(end: ListEnd, item: string): void {
+    if (end === 'left') (this.value as List).unshift(item);
+    else (this.value as List).push(item);
+    this.itemTextBytes += item.length;
+  }
+
+  /** The list must not be empty. */
+  popItem(end: ListEnd): string {
+    const item = end === 'left' ? (this.value as List).shift() : (this.value as List).pop();
+    this.itemTextBytes -= item.length;
+    return item;
+  }
+
+  /** Returns true if the field is new. */
+  setField(field: string, value: string): boolean {
+    const fields = this.value as HashValue;
+    const old = fields.get(field);
+    fields.set(field, value);
+    this.itemTextBytes += value.length + (old === undefined ? field.length : -old.length);
+    if (fields instanceof Map && fields.size > smallItemsMax) this.value = new LargeHash(fields);
+    return old === undefined;
+  }
+
+  deleteField(field: string): boolean {
+    const fields = this.value as HashValue;
+    const old = fields.get(field);
+    if (old === undefined) return false;
+    this.itemTextBytes -= field.length + old.length;
+    return fields.delete(field);
+  }
+
+  /** Returns true if the member is new. */
+  addMember(member: string): boolean {
+    const members = this.value as SetValue;
+    const oldSize = members.size;
+    if (members.add(member).size === oldSize) return false;
+    this.itemTextBytes += member.length;
+    if (members instanceof Set && members.size > smallItemsMax) this.value = new LargeSet(members);
+    return true;
+  }
+
+  deleteMember(member: string): boolean {
+    if (!(this.value as SetValue).delete(member)) return false;
+    this.itemTextBytes -= member.length;
+    return true;
   }
 
   /** The copy shares a large hash or set with the original: those do their own copy-on-write. */
@@ -54,8 +131,16 @@ export class Entry implements ReadonlyEntry {
     copy.heapIndex = this.heapIndex;
     copy.tableIndex = this.tableIndex;
     copy.fragmentCount = this.fragmentCount;
+    copy.itemTextBytes = this.itemTextBytes;
+    copy.countedBytes = this.countedBytes;
     return copy;
   }
+}
+
+function itemOverheadBytesOf(value: Exclude<Value, string>): number {
+  if (value instanceof List) return value.length * memoryModel.listItemBytes;
+  const isHash = value instanceof Map || value instanceof LargeHash;
+  return value.size * (isHash ? memoryModel.hashFieldBytes : memoryModel.setMemberBytes);
 }
 
 function copyValue(value: Value): Value {

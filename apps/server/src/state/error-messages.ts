@@ -1,4 +1,4 @@
-/** Error replies. All but the OOM errors match Redis exactly, because clients compare them. */
+/** Error replies. Those that Redis also has match it exactly, because clients compare them. */
 
 export const wrongType = 'WRONGTYPE Operation against a key holding the wrong kind of value';
 export const notAnInteger = 'ERR value is not an integer or out of range';
@@ -6,6 +6,7 @@ export const notPositive = 'ERR value is out of range, must be positive';
 export const syntaxError = 'ERR syntax error';
 export const wouldOverflow = 'ERR increment or decrement would overflow';
 export const stringTooLong = 'ERR string exceeds maximum allowed size (proto-max-bulk-len)';
+export const outOfMemory = "OOM command not allowed when used memory > 'maxmemory'.";
 export const tooManyKeys = 'OOM too many keys: delete some, a server holds at most 100,000,000';
 export const tooManyItems = 'OOM too many items in one key, which holds at most 16,000,000';
 

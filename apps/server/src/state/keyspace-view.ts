@@ -2,8 +2,11 @@
 import type { FrozenMap } from '@rsl/core';
 import type { Entry } from './entry.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
+import type { MemoryLimits } from './memory-limits.ts';
+import type { WorkMeter } from './work.ts';
 
 type LargeValue = LargeHash | LargeSet;
+type Copied = 'timeMs' | 'timeOffsetMs' | 'changes' | 'size' | 'usedBytes' | 'memoryLimits';
 
 export class KeyspaceView {
   readonly timeMs: number;
@@ -11,6 +14,9 @@ export class KeyspaceView {
   /** The number of changes made to the keyspace before this view was opened. */
   readonly changes: number;
   readonly size: number;
+  readonly usedBytes: number;
+  readonly memoryLimits: MemoryLimits;
+  readonly meteredSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
   readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
@@ -19,7 +25,7 @@ export class KeyspaceView {
   readonly #onClose: () => void;
 
   constructor(
-    source: Pick<KeyspaceView, 'timeMs' | 'timeOffsetMs' | 'changes' | 'size'>,
+    source: Pick<KeyspaceView, Copied> & { readonly workMeter: WorkMeter },
     shards: Generator<readonly Entry[], void, undefined>,
     generation: number,
     onClose: () => void,
@@ -28,6 +34,9 @@ export class KeyspaceView {
     this.timeOffsetMs = source.timeOffsetMs;
     this.changes = source.changes;
     this.size = source.size;
+    this.usedBytes = source.usedBytes;
+    this.memoryLimits = source.memoryLimits;
+    this.meteredSteps = source.workMeter.steps;
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

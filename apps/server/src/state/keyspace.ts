@@ -9,7 +9,9 @@ import { EntryTable } from './entry-table.ts';
 import { ExpiryHeap } from './expiry-heap.ts';
 import { KeyIndex } from './key-index.ts';
 import { KeyspaceView } from './keyspace-view.ts';
+import { MemoryLimits } from './memory-limits.ts';
 import { stateLimits } from './state-limits.ts';
+import { workLimits, WorkMeter } from './work.ts';
 
 /** Each batch of commands removes at most this many expired keys. Lookups skip the others. */
 const expiredPerBatchMax = 10_000;
@@ -23,6 +25,11 @@ export class Keyspace {
   /** How far operators have set replicated time back, in total. */
   timeOffsetMs = 0;
   changes = 0; // The number of changes to the keyspace so far.
+  /** An upper estimate of the heap that the keys take. It is the same on all replicas. */
+  usedBytes = 0;
+  memoryLimits = new MemoryLimits();
+  /** Limits the work of replicated commands. It drains with the expiry clock. */
+  readonly workMeter = new WorkMeter();
   readonly #index = new KeyIndex();
   readonly #table = new EntryTable();
   readonly #views = new Set<KeyspaceView>();
@@ -56,7 +63,7 @@ export class Keyspace {
     return this.#replace(entry, entry.copy(this.#viewsOpened));
   }
 
-  /** Creates the key or replaces its value. An existing expiry is retained. */
+  /** Creates the key or replaces its value, but not its expiry. A collection must be empty. */
   put(key: string, value: Value): Entry {
     const current = this.#index.get(key);
     if (current !== undefined && !this.#isExpired(current)) {
@@ -66,6 +73,7 @@ export class Keyspace {
           : this.#replace(current, current.withValue(value, this.#viewsOpened));
       entry.value = value;
       entry.fragmentCount = 0;
+      entry.itemTextBytes = 0;
       this.markChanged(entry);
       return entry;
     }
@@ -76,8 +84,17 @@ export class Keyspace {
     return entry;
   }
 
+  /** Call it after changing an entry. */
   markChanged(entry: Entry): void {
     entry.version = ++this.changes;
+    this.recount(entry);
+  }
+
+  /** Brings `usedBytes` up to date with the entry's value. */
+  recount(entry: Entry): void {
+    const bytes = entry.estimatedBytes;
+    this.usedBytes += bytes - entry.countedBytes;
+    entry.countedBytes = bytes;
   }
 
   remove(current: ReadonlyEntry): void {
@@ -88,6 +105,7 @@ export class Keyspace {
     this.#index.delete(current.key);
     this.#table.remove(current as Entry);
     this.expiries.remove(current as Entry);
+    this.usedBytes -= (current as Entry).countedBytes;
     this.changes++;
   }
 
@@ -95,6 +113,7 @@ export class Keyspace {
     this.#index.clear();
     this.#table.clear();
     this.expiries.clear();
+    this.usedBytes = 0;
     this.changes++;
   }
 
@@ -113,9 +132,12 @@ export class Keyspace {
     this.timeOffsetMs = this.timeMs - replicatedTimeMs;
   }
 
-  /** Advances the expiry clock, and removes expired keys. */
+  /** Starts a slot: advances the expiry clock, and removes expired keys. */
   advanceTime(replicatedTimeMs: number): void {
+    const previousMs = this.timeMs;
     this.timeMs = Math.max(this.timeMs, replicatedTimeMs + this.timeOffsetMs);
+    const { stepsPerMs, stepsPerSlot } = workLimits;
+    this.workMeter.drain(stepsPerSlot + (this.timeMs - previousMs) * stepsPerMs);
     for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;
@@ -129,6 +151,7 @@ export class Keyspace {
       throw new MalformedError('duplicate key in snapshot');
     }
     this.#add(entry);
+    this.recount(entry);
     this.expiries.setExpiry(entry, expireAtMs);
   }
 

@@ -5,14 +5,21 @@ import { Entry, type Value } from './entry.ts';
 import { Keyspace } from './keyspace.ts';
 import { LargeHash, LargeSet } from './large-collections.ts';
 import { List } from './list.ts';
+import { MemoryLimits } from './memory-limits.ts';
 import { snapshotEntryKinds } from './save.ts';
 
 /** More than the largest valid block, which is a nearly full block plus one maximum-size item. */
 const blockBytesMax = 128 * 1024 * 1024;
 
-/** Chunks may be split anywhere. Throws MalformedError if the snapshot is truncated or invalid. */
-export async function loadKeyspace(chunks: AsyncIterable<Uint8Array>): Promise<Keyspace> {
-  const loader = new Loader();
+/**
+ * Chunks may be split anywhere. Throws MalformedError if the snapshot is truncated or invalid.
+ * `checkSize` receives the memory that the keys will take, before any of them is loaded.
+ */
+export async function loadKeyspace(
+  chunks: AsyncIterable<Uint8Array>,
+  checkSize: (usedBytes: number) => void,
+): Promise<Keyspace> {
+  const loader = new Loader(checkSize);
   let buffer = Buffer.alloc(0);
   let neededBytes = 4;
   const pendingChunks: Uint8Array[] = [];
@@ -47,10 +54,15 @@ class Loader {
   readonly #cursor = new Cursor();
   /** The number of keys according to the header, or −1 until the header has been read. */
   #keyCount = -1;
-  /** The value being read. If it is a collection, `#remainingItems` items are still to come. */
-  #value: Value = '';
+  /** The entry being read. If it is a collection, `#remainingItems` items are still to come. */
+  #entry = new Entry('', '', 0);
   #remainingItems = 0;
   #hasEnded = false;
+  readonly #checkSize: (usedBytes: number) => void;
+
+  constructor(checkSize: (usedBytes: number) => void) {
+    this.#checkSize = checkSize;
+  }
 
   readBlock(bytes: Buffer, start: number, end: number): void {
     const cursor = this.#cursor.reset(bytes, start, end);
@@ -80,6 +92,13 @@ class Loader {
     this.#keyspace.timeOffsetMs = this.#cursor.readVarint();
     this.#keyspace.changes = this.#cursor.readVarint();
     this.#keyCount = this.#cursor.readVarint();
+    this.#checkSize(this.#cursor.readVarint());
+    this.#keyspace.workMeter.steps = this.#cursor.readVarint();
+    const limits: [member: number, bytes: number][] = [];
+    for (let count = this.#cursor.readVarint(); count > 0; count--) {
+      limits.push([this.#cursor.readVarint(), this.#cursor.readVarint()]);
+    }
+    this.#keyspace.memoryLimits = new MemoryLimits(limits);
   }
 
   #readKey(): void {
@@ -88,22 +107,23 @@ class Loader {
     const key = this.#cursor.readString();
     const version = this.#cursor.readVarint();
     const expireAtMs = this.#cursor.readVarint();
-    this.#value =
+    const value =
       kind === snapshotEntryKinds.string ? this.#cursor.readString() : createCollection(kind);
     this.#remainingItems = kind === snapshotEntryKinds.string ? 0 : this.#cursor.readVarint();
-    const entry = new Entry(key, this.#value, 0);
-    entry.version = version;
-    this.#keyspace.restore(entry, expireAtMs);
+    this.#entry = new Entry(key, value, 0);
+    this.#entry.version = version;
+    this.#keyspace.restore(this.#entry, expireAtMs);
   }
 
   #readItem(): void {
-    const value = this.#value;
+    const entry = this.#entry;
+    const { value } = entry;
     const text = this.#cursor.readString();
-    if (value instanceof List) value.push(text);
+    if (value instanceof List) entry.pushItem('right', text);
     else if (value instanceof Map || value instanceof LargeHash) {
-      value.set(text, this.#cursor.readString());
-    } else if (typeof value !== 'string') value.add(text);
-    this.#remainingItems--;
+      entry.setField(text, this.#cursor.readString());
+    } else entry.addMember(text);
+    if (--this.#remainingItems === 0) this.#keyspace.recount(entry);
   }
 
   #readEnd(): void {

@@ -33,6 +33,8 @@ export class ResultDispatcher implements BatchResults {
   #isSampled = false;
   /** The index of the last command in this slot that has failed, or -1. */
   #lastFailed = -1;
+  /** The index of the last command in this slot whose result is compared by a summary, or -1. */
+  #lastSummarized = -1;
   /** The errors that local callers receive instead of results, by position. */
   readonly #errors = new Map<number, RslError>();
   resultCount = 0;
@@ -66,6 +68,7 @@ export class ResultDispatcher implements BatchResults {
     const startsInterval = intervalOf(this.#plan.timeMs) !== intervalOf(previousTimeMs);
     this.#isSampled = startsInterval || isSampled(this.#reader, valueChecksum);
     this.#lastFailed = -1;
+    this.#lastSummarized = -1;
     if (this.#errors.size > 0) this.#errors.clear();
     this.#hasLocalCommands = false;
     if (live) this.#findLocalCommands();
@@ -73,7 +76,7 @@ export class ResultDispatcher implements BatchResults {
 
   /** `i` counts only the commands that execute, whereas a position counts all of the commands. */
   isWanted(i: number): boolean {
-    return this.#isSampled || this.#isAwaited(i);
+    return (this.#isSampled && i !== this.#lastSummarized) || this.#isAwaited(i);
   }
 
   #isAwaited(i: number): boolean {
@@ -83,7 +86,7 @@ export class ResultDispatcher implements BatchResults {
   push(result: Uint8Array, error?: RslError): void {
     const i = this.resultCount;
     this.resultCount = i + 1;
-    if (this.#isSampled && i !== this.#lastFailed) {
+    if (this.#isSampled && i !== this.#lastFailed && i !== this.#lastSummarized) {
       this.outcomesHash = mixHash(mixHash(this.outcomesHash, result.length), crc32(result));
     }
     if (i >= this.#plan.count || !this.#isAwaited(i)) return;
@@ -98,6 +101,11 @@ export class ResultDispatcher implements BatchResults {
     for (let i = 0; i < code.length; i += 1) hash = mixHash(hash, code.charCodeAt(i));
     this.outcomesHash = hash;
     if (exception !== undefined) this.onException(exception, code);
+  }
+
+  summarize(summary: number): void {
+    this.#lastSummarized = this.resultCount;
+    this.outcomesHash = mixHash(mixHash(this.outcomesHash, this.resultCount), summary);
   }
 
   /** Settles local proposals. If the slot was skipped, `skipError` replaces the missing results. */

@@ -6,6 +6,7 @@ import { encodeSegment } from '../codec/segment.ts';
 import { defaultLimits } from '../limits.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import { noOp, type Value } from '../paxos/value.ts';
+import type { Batch, BatchResults } from '../ports/state-machine.ts';
 import { DigestMachine, type ExecutedDigest } from '../testing/digest-machine.ts';
 import { StateMachineRunner } from './state-machine-runner.ts';
 import { ProposalQueue } from '../proposals/proposal-queue.ts';
@@ -30,6 +31,24 @@ function setUp(): {
   const machine = new DigestMachine((digest) => executed.push(digest));
   return { runner: new StateMachineRunner(machine, 1, proposals), proposals, executed };
 }
+
+test('compares a summary instead of a result, which is then not wanted for comparison', () => {
+  const checksumsOf = (summary: number, result: string): unknown => {
+    const proposals = new ProposalQueue({ self: 1, runId: 7, limits: defaultLimits });
+    const execute = (_: Batch, results: BatchResults): void => {
+      expect(results.isWanted(0)).toBe(true);
+      results.summarize?.(summary);
+      expect([results.isWanted(0), results.isWanted(1)]).toEqual([false, true]);
+      results.push(bytesOf(result));
+      results.push(bytesOf('second'));
+    };
+    const runner = new StateMachineRunner({ execute }, 1, proposals);
+    runner.execute(1, batch(1, 10, 'a', 'b'), true);
+    return runner.checksums.latest;
+  };
+  expect(checksumsOf(1, 'computed')).toEqual(checksumsOf(1, ''));
+  expect(checksumsOf(1, '')).not.toEqual(checksumsOf(2, ''));
+});
 
 test('voids a batch of a lower ballot that follows one of a higher ballot', () => {
   // The leader of round 1 is partitioned and casts the only vote for a command, in slot 3. The

@@ -55,6 +55,13 @@ export interface BatchResults {
    * command's result is then compared too, so it must not contain the error's message.
    */
   recordError(code: string, exception?: unknown, part?: number): void;
+  /**
+   * Makes replicas compare `summary`, a 32-bit integer, instead of the next result to be pushed.
+   * `isWanted` is then true for that result only if a caller or session awaits it. Use this for a
+   * result that is expensive to compute. Every replica must make the same calls, whether or not
+   * the result is wanted. Absent where results are not compared, as in offline tools.
+   */
+  summarize?(summary: number): void;
 }
 
 /**

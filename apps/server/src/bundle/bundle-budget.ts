@@ -1,0 +1,87 @@
+/** Decides whether the next command or transaction of a bundle may execute, from its estimate. */
+import { outOfMemory } from '../state/error-messages.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import { type Work, workLimits, WorkMeter } from '../state/work.ts';
+
+/**
+ * - `memory`: the keyspace is full.
+ * - `too-costly`: the command or transaction exceeds a limit on its own.
+ * - `busy`: it exceeds what earlier commands have left, and may succeed later.
+ */
+export type Refusal = 'memory' | 'too-costly' | 'busy';
+
+export class BundleBudget {
+  /** The work that the bundle has done so far. */
+  steps = 0;
+  #replyBytes = 0;
+  #freeSteps = 0;
+  #meter = new WorkMeter();
+
+  /** The bundle's work is charged to `meter`, except for what is proportional to its size. */
+  begin(meter: WorkMeter, bundleBytes: number): void {
+    this.steps = 0;
+    this.#replyBytes = 0;
+    this.#freeSteps = workLimits.freeStepsPerBundle + bundleBytes;
+    this.#meter = meter;
+  }
+
+  get stepsAvailable(): number {
+    return Math.min(workLimits.stepsMax, this.#freeSteps + this.#meter.stepsAvailable);
+  }
+
+  get replyBytesAvailable(): number {
+    return workLimits.replyBytesMax - this.#replyBytes;
+  }
+
+  /** Returns why the work must not start, if so. The estimate of refused work is charged too. */
+  check(work: Work, keyspace: Keyspace): Refusal | undefined {
+    const refusal = isOutOfMemory(work, keyspace) ? 'memory' : this.#checkWork(work);
+    if (refusal !== undefined) this.chargeEstimate(work);
+    return refusal;
+  }
+
+  charge(work: Work): void {
+    this.#replyBytes += work.replyBytes;
+    this.#spend(work.steps);
+  }
+
+  chargeEstimate(work: Work): void {
+    this.#spend(work.scannedItems);
+  }
+
+  #checkWork({ replyBytes, steps }: Work): Refusal | undefined {
+    const { replyBytesMax, stepsMax } = workLimits;
+    if (steps > stepsMax || replyBytes > replyBytesMax) return 'too-costly';
+    return steps <= this.stepsAvailable && replyBytes <= this.replyBytesAvailable
+      ? undefined
+      : 'busy';
+  }
+
+  #spend(steps: number): void {
+    this.steps += steps;
+    const free = Math.min(steps, this.#freeSteps);
+    this.#freeSteps -= free;
+    if (steps > free) this.#meter.steps += steps - free;
+  }
+}
+
+/** As in Redis, the write that passes the limit succeeds, unless it could pass it by too much. */
+function isOutOfMemory({ growthBytes }: Work, { memoryLimits, usedBytes }: Keyspace): boolean {
+  if (growthBytes === 0) return false;
+  if (usedBytes > memoryLimits.bytesMax) return true;
+  return usedBytes + growthBytes > memoryLimits.overshootBytesMax;
+}
+
+/** Returns the error reply for refused work. */
+export function formatRefusal(refusal: Refusal, { replyBytes, steps }: Work): string {
+  if (refusal === 'memory') return outOfMemory;
+  if (refusal === 'busy') {
+    return 'RSL_OVERLOADED recent commands have used up the work budget; retry with backoff';
+  }
+  const { replyBytesMax, stepsMax } = workLimits;
+  const excess =
+    steps > stepsMax
+      ? `at least ${steps} steps of work, more than the ${stepsMax} allowed`
+      : `${replyBytes} bytes of replies, more than the ${replyBytesMax} allowed`;
+  return `ERR too much work: it needs ${excess}; request fewer items at a time`;
+}

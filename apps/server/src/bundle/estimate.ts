@@ -1,0 +1,61 @@
+/** Estimates the work and the memory that encoded commands need, before they execute. */
+import { Args } from '../args.ts';
+import { type Cursor, MalformedError } from '../encoding.ts';
+import type { Keyspace } from '../state/keyspace.ts';
+import { memoryModel, withSlack } from '../state/memory-model.ts';
+import type { Work } from '../state/work.ts';
+import { matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { stateCommandById } from '../state-commands/state-commands.ts';
+import { enterCommand, readArguments } from './framing.ts';
+
+const hasFlagById = (flag: string): readonly boolean[] =>
+  stateCommandById.map((command) => command?.flags.includes(flag) === true);
+
+const canGrowById = hasFlagById('denyoom');
+export const isFastById = hasFlagById('fast');
+
+const scratchArgs = new Args();
+
+/** `args` must match the command's arity. */
+export function estimateCommand(
+  command: StateCommand,
+  keyspace: Keyspace,
+  args: Args,
+  work: Work,
+): void {
+  if (canGrowById[command.id] === true) work.growthBytes += growthBytesMaxOf(command, args);
+  if (command.estimate !== 'arguments') command.estimate(keyspace, args, work);
+}
+
+/** Estimates the next `count` commands in the current state, without moving the cursor. */
+export function estimateNext(cursor: Cursor, count: number, keyspace: Keyspace, work: Work): void {
+  const { end: outerEnd, offset: start } = cursor;
+  for (let i = 0; i < count && cursor.offset < outerEnd; i++) {
+    let end = outerEnd;
+    try {
+      const command = stateCommandById[enterCommand(cursor)];
+      end = cursor.end;
+      readArguments(cursor, scratchArgs);
+      const isActive = command !== undefined && command.version <= keyspace.groupVersion;
+      if (isActive && matchesArity(command, scratchArgs.count + 1)) {
+        estimateCommand(command, keyspace, scratchArgs, work);
+      }
+    } catch (error) {
+      // A malformed command costs nothing. It gets its error when it executes.
+      if (!(error instanceof MalformedError)) throw error;
+    }
+    cursor.offset = end;
+    cursor.end = outerEnd;
+  }
+  cursor.offset = start;
+}
+
+/** Assumes that every key is new, and that every other argument is stored. */
+function growthBytesMaxOf({ group, keys }: StateCommand, args: Args): number {
+  const { collectionBytes, keyBytes, setMemberBytes } = memoryModel;
+  const keyCount = keys[1] < 0 ? Math.ceil(args.count / keys[2]) : keys[1] - keys[0] + 1;
+  // 20 more bytes cover a counter, which can be longer than its arguments.
+  const textBytes = withSlack(args.end(args.count - 1) - args.start(0) + 20);
+  if (group === 'string') return keyCount * keyBytes + textBytes;
+  return keyCount * (keyBytes + collectionBytes) + (args.count - 1) * setMemberBytes + textBytes;
+}

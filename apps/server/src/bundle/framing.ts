@@ -1,0 +1,33 @@
+/** Walks over the commands of a bundle. `BundleWriter` describes the layout. */
+import type { Args } from '../args.ts';
+import type { Cursor } from '../encoding.ts';
+
+export const execCommandId = 1; // The ID of Redis' EXEC command, which runs a transaction.
+
+/** Narrows the cursor to the arguments of the next command, and returns the command's ID. */
+export function enterCommand(cursor: Cursor): number {
+  const length = cursor.readVarint();
+  const start = cursor.skip(length);
+  cursor.offset = start;
+  cursor.end = start + length;
+  return cursor.readByte();
+}
+
+/** Advances from the start of a transaction to its first command, and returns the command count. */
+export function skipWatchedKeys(cursor: Cursor): number {
+  for (let watchedKeys = cursor.readVarint(); watchedKeys > 0; watchedKeys -= 1) {
+    cursor.skip(cursor.readVarint());
+    cursor.readVarint();
+  }
+  return cursor.readVarint();
+}
+
+/** Reads the rest of the command that the cursor has entered. */
+export function readArguments(cursor: Cursor, args: Args): void {
+  args.clear(cursor.bytes);
+  while (cursor.offset < cursor.end) {
+    const length = cursor.readVarint();
+    const start = cursor.skip(length);
+    args.add(start, start + length);
+  }
+}

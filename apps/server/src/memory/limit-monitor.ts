@@ -1,0 +1,108 @@
+/**
+ * Keeps this member's memory limit in the replicated state, and logs when commands are refused for
+ * lack of memory or for their cost.
+ */
+import type { Logger, Replica } from '@rsl/core';
+import { Args } from '../args.ts';
+import type { Refusal } from '../bundle/bundle-budget.ts';
+import { BundleWriter } from '../bundle/bundle-writer.ts';
+import type { KeyValueMachine } from '../key-value-machine.ts';
+import { overshootBytesMaxOf } from '../state/memory-limits.ts';
+import { memoryLimitCommand } from '../state-commands/memory-limit.ts';
+import { heapBytesFor, type MemoryPlan } from './memory-plan.ts';
+
+const checkIntervalMs = 500;
+/** Each kind of warning is logged at most once in this time. */
+const warningIntervalMs = 10_000;
+
+const refusalMessages: Readonly<Record<Refusal, string>> = {
+  memory: 'refused writes because memory is full; delete keys, or raise --max-memory',
+  'too-costly': 'refused commands that exceed the work limit',
+  busy: 'refused costly commands because recent ones have used up the work budget',
+};
+
+export class LimitMonitor {
+  readonly #replica: Replica;
+  readonly #machine: KeyValueMachine;
+  readonly #plan: MemoryPlan;
+  readonly #logger: Logger;
+  #isProposing = false;
+  /** The counts of `KeyValueMachine.refusals` that have been logged. */
+  readonly #logged: Record<Refusal, number> = { memory: 0, 'too-costly': 0, busy: 0 };
+  readonly #warnedAtMs = new Map<string, number>();
+
+  constructor(replica: Replica, machine: KeyValueMachine, plan: MemoryPlan, logger: Logger) {
+    this.#replica = replica;
+    this.#machine = machine;
+    this.#plan = plan;
+    this.#logger = logger;
+  }
+
+  /** Checks now, periodically and after each membership change, until the replica stops. */
+  start(): void {
+    const timer = setInterval(() => this.check(), checkIntervalMs).unref();
+    this.#replica.on('configuration', () => this.check());
+    this.#replica.once('stopped', () => clearInterval(timer));
+    this.check();
+  }
+
+  check(nowMs = performance.now()): void {
+    this.#proposeLimit();
+    const { memoryLimits, usedBytes } = this.#machine.keyspace;
+    const { byMember, bytesMax: maxMemory } = memoryLimits;
+    for (const refusal of Object.keys(refusalMessages) as Refusal[]) {
+      const count = this.#machine.refusals[refusal] - this.#logged[refusal];
+      if (count === 0 || !this.#mayWarn(refusal, nowMs)) continue;
+      this.#logged[refusal] += count;
+      const limitedBy = [...byMember.keys()].filter((id) => byMember.get(id) === maxMemory);
+      const fields =
+        refusal === 'memory'
+          ? { event: 'out-of-memory', usedBytes, maxMemory, limitedBy }
+          : { event: 'work-refused' };
+      this.#logger.warn({ ...fields, count }, refusalMessages[refusal]);
+    }
+    const { bytesMax, safeBytesMax } = this.#plan;
+    const expectedBytesMax = overshootBytesMaxOf(Math.max(bytesMax, safeBytesMax));
+    if (usedBytes <= expectedBytesMax || !this.#mayWarn('heap', nowMs)) return;
+    this.#logger.warn(
+      { event: 'heap-too-small', usedBytes, safeBytesMax, heapBytes: heapBytesFor(usedBytes) },
+      "this server's heap is too small for the keys; raise --max-old-space-size, or delete keys",
+    );
+  }
+
+  #mayWarn(kind: string, nowMs: number): boolean {
+    if (nowMs - (this.#warnedAtMs.get(kind) ?? -Infinity) < warningIntervalMs) return false;
+    this.#warnedAtMs.set(kind, nowMs);
+    return true;
+  }
+
+  /**
+   * A member that is behind may drop the limit of a member that it does not know yet. That member
+   * then proposes its limit again.
+   */
+  #proposeLimit(): void {
+    if (this.#isProposing) return;
+    const { id } = this.#replica;
+    const members = this.#replica.status().members.map((member) => member.id);
+    const { byMember } = this.#machine.keyspace.memoryLimits;
+    const { bytesMax } = this.#plan;
+    const hasFormerMember = [...byMember.keys()].some((other) => !members.includes(other));
+    if (!members.includes(id) || (byMember.get(id) === bytesMax && !hasFormerMember)) return;
+    this.#isProposing = true;
+    void this.#replica
+      .propose(encodeMemoryLimit(id, bytesMax, members))
+      .catch((err: unknown) => this.#logger.debug({ err }, 'failed to propose the memory limit'))
+      .finally(() => (this.#isProposing = false));
+  }
+}
+
+export function encodeMemoryLimit(id: number, bytes: number, members: readonly number[]): Buffer {
+  const words = [id, bytes, ...members].map(String);
+  const args = new Args();
+  args.clear(Buffer.from(words.join('')));
+  let end = 0;
+  for (const { length } of words) args.add(end, (end += length));
+  const bundle = new BundleWriter(2, 0);
+  bundle.add(memoryLimitCommand.id, args);
+  return bundle.bytes;
+}

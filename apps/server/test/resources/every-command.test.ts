@@ -1,0 +1,112 @@
+/** Checks the accounting of memory and work for every state command, including future ones. */
+import { expect, test } from 'vitest';
+import { estimateCommand } from '../../src/bundle/estimate.ts';
+import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
+import { outOfMemory } from '../../src/state/error-messages.ts';
+import { Work } from '../../src/state/work.ts';
+import { stateCommands } from '../../src/state-commands/state-commands.ts';
+import { bundleOf, Database, parseStateCommand, stateCommandNamed } from '../database.ts';
+import { respError } from '../resp-reader.ts';
+
+const long = 'x'.repeat(2_000);
+const items = Array.from({ length: 140 }, (_, i) => `item-${i}`);
+const types = ['string', 'number', 'list', 'hash', 'set', 'small-hash', 'small-set', 'missing'];
+
+/** The arguments of each command's costliest forms. `$` stands for a key of each type in turn. */
+const samples: Readonly<Record<string, string>> = {
+  ping: 'a',
+  echo: 'a',
+  unwatch: '',
+  select: '0',
+  get: '$',
+  set: `$ ${long} | $ a GET EX 9 | $ a NX GET`,
+  setnx: `$ ${long}`,
+  getset: `$ ${long}`,
+  append: `$ ${long} | $ a`,
+  strlen: '$',
+  mget: '$ string string',
+  mset: `$ ${long} a 1 b 2`,
+  incr: '$',
+  incrby: '$ 9007199254740993',
+  decr: '$',
+  decrby: '$ 9007199254740993',
+  del: '$ list',
+  exists: '$ list',
+  dbsize: '',
+  flushall: '',
+  expire: '$ 9 | $ -1',
+  pexpire: '$ 9',
+  ttl: '$',
+  pttl: '$',
+  persist: '$',
+  lpush: `$ ${long} a b`,
+  rpush: `$ ${long} a b`,
+  lpop: '$ | $ 100 | $ 999 | $ -1 | $ x',
+  rpop: '$ | $ 100',
+  llen: '$',
+  lrange: '$ 0 -1 | $ -1 -1 | $ 5 2 | $ x 1',
+  hset: `$ a ${long} b 1 | $ long a | $ ${items.map((item) => `${item}+ 1`).join(' ')}`,
+  hget: '$ long',
+  hdel: '$ long item-0 a',
+  hgetall: '$',
+  hlen: '$',
+  sadd: `$ ${long}y item-0 | $ ${items.join('+ ')}`,
+  srem: `$ ${long} item-0 a`,
+  smembers: '$',
+  scard: '$',
+  sismember: '$ item-0',
+};
+
+function createDatabase(): Database {
+  const database = new Database();
+  database.run('MSET', 'string', long, 'number', 9);
+  database.run('RPUSH', 'list', long, ...items, long);
+  database.run('HSET', 'hash', 'long', long, ...items.flatMap((item) => [item, item]));
+  database.run('HSET', 'small-hash', 'long', long);
+  database.run('SADD', 'set', long, ...items);
+  database.run('SADD', 'small-set', long);
+  database.run('EXPIRE', 'list', 99);
+  return database;
+}
+
+function linesOf(name: string): string[] {
+  const forms = (samples[name] ?? '').split(' | ');
+  const lines = forms.flatMap((form) => types.map((key) => `${name} ${form.replace('$', key)}`));
+  return [...new Set(lines.map((line) => line.trim()))];
+}
+
+test('every state command has samples', () => {
+  expect(Object.keys(samples).sort()).toEqual(stateCommands.map(({ name }) => name).sort());
+});
+
+test('every command stays within its estimate, and counts memory as a load does', async () => {
+  for (const line of stateCommands.flatMap(({ name }) => linesOf(name))) {
+    const [title, words] = [line.slice(0, 40), line.split(' ')];
+    const database = createDatabase();
+    const { keyspace } = database.machine;
+    const work = new Work().reset(Infinity);
+    estimateCommand(stateCommandNamed(words[0] ?? ''), keyspace, parseStateCommand(words)[1], work);
+    const usedBefore = keyspace.usedBytes;
+    // An open save makes the command copy the entry.
+    const save = database.machine.save(1)[Symbol.iterator]();
+    save.next();
+    const reply = database.replica.executeNow(bundleOf(line));
+    expect(keyspace.usedBytes - usedBefore, title).toBeLessThanOrEqual(work.growthBytes);
+    expect(reply.length, title).toBeLessThanOrEqual(work.replyBytes + 100);
+    const replyItems = Number(/^\*(\d+)/.exec(String(reply))?.[1] ?? 0);
+    expect(replyItems, title).toBeLessThanOrEqual(work.itemSteps + words.length);
+    expect((await database.copy()).machine.keyspace.usedBytes, title).toBe(keyspace.usedBytes);
+    database.run('DEL', ...types, 'a', 'b');
+    expect(keyspace.usedBytes, title).toBe(0);
+  }
+});
+
+test('when memory is full, exactly the commands with the flag denyoom fail', () => {
+  for (const { flags, name } of stateCommands) {
+    const database = createDatabase();
+    database.replica.executeNow(encodeMemoryLimit(1, 1, [1]));
+    const [reply] = database.runBundle(linesOf(name)[0] ?? '');
+    if (flags.includes('denyoom')) expect(reply, name).toEqual(respError(outOfMemory));
+    else expect(reply, name).not.toEqual(respError(outOfMemory));
+  }
+});

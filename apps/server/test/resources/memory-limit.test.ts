@@ -1,0 +1,115 @@
+/** `--max-memory`: the replicated limit, its default, and what clients and operators see. */
+import { setImmediate } from 'node:timers/promises';
+import { silentLogger } from '@rsl/core';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { encodeMemoryLimit, LimitMonitor } from '../../src/memory/limit-monitor.ts';
+import { heapBytesFor, oldGenerationBytesOf, planMemory } from '../../src/memory/memory-plan.ts';
+import { Database } from '../database.ts';
+import { respError } from '../resp-reader.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
+
+const MiB = 1024 * 1024;
+const oomText = "OOM command not allowed when used memory > 'maxmemory'.";
+const oom = respError(oomText);
+const value = 'x'.repeat(100_000);
+
+/** Returns a database that has just passed its limit of 1 MiB, with the keys 0 to 9. */
+function createFull(): Database {
+  const database = new Database();
+  database.replica.executeNow(encodeMemoryLimit(1, MiB, [1]));
+  for (let key = 0; key < 10; key++) expect(database.run('SET', key, value)).toBe('OK');
+  return database;
+}
+
+test('a full keyspace refuses writes until a key is deleted or expires', () => {
+  const database = createFull();
+  expect(database.runBundle('SET a 1', 'STRLEN 0', 'DEL 0', `SET a ${value}`, 'INCR b')).toEqual([
+    oom,
+    100_000,
+    1,
+    'OK',
+    oom,
+  ]);
+  expect(database.run('PEXPIRE', 'a', 5)).toBe(1);
+  database.advanceTime(5);
+  expect(database.run('INCR', 'b')).toBe(1);
+});
+
+test('a transaction that can grow a full keyspace is discarded, and any other one runs whole', () => {
+  const database = createFull();
+  expect(database.runBundle(['DEL 0', 'SET a 1'], 'EXISTS 0 a', ['DEL 0', 'STRLEN 1'])).toEqual([
+    respError(`EXECABORT Transaction discarded because of: ${oomText}`),
+    1,
+    [1, 100_000],
+  ]);
+  expect(database.runBundle([`SET a ${value}`, `SET b ${value}`, 'INCR c'], 'INCR c')).toEqual([
+    ['OK', 'OK', 1],
+    oom,
+  ]);
+});
+
+test('a short command or transaction cannot take the keyspace far past its limit', () => {
+  const database = createFull();
+  database.run('DEL', 0);
+  const numbers = Array.from({ length: 10_000 }, (_, i) => i);
+  expect(database.run('SADD', 'set', ...numbers)).toEqual(oom);
+  database.runBundle(numbers.slice(-2_000).map((key) => `SADD ${key} a`));
+  expect(database.run('DBSIZE')).toBe(9);
+});
+
+test('the lowest limit of any member applies, also after a load, until that member leaves', async () => {
+  const original = createFull();
+  original.replica.executeNow(encodeMemoryLimit(2, 9 * MiB, [1, 2]));
+  for (const database of [await original.copy(), original]) {
+    expect(database.run('SET', 'a', 1)).toEqual(oom);
+    database.replica.executeNow(encodeMemoryLimit(3, 8 * MiB, [2, 3]));
+    expect(database.machine.keyspace.memoryLimits.bytesMax).toBe(8 * MiB);
+    expect(database.run('SET', 'a', 1)).toBe('OK');
+  }
+});
+
+test('a server whose heap cannot hold the keys stops with advice, on a load or a write', async () => {
+  const advice = /too little memory: .* NODE_OPTIONS=--max-old-space-size=\d+ or more/;
+  await expect(createFull().copy(MiB)).rejects.toThrow(advice);
+  expect(() => new Database(value.length).run('SET', 'a', value)).toThrow(advice);
+});
+
+test('a member proposes its limit once, and logs refusals at most every 10 s', async () => {
+  const { machine, replica } = createFull();
+  const warn = vi.fn();
+  const plan = { bytesMax: MiB + 1, safeBytesMax: 2 * MiB, capacityBytes: 8 * MiB };
+  const monitor = new LimitMonitor(replica, machine, plan, { ...silentLogger, warn });
+  for (const nowMs of [0, 1, 9_999, 10_000]) {
+    machine.refusals.memory += 2;
+    monitor.check(nowMs);
+    await setImmediate();
+  }
+  expect(replica.calls).toEqual(['propose']);
+  expect(warn.mock.calls.map(([fields]) => fields)).toMatchObject([
+    { event: 'out-of-memory', count: 2, maxMemory: MiB, limitedBy: [1] },
+    { event: 'out-of-memory', count: 6, maxMemory: MiB + 1 },
+  ]);
+});
+
+test('INFO and CONFIG GET show the used memory and the limit of the group', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const client = await server.client();
+  server.replica.executeNow(encodeMemoryLimit(1, MiB, [1]));
+  await client.call('SET', 'a', 'b');
+  expect(await client.call('INFO', 'memory')).toMatch(/used_memory:322\r\n[^]*maxmemory:1048576\r/);
+  expect(await client.call('CONFIG', 'GET', 'M*?emory')).toEqual(['maxmemory', '1048576']);
+  expect(await client.call('CONFIG', 'GET', `${'*?'.repeat(14)}!`)).toEqual([]);
+});
+
+test('the default limit follows the heap or the container, and an option cannot exceed the heap', () => {
+  const large = { heapBytes: 4_096 * MiB, systemBytes: 16_384 * MiB };
+  expect(planMemory(large).bytesMax).toBe(892 * MiB);
+  expect(heapBytesFor(892 * MiB)).toBe(large.heapBytes);
+  expect(planMemory({ ...large, systemBytes: 512 * MiB }).bytesMax).toBe(52 * MiB);
+  expect(planMemory(large, MiB).bytesMax).toBe(MiB);
+  expect(planMemory(large, 9_000 * MiB).bytesMax).toBe(1_784 * MiB);
+  const flags = '--max-old-space-size=99 --max_old_space_size=64';
+  expect(oldGenerationBytesOf(112 * MiB, flags)).toBe(64 * MiB);
+  expect(oldGenerationBytesOf(448 * MiB, '--max-semi-space-size=64')).toBe(256 * MiB);
+});

@@ -1,0 +1,134 @@
+/** The limits on the work of commands, of transactions, and of many of them together. */
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { readScheduler } from '../../src/connection/read-scheduler.ts';
+import { workLimits } from '../../src/state/work.ts';
+import { bundleOf, Database, stateCommandNamed } from '../database.ts';
+import { ServerUnderTest } from '../server-under-test.ts';
+
+const realLimits = { ...workLimits };
+/** Reading the list takes 5,000 steps, so it can be read four times. */
+const items = Array.from({ length: 4_000 }, () => '');
+const readAll = 'LRANGE list 0 -1';
+const repeat = (count: number, line: string): string[] => Array.from({ length: count }, () => line);
+
+beforeEach(() => {
+  Object.assign(workLimits, { stepsMax: 20_000, stepsPerMs: 10, stepsPerSlot: 1 });
+});
+
+afterEach(() => {
+  Object.assign(workLimits, realLimits);
+  vi.restoreAllMocks();
+});
+
+function createDatabase(): Database {
+  const database = new Database();
+  database.run('RPUSH', 'list', ...items);
+  return database;
+}
+
+/** Replaces each list with its length, and each error with its text. */
+function summarize(reply: unknown): unknown {
+  if (Array.isArray(reply)) return reply[0] === '' ? reply.length : reply.map(summarize);
+  return typeof reply === 'object' && reply !== null ? JSON.stringify(reply) : reply;
+}
+
+const busy = expect.stringContaining('RSL_OVERLOADED');
+const tooCostly = expect.stringContaining('ERR too much work');
+const discarded = expect.stringContaining('EXECABORT Transaction discarded because of: ERR too');
+
+test('a transaction that would do too much work is discarded before it has any effect', () => {
+  const replies = createDatabase().runBundle(['INCR a', ...repeat(2_000, readAll)], 'INCR a');
+  expect(summarize(replies)).toEqual([discarded, 1]);
+});
+
+test('reads that a transaction has made costly fail alone, and all its writes take effect', () => {
+  const push = `RPUSH list${' '.repeat(items.length)}`;
+  const replies = new Database().runBundle([push, ...repeat(7, readAll), 'LPOP list 4000']);
+  expect(summarize(replies)).toEqual([[...Array(6).fill(4_000), tooCostly, tooCostly, 4_000]]);
+});
+
+test('a command that would do too much work fails, in the log and outside it', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const client = await server.client();
+  await client.call('RPUSH', 'list', ...repeat(20_001, ''));
+  const replies = await client.pipeline(
+    ['LPOP', 'list', 99_999],
+    ['LRANGE', 'list', 0, -1],
+    ['LRANGE', 'list', 0, 9],
+  );
+  expect(summarize(replies)).toEqual([tooCostly, tooCostly, 10]);
+});
+
+test('replies that would not fit in a result are refused before anything is removed', () => {
+  Object.assign(workLimits, { replyBytesMax: 2_500 });
+  const database = new Database();
+  database.run('RPUSH', 'list', ...repeat(4, 'x'.repeat(1_000)));
+  const replies = database.runBundle('LPOP list 3', ...repeat(3, 'LPOP list'), 'LLEN list');
+  expect(summarize(replies)).toEqual([tooCostly, ...repeat(2, 'x'.repeat(1_000)), busy, 2]);
+});
+
+test('transactions share a budget that replicated time restores, also after a load', async () => {
+  const original = createDatabase();
+  expect(summarize(original.runBundle([readAll], [readAll]))).toEqual([[4_000], [4_000]]);
+  for (const database of [await original.copy(), original]) {
+    const replies = database.runBundle([readAll], [readAll], ['INCR a', readAll], ['INCR a']);
+    expect(summarize(replies)).toEqual([[4_000], [4_000], busy, [1]]);
+    expect(summarize(database.runBundle([readAll]))).toEqual([busy]);
+    database.advanceTime(500);
+    expect(summarize(database.runBundle([readAll]))).toEqual([[4_000]]);
+  }
+});
+
+test('the commands of a query share a budget', () => {
+  const reply = createDatabase().machine.query(bundleOf(...repeat(6, readAll)));
+  expect(String(reply).match(/\*4000|RSL_OVERLOADED/g)).toEqual([
+    ...repeat(4, '*4000'),
+    ...repeat(2, 'RSL_OVERLOADED'),
+  ]);
+});
+
+test('only a replica with a client computes costly replies, and all compare the same', () => {
+  const lrange = vi.spyOn(stateCommandNamed('lrange'), 'execute');
+  const outcomes = [true, false].map((hasClient) => {
+    const { machine, replica } = createDatabase();
+    replica.wantsResults = hasClient;
+    replica.comparesResults = true;
+    lrange.mockClear();
+    const result = replica.executeNow(bundleOf('INCR a', [readAll, 'GET list', 'INCR list']));
+    expect([result.length > 0, lrange.mock.calls.length > 0]).toEqual([hasClient, hasClient]);
+    expect(replica.summaries).not.toEqual([]);
+    replica.wantsResults = true;
+    const next = String(replica.executeNow(bundleOf('INCR a')));
+    return [next, replica.summaries, replica.recordedErrors, [...machine.save(1)]];
+  });
+  expect(outcomes[1]).toEqual(outcomes[0]);
+});
+
+test('a transaction is abandoned when its client disconnects', async () => {
+  const server = await ServerUnderTest.start();
+  const client = await server.client();
+  server.replica.pause();
+  client.send(Buffer.from('MULTI\r\nGET a\r\nEXEC\r\n'));
+  await client.replies(2);
+  expect(server.replica.signals.map((signal) => signal?.aborted)).toEqual([false]);
+  await server.close();
+  await vi.waitFor(() => expect(server.replica.signals[0]?.aborted).toBe(true));
+});
+
+test('costly reads of many clients execute in separate turns of the event loop', async () => {
+  const server = await ServerUnderTest.start();
+  onTestFinished(() => server.close());
+  const clients = await Promise.all([1, 2, 3].map(() => server.client()));
+  vi.spyOn(server.machine, 'estimateRead').mockReturnValue(200_000);
+  const events: string[] = [];
+  vi.spyOn(stateCommandNamed('smembers'), 'execute').mockImplementation((_, __, reply) => {
+    events.push('read');
+    setImmediate(() => events.push('turn'));
+    reply.set(0);
+  });
+  const calls = clients.map((client) => client.pipeline(['SMEMBERS', 'a'], ['SMEMBERS', 'a']));
+  expect((await Promise.all(calls)).flat()).toHaveLength(6);
+  expect(events.join()).not.toContain('read,read');
+  expect(readScheduler.admit(1)).toBe(true);
+});
