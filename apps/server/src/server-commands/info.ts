@@ -109,7 +109,7 @@ const sections: Readonly<
       maxmemory_policy: 'noeviction',
       maxmemory_by_member: [...memoryLimits.byMember].map((limit) => limit.join('=')).join(),
       oom_refusals: machine.refusals.memory,
-      buffered_command_bytes: counters.bufferedBytes,
+      client_buffer_bytes: counters.bufferedBytes,
     };
   },
   Persistence: ({ snapshots, startedAtMs }, status) => ({
