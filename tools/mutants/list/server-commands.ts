@@ -11,22 +11,20 @@ const execute = inFile(
     {
       name: 'keeps the partial reply of a Redis command that throws',
       rule: 'P7',
-      find: 'reply.truncate(replyStart);',
+      find: 'this.#reply.truncate(replyStart);',
       replace: 'void replyStart;',
     },
     {
       name: 'does not record the errors of commands in a transaction',
       rule: 'P7',
-      find: 'executeNext(cursor, keyspace, reply, errors, true);',
-      replace: 'executeNext(cursor, keyspace, reply, errors && undefined, true);',
+      find: 'this.#replyWithError(error, start);',
+      replace: 'this.#isOptional ||= isNested; this.#replyWithError(error, start);',
     },
     {
       name: 'records the errors of a bundle only if its result is wanted',
       rule: 'P7',
-      file: 'apps/server/src/key-value-machine.ts',
-      find: 'executeNext(cursor, this.#keyspace, reply, results);',
-      replace:
-        'executeNext(cursor, this.#keyspace, reply, reply === this.#writer ? results : undefined);',
+      find: 'const errors = this.#isOptional ? undefined',
+      replace: 'const errors = this.#isOptional || reply === nullReplySink ? undefined',
     },
     {
       name: 'resumes paused reads without checking for divergence',
@@ -90,4 +88,65 @@ const time = inFile(
   ],
 );
 
-export const serverCommandMutants: readonly Mutant[] = [...execute, ...versions, ...time];
+const resources = inFile(
+  'apps/server/src/bundle/execute.ts',
+  ['apps/server/test/resources/work-budget.test.ts'],
+  [
+    {
+      name: 'starts a transaction without estimating its work',
+      rule: 'P7',
+      find: 'estimateNext(cursor, count, keyspace,',
+      replace: 'estimateNext(cursor, 0, keyspace,',
+    },
+    {
+      name: 'skips the costly writes whose replies are not wanted',
+      rule: 'P7',
+      find: "this.#isSummarized && command.kind !== 'write';",
+      replace: 'this.#isSummarized;',
+    },
+    {
+      name: 'records the errors of reads that other replicas skip',
+      rule: 'P7',
+      find: 'this.#isOptional ? undefined : this.#results;',
+      replace: 'this.#results;',
+    },
+    {
+      name: 'omits the work meter from a snapshot',
+      rule: 'P7',
+      file: 'apps/server/src/state/save.ts',
+      find: 'writer.number(view.meteredSteps);',
+      replace: 'writer.number(0);',
+    },
+    {
+      name: 'forgets the memory limits when it loads a snapshot',
+      rule: 'P7',
+      file: 'apps/server/src/state/load.ts',
+      find: 'new MemoryLimits(limits);',
+      replace: 'new MemoryLimits();',
+      killers: ['apps/server/test/resources/memory-limit.test.ts'],
+    },
+    {
+      name: 'counts memory differently for an entry that a save shares',
+      rule: 'P7',
+      file: 'apps/server/src/state/entry.ts',
+      find: 'copy.countedBytes = this.countedBytes;',
+      replace: '',
+      killers: ['apps/server/test/resources/every-command.test.ts'],
+    },
+    {
+      name: 'compares a result that has a summary',
+      rule: 'P7',
+      file: 'packages/core/src/application/result-dispatcher.ts',
+      find: 'i !== this.#lastFailed && i !== this.#lastSummarized',
+      replace: 'i !== this.#lastFailed',
+      killers: ['packages/core/src/application/state-machine-runner.test.ts'],
+    },
+  ],
+);
+
+export const serverCommandMutants: readonly Mutant[] = [
+  ...execute,
+  ...versions,
+  ...time,
+  ...resources,
+];

@@ -13,7 +13,7 @@ export const workLimits = {
   /** For the replies of one bundle. The result holds 64 MiB, which leaves room for short ones. */
   replyBytesMax: 60 * 1024 * 1024,
   /** The rate at which a `WorkMeter` allows work. */
-  stepsPerMs: 4_000,
+  stepsPerMs: 2_000,
   /** Each slot also allows this much, because replicated time stands still if it is ahead. */
   stepsPerSlot: 4_096,
   /** A bundle may do this much work, plus a step for each of its bytes, without being metered. */

@@ -88,8 +88,7 @@ test('every command stays within its estimate, and counts memory as a load does'
     estimateCommand(stateCommandNamed(words[0] ?? ''), keyspace, parseStateCommand(words)[1], work);
     const usedBefore = keyspace.usedBytes;
     // An open save makes the command copy the entry.
-    const save = database.machine.save(1)[Symbol.iterator]();
-    save.next();
+    keyspace.freeze();
     const reply = database.replica.executeNow(bundleOf(line));
     expect(keyspace.usedBytes - usedBefore, title).toBeLessThanOrEqual(work.growthBytes);
     expect(reply.length, title).toBeLessThanOrEqual(work.replyBytes + 100);

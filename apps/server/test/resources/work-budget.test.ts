@@ -43,8 +43,8 @@ test('a transaction that would do too much work is discarded before it has any e
 
 test('reads that a transaction has made costly fail alone, and all its writes take effect', () => {
   const push = `RPUSH list${' '.repeat(items.length)}`;
-  const replies = new Database().runBundle([push, ...repeat(7, readAll), 'LPOP list 4000']);
-  expect(summarize(replies)).toEqual([[...Array(6).fill(4_000), tooCostly, tooCostly, 4_000]]);
+  const replies = new Database().runBundle([push, ...repeat(5, readAll), 'LPOP list 4000']);
+  expect(summarize(replies)).toEqual([[4_000, ...Array(4).fill(4_000), tooCostly, 4_000]]);
 });
 
 test('a command that would do too much work fails, in the log and outside it', async () => {
