@@ -1,6 +1,6 @@
 /**
- * Decodes and executes bundles, which are sequences of encoded Redis commands from one client. Every
- * command passes through here, so this is where memory and work are limited.
+ * Decodes and executes bundles, which are sequences of encoded Redis commands from one client.
+ * Every command passes through here, so this is where memory and work are limited.
  */
 import type { BatchResults } from '@rsl/core';
 import { Args } from '../args.ts';

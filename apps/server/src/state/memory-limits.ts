@@ -1,6 +1,6 @@
 /**
  * The `--max-memory` of each member, as replicated state. Whether a write fails must not depend on
- * the options or the heap of the replica that executes it, so each member puts its limit in the log.
+ * the options or the heap of the replica that executes it, so each member proposes its limit.
  */
 
 /** The first write that passes the limit may pass it by an eighth of it, or by this if more. */

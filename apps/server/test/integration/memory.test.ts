@@ -55,7 +55,7 @@ test.each(Object.entries(shapes))('the counted memory covers the heap of %s', (n
   expect(usedBytes).toBeLessThan(3 * realBytes);
 });
 
-test('a group refuses writes before the smallest heap is full, and accepts them after a delete', async () => {
+test('a group refuses writes before the smallest heap is full, until a delete', async () => {
   const group = await ServerGroup.create([1, 2]);
   onTestFinished(() => group.destroy());
   const members = ['--members', group.formatMembers(1, 2)];

@@ -35,7 +35,7 @@ test('a full keyspace refuses writes until a key is deleted or expires', () => {
   expect(database.run('INCR', 'b')).toBe(1);
 });
 
-test('a transaction that can grow a full keyspace is discarded, and any other one runs whole', () => {
+test('a transaction that can grow a full keyspace is discarded, and others run whole', () => {
   const database = createFull();
   expect(database.runBundle(['DEL 0', 'SET a 1'], 'EXISTS 0 a', ['DEL 0', 'STRLEN 1'])).toEqual([
     respError(`EXECABORT Transaction discarded because of: ${oomText}`),
@@ -57,7 +57,7 @@ test('a short command or transaction cannot take the keyspace far past its limit
   expect(database.run('DBSIZE')).toBe(9);
 });
 
-test('the lowest limit of any member applies, also after a load, until that member leaves', async () => {
+test('the lowest limit applies, also after a load, until its member leaves', async () => {
   const original = createFull();
   original.replica.executeNow(encodeMemoryLimit(2, 9 * MiB, [1, 2]));
   for (const database of [await original.copy(), original]) {
@@ -68,7 +68,7 @@ test('the lowest limit of any member applies, also after a load, until that memb
   }
 });
 
-test('a server whose heap cannot hold the keys stops with advice, on a load or a write', async () => {
+test('a load or a write that the heap cannot hold stops the server with advice', async () => {
   const advice = /too little memory: .* NODE_OPTIONS=--max-old-space-size=\d+ or more/;
   await expect(createFull().copy(MiB)).rejects.toThrow(advice);
   expect(() => new Database(value.length).run('SET', 'a', value)).toThrow(advice);
@@ -102,7 +102,7 @@ test('INFO and CONFIG GET show the used memory and the limit of the group', asyn
   expect(await client.call('CONFIG', 'GET', `${'*?'.repeat(14)}!`)).toEqual([]);
 });
 
-test('the default limit follows the heap or the container, and an option cannot exceed the heap', () => {
+test('the limit follows the heap or the container, and an option cannot exceed them', () => {
   const large = { heapBytes: 4_096 * MiB, systemBytes: 16_384 * MiB };
   expect(planMemory(large).bytesMax).toBe(892 * MiB);
   expect(heapBytesFor(892 * MiB)).toBe(large.heapBytes);
