@@ -10,7 +10,7 @@ const mapSlotBytes = 112;
 
 export const memoryModel = {
   /** An `Entry`, its places in the index, the table and the expiry heap, and two strings. */
-  keyBytes: 160 + mapSlotBytes + 2 * stringHeaderBytes,
+  keyBytes: 192 + mapSlotBytes + 2 * stringHeaderBytes,
   /** An empty list, hash or set. */
   collectionBytes: 512,
   /** An array takes 8 bytes per slot, and shrinks like a Map. */

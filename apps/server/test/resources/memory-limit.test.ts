@@ -97,7 +97,7 @@ test('INFO and CONFIG GET show the used memory and the limit of the group', asyn
   const client = await server.client();
   server.replica.executeNow(encodeMemoryLimit(1, MiB, [1]));
   await client.call('SET', 'a', 'b');
-  expect(await client.call('INFO', 'memory')).toMatch(/used_memory:322\r\n[^]*maxmemory:1048576\r/);
+  expect(await client.call('INFO', 'memory')).toMatch(/used_memory:354\r\n[^]*maxmemory:1048576\r/);
   expect(await client.call('CONFIG', 'GET', 'M*?emory')).toEqual(['maxmemory', '1048576']);
   expect(await client.call('CONFIG', 'GET', `${'*?'.repeat(14)}!`)).toEqual([]);
 });
