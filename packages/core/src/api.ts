@@ -3,7 +3,7 @@ import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ElectionControls, ElectionOptions } from './election-api.ts';
 import type { RslError } from './errors/errors.ts';
-import type { Limits, SlowThresholds, Timings } from './limits.ts';
+import type { Limits, PrimaryLimits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionStatus } from './paxos/election/policy.ts';
 import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
@@ -38,7 +38,7 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * group that contacts it.
    */
   readonly peers?: readonly PeerAddress[];
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<PrimaryLimits>;
   readonly timings?: Partial<Timings>;
   /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
   readonly slow?: Partial<SlowThresholds>;

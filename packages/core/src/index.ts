@@ -21,12 +21,15 @@ export * from './errors/errors.ts';
 export { lanes, type LanesOptions, type LanesTransport } from './lanes/lanes.ts';
 export {
   defaultLimits,
+  type DerivedLimits,
+  type PrimaryLimits,
   defaultSlowThresholds,
   defaultTimings,
   type Limits,
   type SlowThresholds,
   type Timings,
 } from './limits.ts';
+export { resolveLimits } from './options.ts';
 export type { Ballot } from './paxos/ballot.ts';
 export type {
   Addresses,

@@ -6,65 +6,152 @@ const MiB = 1024 * KiB;
 /** The part of a network frame reserved for headers, as opposed to the Paxos values it carries. */
 export const frameOverheadBytes = 64 * KiB;
 
-/** The default limits. Override individual ones with `limits: {…}`. */
-export const defaultLimits = {
-  /** The size of one encoded command. `propose` rejects larger commands. */
-  commandBytesMax: 1 * MiB,
-  /** The target size of a batch. A large command or forwarded commands can make a batch larger. */
-  batchBytesMax: 256 * KiB,
-  batchCommandsMax: 8_192,
-  /** Pipeline depth: slots that the leader has proposed and that are not yet decided. */
-  slotsInFlightMax: 64,
-  /** Commands pending on this replica. A command counts until it and all older ones finish. */
-  pendingCommandsMax: 262_144,
-  pendingBytesMax: 64 * MiB,
-  /** The bytes of commands that other replicas forwarded and the leader has not yet proposed. */
-  forwardedBytesMax: 64 * MiB,
-  /** Reads pending on this replica. */
-  pendingReadsMax: 65_536,
+/** The limits that can be set with `limits: {…}`. Each is an integer from 1 to a stated maximum. */
+export interface PrimaryLimits {
+  /** The size of one encoded command. Larger ones are rejected. Default: 1 MiB, at most 16 MiB. */
+  readonly commandBytesMax: number;
+  /** The target size of a batch, which a command may exceed. Default: 256 KiB, at most 16 MiB. */
+  readonly batchBytesMax: number;
+  /** The commands in one batch. Default: 8,192, at most 65,535. */
+  readonly batchCommandsMax: number;
+  /** Pipeline depth: slots that are proposed and not yet decided. Default: 64, at most 4,096. */
+  readonly slotsInFlightMax: number;
+  /**
+   * Commands pending on this replica. A command counts until it and all older ones finish. Default:
+   * 262,144, at most 2^23.
+   */
+  readonly pendingCommandsMax: number;
+  /** The size of the commands pending on this replica. Default: 64 MiB, at most 2 GiB. */
+  readonly pendingBytesMax: number;
+  /** Reads pending on this replica. Default: 65,536, at most 2^23. */
+  readonly pendingReadsMax: number;
+  /** Recent values kept to serve followers without the log. Default: 32 MiB, at most 2 GiB. */
+  readonly cacheBytesMax: number;
+  /**
+   * Recent slots retained for `Replica.executed` streams. Each counts as its size + 256 bytes.
+   * Default: 16 MiB, at most 2 GiB.
+   */
+  readonly streamBytesMax: number;
+  /** `Replica.executed` streams that may wait for a slot at once. Default: 1,024, at most 2^20. */
+  readonly streamsMax: number;
+  /** Members of one configuration. Default: 31, at most 255. */
+  readonly membersMax: number;
+}
+
+/** The limits that follow from the primary limits. They cannot be set. */
+export interface DerivedLimits {
+  /** The size of the undecided values at which a leader stops proposing. */
+  readonly undecidedBytesMax: number;
+  /** How far past its first missing slot a follower may vote. */
+  readonly voteAheadSlotsMax: number;
   /** The size of one frame on the wire. */
-  frameBytesMax: 8 * MiB,
+  readonly frameBytesMax: number;
   /** The size of each send queue. There are two per peer: one for votes, one for bulk data. */
-  sendQueueBytesMax: 16 * MiB,
+  readonly sendQueueBytesMax: number;
+  /** The bytes of commands that other replicas forwarded and the leader has not yet proposed. */
+  readonly forwardedBytesMax: number;
   /** Frames of forwarded commands that the leader has not yet acknowledged. */
-  forwardsInFlightMax: 64,
+  readonly forwardsInFlightMax: number;
+  /** The size of the values in one 1b or catch-up reply. Further values need another request. */
+  readonly replyValueBytesMax: number;
   /**
    * Bytes appended to the log but not yet durable. Above this limit, a leader stops proposing and a
    * follower stops voting and storing learned values until its disk catches up.
    */
-  logQueueBytesMax: 64 * MiB,
+  readonly logQueueBytesMax: number;
   /**
    * Disk space reserved for elections: promises, no-ops and re-proposed values. A leader rejects
    * commands if less than this is free, and a follower rejects values if less than half is free.
    */
-  logReserveBytes: 16 * MiB,
-  /** Recent values cached in memory to serve followers without reading the log. */
-  cacheBytesMax: 32 * MiB,
-  /** How far past its first missing slot a follower may vote. At least twice `slotsInFlightMax`. */
-  voteAheadSlotsMax: 256,
-  /** Recent slots retained for `Replica.executed` streams. Each counts as its size + 256 bytes. */
-  streamBytesMax: 16 * MiB,
-  /** The number of `Replica.executed` streams that may wait for the next slot at once. */
-  streamsMax: 1_024,
+  readonly logReserveBytes: number;
   /**
    * With `isolation: 'thread'`: the ring buffer that carries decided slots to the state machine.
    * It is allocated at startup. Its size is rounded down to a power of two, and is at least 4 KiB.
    */
-  slotRingBytesMax: 16 * MiB,
+  readonly slotRingBytesMax: number;
   /** With `isolation: 'thread'`: commands queued on the worker, whose buffer is twice this size. */
-  stagedBytesMax: 4 * MiB,
-  /** The size of the values in one 1b or catch-up reply. Further values need another request. */
-  replyValueBytesMax: 1 * MiB,
-  /** Members of one configuration. */
+  readonly stagedBytesMax: number;
+}
+
+/** All limits of a replica. */
+export interface Limits extends PrimaryLimits, DerivedLimits {}
+
+export const defaultPrimaryLimits: PrimaryLimits = {
+  commandBytesMax: 1 * MiB,
+  batchBytesMax: 256 * KiB,
+  batchCommandsMax: 8_192,
+  slotsInFlightMax: 64,
+  pendingCommandsMax: 262_144,
+  pendingBytesMax: 64 * MiB,
+  pendingReadsMax: 65_536,
+  cacheBytesMax: 32 * MiB,
+  streamBytesMax: 16 * MiB,
+  streamsMax: 1_024,
   membersMax: 31,
-} as const;
+};
 
-/** The limits of a replica: integers from 1 to 2^31. */
-export type Limits = { readonly [K in keyof typeof defaultLimits]: number };
+/** The highest value of each primary limit. */
+export const highestLimits: PrimaryLimits = {
+  // A value is at most a batch plus a command. With a full log queue, that fits into one append.
+  commandBytesMax: 16 * MiB,
+  batchBytesMax: 16 * MiB,
+  // A batch counts its segments (runs of commands) in 16 bits, and a segment may hold one command.
+  batchCommandsMax: 65_535,
+  slotsInFlightMax: 4_096,
+  // Pending calls, cached values and retained slots must stay below the 2^24 entries of a `Map`.
+  pendingCommandsMax: 2 ** 23,
+  pendingBytesMax: 2 ** 31,
+  pendingReadsMax: 2 ** 23,
+  cacheBytesMax: 2 ** 31,
+  streamBytesMax: 2 ** 31,
+  streamsMax: 2 ** 20,
+  membersMax: 255,
+};
 
-/** The size of the largest command, batch or reply that a replica with these limits handles. */
-export const payloadBytesMaxOf = (limits: Limits): number =>
-  Math.max(limits.commandBytesMax, limits.batchBytesMax, limits.replyValueBytesMax);
+/** The size of the largest command or batch that a replica with these limits creates. */
+export const payloadBytesMaxOf = (limits: PrimaryLimits): number =>
+  Math.max(limits.commandBytesMax, limits.batchBytesMax);
+
+/** An allowance for the headers of a batch and its log record, which dominate in tiny slots. */
+const slotOverheadBytes = 256;
+
+/** Adds the derived limits. The result is consistent for all primary limits in their ranges. */
+export function deriveLimits(primary: PrimaryLimits): Limits {
+  const { slotsInFlightMax } = primary;
+  const slotBytes = payloadBytesMaxOf(primary) + slotOverheadBytes;
+  // A full pipeline, but no more than a new leader can collect and write again in a short time.
+  const undecidedBytesMax = Math.min(slotsInFlightMax * slotBytes, 16 * MiB);
+  // A frame fits the largest value that any limits allow. A replica can therefore exchange values
+  // with members that have higher limits, and those that it logged before its limits were lowered.
+  const frameBytesMax = 2 * payloadBytesMaxOf(highestLimits) + frameOverheadBytes;
+  return {
+    ...primary,
+    undecidedBytesMax,
+    // A follower that is missing one slot must not ignore the newest proposals, or it misses more.
+    // The minimum covers a leader with the default pipeline.
+    voteAheadSlotsMax: 4 * Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax),
+    frameBytesMax,
+    // An empty queue must accept any frame.
+    sendQueueBytesMax: frameBytesMax,
+    // Several followers can each have a full pipeline of commands waiting.
+    forwardedBytesMax: 4 * undecidedBytesMax,
+    // A frame holds up to one batch, so a single follower can fill the pipeline.
+    forwardsInFlightMax: slotsInFlightMax,
+    // A follower must catch up faster than the group advances, but larger replies delay 2a messages.
+    replyValueBytesMax: Math.min(2 * undecidedBytesMax, 1 * MiB),
+    // The group can run a few pipelines ahead of one slow disk before that replica has to catch up.
+    logQueueBytesMax: 4 * undecidedBytesMax,
+    // A new leader votes again for all undecided values.
+    logReserveBytes: Math.max(undecidedBytesMax, 4 * payloadBytesMaxOf(primary), 64 * KiB),
+    // A full pipeline can be decided at once. Both rings pass a larger record in parts.
+    slotRingBytesMax: undecidedBytesMax,
+    // Staged commands cannot be canceled, so only enough are staged to keep the pipeline busy.
+    stagedBytesMax: Math.ceil(undecidedBytesMax / 4),
+  };
+}
+
+/** The limits of a replica that sets none. Only the primary limits can be passed as options. */
+export const defaultLimits: Limits = deriveLimits(defaultPrimaryLimits);
 
 /** The default timings, in milliseconds of a monotonic clock. */
 export const defaultTimings = {

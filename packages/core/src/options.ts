@@ -12,12 +12,14 @@ import type { Placement } from './codec/segment.ts';
 import { resolveElectionPolicy } from './election-options.ts';
 import { InvalidOptionError } from './errors/errors.ts';
 import {
-  defaultLimits,
+  defaultPrimaryLimits,
   defaultSlowThresholds,
   defaultTimings,
-  frameOverheadBytes,
+  type DerivedLimits,
+  deriveLimits,
+  highestLimits,
   type Limits,
-  payloadBytesMaxOf,
+  type PrimaryLimits,
   type SlowThresholds,
   type Timings,
 } from './limits.ts';
@@ -138,10 +140,10 @@ export function resolveOptions<C, R>(options: ReplicaOptions<C, R>): ResolvedOpt
   }
   checkIsolation(options);
   checkLayers(options.layers ?? []);
-  const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
+  const limits = resolveLimits(options.limits);
   const timings = mergeWithDefaults('timings', defaultTimings, options.timings, optionValueMax);
   const slow = mergeWithDefaults('slow', defaultSlowThresholds, options.slow, optionValueMax);
-  checkConsistency(limits, timings);
+  checkTimings(timings);
   if (options.isolation === 'thread' && timings.quiesceAfterMs !== 0) {
     const reason = "quiescence is not supported with isolation: 'thread'; omit it or set it to 0";
     throw new InvalidOptionError('timings.quiesceAfterMs', reason);
@@ -280,30 +282,49 @@ export function mergeWithDefaults<T extends Readonly<Record<string, number>>>(
   return merged as { readonly [K in keyof T]: number };
 }
 
-function checkConsistency(limits: Limits, timings: Timings): void {
-  const payloadBytesMax = payloadBytesMaxOf(limits);
-  const tooSmallMessage =
-    'must be at least twice the largest of commandBytesMax, batchBytesMax and replyValueBytesMax';
-  if (limits.frameBytesMax < 2 * payloadBytesMax + frameOverheadBytes) {
-    throw new InvalidOptionError('limits.frameBytesMax', `${tooSmallMessage}, plus 64 KiB`);
+const fromPipeline = 'set slotsInFlightMax, commandBytesMax or batchBytesMax instead';
+const fixedSize = 'it fits every command and batch, so set only commandBytesMax or batchBytesMax';
+
+/** What to do instead of setting each derived limit. */
+const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {
+  undecidedBytesMax: fromPipeline,
+  voteAheadSlotsMax: 'set slotsInFlightMax instead',
+  frameBytesMax: fixedSize,
+  sendQueueBytesMax: fixedSize,
+  forwardedBytesMax: fromPipeline,
+  forwardsInFlightMax: 'set slotsInFlightMax instead',
+  replyValueBytesMax: fromPipeline,
+  logQueueBytesMax: fromPipeline,
+  logReserveBytes: fromPipeline,
+  slotRingBytesMax: fromPipeline,
+  stagedBytesMax: fromPipeline,
+};
+
+/** The key under which `overrideLimits` of `@rsl/core/testing` passes derived limits. */
+export const derivedLimitsKey = Symbol.for('rsl.derivedLimits');
+
+/**
+ * Returns the limits that a replica with this `limits` option uses, including the derived ones.
+ * Throws RSL_INVALID_OPTION if a name is not a primary limit or a value is out of range.
+ */
+export function resolveLimits(options: Partial<PrimaryLimits> = {}): Limits {
+  for (const [name, advice] of Object.entries(adviceByDerivedLimit)) {
+    if (!Object.hasOwn(options ?? {}, name)) continue;
+    throw new InvalidOptionError(`limits.${name}`, `is derived and cannot be set; ${advice}`);
   }
-  if (limits.forwardedBytesMax < 2 * payloadBytesMax) {
-    throw new InvalidOptionError('limits.forwardedBytesMax', tooSmallMessage);
+  checkOptionNames(options, defaultPrimaryLimits, 'limits.');
+  const primary = { ...defaultPrimaryLimits };
+  for (const name of Object.keys(primary) as (keyof PrimaryLimits)[]) {
+    const value = options[name];
+    if (value === undefined) continue;
+    checkInteger(`limits.${name}`, value, 1, highestLimits[name]);
+    primary[name] = value;
   }
-  // A batch stores its number of segments (runs of commands) in 16 bits, and each command may be
-  // in a separate segment.
-  checkInteger('limits.batchCommandsMax', limits.batchCommandsMax, 1, 65_535);
-  // The ring buffers shared with the worker use 32-bit offsets, and these limits set their sizes.
-  checkInteger('limits.slotRingBytesMax', limits.slotRingBytesMax, 1, 2 ** 30);
-  checkInteger('limits.stagedBytesMax', limits.stagedBytesMax, 1, 2 ** 29);
-  if (limits.sendQueueBytesMax < limits.frameBytesMax) {
-    throw new InvalidOptionError('limits.sendQueueBytesMax', 'must be at least frameBytesMax');
-  }
-  // Otherwise a follower that is missing one slot ignores the newest proposals, and so misses more.
-  if (limits.voteAheadSlotsMax < 2 * limits.slotsInFlightMax) {
-    const reason = 'must be at least twice slotsInFlightMax';
-    throw new InvalidOptionError('limits.voteAheadSlotsMax', reason);
-  }
+  const overrides = Reflect.get(options, derivedLimitsKey) as Partial<DerivedLimits> | undefined;
+  return { ...deriveLimits(primary), ...overrides };
+}
+
+function checkTimings(timings: Timings): void {
   if (timings.electionTimeoutMsMin < 3 * timings.heartbeatMs) {
     const reason = 'must be at least three times heartbeatMs, to tolerate a late heartbeat';
     throw new InvalidOptionError('timings.electionTimeoutMsMin', reason);

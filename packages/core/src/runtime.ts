@@ -3,8 +3,8 @@ import type { CloseOptions, Replica, ReplicaOptions } from './api.ts';
 import { ClosedError, InvalidOptionError } from './errors/errors.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
-import { defaultLimits, type Limits } from './limits.ts';
-import { mergeWithDefaults, optionValueMax } from './options.ts';
+import type { PrimaryLimits } from './limits.ts';
+import { resolveLimits } from './options.ts';
 import type { Clock } from './ports/clock.ts';
 import type { LogStore } from './ports/log-store.ts';
 import type { Logger } from './ports/logger.ts';
@@ -20,11 +20,8 @@ export interface RuntimeOptions<T extends Transport = Transport> {
   readonly transport: Factory<T, ProcessContext>;
   /** The default log factory, opened once per replica. With `sharedFileLog`, groups share files. */
   readonly log?: Factory<LogStore>;
-  /**
-   * The default limits of each replica. `frameBytesMax` and `sendQueueBytesMax` apply to the shared
-   * transport, so a replica cannot override them.
-   */
-  readonly limits?: Partial<Limits>;
+  /** The default limits of each replica. */
+  readonly limits?: Partial<PrimaryLimits>;
   /** The logger of the transport, and the default of each replica. Defaults to `stderrLogger`. */
   readonly logger?: Logger;
   /** For tests: simulated time and randomness. */
@@ -41,9 +38,8 @@ const optionNames: OptionNames<RuntimeOptions> = {
   random: true,
 };
 
-/** Options and limits that a replica on a runtime cannot override. */
+/** Options that a replica on a runtime cannot override. */
 const sharedOptions = ['transport', 'clock', 'random'] as const;
-const sharedLimits = ['frameBytesMax', 'sendQueueBytesMax'] as const;
 
 /** Options for starting a replica on a runtime. */
 export interface RuntimeReplicaOptions<C, R>
@@ -84,7 +80,7 @@ export class Runtime<T extends Transport = Transport> {
     if (typeof transport !== 'object' || transport === null) {
       throw new InvalidOptionError('transport', 'is required');
     }
-    const limits = mergeWithDefaults('limits', defaultLimits, options.limits, optionValueMax);
+    const limits = resolveLimits(options.limits);
     const logger = options.logger ?? stderrLogger;
     const context: ProcessContext = { limits, clock, random, logger };
     return new Runtime(options, context, await transport.open(context));
@@ -145,17 +141,11 @@ export class Runtime<T extends Transport = Transport> {
   }
 
   #withSharedOptions<C, R>(options: RuntimeReplicaOptions<C, R>): ReplicaOptions<C, R> {
-    const { clock, random, logger, limits } = this.#context;
+    const { clock, random, logger } = this.#context;
     const values = new Map<string, unknown>(Object.entries(options));
     for (const name of sharedOptions) {
       if (values.get(name) === undefined) continue;
       throw new InvalidOptionError(name, 'is shared by the runtime; pass it to openRuntime');
-    }
-    for (const name of sharedLimits) {
-      const value = options.limits?.[name];
-      if (value === undefined || value === limits[name]) continue;
-      const reason = `is ${limits[name]} for the whole runtime; pass it to openRuntime`;
-      throw new InvalidOptionError(`limits.${name}`, reason);
     }
     if (options.isolation === 'thread') {
       const reason = "must be 'inline' on a runtime, whose shared transport runs on this thread";

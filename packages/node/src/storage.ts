@@ -1,6 +1,6 @@
 /** Selects a node's log and snapshot store: by default, files under `dataDir`. */
 import { join, resolve } from 'node:path';
-import { defaultLimits, type Factory, InvalidOptionError } from '@rsl/core';
+import { type Factory, InvalidOptionError, resolveLimits } from '@rsl/core';
 import type { LogFactory, SnapshotStore } from '@rsl/core/protocol';
 import { type FileLogOptions, fileLog } from '@rsl/log-file';
 import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
@@ -44,7 +44,7 @@ function resolveSnapshots(options: NodeOptions, log: LogFactory): Snapshots {
   const layer = withOptionPrefix('snapshots', () => snapshots({ ...given, store }));
   const size = log.size?.();
   if (size === undefined) return layer;
-  const reserveBytes = options.limits?.logReserveBytes ?? defaultLimits.logReserveBytes;
+  const reserveBytes = resolveLimits(options.limits).logReserveBytes;
   return snapshots({ ...given, ...fitSnapshotsToLog(given, size, reserveBytes), store });
 }
 

@@ -6,7 +6,9 @@ import { inspect } from 'node:util';
 import type { CloseOptions, LeaseOptions, Replica, ReplicaOptions } from '../api.ts';
 import type { ElectionOptions } from '../election-api.ts';
 import type { RslErrorCode } from '../errors/errors.ts';
-import { defaultLimits, type Limits, type Timings } from '../limits.ts';
+import type { Limits, Timings } from '../limits.ts';
+import { resolveLimits } from '../options.ts';
+import { overrideLimits } from '../testing/override-limits.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Layer } from '../ports/layer.ts';
 import { type Logger, silentLogger } from '../ports/logger.ts';
@@ -142,7 +144,7 @@ export class SimProcess {
   constructor(options: SimProcessOptions) {
     this.id = options.id;
     this.#options = options;
-    this.limits = { ...defaultLimits, ...options.limits };
+    this.limits = resolveLimits(overrideLimits(options.limits));
     this.nextLimits = this.limits;
     this.machineClock = new MachineClock(options.world, options.clockRate);
   }
@@ -199,7 +201,7 @@ export class SimProcess {
       useWorker ? startReplicaWithInProcessWorker(options, clock) : startReplica(options);
     launch({
       ...this.electionOptions,
-      limits: this.limits,
+      limits: overrideLimits(this.limits),
       timings,
       clock: applicationClock,
       random,

@@ -21,3 +21,4 @@ export {
 } from './memory-transport.ts';
 export * from './seeded-random.ts';
 export { SimulatedClock } from './simulated-clock.ts';
+export { overrideLimits } from './override-limits.ts';

@@ -1,5 +1,5 @@
 /** The data that the snapshot benchmarks exchange with their replica processes. */
-import type { Limits, PeerAddress } from '@rsl/core';
+import type { PrimaryLimits, PeerAddress } from '@rsl/core';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, SnapshotsOptions } from '@rsl/snapshot';
 import type { ValueStoreKind } from './value-stores.ts';
@@ -13,7 +13,7 @@ export interface LargeStateReplicaOptions {
   readonly routes: Readonly<Record<number, string>>;
   readonly valueBytes: number;
   readonly valueStoreKind: ValueStoreKind;
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<PrimaryLimits>;
   readonly log?: FileLogOptions;
   readonly store?: FileSnapshotsOptions;
   readonly snapshots: Omit<SnapshotsOptions, 'store' | 'onProgress'>;

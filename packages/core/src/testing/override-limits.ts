@@ -1,0 +1,15 @@
+/** Lets a test reach a derived limit, such as the size of a send queue, with little data. */
+import { defaultPrimaryLimits, type Limits, type PrimaryLimits } from '../limits.ts';
+import { derivedLimitsKey } from '../options.ts';
+
+/**
+ * Returns a `limits` option that also replaces derived limits. For tests only: nothing checks that
+ * the resulting limits fit together.
+ */
+export function overrideLimits(limits: Partial<Limits>): Partial<PrimaryLimits> {
+  const entries = Object.entries(limits);
+  const isPrimary = ([name]: [string, unknown]): boolean => name in defaultPrimaryLimits;
+  const primary: Partial<PrimaryLimits> = Object.fromEntries(entries.filter(isPrimary));
+  const derived = Object.fromEntries(entries.filter((entry) => !isPrimary(entry)));
+  return Object.assign(primary, { [derivedLimitsKey]: derived });
+}
