@@ -6,6 +6,9 @@ const MiB = 1024 * KiB;
 /** The part of a network frame reserved for headers, as opposed to the Paxos values it carries. */
 export const frameOverheadBytes = 64 * KiB;
 
+/** Every replica handles a command of this size, whatever its limits are. */
+export const alwaysFitsBytes = frameOverheadBytes / 2 - KiB;
+
 /** The limits that can be set with `limits: {…}`. Each is an integer from 1 to a stated maximum. */
 export interface PrimaryLimits {
   /** The size of one encoded command. Larger ones are rejected. Default: 1 MiB, at most 16 MiB. */
@@ -114,13 +117,16 @@ export const payloadBytesMaxOf = (limits: PrimaryLimits): number =>
 
 /** An allowance for the headers of a batch and its log record, which dominate in tiny slots. */
 const slotOverheadBytes = 256;
+/** A new leader must collect all undecided values and write them again before it can serve. */
+const pipelineBytesMax = 16 * MiB;
 
 /** Adds the derived limits. The result is consistent for all primary limits in their ranges. */
 export function deriveLimits(primary: PrimaryLimits): Limits {
   const { slotsInFlightMax } = primary;
   const slotBytes = payloadBytesMaxOf(primary) + slotOverheadBytes;
-  // A full pipeline, but no more than a new leader can collect and write again in a short time.
-  const undecidedBytesMax = Math.min(slotsInFlightMax * slotBytes, 16 * MiB);
+  const undecidedBytesMax = Math.min(slotsInFlightMax * slotBytes, pipelineBytesMax);
+  // A follower allows for a leader with the default pipeline, even if its own is shorter.
+  const followedSlots = Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax);
   // A frame fits the largest value that any limits allow. A replica can therefore exchange values
   // with members that have higher limits, and those that it logged before its limits were lowered.
   const frameBytesMax = 2 * payloadBytesMaxOf(highestLimits) + frameOverheadBytes;
@@ -128,19 +134,18 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
     ...primary,
     undecidedBytesMax,
     // A follower that is missing one slot must not ignore the newest proposals, or it misses more.
-    // The minimum covers a leader with the default pipeline.
-    voteAheadSlotsMax: 4 * Math.max(slotsInFlightMax, defaultPrimaryLimits.slotsInFlightMax),
+    voteAheadSlotsMax: 4 * followedSlots,
     frameBytesMax,
-    // An empty queue must accept any frame.
-    sendQueueBytesMax: frameBytesMax,
+    // An empty queue must accept any frame, with the transport's own headers.
+    sendQueueBytesMax: frameBytesMax + frameOverheadBytes,
     // Several followers can each have a full pipeline of commands waiting.
     forwardedBytesMax: 4 * undecidedBytesMax,
     // A frame holds up to one batch, so a single follower can fill the pipeline.
     forwardsInFlightMax: slotsInFlightMax,
-    // A follower must catch up faster than the group advances, but larger replies delay 2a messages.
+    // A follower must catch up faster than the group advances, but a reply delays later frames.
     replyValueBytesMax: Math.min(2 * undecidedBytesMax, 1 * MiB),
     // The group can run a few pipelines ahead of one slow disk before that replica has to catch up.
-    logQueueBytesMax: 4 * undecidedBytesMax,
+    logQueueBytesMax: 4 * Math.min(followedSlots * slotBytes, pipelineBytesMax),
     // A new leader votes again for all undecided values.
     logReserveBytes: Math.max(undecidedBytesMax, 4 * payloadBytesMaxOf(primary), 64 * KiB),
     // A full pipeline can be decided at once. Both rings pass a larger record in parts.
@@ -148,6 +153,17 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
     // Staged commands cannot be canceled, so only enough are staged to keep the pipeline busy.
     stagedBytesMax: Math.ceil(undecidedBytesMax / 4),
   };
+}
+
+/**
+ * The frames and send queue of a client's connection. They are smaller than those between replicas,
+ * because clients are many, and their frames hold only new commands and results.
+ */
+export function clientConnectionLimitsOf({
+  commandBytesMax,
+}: PrimaryLimits): Pick<Limits, 'frameBytesMax' | 'sendQueueBytesMax'> {
+  const frameBytesMax = Math.max(8 * MiB, commandBytesMax + frameOverheadBytes);
+  return { frameBytesMax, sendQueueBytesMax: 2 * frameBytesMax };
 }
 
 /** The limits of a replica that sets none. Only the primary limits can be passed as options. */

@@ -3,6 +3,7 @@ import type { Replica, ReplicaStatus } from '../api.ts';
 import { systemClock } from '../ports/system-clock.ts';
 import { systemRandom } from '../ports/system-random.ts';
 import { InvalidOptionError } from '../errors/errors.ts';
+import { clientConnectionLimitsOf } from '../limits.ts';
 import { checkInteger } from '../options.ts';
 import type { ClientConnection, ClientListener } from '../ports/client-transport.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -77,7 +78,8 @@ export async function serveClients<C, R>(
   checkInteger('connectionCommandsMax', connectionCommandsMax, 1, 1_048_576);
   const users = resolveUsers(options.users);
   const { group } = replica.status();
-  const { id: self, limits } = replica;
+  const self = replica.id;
+  const limits = { ...replica.limits, ...clientConnectionLimitsOf(replica.limits) };
   const logger = resolveLogger(options.logger, group, self);
   const context = { group, self, limits, clock, random: systemRandom, logger };
   const listener = await options.listen.open(context);
