@@ -1,6 +1,6 @@
 /** Reconfigurable replicas in one process, with simulated time and in-memory ports. */
 import {
-  type Limits,
+  type PrimaryLimits,
   type Replica,
   type ReplicaOptions,
   silentLogger,
@@ -27,7 +27,7 @@ export type Overrides = Partial<ReplicaOptions<Uint8Array, Uint8Array>>;
 
 export interface GroupOptions {
   readonly change?: ConfigChangeOptions;
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<PrimaryLimits>;
   readonly timings?: Partial<Timings>;
 }
 

@@ -155,7 +155,6 @@ test.each([
   ['self', { self: 65_536 }],
   ['peers', { peers: [{ id: 2, addresses: {} }] }],
   ['limits.slotsInFlightMax', { limits: { slotsInFlightMax: 0 } }],
-  ['limits.voteAheadSlotsMax', { limits: { slotsInFlightMax: 64, voteAheadSlotsMax: 127 } }],
   ['limits.frameBytesMax', { limits: { frameBytesMax: 1_024 } }],
   ['limits.noSuchThing', { limits: { noSuchThing: 1 } }],
   ['timings.electionTimeoutMsMin', { timings: { electionTimeoutMsMin: 60 } }],

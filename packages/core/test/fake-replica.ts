@@ -33,7 +33,15 @@ export class FakeReplica {
 
   acceptConnection(leader = ''): void {
     this.on.open();
-    this.send({ kind: 'welcome', replica: 7, leader, condition: 'is up', commandBytesMax: 1_000 });
+    this.send({
+      kind: 'welcome',
+      replica: 7,
+      leader,
+      condition: 'is up',
+      commandBytesMax: 1_000,
+      pendingBytesMax: 2 ** 31,
+      pendingCommandsMax: 2 ** 23,
+    });
   }
 
   /** Removes and returns the received messages of this kind. */

@@ -152,10 +152,6 @@ test('rejects a duplicate group, and options that conflict with the shared trans
   const transport = memoryTransport(new MemoryNetwork(), 'another');
   const overrides = { transport } as Partial<RuntimeReplicaOptions<Uint8Array, Uint8Array>>;
   await expect(startOn(runtime, 1, 'two', overrides)).rejects.toEqual(invalidOption('transport'));
-  const largerFrames = { limits: { frameBytesMax: 16 * 1024 * 1024 } };
-  await expect(startOn(runtime, 1, 'two', largerFrames)).rejects.toEqual(
-    invalidOption('limits.frameBytesMax'),
-  );
   const ownLimits = { limits: { membersMax: 5 } };
   expect((await startOn(runtime, 1, 'two', ownLimits)).limits.membersMax).toBe(5);
 });
@@ -178,9 +174,9 @@ test('requires a transport, valid limits, and a log for each replica', async () 
   const options = {} as Parameters<typeof openRuntime>[0];
   await expect(openRuntime(options)).rejects.toEqual(invalidOption('transport'));
   const transport = memoryTransport(new MemoryNetwork(), 'memory:1');
-  const limits = { frameBytesMax: 0 };
+  const limits = { commandBytesMax: 0 };
   await expect(openRuntime({ transport, limits })).rejects.toEqual(
-    invalidOption('limits.frameBytesMax'),
+    invalidOption('limits.commandBytesMax'),
   );
   const withoutLog = await openRuntime({ transport });
   opened.push(withoutLog);

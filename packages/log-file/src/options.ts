@@ -28,7 +28,8 @@ export interface FileLogOptions {
   readonly writeBytesMax?: number;
   /**
    * Limits the appended bytes that are not yet durable: 1 MiB to 4 GiB, 256 MiB by default. With
-   * `fileLog`, it must be at least twice `limits.logQueueBytesMax`, and exceeding it stops the log.
+   * `fileLog`, exceeding it stops the log, so `open` fails if it is below what the replica's limits
+   * need, which is at most 97 MiB. With `sharedFileLog`, exceeding it pauses all groups.
    */
   readonly waitingBytesMax?: number;
   /** Limits the disk space used. Must allow at least three segments; unlimited by default. */
@@ -112,11 +113,12 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
   );
 }
 
-/** Requires twice `logQueueBytesMax`, because a replica may briefly exceed that limit. */
+/** A replica appends up to `logQueueBytesMax`, or one value, which may be as large as a frame. */
 export function checkAgainstLimits(limits: Limits, { waitingBytesMax }: ResolvedOptions): void {
-  const bytesMin = 2 * limits.logQueueBytesMax;
+  const bytesMin = limits.logQueueBytesMax + limits.frameBytesMax;
   if (waitingBytesMax >= bytesMin) return;
-  const problem = `expected at least ${bytesMin} (twice logQueueBytesMax), got ${waitingBytesMax}`;
+  const needed = `${bytesMin} (the replica's log queue plus the largest value)`;
+  const problem = `expected at least ${needed}, got ${waitingBytesMax}`;
   throw new InvalidOptionError('waitingBytesMax', `${problem}, so a slow disk could stop the log`);
 }
 

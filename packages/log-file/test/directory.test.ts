@@ -233,13 +233,16 @@ describe('options', () => {
     }
   });
 
-  test('rejects a waitingBytesMax below twice logQueueBytesMax on open', async () => {
+  test('rejects a waitingBytesMax below what the replica may append on open', async () => {
     const directory = createTempDirectory();
     const openWith = (waitingBytesMax: number) =>
       fileLog(directory, { ...smallOptions, waitingBytesMax }).open(createContext());
     const invalidOption = { code: 'RSL_INVALID_OPTION', option: 'waitingBytesMax' };
-    await expect(openWith(128 * MiB - 1)).rejects.toMatchObject(invalidOption);
-    await (await openWith(128 * MiB)).close();
+    const { frameBytesMax, logQueueBytesMax } = createContext().limits;
+    await expect(openWith(logQueueBytesMax + frameBytesMax - 1)).rejects.toMatchObject(
+      invalidOption,
+    );
+    await (await openWith(logQueueBytesMax + frameBytesMax)).close();
   });
 
   test('stops the log when pending appends exceed waitingBytesMax', async () => {

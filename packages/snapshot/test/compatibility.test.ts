@@ -1,6 +1,6 @@
 /** Tests groups whose replicas differ in their layers, limits, versions or clocks. */
 import type { Clock } from '@rsl/core/protocol';
-import { DigestMachine } from '@rsl/core/testing';
+import { DigestMachine, overrideLimits } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { clock, Group, type GroupOptions, type Overrides, until } from './group.ts';
 import { KeyValueMachine } from './key-value-machine.ts';
@@ -101,12 +101,12 @@ test('a snapshot that is too new fails the start, and stays in place', async () 
 });
 
 test.each([[[1, 2]], [[3]]])('a snapshot reaches a peer if %j have smaller frames', async (ids) => {
-  const limits = {
+  const limits = overrideLimits({
     frameBytesMax: 100_000,
     commandBytesMax: 16_000,
     batchBytesMax: 16_000,
     replyValueBytesMax: 16_000,
-  };
+  });
   const overrides = Object.fromEntries(ids.map((id) => [id, { limits }]));
   await bootstrap(overrides, { machine: () => new KeyValueMachine() });
   await group.stop(3);

@@ -47,8 +47,8 @@ const requestDispatcher = inFile(
     {
       name: 'sends commands beyond the session window',
       rule: 'bounds',
-      find: 'this.#sessionRef.acknowledged + sessionLimits.sessionWindowMax;',
-      replace: 'this.#sessionRef.acknowledged + 2 * sessionLimits.sessionWindowMax;',
+      find: 'Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax',
+      replace: 'Math.min(2 * sessionLimits.sessionWindowMax, pendingCommandsMax',
     },
     {
       name: 'sends no keep-alive from an idle client',

@@ -31,16 +31,14 @@ const groupCommit = inFile(
     {
       name: 'does not wait for earlier writes when a persist has no records',
       rule: 'P2',
-      find: `for (const send of sends) this.#queueSend(send);
-    this.#needsFlush = true;`,
+      find: 'for (const send of sends) queueSend(write.sends, send);',
       replace: `if (records.length === 0) for (const send of sends) this.#deliver(send);
-    else for (const send of sends) this.#queueSend(send);
-    this.#needsFlush = true;`,
+    else for (const send of sends) queueSend(write.sends, send);`,
     },
     {
       name: 'drops the newer of two 2b messages in one turn',
       rule: 'P6',
-      find: 'if (earlierIndex >= 0) this.#sends.splice(earlierIndex, 1);',
+      find: 'if (earlierIndex >= 0) sends.splice(earlierIndex, 1);',
       replace: 'if (earlierIndex >= 0) return;',
     },
     {
@@ -236,7 +234,7 @@ const forwarding = inFile(
     {
       name: 'buffers forwarded commands without a limit',
       rule: 'L6',
-      find: 'if (!isOversized && this.#bytes + segments.length > forwardedBytesMax) return;',
+      find: 'if (!isOversized && isFull) return;',
       replace: '',
     },
   ],

@@ -80,8 +80,8 @@ export const numberOptions = {
   batchBytes: {
     flags: '--batch-bytes <n>',
     min: 1 * KiB,
-    // Two batches plus framing overhead must fit in one network frame, which is at most 8 MiB.
-    max: 4 * MiB - 32 * KiB,
+    // The smallest persistent-memory log holds the reserve that this size needs.
+    max: 4 * MiB,
     defaultValue: 256 * KiB,
     description: 'maximum bytes of commands per log slot',
   },

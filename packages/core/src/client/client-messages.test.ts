@@ -45,6 +45,8 @@ const message: Arbitrary<ClientMessage> = fc.oneof(
     leader: text,
     condition: text,
     commandBytesMax: u32,
+    pendingBytesMax: u32,
+    pendingCommandsMax: u32,
   }),
   fc.record({ kind: kind('refused'), reason: text }),
   fc.record({ kind: kind('leader'), address: text, condition: text }),

@@ -40,7 +40,10 @@ export interface Welcome {
   readonly replica: number;
   readonly leader: string; // The leader's client address, as in `LeaderHint`.
   readonly condition: string; // As in `LeaderHint`.
+  /** The replica's limits, which the client keeps to. */
   readonly commandBytesMax: number;
+  readonly pendingBytesMax: number;
+  readonly pendingCommandsMax: number;
 }
 
 /** The handshake failed, and the replica is closing the connection. */
@@ -176,6 +179,8 @@ function writeFields(message: ClientMessage, out: FrameWriter): void {
     case 'welcome':
       fields.u16(message.replica);
       fields.u32(message.commandBytesMax);
+      fields.u32(message.pendingBytesMax);
+      fields.u32(message.pendingCommandsMax);
       writeText(message.leader, out);
       return writeText(message.condition, out);
     case 'refused':
@@ -235,7 +240,9 @@ function readFields(kind: ClientMessageKind, { fields, values }: Frame): ClientM
     case 'welcome': {
       const replica = fields.u16();
       const commandBytesMax = fields.u32();
-      return { kind, replica, commandBytesMax, leader: textOf(next()), condition: textOf(next()) };
+      const pendingBytesMax = fields.u32();
+      const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax: fields.u32() };
+      return { kind, replica, ...limits, leader: textOf(next()), condition: textOf(next()) };
     }
     case 'refused':
       return { kind, reason: textOf(next()) };

@@ -45,7 +45,7 @@ function createFixture(commandsMax = 100, users?: Users) {
     closeCount: 0,
   };
   const replica = {
-    limits: { commandBytesMax: 99 },
+    limits: { commandBytesMax: 99, pendingBytesMax: 98, pendingCommandsMax: 97 },
     status: () => ({ group: 'tested', self: 3 }),
     // Later than the barrier's slot: more slots execute before the query runs.
     executedThrough: 14,
@@ -134,7 +134,15 @@ test("welcomes a client of the same group and sends the leader's address", () =>
   const { handshake, sent } = createFixture();
   handshake();
   expect(sent).toEqual([
-    { kind: 'welcome', replica: 3, leader: 'there', condition: 'is up', commandBytesMax: 99 },
+    {
+      kind: 'welcome',
+      replica: 3,
+      leader: 'there',
+      condition: 'is up',
+      commandBytesMax: 99,
+      pendingBytesMax: 98,
+      pendingCommandsMax: 97,
+    },
   ]);
 });
 

@@ -197,9 +197,10 @@ export class GatewayConnection implements ClientConnectionEvents {
     principal.revoked?.addEventListener('abort', this.#onRevoked);
     connection.setAuthenticated?.(true);
     const { self } = replica.status();
-    const { commandBytesMax } = replica.limits;
+    const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = replica.limits;
+    const limits = { commandBytesMax, pendingBytesMax, pendingCommandsMax };
     const { address: leader, condition } = leaderHint();
-    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, commandBytesMax });
+    this.#sendOrQueue({ kind: 'welcome', replica: self, leader, condition, ...limits });
   }
 
   /** Throws unless the client may write, and `session` is its own or has ended. */

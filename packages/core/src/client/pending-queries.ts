@@ -64,7 +64,8 @@ export class PendingQueries {
     const { pendingBytesMax, pendingQueriesMax } = this.#limits;
     if (this.count + count > pendingQueriesMax)
       throw overloadedError('pendingQueriesMax', pendingQueriesMax);
-    if (this.#pendingBytes + bytes > pendingBytesMax)
+    // One query is always accepted, or a query above `pendingBytesMax` could never run.
+    if (this.#pendingBytes + bytes > pendingBytesMax && this.count + count > 1)
       throw overloadedError('pendingBytesMax', pendingBytesMax);
   }
 

@@ -64,7 +64,15 @@ function createFixture(addresses: readonly string[] = ['a', 'b', 'c']) {
     last().on.frame(Buffer.concat(encodeClientMessage(message)));
   const welcome = (leader = ''): void => {
     last().on.open();
-    receive({ kind: 'welcome', replica: 7, leader, condition: 'is up', commandBytesMax: 9 });
+    receive({
+      kind: 'welcome',
+      replica: 7,
+      leader,
+      condition: 'is up',
+      commandBytesMax: 9,
+      pendingBytesMax: 9,
+      pendingCommandsMax: 9,
+    });
   };
   return { dialed, receive, last, connection, events, wait, welcome };
 }

@@ -83,6 +83,7 @@ export class RequestDispatcher implements ProposalSink {
   #connectionCount = 0;
   /** Lower than `frameCommandBytesMax` once the connection has refused a frame as too large. */
   #frameBytesMax = 0;
+  #replicaQueue = { pendingBytesMax: 0, pendingCommandsMax: 0 };
   #isOpeningSession = false;
   #isWatching = false;
   /** A frame of commands taken from the queue that the connection has not accepted yet. */
@@ -228,8 +229,10 @@ export class RequestDispatcher implements ProposalSink {
     return this.#connection.isUp && (pendingCount > queuedCount || hasRequests);
   }
 
-  #onUp({ commandBytesMax }: Welcome): void {
-    this.#frameBytesMax = this.#options.limits.frameCommandBytesMax;
+  #onUp({ commandBytesMax, pendingBytesMax, pendingCommandsMax }: Welcome): void {
+    // The replica accepts all commands of a frame or none, so a frame must fit into its queue.
+    this.#frameBytesMax = Math.min(this.#options.limits.frameCommandBytesMax, pendingBytesMax);
+    this.#replicaQueue = { pendingBytesMax, pendingCommandsMax };
     this.#connectionCount += 1;
     this.#effectiveLimits.commandBytesMax = Math.min(
       this.#options.limits.commandBytesMax,
@@ -404,8 +407,7 @@ export class RequestDispatcher implements ProposalSink {
         this.#unsentFrame = undefined;
       }
       this.#sessionRef.acknowledged = this.#proposals.doneThrough;
-      // The group refuses a command that is too far ahead of the acknowledged results.
-      const windowEnd = this.#sessionRef.acknowledged + sessionLimits.sessionWindowMax;
+      const windowEnd = this.#sessionRef.acknowledged + this.#windowCommands;
       const windowCount = windowEnd + 1 - this.#proposals.firstQueued;
       if (windowCount <= 0) return;
       const countMax = Math.min(windowCount, this.#options.limits.frameCommandsMax);
@@ -417,6 +419,18 @@ export class RequestDispatcher implements ProposalSink {
       if (segment === undefined) return;
       this.#unsentFrame = { kind: 'commands', timeoutMs: relayTimeoutMs, segment };
     }
+  }
+
+  /**
+   * How far commands may be ahead of the acknowledged results. The group refuses those beyond the
+   * session's window, and the replica refuses those that its queue cannot hold.
+   */
+  get #windowCommands(): number {
+    const { pendingBytesMax, pendingCommandsMax } = this.#replicaQueue;
+    const { pendingBytes, pendingCount } = this.#proposals;
+    const averageBytes = Math.max(1, pendingBytes / Math.max(1, pendingCount));
+    const fittingCount = Math.max(1, Math.floor(pendingBytesMax / averageBytes));
+    return Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax, fittingCount);
   }
 
   /** Returns false under backpressure. Rejects a command that does not fit in a frame. */

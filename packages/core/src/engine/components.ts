@@ -60,6 +60,7 @@ export function createComponents(
   const { commands: proposals, progress: execution } = application;
   const groupCommit = new GroupCommit(
     log,
+    limits,
     ({ to, message }) => context.deliver(to, message),
     fail,
     metrics,

@@ -153,12 +153,13 @@ export class ForwardQueue {
     // Drop a frame that is out of order or does not fit in the queue. The sender will resend it.
     if (number !== source.received + 1) return;
     const { forwardedBytesMax, frameBytesMax } = this.#limits;
-    // A sender with higher limits may not yet know this replica's. A frame that can never be
-    // accepted is dropped but counts as received, or it would block all later frames forever.
+    // A frame that can never be proposed is dropped but counts as received, or it would block all
+    // later frames forever.
     const bytesMax = segmentBytesMaxOf(frameBytesMax);
-    const isOversized =
-      segments.length > forwardedBytesMax || headers.some(({ bytes }) => bytes > bytesMax);
-    if (!isOversized && this.#bytes + segments.length > forwardedBytesMax) return;
+    const isOversized = headers.some(({ bytes }) => bytes > bytesMax);
+    // An empty queue takes any frame, as a sender with higher limits may not yet know the group's.
+    const isFull = this.#bytes > 0 && this.#bytes + segments.length > forwardedBytesMax;
+    if (!isOversized && isFull) return;
     source.received = number;
     if (isOversized) return;
     let offset = 0;
@@ -167,7 +168,10 @@ export class ForwardQueue {
       offset += bytes;
     }
     this.#bytes += segments.length;
-    ensures(() => this.#bytes <= this.#limits.forwardedBytesMax, 'forward-2 the queue is bounded');
+    ensures(
+      () => this.#bytes <= Math.max(forwardedBytesMax, segments.length),
+      'forward-2 the queue is bounded',
+    );
   }
 
   /** Dequeues segments up to the given limits, but always at least one if any are queued. */

@@ -1,9 +1,15 @@
 /**
- * Combines all records that the protocol produces in one pass of the event loop into a single log
+ * Combines the records that the protocol produces in one pass of the event loop into a single log
  * append. Messages that depend on those records are sent only after the append is durable.
+ *
+ * A pass may produce more than a store accepts, as when a new leader votes again for all undecided
+ * values. Its records are then split into several appends, which wait here until the log has room.
+ * Only the records of one `add` call must be atomic. The log keeps appends in order, so a crash
+ * leaves a prefix of the calls, and no message has reported a record beyond that prefix.
  */
 import { ensures, invariant, requires } from '@rsl/contracts';
 import type { RslError } from '../errors/errors.ts';
+import type { Limits } from '../limits.ts';
 import { sameBallot } from '../paxos/ballot.ts';
 import type { Send } from '../paxos/effect.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
@@ -11,31 +17,54 @@ import type { DurableMessage } from '../paxos/messages.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 
+/** The records of one append, and what waits for them to be durable. */
+interface Write {
+  readonly records: LogRecord[];
+  readonly sends: Send<DurableMessage>[];
+  readonly callbacks: (() => void)[];
+  /** The size of the values, plus `recordOverheadBytes` for each record. */
+  bytes: number;
+}
+
+/** An allowance for a record's header and objects, so that the limits also bound tiny records. */
+const recordOverheadBytes = 128;
+/** Heartbeats cause empty appends, which would otherwise pile up in the log of a stalled disk. */
+const appendsInFlightMax = 4_096;
+
 export class GroupCommit {
   readonly #log: LogStore;
+  readonly #inFlightBytesMax: number;
+  readonly #appendBytesMax: number;
   readonly #deliver: (send: Send<DurableMessage>) => void;
   readonly #fail: (error: RslError) => void;
   readonly #metrics: Metrics | undefined;
-  #records: LogRecord[] = [];
-  #sends: Send<DurableMessage>[] = [];
-  #queuedBytes = 0;
-  #needsFlush = false;
-  #callbacks: (() => void)[] = [];
+  /** The writes that have not been appended, oldest first. New records join the last one. */
+  readonly #waiting: Write[] = [];
+  /** The callbacks of `whenDurable`, which `flush` attaches to the last write. */
+  readonly #callbacks: (() => void)[] = [];
+  #inFlightBytes = 0;
+  /** True if the last `flush` left writes waiting. */
+  #isBacklogged = false;
+  #isClosed = false;
   /** `#completedAppends` and `#hasFailed` are used only by contracts. */
   #completedAppends = 0;
   #hasFailed = false;
   appends = 0;
   #appendsInFlight = 0;
-  /** Bytes of values appended but not yet durable. Grows while the disk is stalled. */
+  /** Bytes that were added and are not yet durable. Grows while the disk is stalled. */
   pendingBytes = 0;
 
   constructor(
     log: LogStore,
+    { logQueueBytesMax }: Pick<Limits, 'logQueueBytesMax'>,
     deliver: (send: Send<DurableMessage>) => void,
     fail: (error: RslError) => void,
     metrics?: Metrics,
   ) {
     this.#log = log;
+    this.#inFlightBytesMax = logQueueBytesMax;
+    // Several appends fit into the queue, so the disk stays busy and each one shows its progress.
+    this.#appendBytesMax = logQueueBytesMax / 4;
     this.#deliver = deliver;
     this.#fail = fail;
     this.#metrics = metrics;
@@ -43,7 +72,7 @@ export class GroupCommit {
 
   /** True if no append is queued or in flight. */
   get isIdle(): boolean {
-    return !this.#needsFlush && this.#appendsInFlight === 0;
+    return this.#waiting.length + this.#callbacks.length + this.#appendsInFlight === 0;
   }
 
   /** The number of the oldest append that is not durable yet, if any. */
@@ -51,36 +80,70 @@ export class GroupCommit {
     return this.#appendsInFlight === 0 ? undefined : this.appends - this.#appendsInFlight + 1;
   }
 
-  /** Queues records for the next `flush`, and messages to send once the records are durable. */
+  /** Queues records that are written atomically, and messages to send once they are durable. */
   add(records: readonly LogRecord[], sends: readonly Send<DurableMessage>[]): void {
-    for (const record of records) {
-      this.#records.push(record);
-      this.#queuedBytes += valueBytesOf(record);
-    }
-    for (const send of sends) this.#queueSend(send);
-    this.#needsFlush = true;
+    let bytes = 0;
+    for (const record of records) bytes += valueBytesOf(record) + recordOverheadBytes;
+    const write = this.#writeWithRoomFor(bytes);
+    for (const record of records) write.records.push(record);
+    write.bytes += bytes;
+    this.pendingBytes += bytes;
+    for (const send of sends) queueSend(write.sends, send);
   }
 
+  /** Calls `run` once all records that were added before the next `flush` are durable. */
+  whenDurable(run: () => void): void {
+    this.#callbacks.push(run);
+  }
+
+  /** Appends what the log has room for. The rest follows as earlier appends complete. */
   flush(): void {
-    if (!this.#needsFlush) return;
-    const sends = this.#sends;
-    const callbacks = this.#callbacks;
-    const records = this.#records;
-    const bytes = this.#queuedBytes;
-    this.pendingBytes += bytes;
-    this.#queuedBytes = 0;
-    this.#needsFlush = false;
-    this.#records = [];
-    this.#sends = [];
-    this.#callbacks = [];
+    if (this.#callbacks.length > 0) {
+      const { callbacks } = this.#writeWithRoomFor(0);
+      for (const run of this.#callbacks.splice(0)) callbacks.push(run);
+    }
+    for (let write = this.#waiting[0]; write !== undefined; write = this.#waiting[0]) {
+      if (!this.#canAppend(write)) break;
+      this.#waiting.shift();
+      this.#append(write);
+    }
+    this.#isBacklogged = this.#waiting.length > 0;
+  }
+
+  /** Appends nothing more, because the log is about to be closed or to get a new store ID. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #writeWithRoomFor(bytes: number): Write {
+    const last = this.#waiting.at(-1);
+    if (last !== undefined) {
+      const isFull = bytes > 0 && last.bytes > 0 && last.bytes + bytes > this.#appendBytesMax;
+      if (!isFull) return last;
+    }
+    const write: Write = { records: [], sends: [], callbacks: [], bytes: 0 };
+    this.#waiting.push(write);
+    return write;
+  }
+
+  /** An idle log takes any write, as one value may be larger than this replica's limits allow. */
+  #canAppend({ bytes }: Write): boolean {
+    if (this.#isClosed || this.#appendsInFlight >= appendsInFlightMax) return false;
+    return this.#inFlightBytes === 0 || this.#inFlightBytes + bytes <= this.#inFlightBytesMax;
+  }
+
+  #append({ bytes, callbacks, records, sends }: Write): void {
+    this.#inFlightBytes += bytes;
     this.appends += 1;
     this.#appendsInFlight += 1;
     const { appends } = this;
     const startedMs = this.#metrics?.onAppendStart() ?? 0;
     this.#log.append(records, (error) => {
       this.pendingBytes -= bytes;
+      this.#inFlightBytes -= bytes;
       this.#appendsInFlight -= 1;
-      this.#metrics?.onAppendEnd(startedMs, records.length, bytes);
+      const valueBytes = bytes - records.length * recordOverheadBytes;
+      this.#metrics?.onAppendEnd(startedMs, records.length, valueBytes);
       if (CONTRACTS) this.#completedAppends += 1;
       requires(() => this.#completedAppends === appends, 'commit-1 appends complete in order (P2)');
       requires(
@@ -93,31 +156,28 @@ export class GroupCommit {
       if (error !== undefined) return this.#fail(error);
       for (const send of sends) this.#deliver(send);
       for (const run of callbacks) run();
+      if (this.#isBacklogged) this.flush();
     });
   }
+}
 
-  /** Calls `run` once all records up to and including the next `flush` are durable. */
-  whenDurable(run: () => void): void {
-    this.#callbacks.push(run);
-    this.#needsFlush = true;
-  }
-
-  /** A 2b also covers earlier slots, so it replaces a queued 2b with the same peer and ballot. */
-  #queueSend(send: Send<DurableMessage>): void {
-    const { message, to } = send;
-    if (message.kind === '2b') {
-      const earlierIndex = this.#sends.findIndex(
-        (s) =>
-          s.to === to && s.message.kind === '2b' && sameBallot(s.message.ballot, message.ballot),
-      );
-      if (earlierIndex >= 0) this.#sends.splice(earlierIndex, 1);
-    }
-    this.#sends.push(send);
-    ensures(
-      () => this.#sends.filter((s) => s.to === to && s.message === message).length === 1,
-      'commit-4 a message waiting for a write is queued once (P2)',
+/** A 2b or lease grant covers earlier ones, so it replaces one with the same peer and ballot. */
+function queueSend(sends: Send<DurableMessage>[], send: Send<DurableMessage>): void {
+  const { message, to } = send;
+  if (message.kind === '2b' || message.kind === 'lease-grant') {
+    const earlierIndex = sends.findIndex(
+      (s) =>
+        s.to === to &&
+        s.message.kind === message.kind &&
+        sameBallot(s.message.ballot, message.ballot),
     );
+    if (earlierIndex >= 0) sends.splice(earlierIndex, 1);
   }
+  sends.push(send);
+  ensures(
+    () => sends.filter((s) => s.to === to && s.message === message).length === 1,
+    'commit-4 a message waiting for a write is queued once (P2)',
+  );
 }
 
 function valueBytesOf(record: LogRecord): number {

@@ -490,6 +490,7 @@ export class LocalEngine implements Engine, TransportEvents {
   #onRollbackDetected(position: number): void {
     if (this.#isRolledBack) return;
     this.#isRolledBack = true;
+    this.#components.groupCommit.close();
     this.#protocol = undefined;
     this.#application.leadership.end();
     const { log, recovered } = this.#options;
@@ -515,6 +516,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (this.#stopped) return;
     const { admission, bootstrapper, rollbackDetector, ticker, transferCalls } = this.#components;
     this.#stopped = true;
+    this.#components.groupCommit.close();
     ticker.stop();
     if (this.#failure === undefined) rollbackDetector.close();
     this.#endpoint?.close();

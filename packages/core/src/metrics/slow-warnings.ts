@@ -24,7 +24,7 @@ const sizeWarnings = {
   },
   frame: {
     counter: 'largeFrames',
-    message: 'a frame is close to its size limit; raise frameBytesMax on every member',
+    message: 'a frame is close to its size limit; lower batchBytesMax',
   },
 } as const;
 

@@ -36,6 +36,9 @@ export class Proposer implements LeaderState {
   readonly #followers: FollowerTracker;
   /** Values proposed in this ballot and not yet decided, in slot order. */
   readonly #proposed = new Map<Slot, Value>();
+  /** The size of the values in `#proposed`, and of all values proposed in this ballot. */
+  #undecidedBytes = 0;
+  #ballotBytes = 0;
   #ballot: Ballot = zeroBallot;
   #candidacy: Candidacy | undefined;
   #reads: LeaderReads | undefined;
@@ -98,7 +101,10 @@ export class Proposer implements LeaderState {
   get freeSlots(): number {
     if (!this.isLeading || this.#stopProposed) return 0;
     const { learner, settings } = this.#options;
-    const { slotsInFlightMax, voteAheadSlotsMax } = settings.limits;
+    const { slotsInFlightMax, undecidedBytesMax, voteAheadSlotsMax } = settings.limits;
+    // While a slot below the base is missing, the decided values stay in memory too.
+    const isMissingSlots = learner.dispatchedThrough + 1 < this.#base;
+    if ((isMissingSlots ? this.#ballotBytes : this.#undecidedBytes) >= undecidedBytesMax) return 0;
     // `ahead` also counts decided slots that cannot be dispatched yet, because they use memory too.
     const ahead = this.#nextSlot - Math.max(learner.dispatchedThrough + 1, this.#base);
     return Math.max(0, Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead));
@@ -179,6 +185,8 @@ export class Proposer implements LeaderState {
       this.#reads?.lease.relinquish();
     }
     this.#proposed.set(slot, value);
+    this.#undecidedBytes += value.bytes.length;
+    this.#ballotBytes += value.bytes.length;
     this.#followers.replicateToAll(nowMs, out);
     this.#announcedThrough = learner.dispatchedThrough;
     if (learner.isDecided(slot)) acceptor.acknowledge(this.#ballot, this.#base, out);
@@ -224,6 +232,7 @@ export class Proposer implements LeaderState {
     for (const [slot, value] of this.#proposed) {
       if (slot > through) break;
       this.#proposed.delete(slot);
+      this.#undecidedBytes -= value.bytes.length;
       learner.decide(slot, value);
     }
     ensures(
@@ -359,6 +368,8 @@ export class Proposer implements LeaderState {
     this.#reads = undefined;
     this.#stopProposed = false;
     this.#proposed.clear();
+    this.#undecidedBytes = 0;
+    this.#ballotBytes = 0;
     this.#followers.clear();
     this.#ownWatermark = 0;
   }

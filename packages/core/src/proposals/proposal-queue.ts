@@ -25,7 +25,7 @@ import {
   OverloadedError,
   type RslError,
 } from '../errors/errors.ts';
-import { frameOverheadBytes, type Limits } from '../limits.ts';
+import { alwaysFitsBytes, type Limits } from '../limits.ts';
 import { type Ballot, compareBallots, sameBallot } from '../paxos/ballot.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { commandCountOf, commandSizesOf } from './command-list.ts';
@@ -60,9 +60,6 @@ export interface ProposalQueueOptions {
   /** Receives the size of the largest command of each call that fits, and the limit for it. */
   readonly onSize?: (bytes: number, bytesMax: number) => void;
 }
-
-/** Every replica can receive a command of this size, whatever its limits are. */
-const alwaysFitsBytes = frameOverheadBytes / 4;
 
 export class ProposalQueue {
   readonly #options: ProposalQueueOptions;
@@ -134,19 +131,14 @@ export class ProposalQueue {
     session?: SessionRef | typeof controlMarker,
     firstSessionSequence = 0,
   ): number {
-    const { commandBytesMax, pendingBytesMax, pendingCommandsMax } = this.#options.limits;
+    const { commandBytesMax } = this.#options.limits;
     const count = commandCountOf(commands);
     const [bytes, largest] = commandSizesOf(commands);
     if (largest > commandBytesMax && session !== controlMarker)
       throw new CommandTooLargeError(largest, commandBytesMax);
     if (largest > (this.#groupBytesMax ?? largest) && session !== controlMarker)
       throw this.#tooLargeForGroupError(largest);
-    if (this.#pendingBytes + bytes > pendingBytesMax)
-      throw pendingLimitError('pendingBytesMax', pendingBytesMax);
-    // Finished commands still occupy the ring until all older commands have finished too.
-    if (this.#tail - this.#head + count > pendingCommandsMax) {
-      throw pendingLimitError('pendingCommandsMax', pendingCommandsMax);
-    }
+    this.#checkRoom(count, bytes);
     if (session !== controlMarker)
       this.#options.onSize?.(largest, Math.min(commandBytesMax, this.#groupBytesMax ?? Infinity));
     const first = this.#tail;
@@ -173,13 +165,27 @@ export class ProposalQueue {
     return first;
   }
 
+  #checkRoom(count: number, bytes: number): void {
+    const { pendingBytesMax, pendingCommandsMax } = this.#options.limits;
+    // An empty queue takes any one command, or a command above `pendingBytesMax` could never run.
+    const isOnlyCommand = count === 1 && this.#pendingCount === 0;
+    if (this.#pendingBytes + bytes > pendingBytesMax && !isOnlyCommand)
+      throw pendingLimitError('pendingBytesMax', pendingBytesMax, count > 1 ? bytes : 0);
+    // Finished commands still occupy the ring until all older commands have finished too.
+    if (this.#tail - this.#head + count > pendingCommandsMax)
+      throw pendingLimitError('pendingCommandsMax', pendingCommandsMax, count);
+  }
+
   /** Gives an unsent command a segment of its own, which tells the leader where to put it. */
   place(sequence: number, placement: Placement): void {
     requires(() => this.isUnsent(sequence), 'proposals-6 a command is placed before it is sent');
     this.#placements.set(sequence, placement);
   }
 
-  /** Sets the size that every member can handle, and fails the unsent commands that exceed it. */
+  /**
+   * Sets the size that every member can handle, and fails the unsent commands that exceed it. Small
+   * commands stay, since one of them may be a bundle of calls that are each within the limit.
+   */
   setGroupLimit(bytesMax: number): void {
     if (bytesMax === this.#groupBytesMax) return;
     this.#groupBytesMax = bytesMax;
@@ -188,8 +194,8 @@ export class ProposalQueue {
   }
 
   #failOversized(): void {
-    const bytesMax = this.#groupBytesMax;
-    if (bytesMax === undefined) return;
+    if (this.#groupBytesMax === undefined) return;
+    const bytesMax = Math.max(this.#groupBytesMax, alwaysFitsBytes);
     for (let s = this.#head, end = this.#tail; s < end; s += 1) {
       const index = this.#ring.indexOf(s);
       const bytes = this.#ring.byteLengthAt(index);
@@ -520,5 +526,11 @@ const snapshotInstalledError = (): RslError =>
     `the replica caught up from a snapshot, which may include the command; ${retryAdvice}`,
   );
 
-const pendingLimitError = (limit: string, max: number): OverloadedError =>
-  new OverloadedError(limit, `too many pending commands (${limit} = ${max}); retry with backoff`);
+/** `callSize` is what the refused call needs by itself. If that is too much, no retry can help. */
+function pendingLimitError(limit: string, max: number, callSize: number): OverloadedError {
+  const message =
+    callSize > max
+      ? `the commands of one call exceed ${limit} (${callSize} > ${max}); submit fewer at a time`
+      : `too many pending commands (${limit} = ${max}); retry with backoff`;
+  return new OverloadedError(limit, message);
+}

@@ -32,6 +32,7 @@ function startAppends(count: number): readonly AppendCallback[] {
   } as Partial<LogStore> as LogStore;
   const commit = new GroupCommit(
     log,
+    { logQueueBytesMax: 1_000 },
     () => undefined,
     () => undefined,
   );

@@ -187,13 +187,26 @@ test('a burst of small calls succeeds if another member has a low size limit', a
   Object.assign(limits, {
     commandBytesMax: 2_048,
     batchBytesMax: 2_048,
-    replyValueBytesMax: 2_048,
   });
   await group.restart(3);
   await until('the limit', () => group.replica(1).status().settings.payloadBytesMax === 2_048);
   const commands = group.commands();
   const values = times(100, (i) => String(i).padEnd(100));
   expect(await Promise.all(values.map((value) => commands.echo(value)))).toEqual(values);
+});
+
+test('the calls of a queued bundle succeed if the size limit drops below the bundle', async () => {
+  const limits = {};
+  const group = await new MachineGroup(recorder, { limits }).bootstrap();
+  const commands = group.commands();
+  await commands.echo(0);
+  for (const id of [2, 3]) await group.cluster.stop(id);
+  await until('no leader', () => group.replica(1).status().leader === undefined);
+  const values = times(100, (i) => String(i).padEnd(100));
+  const results = Promise.all(values.map((value) => commands.echo(value)));
+  Object.assign(limits, { commandBytesMax: 2_048, batchBytesMax: 2_048 });
+  for (const id of [2, 3]) await group.cluster.start(id);
+  expect(await results).toEqual(values);
 });
 
 test('a command proposed on the replica does not overtake an open bundle', async () => {

@@ -1,5 +1,6 @@
 /** Tests groups whose members have different limits and timings. */
 import { describe, expect, test } from 'vitest';
+import { overrideLimits } from '@rsl/core/testing';
 import { messageKinds } from '../../src/codec/message-codec.ts';
 import {
   commandOf,
@@ -12,11 +13,11 @@ import {
 const KiB = 1024;
 const tooLarge = 'RSL_COMMAND_TOO_LARGE';
 
-/** Returns the tightest limits that allow commands of this size. */
+/** Returns the tightest limits for commands of this size, as a release with other frames has. */
 function sized(bytes: number): MemberOptions {
   const payload = { commandBytesMax: bytes, batchBytesMax: bytes, replyValueBytesMax: bytes };
   const frameBytesMax = 2 * bytes + 64 * KiB;
-  return { limits: { ...payload, frameBytesMax, forwardedBytesMax: 2 * bytes } };
+  return { limits: overrideLimits({ ...payload, frameBytesMax, forwardedBytesMax: 2 * bytes }) };
 }
 const [smallBytes, largeBytes] = [64 * KiB, 2_048 * KiB];
 const [small, large] = [sized(smallBytes), sized(largeBytes)];
@@ -101,7 +102,7 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
     await untilLimit(group, largeBytes);
     expect(await group.proposeOnAll(1, bigBytes)).toEqual([1, 1, 1]);
     // The frame size falls last, because a restarted member may have to fetch recent values again.
-    const largeFrames = { limits: { ...small.limits, frameBytesMax: 8_192 * KiB } };
+    const largeFrames = { limits: { commandBytesMax: smallBytes, batchBytesMax: smallBytes } };
     for (const options of [largeFrames, small]) {
       for (const id of [1, 2, 3]) {
         await group.start(id, options);
@@ -157,7 +158,7 @@ test('a candidate with lower limits receives the undecided votes in parts', asyn
 
 describe('a member whose log has a value that exceeds its own new frameBytesMax', () => {
   const message = expect.stringMatching(
-    /must send member \d a frame of \d+ bytes, but frameBytesMax is 196608 here; raise it/,
+    /must send member \d a frame of \d+ bytes, but frameBytesMax is 196608 here/,
   );
 
   test.each([
@@ -246,8 +247,8 @@ test.each([
 });
 
 test.each<[string, MemberOptions]>([
-  ['a short pipeline', { limits: { slotsInFlightMax: 1, voteAheadSlotsMax: 2 } }],
-  ['one command per batch', { limits: { batchCommandsMax: 1, forwardsInFlightMax: 1 } }],
+  ['a short pipeline', { limits: { slotsInFlightMax: 1 } }],
+  ['one command per batch', { limits: { batchCommandsMax: 1 } }],
   ['quiescence', { timings: { quiesceAfterMs: 400 } }],
   [
     'a long lease',

@@ -92,6 +92,8 @@ type Overrides = 'groupVersionMax' | 'lease' | 'limits' | 'timings';
 
 export interface MemberOptions extends Pick<ReplicaOptions<Uint8Array, Uint8Array>, Overrides> {
   readonly version?: number;
+  /** Replaces the member's usual log. */
+  readonly log?: ReplicaOptions<Uint8Array, Uint8Array>['log'];
   /** A snapshot to load at startup. */
   readonly image?: Image;
 }

@@ -60,9 +60,12 @@ class GroupCommitTester {
   readonly #waiters: { readonly after: number; done: boolean }[] = [];
   readonly #commit: GroupCommit;
 
-  constructor() {
+  constructor(logQueueBytesMax: number) {
     const log: LogStore = {
-      append: (records, done) => void this.#appends.push({ records, done }),
+      append: (records, done) => {
+        this.#appends.push({ records, done });
+        this.#appended.push(...records);
+      },
       recover: unused,
       read: unused,
       changeStoreId: unused,
@@ -73,7 +76,7 @@ class GroupCommitTester {
     const reveal = ({ to, message }: Send<DurableMessage>): void => {
       this.#onRevealed(message.kind === '2b' ? message.through : to);
     };
-    this.#commit = new GroupCommit(log, reveal, (error) => void this.failures.push(error));
+    this.#commit = new GroupCommit(log, { logQueueBytesMax }, reveal, (error) => void this.failures.push(error));
   }
 
   run(action: Action): void {
@@ -127,10 +130,7 @@ class GroupCommitTester {
   }
 
   #flush(): void {
-    const before = this.#appends.length;
     this.#commit.flush();
-    expect(this.#appends.length - before, 'appends per flush').toBeLessThanOrEqual(1);
-    for (const { records } of this.#appends.slice(before)) this.#appended.push(...records);
   }
 
   #complete(): void {
@@ -161,8 +161,8 @@ test(
   'sends messages in order, and only once their write and all earlier writes are durable',
   () => {
     fc.assert(
-      fc.property(actions, (sequence) => {
-        const tester = new GroupCommitTester();
+      fc.property(actions, fc.constantFrom(1, 1_500, 1e6), (sequence, logQueueBytesMax) => {
+        const tester = new GroupCommitTester(logQueueBytesMax);
         for (const action of sequence) tester.run(action);
         tester.end();
       }),

@@ -56,7 +56,7 @@ export class SharedStorage {
       let storage: SharedStorage | undefined = undefined;
       const components = await openLogComponents({
         ...locked,
-        // At this limit the appender would stop all groups, so `checkCapacity` enforces it instead.
+        // At this limit the appender would stop all groups, so it only causes backpressure here.
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
         createState: (store: StoreId) => new SharedLogState(store),
@@ -111,15 +111,11 @@ export class SharedStorage {
 
   /** Returns an error if an append must be rejected. One segment is reserved for compaction. */
   checkCapacity(bytes: number): RslError | undefined {
-    const { segmentBytes, waitingBytesMax } = this.options;
+    const { segmentBytes } = this.options;
     const { appender, pool } = this.#components;
-    const { waitingBytes, failure } = appender;
-    if (failure !== undefined) return undefined;
+    if (appender.failure !== undefined) return undefined;
     if (bytes > appendBytesMax) {
       return this.#fullError(`an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`);
-    }
-    if (waitingBytes + bytes > waitingBytesMax) {
-      return this.#fullError(`${waitingBytes} pending bytes plus ${bytes} exceed waitingBytesMax`);
     }
     // Fast path: a spare (preallocated) segment provides the space that compaction needs.
     if (pool.hasSpare && appender.segmentFreeBytes >= bytes) return undefined;
@@ -140,9 +136,9 @@ export class SharedStorage {
     this.#components.diskMonitor.pollIfDue();
     this.#compactor.noteActivity();
     this.#compactor.startIfDue();
-    // A rejected append stops its replica, and replicas do not see each other's pending bytes. So
-    // report a full disk at half of `waitingBytesMax`, to make them all back off before the limit.
-    if (this.#components.appender.waitingBytes > this.options.waitingBytesMax / 2) return 0;
+    // Each replica bounds its own pending bytes, but does not see those of the others. Reporting a
+    // full disk makes them all back off, whereas rejecting an append would stop a replica.
+    if (this.#components.appender.waitingBytes > this.options.waitingBytesMax) return 0;
     return Math.max(0, this.#totalFreeBytes() - this.options.segmentBytes);
   }
 

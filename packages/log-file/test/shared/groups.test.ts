@@ -118,32 +118,15 @@ describe('many groups in one log', () => {
     await log.close();
   });
 
-  test('rejects a group with too many pending bytes, without stopping the others', async () => {
+  test('accepts appends beyond waitingBytesMax, as a rejection stops a replica', async () => {
     const shared = createSharedLog(createTempDirectory(), {
       ...options,
       waitingBytesMax: 1024 * KiB,
     });
-    const [busy, quiet] = [await openGroup(shared, 'busy'), await openGroup(shared, 'quiet')];
-    const results = range(1, 20).map((slot) =>
-      append(busy, [vote(slot, 1, 90_000)]).then(
-        () => slot,
-        (error: { code?: string }) => error.code,
-      ),
-    );
-    // This append would fit, but it was made before the caller could see the earlier rejection.
-    const small = append(busy, [vote(50, 1, 1)]);
-    const empty = append(busy, []);
-    const outcomes = await Promise.all(results);
-    await expect(small).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
-    await expect(empty).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
-    const firstRejected = outcomes.indexOf('RSL_STORAGE_FULL');
-    expect(firstRejected).toBeGreaterThan(3);
-    // Every append after the first rejected one is rejected too.
-    expect(new Set(outcomes.slice(firstRejected))).toEqual(new Set(['RSL_STORAGE_FULL']));
-    await append(quiet, [vote(1)]);
-    await append(busy, [vote(firstRejected + 1)]);
-    expect(busy.info().lastSlot).toBe(firstRejected + 1);
-    for (const log of [busy, quiet]) await log.close();
+    const busy = await openGroup(shared, 'busy');
+    await Promise.all(range(1, 20).map((slot) => append(busy, [vote(slot, 1, 90_000)])));
+    expect(busy.info().lastSlot).toBe(20);
+    await busy.close();
   });
 });
 
@@ -153,7 +136,7 @@ test('reports no free space while the groups together have too many pending byte
     ...options,
     waitingBytesMax: 1024 * KiB,
   });
-  const logs = await Promise.all(groupNames(8).map((group) => openGroup(shared, group)));
+  const logs = await Promise.all(groupNames(12).map((group) => openGroup(shared, group)));
   const quiet = await openGroup(shared, 'quiet');
   expect(quiet.info().bytesFree).toBeGreaterThan(1024 * KiB);
   const appends = logs.map((log) => append(log, [vote(1, 1, 90_000)]));

@@ -100,7 +100,7 @@ test('a log of fixed size takes many times its size in commands', async () => {
   const node = await group.startWithAccount([1], {
     ...alone,
     log: { segmentBytes: 2 ** 18, storeBytesMax: 2 ** 22 },
-    limits: { logReserveBytes: 2 ** 18 },
+    limits: { commandBytesMax: 2 ** 15, batchBytesMax: 2 ** 15, slotsInFlightMax: 8 },
   });
   const id = 'x'.repeat(20_000);
   for (let i = 0; i < 600; i++) await node.commands.tag({ id, tag: 'unused' }, patiently);

@@ -96,7 +96,7 @@ export class Compatibility {
     if (reply.unsentFrameBytes > frameBytesMax) {
       return (
         `member ${from} must send this replica a frame of ${reply.unsentFrameBytes} bytes, but ` +
-        `frameBytesMax is ${frameBytesMax} here and ${reply.frameBytesMax} there; raise it`
+        `frameBytesMax is ${frameBytesMax} here and ${reply.frameBytesMax} there; upgrade this replica`
       );
     }
     return (

@@ -241,14 +241,14 @@ export class MemberMonitor implements GroupView {
   }
 
   /**
-   * The log holds a value from before `frameBytesMax` was lowered. Without its 1b or 2a, this
+   * The log holds a value from a release with larger frames. Without its 1b or 2a, this
    * replica can block the group, so it stops. A catch-up reply only raises an alarm, or one lagging
    * peer would stop every member that it asks.
    */
   #onUnsendable(to: ReplicaId, bytes: number, kind: Message['kind']): void {
     const problem =
       `this replica must send member ${to} a frame of ${bytes} bytes, but ` +
-      `frameBytesMax is ${this.#capabilities.frameBytesMax} here; raise it`;
+      `frameBytesMax is ${this.#capabilities.frameBytesMax} here; upgrade this replica`;
     const poll = this.#polls.get(to);
     if (kind !== 'learn-reply') this.#sendProblem ??= problem;
     else if (poll !== undefined) poll.unsentReply = { problem, atMs: this.#context.clock.nowMs() };

@@ -6,6 +6,7 @@
 import type { Replica } from '../../api.ts';
 import { commandChannel } from '../../diagnostics.ts';
 import { OverloadedError, ResultGoneError } from '../../errors/errors.ts';
+import { alwaysFitsBytes } from '../../limits.ts';
 import { packTokens } from '../../values/tokens.ts';
 import type { Invocation } from '../definition.ts';
 import type { HandlerTable } from '../handler-table.ts';
@@ -15,8 +16,8 @@ import { TokenListWriter } from './token-lists.ts';
 
 /** The first calls of a tick are proposed singly, so bundles arise only under heavy load. */
 export const singleCallsPerTick = 16;
-/** An upper bound on a bundle's size, far below the default size limit of a command. */
-const bundleBytesMax = 64 * 1024;
+/** An upper bound on a bundle's size. A queued bundle stays valid if the group's limit drops. */
+const bundleBytesMax = alwaysFitsBytes;
 /** An upper bound on the bytes of a token, not counting the contents of strings and binary data. */
 const tokenBytesMax = 9;
 

@@ -3,9 +3,14 @@ import { ensures, requires } from '@rsl/contracts';
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
 
+/** Tiny values take more memory than their bytes, so the number of values is limited too. */
+const bytesPerValueMin = 256;
+const valuesMaxFloor = 1_024;
+
 export class ValueCache {
   readonly #values = new Map<Slot, Value>();
   readonly #bytesMax: number;
+  readonly #valuesMax: number;
   #bytes = 0;
   #firstSlot: Slot;
   #nextSlot: Slot;
@@ -14,6 +19,7 @@ export class ValueCache {
     this.#firstSlot = nextSlot;
     this.#nextSlot = nextSlot;
     this.#bytesMax = bytesMax;
+    this.#valuesMax = Math.max(valuesMaxFloor, bytesMax / bytesPerValueMin);
   }
 
   get bytes(): number {
@@ -53,9 +59,13 @@ export class ValueCache {
     this.#nextSlot = slot + 1;
   }
 
-  /** Evicts the oldest values down to `bytesMax`, but never the newest value. */
+  get #isOverfull(): boolean {
+    return this.#bytes > this.#bytesMax || this.#values.size > this.#valuesMax;
+  }
+
+  /** Evicts the oldest values down to the limits, but never the newest value. */
   #evict(): void {
-    while (this.#bytes > this.#bytesMax && this.#firstSlot < this.#nextSlot - 1) {
+    while (this.#isOverfull && this.#firstSlot < this.#nextSlot - 1) {
       const oldest = this.#values.get(this.#firstSlot) as Value;
       this.#bytes -= oldest.bytes.length;
       this.#values.delete(this.#firstSlot);

@@ -16,7 +16,11 @@ export function checkBounds(usage: ResourceUsage): void {
   const { status, limits, unwrittenBytes, longestQueueBytes } = usage;
   const bounds: readonly (readonly [string, number, number])[] = [
     ['pendingCommandsMax', status.pendingCommands, limits.pendingCommandsMax],
-    ['pendingBytesMax', status.pendingBytes, limits.pendingBytesMax],
+    [
+      'pendingBytesMax',
+      status.pendingCommands > 1 ? status.pendingBytes : 0,
+      limits.pendingBytesMax,
+    ],
     // Each peer has two send queues (lanes), for votes and for bulk data. The limit is per queue.
     ['sendQueueBytesMax, both lanes', longestQueueBytes, 2 * limits.sendQueueBytesMax],
     // The engine checks this limit once per event loop pass, so one pass may overshoot it.

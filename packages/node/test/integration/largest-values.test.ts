@@ -1,0 +1,84 @@
+/** Tests the highest size limits against real log files and TCP. */
+import { type PrimaryLimits, silentLogger, startReplica, type StateMachine } from '@rsl/core';
+import {
+  MemoryDisk,
+  memoryLog,
+  MemoryNetwork,
+  memoryTransport,
+  overrideLimits,
+} from '@rsl/core/testing';
+import { fileLog } from '@rsl/log-file';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { connect } from '../../src/index.ts';
+import { bank } from '../bank.ts';
+import { patiently, TestGroup } from '../test-group.ts';
+
+const MiB = 1024 * 1024;
+const highest = { commandBytesMax: 16 * MiB, batchBytesMax: 16 * MiB };
+// Handling one value blocks the thread that all replicas share.
+const timings = { electionTimeoutMsMin: 20_000, leaderStallMs: 60_000, learnStallMs: 120_000 };
+const waiting = { timeout: patiently.timeoutMs };
+
+test('a client’s command of the largest size is replicated and read back', async () => {
+  const group = await TestGroup.create(2);
+  const options = { limits: highest, timings, isolation: 'thread' } as const;
+  const first = await group.start(1, [1, 2], options);
+  await group.start(2, [1, 2], options);
+  await first.transferLeadership({ to: 1, ...patiently });
+  const addresses = [group.address(1)];
+  const client = connect({ machine: bank, addresses, limits: { commandBytesMax: 16 * MiB } });
+  onTestFinished(() => client.close());
+  await client.commands.open('alice', patiently);
+  const tag = 'x'.repeat(16 * MiB - 100);
+  await client.commands.tag({ id: 'alice', tag }, patiently);
+  const account = await client.queries.account('alice', patiently);
+  expect(account?.tags.has(tag)).toBe(true);
+});
+
+test('a new leader adopts more undecided votes than the file log takes in one append', async () => {
+  const group = await TestGroup.create(0);
+  let loses2b = false;
+  const is2b = (frame: Uint8Array): boolean => frame[2] === 0 && frame[3] === 4;
+  const network = new MemoryNetwork({
+    deliveryDelays: (_from, _to, _lane, frame) => (loses2b && is2b(frame) ? [] : [0]),
+  });
+  const members = [1, 2].map((id) => ({ id, addresses: { memory: `memory:${id}` } }));
+  const logs = [fileLog(group.dataDir(1), { sync: 'none' }), memoryLog({ disk: new MemoryDisk() })];
+  const counts = new Map<number, number>();
+  const start = async (id: number, limits: Partial<PrimaryLimits>) => {
+    const stateMachine: StateMachine = {
+      execute(batch, results) {
+        counts.set(id, (counts.get(id) ?? 0) + batch.count);
+        for (let i = 0; i < batch.count; i += 1) results.push(new Uint8Array(0));
+      },
+      save: () => [],
+      load: async () => {},
+    };
+    counts.delete(id);
+    const log = logs[id - 1] as (typeof logs)[number];
+    const transport = memoryTransport(network, `memory:${id}`);
+    const settings = { limits, timings, logger: silentLogger };
+    const replica = await startReplica({ group: 'g', self: id, stateMachine, log, transport, ...settings });
+    onTestFinished(() => replica.close({ transfer: false }));
+    return replica;
+  };
+
+  // These limits let the leader build a log that the derived ones would have prevented.
+  const limits = overrideLimits({ ...highest, pendingBytesMax: 256 * MiB, undecidedBytesMax: 256 * MiB });
+  const [leader, follower] = [await start(1, limits), await start(2, limits)];
+  await leader.bootstrap(members);
+  await leader.transferLeadership({ to: 1, ...patiently });
+  await leader.propose(Uint8Array.of(1), patiently);
+  loses2b = true;
+  const command = new Uint8Array(15 * MiB);
+  const outcomes = Promise.allSettled(Array.from({ length: 9 }, () => leader.propose(command, patiently)));
+  await vi.waitFor(() => expect(leader.status().log.bytesUsed).toBeGreaterThan(135 * MiB), waiting);
+  await Promise.all([leader, follower].map((replica) => replica.close({ transfer: false })));
+  await outcomes;
+
+  loses2b = false;
+  const [restarted] = [await start(1, {}), await start(2, {})];
+  await restarted.transferLeadership({ to: 1, ...patiently });
+  await restarted.propose(Uint8Array.of(1), patiently);
+  expect(counts.get(1)).toBe(1 + 9 + 1);
+});
