@@ -18,11 +18,11 @@ export interface TcpClientOptions {
   /** Close a connection that is silent for this long. Defaults to 5000. */
   readonly deadAfterMs?: number;
   /**
-   * Maximum bytes per message. If the two ends differ, the lower limit applies. Defaults to the
-   * replica's limit on a listener, and to 8 MiB on a client.
+   * Maximum bytes per message. If the two ends differ, the lower limit applies. On a listener, it
+   * defaults to 8 MiB, or to what the largest command needs. On a client: 32 MiB + 64 KiB.
    */
   readonly frameBytesMax?: number;
-  /** Maximum bytes queued per connection. Default: the replica's limit; 16 MiB on a client. */
+  /** Maximum bytes queued per connection. Default: 16 MiB or more; about 32 MiB on a client. */
   readonly sendQueueBytesMax?: number;
 }
 

@@ -23,6 +23,30 @@ const groupCommit = inFile(
     this.#log.append(records, (error) => {`,
     },
     {
+      name: 'writes a whole turn in one append',
+      rule: 'bounds',
+      find: 'if (!isFull) return last;',
+      replace: 'if (!isFull || bytes > 0) return last;',
+    },
+    {
+      name: 'appends more than the log has room for',
+      rule: 'bounds',
+      find: 'if (!this.#canAppend(write)) break;',
+      replace: 'if (!this.#canAppend(write) && this.#isClosed) break;',
+    },
+    {
+      name: 'attaches a message to a write before those that are held back',
+      rule: 'P2',
+      find: 'const last = this.#waiting.at(-1);',
+      replace: 'const last = this.#waiting.at(bytes === 0 ? 0 : -1);',
+    },
+    {
+      name: 'appends held-back records after it was closed',
+      rule: 'P2',
+      find: 'this.#isClosed = true;',
+      replace: 'this.#isClosed = false;',
+    },
+    {
       name: 'sends messages after their append has failed',
       rule: 'P2, S4',
       find: 'if (error !== undefined) return this.#fail(error);',

@@ -80,6 +80,13 @@ const proposer = inFile(
       replace: 'decidedThrough: this.#nextSlot - 1,',
     },
     {
+      name: 'does not limit the undecided bytes',
+      rule: 'L6',
+      killers: ['packages/core/test/members/extreme-limits.test.ts'],
+      find: '>= undecidedBytesMax) return 0;',
+      replace: '>= undecidedBytesMax * 1e6) return 0;',
+    },
+    {
       name: 'does not limit the slots in flight',
       rule: 'L6',
       find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
