@@ -11,6 +11,7 @@ import type {
   TransferReply,
   TransferRequest,
 } from '../paxos/messages.ts';
+import { lastSlotOf } from '../paxos/messages.ts';
 import type { Slot } from '../paxos/slot.ts';
 import { unreachable } from '../unreachable.ts';
 import type { ByteReader, ByteWriter } from './bytes.ts';
@@ -41,7 +42,7 @@ export const messageKinds: Readonly<Record<MessageKind, WireCode>> = {
 const kindByCode = indexByWireCode(messageKinds);
 
 /** Indexed by wire code. 'lost' means that the acceptor voted, but the stored value is corrupt. */
-const slotStates = ['voted', 'decided', 'lost'] as const;
+const slotStates = ['voted', 'decided', 'lost', 'logged'] as const;
 
 /** Indexed by wire code. */
 const transferOutcomes = [
@@ -298,9 +299,11 @@ function checkSlotOrder(
   nextSlot: Slot | undefined,
 ): void {
   let last = fromSlot - 1;
-  for (const { slot } of reports) {
+  for (const report of reports) {
+    const { slot } = report;
     if (slot <= last) throw new FrameError(`1b reports slot ${slot} after slot ${last}`);
-    last = slot;
+    last = lastSlotOf(report);
+    if (last < slot) throw new FrameError(`1b reports the empty range ${slot} to ${last}`);
   }
   if (nextSlot !== undefined && (nextSlot <= last || reports.length === 0)) {
     throw new FrameError(`1b has invalid next slot ${nextSlot} after slot ${last}`);
@@ -311,6 +314,7 @@ function writeSlotReport(report: SlotReport, out: FrameWriter): void {
   const { fields } = out;
   fields.u8(slotStates.indexOf(report.state));
   fields.u64(report.slot);
+  if (report.state === 'logged') return fields.u64(report.through);
   if (report.state !== 'decided') fields.ballot(report.ballot);
   if (report.state !== 'lost') out.value(report.value);
 }
@@ -320,6 +324,7 @@ function readSlotReport(fields: ByteReader, values: Frame['values']): SlotReport
   const slot = fields.slot();
   if (state === 'decided') return { slot, state, value: values.next(fields) };
   if (state === 'lost') return { slot, state, ballot: fields.ballot() };
+  if (state === 'logged') return { slot, state, through: fields.slot() };
   if (state === undefined) throw new FrameError('1b reports an unknown slot state');
   return { slot, state, ballot: fields.ballot(), value: values.next(fields) };
 }

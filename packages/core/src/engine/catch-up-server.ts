@@ -1,41 +1,78 @@
 /**
- * Serves learn-requests from the log, for replicas that are far behind. A replica that has replaced
- * its lost state with a snapshot also sends learn-requests to itself, to replay its own log.
+ * Serves learn-requests from the log, for replicas that are far behind. A replica also serves
+ * itself the decided slots that have waited in its log for a snapshot or for an earlier slot.
  */
+import { RslError } from '../errors/errors.ts';
 import type { Effect } from '../paxos/effect.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
+import type { StoredValue } from '../ports/log-store.ts';
 import type { EngineContext } from './engine-context.ts';
 
-type CatchUpContext = Pick<EngineContext, 'counters' | 'deliver' | 'log' | 'logger' | 'metrics'>;
+type CatchUpContext = Pick<
+  EngineContext,
+  'clock' | 'counters' | 'deliver' | 'log' | 'logger' | 'metrics'
+>;
 type ServeEffect = Extract<Effect, { kind: 'serve' }>;
+
+/** A slot that could not be read is neither read nor logged again for this long. */
+const unreadableMs = 5_000;
 
 export class CatchUpServer {
   readonly #context: CatchUpContext;
   /** Replicas with a read in progress. Their further requests are dropped, and they will retry. */
   readonly #replicasBeingServed = new Set<ReplicaId>();
+  /** The slots that could not be read recently, and when. */
+  readonly #unreadable = new Map<Slot, number>();
 
   constructor(context: CatchUpContext) {
     this.#context = context;
   }
 
   /** Call only once the decided values are durable, or the log may return a vote they replaced. */
-  serve({ to, fromSlot, through, bytesMax, firstSlot, decidedThrough }: ServeEffect): void {
+  serve(effect: ServeEffect): void {
+    const { to, fromSlot, decidedThrough } = effect;
     if (this.#replicasBeingServed.has(to)) return;
     this.#replicasBeingServed.add(to);
     const context = this.#context;
-    const log = context.metrics.measureReads(context.log);
-    log.read(fromSlot, through, bytesMax).then(
+    this.#readIntactPrefix(effect).then(
       (stored) => {
         this.#replicasBeingServed.delete(to);
-        const values = stored.map(({ value }) => value);
+        const values = stored?.map(({ value }) => value) ?? [];
+        // An unreadable slot is reported as truncated, so that the requester can use a snapshot.
+        const firstSlot = stored === undefined ? fromSlot + 1 : effect.firstSlot;
         context.deliver(to, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
       },
-      // The slots are corrupt or were just truncated. Another replica may still have them.
+      // The slots were just truncated. Another replica may still have them.
       (error: unknown) => {
         this.#replicasBeingServed.delete(to);
-        context.counters.increment('catchUpReadsFailed');
-        context.logger.warn({ err: error }, 'failed to read the log for a peer');
+        this.#onFailure(fromSlot, error);
       },
     );
+  }
+
+  /** Returns the values before the first unreadable slot, or undefined if that is `fromSlot`. */
+  async #readIntactPrefix(effect: ServeEffect): Promise<readonly StoredValue[] | undefined> {
+    const { fromSlot, bytesMax } = effect;
+    const { clock, log, metrics } = this.#context;
+    for (const [slot, atMs] of this.#unreadable)
+      if (clock.nowMs() - atMs >= unreadableMs) this.#unreadable.delete(slot);
+    if (this.#unreadable.has(fromSlot)) return undefined;
+    for (let { through } = effect; ; through = Math.floor((fromSlot + through) / 2)) {
+      try {
+        return await metrics.measureReads(log).read(fromSlot, through, bytesMax);
+      } catch (error) {
+        if (error instanceof RslError && error.code === 'RSL_LOG_TRUNCATED') throw error;
+        if (through > fromSlot) continue;
+        this.#unreadable.set(fromSlot, clock.nowMs());
+        this.#onFailure(fromSlot, error);
+        return undefined;
+      }
+    }
+  }
+
+  #onFailure(slot: Slot, error: unknown): void {
+    this.#context.counters.increment('catchUpReadsFailed');
+    this.#context.logger.warn({ slot, err: error }, 'failed to read the log for a peer');
   }
 }

@@ -6,7 +6,7 @@ import type { LogRecord } from '../paxos/log-record.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { LogInfo, LogStore } from '../ports/log-store.ts';
-import { ballot, batch, group, textOf } from '../../test/paxos/fixture.ts';
+import { ballot, batch, group, stop } from '../../test/paxos/fixture.ts';
 import { recoverLog, advanceToSnapshot } from './recovery.ts';
 
 /** A log that holds `records`, in which the values of the `damaged` slots are unreadable. */
@@ -72,7 +72,7 @@ test('marks a corrupt decided slot as lost and retains the slots after it (S3)',
   const { restored } = await recoverLog(log);
   expect(restored.decidedThrough).toBe(1);
   expect([...restored.lost]).toEqual([[2, ballot(5, 2)]]);
-  expect([...restored.decided].map(([slot, value]) => [slot, textOf(value)])).toEqual([[3, 'v3']]);
+  expect(restored.backlog).toEqual([{ from: 3, through: 3 }]);
   expect([...restored.votes.keys()]).toEqual([4]);
 });
 
@@ -83,16 +83,21 @@ test('retains the intact slots between several corrupt ones (S3)', async () => {
     logOf([...records, { kind: 'decided-through', slot: 6 }], lost),
   );
   expect(restored.decidedThrough).toBe(0);
-  expect([...restored.decided.keys()]).toEqual([2, 5, 6]);
+  expect(restored.backlog).toEqual([
+    { from: 2, through: 2 },
+    { from: 5, through: 6 },
+  ]);
   expect([...restored.lost.keys()]).toEqual([1, 3, 4]);
 });
 
-test('reports a missing decided slot as corruption (S6)', async () => {
-  const log = logOf(
-    [vote(1, 5), vote(2, 5), { kind: 'decided-through', slot: 3 }],
-    new Map([[1, ballot(5, 2)]]),
-  );
-  await expect(recoverLog(log)).rejects.toMatchObject({ code: 'RSL_LOG_CORRUPT' });
+test('leaves decided values far past a gap in the log, except for a stop (R9)', async () => {
+  const records = [500, 501, 502].flatMap((slot): LogRecord[] => [
+    vote(slot, 5),
+    { kind: 'decided', slot, value: slot === 502 ? stop : batch(`v${slot}`) },
+  ]);
+  const { restored } = await recoverLog(logOf(records));
+  expect(restored.backlog).toEqual([{ from: 500, through: 501 }]);
+  expect([[...restored.decided.keys()], [...restored.votes.keys()]]).toEqual([[502], [502]]);
 });
 
 test('starts the log after the initial state of the group (S6)', async () => {

@@ -1,15 +1,15 @@
 /** Scans the log at startup and rebuilds the state that the protocol resumes from. */
 import { copyBytes } from '../codec/bytes.ts';
 import { CorruptionError } from '../errors/errors.ts';
-import { missingSlotError } from '../errors/missing-slot.ts';
 import { type Ballot, compareBallots, higherBallot, zeroBallot } from '../paxos/ballot.ts';
+import { SlotRanges } from '../paxos/learning/slot-ranges.ts';
 import type { LogRecord, RecordedDifference, StoreVersion } from '../paxos/log-record.ts';
 import type { Membership } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
-import type { Value } from '../paxos/value.ts';
+import { type Value, valueKindOf } from '../paxos/value.ts';
 import type { Vote } from '../paxos/vote.ts';
-import type { LogInfo, LogStore, StoredValue, VoteBounds } from '../ports/log-store.ts';
+import type { LogInfo, LogStore, VoteBounds } from '../ports/log-store.ts';
 import { unreachable } from '../unreachable.ts';
 
 export interface RecoveredState {
@@ -29,17 +29,17 @@ export interface RecoveredState {
   readonly difference: RecordedDifference | undefined;
 }
 
-const readBytesMax = 1024 * 1024;
-/** Recovery fails if the decided values after a corrupt slot need more memory than this. */
-const repairBytesMax = 256 * 1024 * 1024;
+/** Decided values that are more than this many slots past the decided prefix stay in the log. */
+const loadedSlotsMax = 64;
 /** Recovery fails if a lost tail spans more slots than this, because each slot takes memory. */
 const lostTailSlotsMax = 1_000_000;
 
 /**
  * Scans the log and loads the votes and values of the slots above its decided prefix. If a slot is
  * corrupt ("lost"), the prefix ends before it, so that the replica fetches the slot from a peer.
+ * The decided slots after it form the *backlog*, whose values are read only when they can execute.
  */
-export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promise<RecoveredState> {
+export async function recoverLog(log: Pick<LogStore, 'recover'>): Promise<RecoveredState> {
   const scan = new RecoveryScan();
   const info = await log.recover((record) => scan.visit(record));
   // A group that was bootstrapped from a backup has no log for the slots in that backup.
@@ -52,14 +52,14 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
   const lost = new Map([...info.damaged].filter(([slot]) => slot >= firstSlot));
   let gapSlot = decidedThrough + 1; // The first slot that is corrupt or not marked as decided.
   for (const slot of lost.keys()) gapSlot = Math.min(gapSlot, slot);
-  for (const { slot, value } of await readIntactValues(log, gapSlot + 1, decidedThrough, lost)) {
-    decided.set(slot, value);
-  }
+  scan.backlog.add(gapSlot + 1, decidedThrough);
+  for (const slot of lost.keys()) scan.backlog.delete(slot);
   if (info.lostTail !== undefined) addLostTail(lost, info.lostTail, scan);
   const { startCount, lastStartNonce, storeVersions } = scan;
+  const slots = { firstSlot, decidedThrough: gapSlot - 1, backlog: scan.backlog.ranges };
   return {
     info,
-    restored: { promised, votes, decided, lost, firstSlot, leaseMs, decidedThrough: gapSlot - 1 },
+    restored: { promised, votes, decided, lost, leaseMs, ...slots },
     membership,
     bootstrapMembership,
     startCount,
@@ -74,7 +74,7 @@ export async function recoverLog(log: Pick<LogStore, 'recover' | 'read'>): Promi
 function addLostTail(
   lost: Map<Slot, Ballot>,
   { through, ballot }: VoteBounds,
-  { votes, decided, decidedThrough }: RecoveryScan,
+  { backlog, votes, decided, decidedThrough }: RecoveryScan,
 ): void {
   if (through - decidedThrough > lostTailSlotsMax) {
     const problem = `the log has lost slots ${decidedThrough + 1} to ${through}`;
@@ -88,6 +88,7 @@ function addLostTail(
     const vote = votes.get(slot);
     // A surviving vote in a lower ballot may have been superseded by a vote that is now lost.
     const hasNewestVote = vote !== undefined && compareBallots(vote.ballot, ballot) >= 0;
+    if (backlog.has(slot)) continue;
     if (hasNewestVote || decided.has(slot)) continue;
     lost.set(slot, higherBallot(ballot, lost.get(slot) ?? ballot));
   }
@@ -97,6 +98,7 @@ function addLostTail(
 class RecoveryScan {
   readonly votes = new Map<Slot, Vote>();
   readonly decided = new Map<Slot, Value>();
+  readonly backlog = new SlotRanges();
   promised: Ballot = zeroBallot;
   decidedThrough: Slot = 0;
   membership: Membership | undefined;
@@ -116,9 +118,7 @@ class RecoveryScan {
       case 'vote':
         return this.#onVote(record.slot, record.vote);
       case 'decided':
-        if (record.slot > this.decidedThrough)
-          this.decided.set(record.slot, copyValue(record.value));
-        return;
+        return this.#onDecided(record.slot, record.value);
       case 'decided-through':
         return this.decideThrough(record.slot);
       case 'configuration':
@@ -152,47 +152,28 @@ class RecoveryScan {
   /** Marks the slots up to `slot` as decided, and drops their values from memory. */
   decideThrough(slot: Slot): void {
     this.decidedThrough = Math.max(this.decidedThrough, slot);
+    this.backlog.deleteThrough(this.decidedThrough);
     for (const bySlot of [this.votes, this.decided]) {
       for (const key of bySlot.keys()) if (key <= this.decidedThrough) bySlot.delete(key);
     }
   }
 
+  #onDecided(slot: Slot, value: Value): void {
+    if (slot <= this.decidedThrough) return;
+    // A 1b must report a stop with its value, or a new leader could propose after the stop.
+    if (slot <= this.decidedThrough + loadedSlotsMax || valueKindOf(value) === 'stop') {
+      this.decided.set(slot, copyValue(value));
+      return;
+    }
+    this.backlog.add(slot);
+    this.votes.delete(slot);
+  }
+
   #onVote(slot: Slot, { ballot, value }: Vote): void {
     this.promised = higherBallot(this.promised, ballot);
+    if (this.backlog.has(slot)) return;
     if (slot > this.decidedThrough) this.votes.set(slot, { ballot, value: copyValue(value) });
   }
-}
-
-/**
- * Reads the decided values that follow a corrupt slot. They stay in memory, and are reported in 1b
- * messages, until the corrupt slot has been learned again.
- */
-async function readIntactValues(
-  log: Pick<LogStore, 'read'>,
-  from: Slot,
-  through: Slot,
-  lost: ReadonlyMap<Slot, Ballot>,
-): Promise<readonly StoredValue[]> {
-  const values: StoredValue[] = [];
-  let bytes = 0;
-  for (let slot = from; slot <= through; ) {
-    if (lost.has(slot)) {
-      slot += 1;
-      continue;
-    }
-    let runEnd = slot;
-    while (runEnd < through && !lost.has(runEnd + 1)) runEnd += 1;
-    const stored = await log.read(slot, runEnd, readBytesMax);
-    if (stored.length === 0) throw missingSlotError(slot);
-    for (const { value } of stored) bytes += value.bytes.length;
-    if (bytes > repairBytesMax) {
-      const reason = `the decided values after it exceed the memory limit, ${repairBytesMax} bytes`;
-      throw new CorruptionError('log', 0, `slot ${from - 1} cannot be read, and ${reason}`);
-    }
-    values.push(...stored);
-    slot += stored.length;
-  }
-  return values;
 }
 
 /**

@@ -1,7 +1,8 @@
 /**
  * The acceptor role: makes promises and casts votes (Paxos Made Simple, 2.2 and 2.3). A slot is
  * "dispatched" once it is decided and passed to the state machine. The `base` of a ballot is the
- * first slot in which its leader proposes.
+ * first slot in which its leader needs this acceptor's vote. The "backlog" holds the decided slots
+ * that wait in the log for an earlier, missing slot.
  */
 import { ensures, ensuresAll, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
@@ -35,6 +36,11 @@ export interface AcceptorOptions {
   readonly learner: Learner;
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
 }
+
+/** Votes that are far ahead stop at this many times `voteAheadSlotsMax` votes in memory. */
+const voteWindowsMax = 3;
+/** More than one, so that votes leave memory faster than they arrive. */
+const backlogSlotsPer2a = 2;
 
 export class Acceptor {
   readonly #options: AcceptorOptions;
@@ -146,17 +152,33 @@ export class Acceptor {
   }
 
   /**
-   * Returns the highest slot to vote in: `voteAheadSlotsMax` past the last dispatched slot.
-   * Two other kinds of slot count as dispatched here. Slots of earlier configurations count, so a
-   * new member can vote while it catches up. So do slots that this 2a reports as decided and in
-   * which this acceptor has voted in the same ballot, because they are about to be dispatched.
+   * Returns the highest slot to vote in: `voteAheadSlotsMax` past the last dispatched slot. Three
+   * other kinds of slot count as dispatched here, so that a member can vote while it catches up:
+   * those of earlier configurations, those below the base, and those that this 2a reports as
+   * decided and in which this acceptor has voted in the same ballot. The last two count only while
+   * there is room, because a vote stays in memory until its slot is known to be decided.
    */
   #slotMax({ ballot, base, decidedThrough, slot }: Phase2a): Slot {
     const { configurationFirstSlot = 1, voteAheadSlotsMax } = this.#options;
     const start = Math.max(this.#learner.dispatchedThrough, configurationFirstSlot - 1);
-    if (slot <= start + voteAheadSlotsMax || base > start + 1) return start + voteAheadSlotsMax;
+    const hasRoom = this.#votes.size < voteWindowsMax * voteAheadSlotsMax || this.#votes.has(slot);
+    if (slot <= start + voteAheadSlotsMax || !hasRoom) return start + voteAheadSlotsMax;
     const dispatchableThrough = Math.min(decidedThrough, this.watermark(ballot, base));
-    return Math.max(start, dispatchableThrough) + voteAheadSlotsMax;
+    return Math.max(start, base - 1, dispatchableThrough) + voteAheadSlotsMax;
+  }
+
+  /** Moves some decided votes that are far past a missing slot from memory to the backlog. */
+  moveVotesToBacklog(out: Outbox): void {
+    const learner = this.#learner;
+    const nearThrough = learner.dispatchedThrough + this.#options.voteAheadSlotsMax;
+    if (learner.knownThrough <= nearThrough) return;
+    let count = 0;
+    for (const [slot, vote] of this.#votes) {
+      if (slot <= nearThrough || !learner.tryAddToBacklog(slot, vote, out)) continue;
+      this.forget(slot);
+      count += 1;
+      if (count === backlogSlotsPer2a) return;
+    }
   }
 
   /** Votes in `ballot`, which is at or above the promise. Sends the 2b once the vote is durable. */
@@ -197,7 +219,7 @@ export class Acceptor {
       sameBallot(this.#lastWatermark.ballot, ballot) && this.#lastWatermark.base === base;
     const { dispatchedThrough } = this.#learner;
     let through = Math.max(base - 1, dispatchedThrough, isCached ? this.#lastWatermark.through : 0);
-    while (this.#isDecidedOrVoted(ballot, through + 1)) through += 1;
+    while (this.#isDecidedOrVoted(ballot, through + 1)) through = this.#endOfRun(through + 1);
     this.#lastWatermark = { ballot, base, through };
     ensures(
       () => this.#isRangeDecidedOrVoted(ballot, Math.max(base, dispatchedThrough + 1), through),
@@ -287,9 +309,14 @@ export class Acceptor {
   }
 
   #isRangeDecidedOrVoted(ballot: Ballot, from: Slot, through: Slot): boolean {
-    for (let slot = from; slot <= through; slot += 1)
+    for (let slot = from; slot <= through; slot = this.#endOfRun(slot) + 1)
       if (!this.#isDecidedOrVoted(ballot, slot)) return false;
     return true;
+  }
+
+  /** Lets a scan pass a range of the backlog in one step. */
+  #endOfRun(slot: Slot): Slot {
+    return this.#learner.backlog.endOfRangeAt(slot) ?? slot;
   }
 
   #isDecidedOrVoted(ballot: Ballot, slot: Slot): boolean {
@@ -333,7 +360,11 @@ export class Acceptor {
     for (const [slot, value] of this.#learner.undispatched) {
       bySlot.set(slot, { slot, state: 'decided', value });
     }
-    const reports = [...bySlot.values()].filter(({ slot }) => slot >= first);
+    const { backlog } = this.#learner;
+    const reports = [...bySlot.values()].filter(({ slot }) => slot >= first && !backlog.has(slot));
+    for (const { from, through } of backlog.ranges) {
+      if (through >= first) reports.push({ slot: Math.max(from, first), state: 'logged', through });
+    }
     return reports.sort((a, b) => a.slot - b.slot);
   }
 }
@@ -345,7 +376,7 @@ const lostReportBytes = 64;
 function countReportsThatFit(reports: readonly SlotReport[], bytesMax: number): number {
   let bytes = 0;
   const firstExcess = reports.findIndex((report, i) => {
-    bytes += report.state === 'lost' ? lostReportBytes : report.value.bytes.length;
+    bytes += 'value' in report ? report.value.bytes.length : lostReportBytes;
     return i > 0 && bytes > bytesMax;
   });
   return firstExcess < 0 ? reports.length : firstExcess;

@@ -10,6 +10,8 @@ export class Executor {
   #dispatchedThrough: Slot;
   #executedThrough: Slot;
   #stoppedAt: Slot | undefined;
+  /** True while the state machine loads a snapshot, and so must not be passed any slot. */
+  isPaused = false;
 
   constructor(
     membership: Membership,

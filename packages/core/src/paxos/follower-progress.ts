@@ -24,6 +24,8 @@ export class FollowerProgress implements FollowerView {
   /** The follower's watermark: it has durably accepted this ballot's proposals up to this slot. */
   acceptedThrough: Slot;
   acceptedAtMs: number | undefined;
+  /** The first slot in which the leader needs the follower's vote. Earlier slots are decided. */
+  base: Slot;
   nextSlot: Slot; // The next slot to send.
   sentThrough: Slot = 0;
   sentAtMs: number | undefined;
@@ -42,6 +44,7 @@ export class FollowerProgress implements FollowerView {
   /** `base` is the first slot that the leader proposes in this ballot. */
   constructor(id: ReplicaId, base: Slot, resendMsMin: number, nowMs: number) {
     this.id = id;
+    this.base = base;
     this.acceptedThrough = base - 1;
     this.nextSlot = base;
     this.#resendMsMin = resendMsMin;

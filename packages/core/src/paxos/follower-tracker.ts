@@ -24,6 +24,8 @@ export class FollowerTracker {
   readonly #learner: Learner;
   readonly #others: readonly ReplicaId[];
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
+  /** The slot whose decision the leader is waiting for, and since when. */
+  readonly #awaited = { slot: 0, sinceMs: 0 };
 
   constructor(
     leader: LeaderState,
@@ -75,9 +77,34 @@ export class FollowerTracker {
     }
   }
 
+  /**
+   * If no quorum votes for a heartbeat interval, asks the followers that are behind to vote without
+   * the decided slots that they lack. Until then, those followers use their bandwidth to catch up.
+   * A follower learns its new base from the next heartbeat, and its 2b then covers the base.
+   */
+  raiseBasesIfStalled(nowMs: number): void {
+    const { dispatchedThrough } = this.#learner;
+    const { limits, timings } = this.#settings;
+    const slot = dispatchedThrough < this.#leader.proposedThrough ? dispatchedThrough + 1 : 0;
+    if (slot !== this.#awaited.slot) Object.assign(this.#awaited, { slot, sinceMs: nowMs });
+    if (slot === 0 || nowMs - this.#awaited.sinceMs < timings.heartbeatMs) return;
+    for (const progress of this.#progress.values()) {
+      const { acceptedThrough, executedThrough, hasReplied } = progress;
+      const isFarBehind =
+        dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
+        this.#leader.valueAt(acceptedThrough + 1) === undefined;
+      // A follower that has restarted may have lost a slot that it had acknowledged.
+      const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
+      if (hasReplied && executedThrough < through)
+        progress.base = Math.max(progress.base, through + 1);
+    }
+  }
+
   /** Sends unsent slots, up to the first value not in memory, which the follower must request. */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
-    const { ballot, base, proposedThrough } = this.#leader;
+    const { ballot, proposedThrough } = this.#leader;
+    const { base } = progress;
+    if (progress.nextSlot < base) return;
     const { slotsInFlightMax } = this.#settings.limits;
     const last = Math.min(proposedThrough, progress.acceptedThrough + 2 * slotsInFlightMax);
     while (progress.nextSlot <= last) {

@@ -78,6 +78,8 @@ export type Input =
     }
   /** The replica will stop as soon as another one leads. */
   | { readonly kind: 'closing' }
+  /** While the state machine loads a snapshot, the replica votes, but neither executes nor leads. */
+  | { readonly kind: 'loading'; readonly isLoading: boolean }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }
   | { readonly kind: 'truncate'; readonly before: Slot }

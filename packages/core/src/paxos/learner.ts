@@ -1,10 +1,14 @@
-/** The learner role: tracks decided slots and dispatches them to the state machine in order. */
+/**
+ * The learner role: tracks decided slots and dispatches them to the state machine in order. Decided
+ * slots far past a missing one form the *backlog*, whose values wait in the log, not in memory.
+ */
 import { ensures, old, requires } from '@rsl/contracts';
 import { type Ballot, compareBallots, sameBallot, zeroBallot } from './ballot.ts';
 import type { Executor } from './executor.ts';
 import type { Outbox } from './outbox.ts';
 import type { Slot } from './slot.ts';
-import { sameValue, type Value } from './value.ts';
+import { sameValue, type Value, valueKindOf } from './value.ts';
+import { type SlotRange, SlotRanges } from './learning/slot-ranges.ts';
 import { ValueCache } from './learning/value-cache.ts';
 import type { Vote } from './vote.ts';
 
@@ -19,18 +23,28 @@ export class Learner {
   readonly #executor: Executor;
   /** Decided values that cannot be dispatched yet, because an earlier slot is missing. */
   readonly #decided: Map<Slot, Value>;
+  /** Never includes a stop, so that a new leader cannot skip the end of its configuration. */
+  readonly #backlog: SlotRanges;
   readonly #cache: ValueCache;
   /** The latest announcement from the highest ballot seen. */
   #announcement: Announcement = { ballot: zeroBallot, base: 0, through: 0 };
   #knownThrough: Slot; // The highest slot known to be decided.
 
-  constructor(executor: Executor, decided: ReadonlyMap<Slot, Value>, cacheBytesMax: number) {
+  constructor(
+    executor: Executor,
+    decided: ReadonlyMap<Slot, Value>,
+    cacheBytesMax: number,
+    backlog: readonly SlotRange[] = [],
+  ) {
     this.#executor = executor;
+    this.#backlog = new SlotRanges(backlog);
+    this.#backlog.deleteThrough(executor.dispatchedThrough);
     this.#decided = new Map([...decided].filter(([slot]) => slot > executor.dispatchedThrough));
     this.#cache = new ValueCache(executor.dispatchedThrough + 1, cacheBytesMax);
     this.#knownThrough = executor.dispatchedThrough;
     // Not `Math.max(...keys)`: if an early slot is corrupt, the keys can exceed the argument limit.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
+    this.noteDecidedThrough(backlog.at(-1)?.through ?? 0);
   }
 
   get dispatchedThrough(): Slot {
@@ -51,8 +65,12 @@ export class Learner {
     return this.#decided;
   }
 
+  get backlog(): Pick<SlotRanges, 'endOfRangeAt' | 'has' | 'isEmpty' | 'ranges'> {
+    return this.#backlog;
+  }
+
   isDecided(slot: Slot): boolean {
-    return slot <= this.dispatchedThrough || this.#decided.has(slot);
+    return slot <= this.dispatchedThrough || this.#decided.has(slot) || this.#backlog.has(slot);
   }
 
   /** Returns the decided value, or undefined if the value is not in memory. */
@@ -73,13 +91,25 @@ export class Learner {
     ensures(() => this.#knownThrough >= slot, 'decide-3 knownThrough covers the slot (L6)');
   }
 
-  /** Records an announcement. `base` is the first slot that the leader proposes in `ballot`. */
+  /** Moves `slot` to the backlog and returns true, if the leader has announced `vote` as decided. */
+  tryAddToBacklog(slot: Slot, vote: Vote, out: Outbox): boolean {
+    if (this.isDecided(slot) || !this.#isVoteAnnounced(slot, vote)) return false;
+    if (valueKindOf(vote.value) === 'stop') return false;
+    // After a restart, only this record tells the vote from one that was not decided.
+    out.persist([{ kind: 'decided', slot, value: vote.value }]);
+    this.#backlog.add(slot);
+    return true;
+  }
+
+  /** Records an announcement. The leader of `ballot` has proposed in the slots from `base` on. */
   onLeaderDecided(ballot: Ballot, base: Slot, through: Slot): void {
     const before = old(() => this.#announcement);
-    this.#knownThrough = Math.max(this.#knownThrough, through);
+    this.#knownThrough = Math.max(this.#knownThrough, through, base - 1);
     const order = compareBallots(ballot, this.#announcement.ballot);
     if (order < 0 || (order === 0 && through <= this.#announcement.through)) return;
-    this.#announcement = { ballot, base, through };
+    // A base that the leader has raised for this replica still leaves its earlier votes valid.
+    const lowestBase = order === 0 ? Math.min(base, this.#announcement.base) : base;
+    this.#announcement = { ballot, base: lowestBase, through };
     ensures(
       () => compareBallots(this.#announcement.ballot, before.ballot) >= 0,
       'announce-1 an older ballot’s announcement never replaces a newer one (P8)',
@@ -103,7 +133,7 @@ export class Learner {
    * the vote is in the ballot and the slot range of the leader's announcement.
    */
   dispatchDecided(votes: ReadonlyMap<Slot, Vote>, out: Outbox): void {
-    while (this.#executor.stoppedAt === undefined) {
+    while (this.#executor.stoppedAt === undefined && !this.#executor.isPaused) {
       const slot = this.dispatchedThrough + 1;
       const value = this.#decided.get(slot) ?? this.#valueIfAnnounced(votes.get(slot), slot);
       if (value === undefined) return;
@@ -113,6 +143,7 @@ export class Learner {
         () => !this.#decided.has(slot),
       );
       this.#decided.delete(slot);
+      this.#backlog.deleteThrough(slot);
       this.#cache.add(slot, value);
       this.#executor.dispatch(slot, value, out);
     }
@@ -123,6 +154,7 @@ export class Learner {
     requires(() => this.dispatchedThrough === slot, 'install-4 the executor installs first (R8)');
     const laterSlots = old(() => [...this.#decided.keys()].filter((s) => s > slot));
     for (const s of this.#decided.keys()) if (s <= slot) this.#decided.delete(s);
+    this.#backlog.deleteThrough(slot);
     this.#cache.skipTo(slot);
     this.#knownThrough = Math.max(this.#knownThrough, slot);
     ensures(

@@ -22,7 +22,13 @@ export type SlotReport =
   | { readonly slot: Slot; readonly state: 'voted'; readonly ballot: Ballot; readonly value: Value }
   | { readonly slot: Slot; readonly state: 'decided'; readonly value: Value }
   /** The acceptor voted in `ballot`, but the value is corrupt in its log. */
-  | { readonly slot: Slot; readonly state: 'lost'; readonly ballot: Ballot };
+  | { readonly slot: Slot; readonly state: 'lost'; readonly ballot: Ballot }
+  /** The slots from `slot` to `through` are decided. The acceptor serves them from its log. */
+  | { readonly slot: Slot; readonly state: 'logged'; readonly through: Slot };
+
+/** The last slot that `report` covers. */
+export const lastSlotOf = (report: SlotReport): Slot =>
+  report.state === 'logged' ? report.through : report.slot;
 
 /** Prepare: requests a promise for `ballot` and a report on the slots from `fromSlot` on. */
 export interface Phase1a {
@@ -80,7 +86,10 @@ export type DurableMessage = Phase1a | Phase1b | Phase2b | LeaseGrant;
 export interface Phase2a {
   readonly kind: '2a';
   readonly ballot: Ballot;
-  /** The first slot that the leader proposes in this ballot. */
+  /**
+   * The first slot in which the leader needs the receiver's vote. All earlier slots are decided. It
+   * is the first slot that the leader proposes in this ballot, unless the receiver is far behind.
+   */
   readonly base: Slot;
   readonly slot: Slot;
   readonly value: Value;
@@ -187,7 +196,7 @@ export interface LearnReply {
   readonly fromSlot: Slot;
   /** The decided values of consecutive slots, starting at `fromSlot`. */
   readonly values: readonly Value[];
-  readonly firstSlot: Slot; // The sender has truncated all earlier slots.
+  readonly firstSlot: Slot; // The sender has truncated the slot before it, or cannot read that.
   readonly decidedThrough: Slot;
 }
 

@@ -168,6 +168,9 @@ export class MultiPaxos implements Protocol {
       case 'connection':
         if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
         return this.#transfer.onConnection(input.peer, input.up, nowMs);
+      case 'loading':
+        this.executor.isPaused = input.isLoading;
+        return input.isLoading && this.#role() !== 'follower' ? this.#stepDown(nowMs) : undefined;
       case 'snapshot-installed':
         this.#onSnapshotInstalled(input.slot, nowMs);
         return this.executor.onSnapshotMembership(input.membership, this.#out);
@@ -236,6 +239,7 @@ export class MultiPaxos implements Protocol {
   #onTick(nowMs: number): void {
     this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
+    if (this.#isDiskFull) this.#logCatchUp.onDiskFull(this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
     const hasSkewedClock = this.#skewedMembers.includes(this.#settings.self);
@@ -257,6 +261,7 @@ export class MultiPaxos implements Protocol {
     }
     if (this.proposer.isLearningStalled(nowMs)) return this.#campaign(nowMs);
     if (this.#transfer.needsNewBallot) return this.#campaign(nowMs);
+    if (this.proposer.needsNewBallot) return this.#campaign(nowMs);
     this.#transfer.onTick(this.#isDiskFull, this.#skewedMembers, nowMs, this.#out);
     if (this.#succession.onTick(this.#isDiskFull, nowMs, this.#out)) return this.#stepDown(nowMs);
     this.proposer.onTick(nowMs, this.#out);
@@ -349,12 +354,7 @@ export class MultiPaxos implements Protocol {
       case '1b':
         return this.#on1b(from, message, nowMs);
       case '2a':
-        if (!this.#mayVoteFor(from)) return;
-        if (this.#isAtOrAbovePromise(message.ballot))
-          this.#onLeaderContact(from, message.ballot, nowMs);
-        this.acceptor.on2a(from, message, this.#out);
-        if (!this.#isAtOrAbovePromise(message.ballot)) return;
-        return this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+        return this.#on2a(from, message, nowMs);
       case '2b':
         if (this.proposer.on2b(from, message, nowMs, this.#out)) this.proposer.countVotes();
         return;
@@ -445,6 +445,17 @@ export class MultiPaxos implements Protocol {
     const { ballot } = this.proposer;
     this.#leader = { id: this.#settings.self, ballot };
     this.#out.add({ kind: 'leading', ballot });
+  }
+
+  #on2a(from: ReplicaId, message: Message & { kind: '2a' }, nowMs: number): void {
+    if (!this.#mayVoteFor(from)) return;
+    if (this.#isAtOrAbovePromise(message.ballot))
+      this.#onLeaderContact(from, message.ballot, nowMs);
+    this.acceptor.on2a(from, message, this.#out);
+    if (!this.#isAtOrAbovePromise(message.ballot)) return;
+    this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+    // This writes values, so it happens only here: the engine drops a 2a while the log is full.
+    if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }
 
   #onNack({ ballot, promised }: Nack, nowMs: number): void {

@@ -43,6 +43,7 @@ export class Proposer implements LeaderState {
   #barrier: Slot = 0;
   #nextSlot: Slot = 0;
   #stopProposed = false;
+  #isAdoptionPartial = false;
   /** The leader's own watermark. Its votes count only once they are durable. */
   #ownWatermark: Slot = 0;
   /** When the leader's log last made a vote durable, or started on a vote after being idle. */
@@ -73,6 +74,17 @@ export class Proposer implements LeaderState {
     return this.#barrier;
   }
 
+  /** True if this ballot only settles the slots before some that are in an acceptor's log. */
+  get isAdoptionPartial(): boolean {
+    return this.#isAdoptionPartial;
+  }
+
+  /** True once a partial adoption is dispatched, so that the next ballot can start after it. */
+  get needsNewBallot(): boolean {
+    const { dispatchedThrough } = this.#options.learner;
+    return this.#isAdoptionPartial && dispatchedThrough >= this.proposedThrough;
+  }
+
   get reads(): LeaderReads | undefined {
     return this.#reads;
   }
@@ -97,6 +109,7 @@ export class Proposer implements LeaderState {
   /** How many more slots the pipeline allows the leader to propose now. */
   get freeSlots(): number {
     if (!this.isLeading || this.#stopProposed) return 0;
+    if (this.#isAdoptionPartial) return 0;
     const { learner, settings } = this.#options;
     const { slotsInFlightMax, voteAheadSlotsMax } = settings.limits;
     // `ahead` also counts decided slots that cannot be dispatched yet, because they use memory too.
@@ -152,9 +165,10 @@ export class Proposer implements LeaderState {
    * True if this replica has learned a decided value that the promises did not report. A higher
    * ballot must have decided that value, so proposing anything else in its slot would be unsafe.
    */
-  #isOutdated({ base, values }: Adoption): boolean {
+  #isOutdated({ base, reportedThrough, values }: Adoption): boolean {
     for (const [slot, decided] of this.#options.learner.undispatched) {
       const value = values[slot - base];
+      if (value === undefined && reportedThrough !== undefined) continue; // Not proposed.
       if (slot >= base && (value === undefined || !sameValue(value, decided))) return true;
     }
     return false;
@@ -273,6 +287,7 @@ export class Proposer implements LeaderState {
   onTick(nowMs: number, out: Outbox): void {
     if (!this.isLeading) return;
     this.#followers.onTick(nowMs, out);
+    this.#followers.raiseBasesIfStalled(nowMs);
     if (nowMs - this.#heartbeatAtMs >= this.#options.settings.timings.heartbeatMs) {
       this.sendHeartbeat(nowMs, out);
     }
@@ -342,7 +357,8 @@ export class Proposer implements LeaderState {
     };
     this.#heartbeatAtMs = nowMs;
     this.#announcedThrough = message.decidedThrough;
-    for (const to of this.#peers) out.send(to, message);
+    for (const { id, base } of this.#followers.byId.values())
+      out.send(id, base === message.base ? message : { ...message, base });
   }
 
   /** At the end of an event loop pass, announces the decisions that no 2a or heartbeat carried. */
@@ -358,6 +374,7 @@ export class Proposer implements LeaderState {
     this.#candidacy = undefined;
     this.#reads = undefined;
     this.#stopProposed = false;
+    this.#isAdoptionPartial = false;
     this.#proposed.clear();
     this.#followers.clear();
     this.#ownWatermark = 0;
@@ -372,7 +389,8 @@ export class Proposer implements LeaderState {
     return this.#followers.get(id);
   }
 
-  #startPhase2({ base, values, decided }: Adoption, nowMs: number, out: Outbox): void {
+  #startPhase2(adoption: Adoption, nowMs: number, out: Outbox): void {
+    const { base, values, decided, reportedThrough } = adoption;
     const { learner, quorum, settings } = this.#options;
     requires(() => this.isCandidate, 'lead-7 only a candidate becomes leader (P4)');
     this.#candidacy = undefined;
@@ -392,7 +410,11 @@ export class Proposer implements LeaderState {
     for (const value of values) if (!this.#stopProposed) this.propose(value, nowMs, out);
     // Values after an adopted stop are outside this configuration and were not proposed.
     this.#barrier = this.#nextSlot - 1;
-    ensuresAll(leadClauses, () => this.#captureLeadStep({ base, values, decided }));
+    if (reportedThrough !== undefined && !this.#stopProposed) {
+      this.#isAdoptionPartial = true;
+      this.#barrier = reportedThrough;
+    }
+    ensuresAll(leadClauses, () => this.#captureLeadStep(adoption));
   }
 
   #captureLeadStep(adoption: Adoption): NewLeaderState {

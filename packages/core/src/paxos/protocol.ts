@@ -3,6 +3,7 @@ import { type Ballot, type LeaderView, zeroBallot } from './ballot.ts';
 import type { Effect } from './effect.ts';
 import type { FollowerView } from './follower-progress.ts';
 import type { Input } from './input.ts';
+import type { SlotRange } from './learning/slot-ranges.ts';
 import type { Membership, ReplicaId, StoreId } from './membership.ts';
 import type { Slot } from './slot.ts';
 import type { Value } from './value.ts';
@@ -57,6 +58,8 @@ export interface RestoredState {
   readonly votes: ReadonlyMap<Slot, Vote>;
   /** The decided values above `decidedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
+  /** Further slots above `decidedThrough` whose decided values are in the log, but not loaded. */
+  readonly backlog?: readonly SlotRange[];
   /** For each vote whose value can no longer be read from the log, the ballot of that vote. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly firstSlot: Slot;

@@ -54,7 +54,7 @@ export function createRoles(
   const { voteAheadSlotsMax, replyValueBytesMax } = limits;
   const quorum = new Quorum(membership);
   const executor = new Executor(membership, decidedThrough, restored.executedThrough);
-  const learner = new Learner(executor, restored.decided, limits.cacheBytesMax);
+  const learner = new Learner(executor, restored.decided, limits.cacheBytesMax, restored.backlog);
   // A configuration starts only after all earlier slots have been decided.
   learner.noteDecidedThrough(membership.firstSlot - 1);
   const acceptor = new Acceptor({

@@ -44,10 +44,10 @@ export class AcceptorModel {
       const decided = this.learned.get(slot) ?? this.cached.get(slot);
       return decided === undefined || sameValue(decided, value) ? '2b' : 'learn-reply';
     }
-    const hasReachedBase = base <= this.dispatched + 1;
-    const provenThrough = hasReachedBase
-      ? Math.min(decidedThrough, this.watermark(ballot, base))
-      : 0;
+    const provenThrough = Math.max(
+      base - 1,
+      Math.min(decidedThrough, this.watermark(ballot, base)),
+    );
     if (slot > Math.max(this.dispatched, provenThrough) + this.#voteAheadSlotsMax) return 'nothing';
     const previous = this.votesIn(slot).find((r) => sameBallot(r.vote.ballot, ballot));
     if (previous === undefined) return 'vote and 2b';

@@ -242,7 +242,7 @@ class AcceptorTester {
 }
 
 const bytesOf = (reports: readonly SlotReport[]): number =>
-  reports.reduce((sum, r) => sum + (r.state === 'lost' ? 0 : r.value.bytes.length), 0);
+  reports.reduce((sum, r) => sum + ('value' in r ? r.value.bytes.length : 0), 0);
 
 function responseOf(effects: readonly Effect[]): ExpectedResponse {
   if (fixture.alarmsOf(effects).length > 0) return 'alarm';

@@ -38,6 +38,7 @@ const reportFor = (slot: number): Arbitrary<SlotReport> =>
     fc.record({ slot: fc.constant(slot), state: kind('voted'), ballot, value }),
     fc.record({ slot: fc.constant(slot), state: kind('decided'), value }),
     fc.record({ slot: fc.constant(slot), state: kind('lost'), ballot }),
+    fc.constant({ slot, state: 'logged', through: slot } as const),
   );
 
 const undefinedSlot = fc.constant(undefined);

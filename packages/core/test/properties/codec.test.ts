@@ -134,7 +134,7 @@ function minEncodedBytes(input: Message): number {
   if (input.kind === '2a') return input.value.bytes.length;
   if (input.kind === 'learn-reply') return input.values.reduce((sum, v) => sum + v.bytes.length, 0);
   if (input.kind !== '1b') return 0;
-  return input.reports.reduce((sum, r) => sum + (r.state === 'lost' ? 1 : r.value.bytes.length), 0);
+  return input.reports.reduce((sum, r) => sum + ('value' in r ? r.value.bytes.length : 1), 0);
 }
 
 test(

@@ -3,6 +3,7 @@ import { type Ballot, compareBallots, formatBallot, sameBallot } from '../../src
 import type { Effect } from '../../src/paxos/effect.ts';
 import type { ReplicaId } from '../../src/paxos/membership.ts';
 import type { Message, Phase1b, Phase2b } from '../../src/paxos/messages.ts';
+import { lastSlotOf } from '../../src/paxos/messages.ts';
 import type { Slot } from '../../src/paxos/slot.ts';
 import { sameValue, type Value } from '../../src/paxos/value.ts';
 import { textOf } from '../paxos/fixture.ts';
@@ -143,10 +144,10 @@ export class EffectChecker {
       const highest = this.oracle.highestVote(id, slot, ballot);
       const isInRange = slot >= fromSlot && slot < nextSlot && slot > decidedThrough;
       if (highest === undefined || !isInRange) continue;
-      const report = reportsBySlot.get(slot);
+      const report = reports.find((r) => r.slot <= slot && slot <= lastSlotOf(r));
       if (report === undefined) throw new Error(`P4: ${name} omits slot ${slot}`);
       const isStale =
-        report.state !== 'decided' && compareBallots(report.ballot, highest.ballot) < 0;
+        'ballot' in report && compareBallots(report.ballot, highest.ballot) < 0;
       check(!isStale, () => `P4: ${name} reports a stale vote in slot ${slot}`);
     }
     for (const report of reports) {
@@ -154,6 +155,9 @@ export class EffectChecker {
       if (report.state === 'decided') {
         const isDecided = this.oracle.isDecided(slot, report.value);
         check(isDecided, () => `${name} reports a false decision in slot ${slot}`);
+      } else if (report.state === 'logged') {
+        const isDecided = this.oracle.isDecidedThrough(report.through);
+        check(isDecided, () => `${name} reports undecided slots from ${slot} on as logged`);
       } else {
         const vote = votes.get(slot)?.find((v) => sameBallot(v.ballot, report.ballot));
         const wasCast =

@@ -51,12 +51,13 @@ function fieldsOf(m: Message): Buffer[] {
     }
     case '1b': {
       const head = [ballot(m.ballot), u64(m.fromSlot), u64(m.nextSlot ?? 0)];
-      const states = { voted: 0, decided: 1, lost: 2 };
+      const states = { voted: 0, decided: 1, lost: 2, logged: 3 };
       const reports = m.reports.flatMap((r) => [
         u8(states[r.state]),
         u64(r.slot),
-        ...(r.state === 'decided' ? [] : [ballot(r.ballot)]),
-        ...(r.state === 'lost' ? [] : [value(r.value)]),
+        ...('ballot' in r ? [ballot(r.ballot)] : []),
+        ...('value' in r ? [value(r.value)] : []),
+        ...(r.state === 'logged' ? [u64(r.through)] : []),
       ]);
       return [...head, u64(m.firstSlot), u64(m.decidedThrough), u32(m.reports.length), ...reports];
     }
@@ -114,7 +115,7 @@ function fieldsOf(m: Message): Buffer[] {
 }
 
 function valuesOf(m: Message): readonly Uint8Array[] {
-  if (m.kind === '1b') return m.reports.flatMap((r) => (r.state === 'lost' ? [] : [r.value.bytes]));
+  if (m.kind === '1b') return m.reports.flatMap((r) => ('value' in r ? [r.value.bytes] : []));
   if (m.kind === '2a') return [m.value.bytes];
   return m.kind === 'learn-reply' ? m.values.map((v) => v.bytes) : [];
 }

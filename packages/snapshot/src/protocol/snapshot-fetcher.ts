@@ -33,7 +33,7 @@ type State =
   /** Collects offers until `chooseMs`, then picks the best, or else waits for a suitable one. */
   | { readonly kind: 'discovering'; readonly chooseMs: number }
   | { readonly kind: 'copying'; readonly copy: SnapshotDownload }
-  /** The protocol is paused until the `install` request is answered. */
+  /** Execution is paused until the `install` request is answered. */
   | { readonly kind: 'installing'; readonly meta: SnapshotMeta };
 
 export class SnapshotFetcher {

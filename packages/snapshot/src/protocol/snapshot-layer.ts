@@ -1,7 +1,7 @@
 /**
  * Wraps the Paxos protocol to fetch a snapshot when the replica falls behind, serve snapshots to
  * peers, and truncate the log. While a fetched snapshot is being installed (loaded into the state
- * machine), the protocol is paused, so that the install is one atomic step for the protocol.
+ * machine), the protocol keeps voting, but executes nothing and serves no reads.
  */
 import { ensures, invariant, old } from '@rsl/contracts';
 import type {
@@ -49,6 +49,8 @@ export class SnapshotLayer implements Protocol {
   readonly #notifier = new MembershipNotifier();
   readonly #out = new SnapshotOutbox();
   #lastTruncateAtMs = -Infinity;
+  /** Whether the protocol was last told that the state machine is loading a snapshot. */
+  #isLoading = false;
   #requestedFetch: RequestedFetch | undefined;
 
   constructor(inner: Protocol, context: LayerContext, options: SnapshotProtocolOptions) {
@@ -97,9 +99,10 @@ export class SnapshotLayer implements Protocol {
     const wasInstalling = old(() => this.#fetcher.isInstalling);
     const dispatchedBefore = old(() => this.#inner.view.dispatchedThrough);
     this.#route(input, nowMs);
+    this.#reportLoading(nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
-      'snap-4 the protocol is paused while a snapshot is installed (R8)',
+      'snap-4 nothing is dispatched while a snapshot is installed (R8)',
       () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
     );
     invariant(
@@ -128,12 +131,20 @@ export class SnapshotLayer implements Protocol {
 
   /** Passes an input to the protocol, or defers it during an install. */
   #deliver(input: Input, nowMs: number): void {
+    this.#reportLoading(nowMs);
     if (!this.#fetcher.isInstalling) return this.#stepInner(input, nowMs);
     switch (input.kind) {
       case 'message':
-      case 'layer-message':
+        // A read must not run on a partly loaded state. The protocol repeats its read request.
+        if (input.message.kind === 'read-reply') return;
+        return this.#stepInner(input, nowMs);
       case 'tick':
-        // Safe to drop: the protocol tolerates message loss, and another tick follows.
+      case 'storage':
+      case 'log-stall':
+      case 'admitted':
+        return this.#stepInner(input, nowMs);
+      case 'layer-message':
+        // It could change the configuration. Safe to drop: layers tolerate message loss.
         return;
       case 'propose': {
         const leader = this.#inner.view.leader?.id;
@@ -142,6 +153,12 @@ export class SnapshotLayer implements Protocol {
       default:
         return this.#bufferedInputs.add(input);
     }
+  }
+
+  #reportLoading(nowMs: number): void {
+    if (this.#isLoading === this.#fetcher.isInstalling) return;
+    this.#isLoading = !this.#isLoading;
+    this.#stepInner({ kind: 'loading', isLoading: this.#isLoading }, nowMs);
   }
 
   #stepInner(input: Input, nowMs: number): void {

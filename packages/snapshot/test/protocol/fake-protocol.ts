@@ -28,6 +28,7 @@ export class FakeProtocol implements Protocol {
   dispatchedThrough: Slot;
   firstSlot: Slot = 1;
   isIdle = true;
+  isLoading = false;
   valueBytes = 100;
   #membership: Membership;
   readonly #logs: () => PeerLogs;
@@ -60,7 +61,10 @@ export class FakeProtocol implements Protocol {
     this.inputs.push(input);
     switch (input.kind) {
       case 'tick':
-        return this.#learn(nowMs);
+        return this.isLoading ? [] : this.#learn(nowMs);
+      case 'loading':
+        this.isLoading = input.isLoading;
+        return [];
       case 'snapshot-installed':
         if (input.slot <= this.dispatchedThrough) return [];
         this.dispatchedThrough = input.slot;

@@ -130,7 +130,9 @@ test('installs a suitable local snapshot without querying peers', () => {
   ]);
 });
 
-test('pauses the protocol and rejects proposals during an install', () => {
+const loaded = { kind: 'loading', isLoading: false };
+
+test('passes messages and ticks, but no reads or proposals, during an install', () => {
   const fixture = new Fixture();
   fixture.inner.role = 'phase2';
   fixture.startInstall();
@@ -143,11 +145,16 @@ test('pauses the protocol and rejects proposals during an install', () => {
   expect(fixture.step({ kind: 'tick' })).toEqual([]);
   expect(fixture.step({ kind: 'read', read: 1 })).toEqual([]);
   expect(fixture.step({ kind: 'propose', value })).toEqual([{ kind: 'reject', value, leader: 1 }]);
-  expect(fixture.inputsSince(before)).toEqual([]);
-  // The message is dropped rather than buffered, because its sender will retry.
+  // A read that began earlier must not run on the partly loaded state.
+  fixture.step({ kind: 'message', from: 1, message: { kind: 'read-reply', number: 1, slot: 0 } });
+  expect(fixture.inner.isLoading).toBe(true);
   fixture.respond(installed);
+  expect(fixture.inner.isLoading).toBe(false);
   expect(fixture.inputsSince(before).map(({ kind }) => kind)).toEqual([
+    'message',
+    'tick',
     'snapshot-installed',
+    'loading',
     'read',
   ]);
 });
@@ -159,7 +166,6 @@ test('reports an install to the protocol once, followed by the buffered inputs i
   const buffered: Input[] = [
     { kind: 'read', read: 1 },
     { kind: 'executed', through: 10 },
-    { kind: 'storage', isDiskFull: true },
     { kind: 'layer-response', channel: 17, response: {} },
     { kind: 'connection', peer: 1, up: false },
     { kind: 'turn-end' },
@@ -168,10 +174,10 @@ test('reports an install to the protocol once, followed by the buffered inputs i
   fixture.respond(installed);
 
   const install = { kind: 'snapshot-installed', slot: 100, membership };
-  expect(fixture.inputsSince(before)).toEqual([install, ...buffered]);
+  expect(fixture.inputsSince(before)).toEqual([install, loaded, ...buffered]);
   expect(fixture.layer.fetchState).toBe('idle');
   fixture.respond(installed);
-  expect(fixture.inputsSince(before)).toHaveLength(1 + buffered.length);
+  expect(fixture.inputsSince(before)).toHaveLength(2 + buffered.length);
 });
 
 test('delivers the buffered inputs and looks for another snapshot if an install fails', () => {
@@ -181,7 +187,7 @@ test('delivers the buffered inputs and looks for another snapshot if an install 
   fixture.step({ kind: 'read', read: 1 });
   fixture.respond({ kind: 'install-failed', code: 'RSL_SNAPSHOT_CORRUPT' });
 
-  expect(fixture.inputsSince(before)).toEqual([{ kind: 'read', read: 1 }]);
+  expect(fixture.inputsSince(before)).toEqual([loaded, { kind: 'read', read: 1 }]);
   expect(fixture.layer.fetchState).toBe('discovering');
 });
 

@@ -2,6 +2,7 @@
 import type { Ballot } from '../ballot.ts';
 import type { Effect, Send } from '../effect.ts';
 import type { Learner } from '../learner.ts';
+import { SlotRanges } from '../learning/slot-ranges.ts';
 import type { DurableMessage, Phase1b, Phase2b, VolatileMessage } from '../messages.ts';
 import type { Slot } from '../slot.ts';
 import type { Value } from '../value.ts';
@@ -18,6 +19,8 @@ export interface AcceptorState {
   readonly dispatchedThrough: Slot;
   /** The decided values above `dispatchedThrough`. */
   readonly decided: ReadonlyMap<Slot, Value>;
+  /** The other decided slots above `dispatchedThrough`, whose values are only in the log. */
+  readonly backlog?: SlotRanges;
 }
 
 export function captureAcceptorState(
@@ -34,6 +37,7 @@ export function captureAcceptorState(
     lost: new Map(lostVotes),
     dispatchedThrough: learner.dispatchedThrough,
     decided: new Map(learner.undispatched),
+    backlog: new SlotRanges(learner.backlog.ranges),
   };
 }
 
@@ -62,8 +66,8 @@ export const promisesIn = (effects: readonly Effect[]): readonly Phase1b[] =>
 export const acknowledgementsIn = (effects: readonly Effect[]): readonly Phase2b[] =>
   durableSendsOf(effects).flatMap(({ message }) => (message.kind === '2b' ? [message] : []));
 
-export const isDecidedIn = ({ dispatchedThrough, decided }: AcceptorState, slot: Slot): boolean =>
-  slot <= dispatchedThrough || decided.has(slot);
+export const isDecidedIn = (state: AcceptorState, slot: Slot): boolean =>
+  slot <= state.dispatchedThrough || state.decided.has(slot) || state.backlog?.has(slot) === true;
 
 export const sameVotes = (a: AcceptorState, b: AcceptorState): boolean =>
   a.votes.size === b.votes.size && [...a.votes].every(([slot, vote]) => b.votes.get(slot) === vote);

@@ -24,8 +24,14 @@ export interface AdoptionStep {
 
 type ReportInState<S extends SlotReport['state']> = Extract<SlotReport, { state: S }>;
 
+/** A partial adoption ends before slots that were reported without their values. */
+const endOf = ({ base, reportedThrough, values }: Adoption): Slot =>
+  reportedThrough === undefined ? Infinity : base + values.length;
+
 const reportsOf = ({ promises, adoption }: AdoptionStep): readonly SlotReport[] =>
-  [...promises.values()].flat().filter(({ slot }) => slot >= adoption.base);
+  [...promises.values()]
+    .flat()
+    .filter(({ slot }) => slot >= adoption.base && slot < endOf(adoption));
 
 const reportsInState = <S extends SlotReport['state']>(
   step: AdoptionStep,
@@ -66,6 +72,7 @@ export const adoptionClauses = {
     reportsOf(step).every(({ slot }) => adoptedAt(step, slot) !== undefined),
   'adopt-5 nothing is adopted above the highest reported slot (P4)': (step) =>
     step.adoption.values.length === 0 ||
+    step.adoption.reportedThrough !== undefined ||
     reportsOf(step).some(
       ({ slot }) => slot === step.adoption.base + step.adoption.values.length - 1,
     ),

@@ -82,7 +82,7 @@ export const stateInvariants = {
   'I3 votes are retained only for undispatched slots': ({ acceptor, executor }) =>
     all(acceptor.votes.keys(), (slot) => slot > executor.dispatchedThrough),
   'I4 a known decided value waits only for an earlier slot': {
-    when: ({ executor }) => executor.stoppedAt === undefined,
+    when: ({ executor }) => executor.stoppedAt === undefined && !executor.isPaused,
     holds: ({ learner, executor }) => !learner.undispatched.has(executor.dispatchedThrough + 1),
   },
   'I5 votes belong to this configuration': ({ acceptor, membership }) =>
@@ -102,7 +102,8 @@ export const stateInvariants = {
   'I9 a leader’s barrier is between its base and its last proposal': {
     when: isLeading,
     holds: ({ proposer }) =>
-      proposer.barrier >= proposer.base - 1 && proposer.barrier <= proposer.proposedThrough,
+      proposer.barrier >= proposer.base - 1 &&
+      (proposer.barrier <= proposer.proposedThrough || proposer.isAdoptionPartial),
   },
   'I10 nothing is dispatched after a stop': {
     when: hasStopped,

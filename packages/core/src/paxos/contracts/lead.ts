@@ -28,8 +28,9 @@ export const leadClauses = {
     nextSlot <= adoption.base + adoption.values.length,
   'lead-3 every adopted value up to a stop is proposed (P4, R9)': (step) =>
     step.nextSlot === step.adoption.base + step.adoption.values.length || step.stopProposed,
-  'lead-4 the barrier is the last adopted slot (Q1)': ({ barrier, nextSlot }) =>
-    barrier === nextSlot - 1,
+  'lead-4 the barrier is the last adopted slot (Q1)': (step) =>
+    step.barrier ===
+    ((step.stopProposed ? undefined : step.adoption.reportedThrough) ?? step.nextSlot - 1),
   'lead-5 all adopted values are in flight (P4)': ({ adoption, inFlight, nextSlot }) =>
     inFlight === nextSlot - adoption.base,
   'lead-6 follower watermarks start just below the base (P6)': (step) =>

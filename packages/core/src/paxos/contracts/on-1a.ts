@@ -30,7 +30,10 @@ const reportsIn = (step: Step1a): readonly SlotReport[] =>
 function slotsToReport({ before, message }: Step1a): readonly number[] {
   const known = new Set([...before.votes.keys(), ...before.lost.keys(), ...before.decided.keys()]);
   const first = Math.max(message.fromSlot, before.dispatchedThrough + 1);
-  return [...known].filter((slot) => slot >= first).sort((a, b) => a - b);
+  const singles = [...known].filter((slot) => slot >= first && !before.backlog?.has(slot));
+  // A range of slots whose values are only in the log has one report, at its first slot.
+  const ranges = before.backlog?.ranges.filter(({ through }) => through >= first) ?? [];
+  return [...singles, ...ranges.map(({ from }) => Math.max(from, first))].sort((a, b) => a - b);
 }
 
 const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects)[0]?.nextSlot;
@@ -39,7 +42,8 @@ const nextSlotOf = ({ effects }: Step1a): Slot | undefined => promisesIn(effects
 const isCoveredBy1b = (step: Step1a, slot: Slot): boolean => slot < (nextSlotOf(step) ?? Infinity);
 
 /** True if the report matches the acceptor's state. A vote is *lost* if its value is unreadable. */
-function isAccurate(report: SlotReport, { decided, lost, votes }: AcceptorState): boolean {
+function isAccurate(report: SlotReport, { backlog, decided, lost, votes }: AcceptorState): boolean {
+  if (report.state === 'logged') return backlog?.endOfRangeAt(report.slot) === report.through;
   const vote = votes.get(report.slot);
   const lostBallot = lost.get(report.slot);
   if (decided.has(report.slot)) {
@@ -120,6 +124,7 @@ export const on1aClauses = {
         (slot) =>
           slot < step.message.fromSlot ||
           slot <= step.before.dispatchedThrough ||
+          step.before.backlog?.has(slot) === true ||
           !isCoveredBy1b(step, slot) ||
           reportsIn(step).some((report) => report.slot === slot),
       ),

@@ -68,7 +68,8 @@ function coversSlots(state: AcceptorState, ballot: Ballot, base: Slot, through: 
   for (let slot = Math.max(base, state.dispatchedThrough + 1); slot <= through; slot += 1) {
     const vote = state.votes.get(slot);
     const voted = vote !== undefined && sameBallot(vote.ballot, ballot);
-    if (!voted && !state.decided.has(slot)) return false;
+    if (!voted && !isDecidedIn(state, slot)) return false;
+    slot = state.backlog?.endOfRangeAt(slot) ?? slot;
   }
   return true;
 }

@@ -92,7 +92,7 @@ const broken = {
     nonMember,
   ),
   'step-11 a non-voter writes no promise or vote (S2)': step([voting(4)], {}, nonMember),
-  'step-12 only dispatched, untruncated slots are served (R1)': step([
+  'step-12 only decided, untruncated slots are served (R1)': step([
     {
       kind: 'serve',
       to: 2,

@@ -139,10 +139,13 @@ export const stepClauses = {
   'step-9 values are proposed only by a leader, in its ballot, from its base on (P4)': {
     when: (step) => sent(step, '2a').length > 0,
     holds: (step) => {
-      const { proposer } = step.after;
+      const { executor, proposer } = step.after;
+      const baseMax = Math.max(proposer.base, executor.dispatchedThrough + 1);
       return sent(step, '2a').every(
         ({ ballot, base, slot }) =>
-          sameBallot(ballot, proposer.ballot) && base === proposer.base && slot >= base,
+          sameBallot(ballot, proposer.ballot) &&
+          base >= proposer.base &&
+          base <= Math.min(baseMax, slot),
       );
     },
   },
@@ -154,13 +157,15 @@ export const stepClauses = {
     when: ({ after }) => !after.view.isVoter,
     holds: (step) => recordsOf(step).every(({ kind }) => kind !== 'promise' && kind !== 'vote'),
   },
-  'step-12 only dispatched, untruncated slots are served (R1)': {
+  'step-12 only decided, untruncated slots are served (R1)': {
     when: (step) => emitted(step, 'serve').length > 0,
     holds: (step) =>
       emitted(step, 'serve').every(
         ({ fromSlot, through }) =>
           fromSlot >= step.after.acceptor.firstSlot &&
-          through <= step.after.executor.dispatchedThrough,
+          through <=
+            (step.after.learner.backlog.endOfRangeAt(fromSlot) ??
+              step.after.executor.dispatchedThrough),
       ),
   },
   'step-13 only executed slots are truncated': {

@@ -9,4 +9,10 @@ export interface Adoption {
   readonly values: readonly Value[];
   /** The values that some acceptor reported as already decided. */
   readonly decided: ReadonlyMap<Slot, Value>;
+  /**
+   * Set if the adoption is *partial*: `values` ends before slots that an acceptor reported without
+   * their values. The leader must propose nothing else in this ballot. Earlier leaders may have
+   * decided slots up to this one.
+   */
+  readonly reportedThrough?: Slot;
 }

@@ -190,7 +190,9 @@ export class LeadershipTransfer {
     this.#skewed = skewed;
     if (this.#running !== undefined) return this.#running.attempt.onTick(nowMs, out);
     const isLogStalled = this.#proposer.localLogStalledMs(nowMs) > this.#stallMsMax;
-    const cannotLearn = this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;
+    const missingSlots = this.#proposer.base - 1 - this.#attemptContext.learner.dispatchedThrough;
+    const isFarBehind = missingSlots > this.#settings.limits.voteAheadSlotsMax;
+    const cannotLearn = isFarBehind || this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;
     const cannotWork = isLogStalled || isDiskFull || cannotLearn;
     if (!cannotWork && !skewed.includes(this.#proposer.ballot.proposer)) return;
     if (nowMs - this.#attemptedAtMs < this.#backoffMs) return;

@@ -4,7 +4,8 @@ import type { Adoption } from './adoption.ts';
 import { type Ballot, compareBallots, sameBallot } from '../ballot.ts';
 import { adoptionClauses, type AdoptionStep } from '../contracts/adoption.ts';
 import type { ReplicaId } from '../membership.ts';
-import type { Phase1b, SlotReport } from '../messages.ts';
+import { SlotRanges } from '../learning/slot-ranges.ts';
+import { lastSlotOf, type Phase1b, type SlotReport } from '../messages.ts';
 import type { Quorum } from '../quorum.ts';
 import type { Slot } from '../slot.ts';
 import { noOp, type Value } from '../value.ts';
@@ -15,6 +16,8 @@ interface PartialPromise {
   /** The first slot of the next part, or undefined if the promise is complete. */
   nextSlot: Slot | undefined;
 }
+
+type SingleReport = Exclude<SlotReport, { readonly state: 'logged' }>;
 
 export class Phase1 {
   readonly ballot: Ballot;
@@ -79,13 +82,24 @@ export class Phase1 {
   tryAdopt(dispatchedThrough: Slot): Adoption | undefined {
     this.#base = Math.max(this.#base, this.#knownDecidedThrough + 1, dispatchedThrough + 1);
     if (!this.#quorum.isMetBy(this.#promisers)) return undefined;
-    const best = new Map<Slot, SlotReport>();
-    for (const report of this.#relevantReports())
+    // The leader must not propose in a slot whose decided value was left in an acceptor's log. It
+    // starts after such slots if it can. Otherwise it adopts only the slots before them.
+    const logged = new SlotRanges();
+    let reportedThrough = 0;
+    for (const report of this.#allReports()) {
+      if (report.state === 'logged') logged.add(report.slot, report.through);
+      reportedThrough = Math.max(reportedThrough, lastSlotOf(report));
+    }
+    this.#base = (logged.endOfRangeAt(this.#base) ?? this.#base - 1) + 1;
+    const end = logged.ranges.find(({ from }) => from > this.#base)?.from ?? Infinity;
+    const best = new Map<Slot, SingleReport>();
+    for (const report of this.#relevantReports(end))
       if (outranks(report, best)) best.set(report.slot, report);
     for (const promisers of this.#promisersPerLostSlot(best)) {
       if (!this.#quorum.isMetBy(promisers)) return undefined;
     }
-    const adoption = this.#adopt(best);
+    const adoption =
+      end === Infinity ? this.#adopt(best, 0) : { ...this.#adopt(best, end - 1), reportedThrough };
     ensuresAll(adoptionClauses, () => this.#describeForContracts(adoption, dispatchedThrough));
     return adoption;
   }
@@ -101,10 +115,10 @@ export class Phase1 {
     return this.#promises.get(from)?.reports ?? [];
   }
 
-  #adopt(best: ReadonlyMap<Slot, SlotReport>): Adoption {
+  #adopt(best: ReadonlyMap<Slot, SingleReport>, lastSlotMin: Slot): Adoption {
     const values: Value[] = [];
     const decided = new Map<Slot, Value>();
-    let lastSlot = this.#base - 1;
+    let lastSlot = lastSlotMin;
     for (const slot of best.keys()) lastSlot = Math.max(lastSlot, slot);
     for (let slot = this.#base; slot <= lastSlot; slot += 1) {
       const report = best.get(slot);
@@ -115,10 +129,15 @@ export class Phase1 {
     return { base: this.#base, values, decided };
   }
 
-  /** The reports for `#base` and later slots, from complete promises only. */
-  *#relevantReports(): Iterable<SlotReport> {
-    for (const from of this.#promisers) {
-      for (const report of this.#reportsFrom(from)) if (report.slot >= this.#base) yield report;
+  /** The reports of complete promises. */
+  *#allReports(): Iterable<SlotReport> {
+    for (const from of this.#promisers) yield* this.#reportsFrom(from);
+  }
+
+  /** The reports for the slots from `#base` up to but excluding `end`. */
+  *#relevantReports(end: Slot): Iterable<SingleReport> {
+    for (const report of this.#allReports()) {
+      if (report.state !== 'logged' && report.slot >= this.#base && report.slot < end) yield report;
     }
   }
 
@@ -143,7 +162,7 @@ export class Phase1 {
 }
 
 /** A decision outranks any vote, and votes rank by ballot. A lost vote ranks lowest. */
-function outranks(candidate: SlotReport, best: ReadonlyMap<Slot, SlotReport>): boolean {
+function outranks(candidate: SingleReport, best: ReadonlyMap<Slot, SingleReport>): boolean {
   const current = best.get(candidate.slot);
   if (current === undefined || current.state === 'lost') return true;
   if (current.state === 'decided' || candidate.state === 'lost') return false;

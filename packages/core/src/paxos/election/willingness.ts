@@ -44,7 +44,7 @@ export class Willingness {
   }
 
   get canLead(): boolean {
-    return canLead(this.#policy, this.#self);
+    return canLead(this.#policy, this.#self) && !this.#executor.isPaused;
   }
 
   withholdsVotesFrom(id: ReplicaId): boolean {

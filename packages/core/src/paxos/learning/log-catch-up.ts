@@ -1,7 +1,8 @@
 /**
  * Requests missing decided values from other replicas and serves their requests. Decided values are
  * valid across ballots and configurations, so any replica can serve the slots that it has
- * dispatched (passed to its state machine).
+ * dispatched (passed to its state machine), and its *backlog*: the decided slots that wait in its
+ * log for an earlier, missing slot. A replica reads its own backlog by serving it to itself.
  */
 import { ensures, old, requires } from '@rsl/contracts';
 import { persistEffectsIn } from '../contracts/acceptor-state.ts';
@@ -30,6 +31,8 @@ export class LogCatchUp {
   readonly #sources: Set<ReplicaId>;
   /** How many entries at the start of `#sources` are current or previous members. */
   readonly #memberCount: number;
+  /** The last read of the backlog. If it failed, peers are asked for the slot. */
+  #backlogRead = { fromSlot: 0, atMs: -Infinity, hasFailed: false };
 
   constructor(settings: PaxosSettings, context: LogRepairContext) {
     this.#settings = settings;
@@ -60,12 +63,20 @@ export class LogCatchUp {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
   }
 
-  /** Serves values from the cache if possible, else from the log. Serves only dispatched slots. */
+  /** A backlog may fill the log, leaving no room for the missing slots. A snapshot needs none. */
+  onDiskFull(out: Outbox): void {
+    const { backlog, dispatchedThrough } = this.#context.learner;
+    const neededSlot = dispatchedThrough + 1;
+    if (!backlog.isEmpty && !backlog.has(neededSlot))
+      out.add({ kind: 'snapshot-needed', neededSlot, peer: this.#settings.self });
+  }
+
+  /** Serves values from the cache if possible, else from the log. */
   onRequest(from: ReplicaId, { fromSlot, bytesMax }: LearnRequest, out: Outbox): void {
     const { firstSlot } = this.#context.acceptor;
     const decidedThrough = this.#context.learner.dispatchedThrough;
-    if (fromSlot > decidedThrough) return;
     const byteLimit = Math.min(bytesMax, this.#settings.limits.replyValueBytesMax);
+    if (fromSlot > decidedThrough) return this.#serveBacklog(from, fromSlot, byteLimit, out);
     if (fromSlot >= firstSlot && fromSlot < this.#context.learner.cacheFirstSlot) {
       const slots = { fromSlot, through: decidedThrough, bytesMax: byteLimit };
       return out.add({ kind: 'serve', to: from, ...slots, firstSlot, decidedThrough });
@@ -90,6 +101,15 @@ export class LogCatchUp {
     out.send(from, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
   }
 
+  #serveBacklog(to: ReplicaId, fromSlot: Slot, bytesMax: number, out: Outbox): void {
+    const { acceptor, learner } = this.#context;
+    const end = learner.backlog.endOfRangeAt(fromSlot);
+    if (end === undefined) return;
+    const through = Math.min(end, fromSlot + this.#settings.limits.voteAheadSlotsMax - 1);
+    const bounds = { firstSlot: acceptor.firstSlot, decidedThrough: learner.dispatchedThrough };
+    out.add({ kind: 'serve', to, fromSlot, through, bytesMax, ...bounds });
+  }
+
   /** True if the reply contradicts this leader's proposals, which proves that it was deposed. */
   contradictsProposals({ fromSlot, values }: LearnReply): boolean {
     return values.some((value, i) => this.#context.proposer.isDeposedBy(fromSlot + i, value));
@@ -106,28 +126,38 @@ export class LogCatchUp {
     const { acceptor, learner } = this.#context;
     requires(() => !this.contradictsProposals(reply), 'learn-3 a deposed leader steps down (P8)');
     const neededSlot = learner.dispatchedThrough + 1;
-    const madeProgress = this.#catchUp.onReply(from, reply);
+    const isOwn = from === this.#settings.self;
+    if (isOwn && reply.values.length === 0) {
+      if (reply.fromSlot === this.#backlogRead.fromSlot) this.#backlogRead.hasFailed = true;
+      return;
+    }
+    const madeProgress = isOwn || this.#catchUp.onReply(from, reply);
     learner.noteDecidedThrough(reply.decidedThrough);
     if (reply.values.length === 0 && reply.firstSlot > neededSlot) {
       out.add({ kind: 'snapshot-needed', neededSlot, peer: from });
     }
     for (const [i, value] of reply.values.entries())
-      this.#learn(reply.fromSlot + i, value, nowMs, out);
+      this.#learn(reply.fromSlot + i, value, isOwn, nowMs, out);
     if (!madeProgress) return;
     learner.dispatchDecided(acceptor.votes, out);
     acceptor.forgetDispatched();
     if (learner.dispatchedThrough >= neededSlot) this.#request(leader, 0, nowMs, out);
   }
 
-  #learn(slot: Slot, value: Value, nowMs: number, out: Outbox): void {
+  #learn(slot: Slot, value: Value, isOwn: boolean, nowMs: number, out: Outbox): void {
     const { acceptor, learner, proposer } = this.#context;
     const knownValue = learner.decidedValue(slot);
     if (knownValue !== undefined && !sameValue(knownValue, value)) {
       const reason = `received a conflicting decided value for slot ${slot}`;
       return out.add({ kind: 'alarm', reason });
     }
-    if (learner.isDecided(slot)) return;
+    if (slot <= learner.dispatchedThrough || knownValue !== undefined) return;
     if (slot > learner.dispatchedThrough + this.#settings.limits.voteAheadSlotsMax) return;
+    if (isOwn && learner.backlog.has(slot)) {
+      learner.decide(slot, value);
+      return proposer.onLearned(nowMs);
+    }
+    // A peer's value is written even if the slot is in the backlog, which may be unreadable there.
     const mark = old(() => out.length);
     out.persist([{ kind: 'decided', slot, value }]);
     learner.decide(slot, value);
@@ -153,11 +183,25 @@ export class LogCatchUp {
     if (learner.knownThrough < fromSlot || executor.stoppedAt !== undefined) return;
     // A leader proposes in the slots from `base` on, so it learns them by counting votes instead.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
+    if (executor.isPaused || this.#readBacklog(fromSlot, nowMs, out)) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));
     const source = this.#catchUp.nextSource(fromSlot, sources, graceMs, nowMs);
     if (source === undefined) return;
     const bytesMax = this.#settings.limits.replyValueBytesMax;
     out.send(source, { kind: 'learn-request', fromSlot, bytesMax });
+  }
+
+  /** Returns false if the local log cannot supply the slot. */
+  #readBacklog(fromSlot: Slot, nowMs: number, out: Outbox): boolean {
+    if (!this.#context.learner.backlog.has(fromSlot)) return false;
+    const { limits, self, timings } = this.#settings;
+    const last = this.#backlogRead;
+    const hasFailed = last.fromSlot === fromSlot && last.hasFailed;
+    if (last.fromSlot !== fromSlot || nowMs - last.atMs >= timings.learnRetryMs) {
+      this.#backlogRead = { fromSlot, atMs: nowMs, hasFailed };
+      this.#serveBacklog(self, fromSlot, limits.replyValueBytesMax, out);
+    }
+    return !hasFailed;
   }
 }
 

@@ -34,8 +34,8 @@ interface Highest2b {
 
 export class DurabilityChecker {
   readonly #decisions: DecisionChecker;
-  /** For each ballot, the first slot that its leader proposes (`base` in messages). */
-  readonly #firstProposedSlots = new Map<string, Slot>();
+  /** For each ballot, the slots from which its leader has requested votes (`base` in messages). */
+  readonly #bases = new Map<string, Set<Slot>>();
   readonly #highest2bs = new Map<number, Highest2b>();
   /** The lease duration that each ballot's heartbeats request. */
   readonly #leaseDurationsMs = new Map<string, number>();
@@ -62,7 +62,7 @@ export class DurabilityChecker {
         this.#checkPromise(from, message.ballot, '1b');
         return this.#checkReports(from, disk, message);
       case '2a':
-        this.#firstProposedSlots.set(this.#ballotKey(message.ballot), message.base);
+        this.#onBase(message.ballot, message.base);
         return this.#decisions.onProposed(message.ballot, message.slot, message.value.checksum);
       case '2b':
         return this.#check2b(from, disks, message);
@@ -72,10 +72,20 @@ export class DurabilityChecker {
         this.leaders.add(from);
         if (message.leaseMs > 0)
           this.#leaseDurationsMs.set(this.#ballotKey(message.ballot), message.leaseMs);
-        this.#firstProposedSlots.set(this.#ballotKey(message.ballot), message.base);
-        return;
+        return this.#onBase(message.ballot, message.base);
       default:
     }
+  }
+
+  /** A leader may raise its base for a follower, but only past slots that are decided. */
+  #onBase(ballot: Ballot, base: Slot): void {
+    const key = this.#ballotKey(ballot);
+    const bases = this.#bases.get(key) ?? new Set([base]);
+    if (bases.has(base)) return void this.#bases.set(key, bases);
+    check(this.#decisions.decidedChecksumOf(base - 1) !== undefined, () => {
+      return `ballot ${key} raised a follower's base to ${base}, past an undecided slot (P6)`;
+    });
+    bases.add(base);
   }
 
   /** Caches the last key, because consecutive frames usually have the same ballot. */
@@ -125,13 +135,19 @@ export class DurabilityChecker {
   /** Each slot that a 2b covers needs a vote in that ballot, a decided value or a snapshot. */
   #check2b(from: number, disks: ProcessDisks, { ballot, through }: Phase2b): void {
     const { disk, snapshotDisk } = disks;
-    const base = this.#firstProposedSlots.get(this.#ballotKey(ballot));
-    if (base === undefined) return;
+    const bases = this.#bases.get(this.#ballotKey(ballot));
+    if (bases === undefined) return;
+    let base = 0;
+    for (const one of bases) if (one <= through + 1) base = Math.max(base, one);
     const highest = this.#highest2bs.get(from) ?? { ballot, through: base - 1 };
     if (!sameBallot(highest.ballot, ballot)) Object.assign(highest, { ballot, through: base - 1 });
     if (through <= highest.through) return void this.#highest2bs.set(from, highest);
     const snapshotSlot = Math.max(0, ...snapshotDisk.snapshots.keys());
-    for (let slot = Math.max(snapshotSlot, highest.through) + 1; slot <= through; slot += 1) {
+    for (
+      let slot = Math.max(snapshotSlot, highest.through, base - 1) + 1;
+      slot <= through;
+      slot += 1
+    ) {
       const stored = disk.values.get(slot);
       const hasVoted = this.#decisions.hasVoted(from, slot, ballot);
       const isLearned = stored !== undefined && stored.ballot === undefined;
