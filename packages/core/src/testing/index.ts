@@ -21,3 +21,4 @@ export {
 } from './memory-transport.ts';
 export * from './seeded-random.ts';
 export { SimulatedClock } from './simulated-clock.ts';
+export { type LinkClock, SimulatedLinks, type TrafficFilter } from './simulated-links.ts';

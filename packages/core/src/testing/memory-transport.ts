@@ -18,10 +18,12 @@ import {
   type TransportEvents,
 } from '../ports/transport.ts';
 import { concatBytes } from './concat-bytes.ts';
+import type { SimulatedLinks } from './simulated-links.ts';
 
 /**
  * Returns one delay in milliseconds for each copy of the frame to deliver, so an empty array drops
- * the frame. The frame leaves the sender's queue after the first delay in the array.
+ * the frame. The frame leaves the sender's queue after the first delay in the array. On a link with
+ * a finite bandwidth, the delays start once the frame has left the queue and was transmitted.
  */
 export type DeliveryPolicy = (
   from: ReplicaId,
@@ -55,6 +57,8 @@ export class MemoryNetwork {
   readonly guestTimeoutMs: number;
   /** Replace this to simulate a partition, and call `updateConnections` after each change. */
   isReachable: (a: ReplicaId, b: ReplicaId) => boolean = () => true;
+  /** Set this to limit the bandwidth, or to count the bytes that are sent. */
+  links: SimulatedLinks | undefined;
 
   constructor(options: MemoryNetworkOptions = {}) {
     this.#options = options;
@@ -241,22 +245,38 @@ export class MemoryEndpoint implements Endpoint {
     }
     const frame = concatBytes(parts, bytes);
     queue[lane] += bytes;
-    const connectionCountAtSend = this.#connectionCounts.get(to);
-    const delays = network.deliveryDelays(this.local.id, to, lane, frame);
-    // The frame occupies the queue until its first copy is delivered, or until it is dropped.
-    for (let i = 0; i < delays.length; i += 1) {
-      network.schedule(delays[i] as number, clock, () => {
-        if (i === 0) this.#dequeue(to, lane, bytes);
-        const isSameLink =
-          this.links.get(to) === peer && this.#connectionCounts.get(to) === connectionCountAtSend;
-        if (!isSameLink && !network.deliverAfterReconnect) return;
-        const receiver = isSameLink ? peer : network.findReceiver(this.local.id, to);
-        if (receiver !== undefined)
-          receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
-      });
-    }
-    if (delays.length === 0) network.schedule(0, clock, () => this.#dequeue(to, lane, bytes));
+    this.#transmit(peer, lane, frame);
     return true;
+  }
+
+  #transmit(peer: MemoryEndpoint, lane: Lane, frame: Uint8Array): void {
+    const { network, clock } = this.#transport;
+    const [from, to, bytes] = [this.local.id, peer.local.id, frame.length];
+    const connectionCountAtSend = this.#connectionCounts.get(to);
+    const isSameLink = (): boolean =>
+      this.links.get(to) === peer && this.#connectionCounts.get(to) === connectionCountAtSend;
+    const delays = network.deliveryDelays(from, to, lane, frame);
+    const deliver = (): void => {
+      if (!isSameLink() && !network.deliverAfterReconnect) return;
+      const receiver = isSameLink() ? peer : network.findReceiver(from, to);
+      if (receiver !== undefined)
+        receiver.#receive(this, delays.length > 1 ? frame.slice() : frame);
+    };
+    const onDequeued = (): void => this.#dequeue(to, lane, bytes);
+    // The delivery policy may have broken the connection.
+    if (network.links?.onSend(from, to, frame) === true && isSameLink()) {
+      const onTransmitted = (): void => {
+        for (const delayMs of delays) network.schedule(delayMs, clock, deliver);
+      };
+      return network.links.transmit(from, to, lane, { bytes, onDequeued, onTransmitted });
+    }
+    // The frame occupies the queue until its first copy is delivered, or until it is dropped.
+    network.schedule(delays[0] ?? 0, clock, () => {
+      onDequeued();
+      if (delays.length > 0) deliver();
+    });
+    for (let i = 1; i < delays.length; i += 1)
+      network.schedule(delays[i] as number, clock, deliver);
   }
 
   queuedBytes(to: ReplicaId): number {
@@ -293,6 +313,9 @@ export class MemoryEndpoint implements Endpoint {
     if (this.links.get(peer.local.id) !== peer) return;
     this.links.delete(peer.local.id);
     peer.links.delete(this.local.id);
+    const { links } = this.#transport.network;
+    links?.discard(this.local.id, peer.local.id);
+    links?.discard(peer.local.id, this.local.id);
     this.#updateGuest(peer);
     peer.#updateGuest(this);
     this.#emitPeer(peer, false);
