@@ -24,6 +24,15 @@ export interface SimulateArguments {
 
 const longSoakMs = 3_600_000;
 
+/** Every such seed checks liveness. Many short runs cover more combinations than a few long ones. */
+const scarceResources = {
+  boundaryLimits: true,
+  finiteBandwidth: true,
+  safetyOnly: false,
+  durationMs: 1,
+  faultPhaseMs: 8_000,
+} as const;
+
 const usage = `usage: npm run simulate -- [options]
   --seeds N            number of fixed seeds (default: 100)
   --first S            first fixed seed (default: 1)
@@ -32,6 +41,7 @@ const usage = `usage: npm run simulate -- [options]
   --seed S             run only this seed
   --long               simulate an hour or so per round (see docs/guide/simulation.md)
   --cover-snapshots    fail a seed unless it exercises every part of the snapshot life cycle
+  --scarce-resources   give every seed boundary limits and finite bandwidth, for one round
   --with JSON          override what the seed would choose (see docs/guide/simulation.md)
   --trace              print every frame, execution and fault (requires --seed)
   --shrink             search for a smaller case that fails the same way (requires --seed)
@@ -61,6 +71,7 @@ export function parseArguments(): SimulateArguments {
     overrides: {
       ...(values.long ? { soakMsMax: longSoakMs } : {}),
       ...(values['cover-snapshots'] ? { coverSnapshots: true } : {}),
+      ...(values['scarce-resources'] ? scarceResources : {}),
       ...parseOverrides(values.with),
     },
     trace: values.trace,
@@ -89,6 +100,7 @@ const parseOptions = () =>
       seed: { type: 'string' },
       long: { type: 'boolean', default: false },
       'cover-snapshots': { type: 'boolean', default: false },
+      'scarce-resources': { type: 'boolean', default: false },
       with: { type: 'string', default: '{}' },
       trace: { type: 'boolean', default: false },
       shrink: { type: 'boolean', default: false },

@@ -21,6 +21,8 @@ export interface SeedCase {
   readonly safetyOnly?: boolean;
   /** See snapshot-coverage.ts. */
   readonly coverSnapshots?: boolean;
+  readonly boundaryLimits?: boolean;
+  readonly finiteBandwidth?: boolean;
   readonly useWorker?: boolean;
   readonly faults?: Partial<FaultProfile>;
 }
@@ -35,7 +37,8 @@ export interface SeedFailure {
 export interface SeedResult {
   readonly case: SeedCase;
   /** The settings in effect, whether overridden or chosen by the seed. */
-  readonly resolved: Required<Pick<SeedCase, 'replicas' | 'faults' | 'machine' | 'safetyOnly'>>;
+  readonly resolved: Required<Pick<SeedCase, 'replicas' | 'faults' | 'machine' | 'safetyOnly'>> &
+    Pick<SeedCase, 'boundaryLimits' | 'finiteBandwidth'>;
   readonly report?: SimulationReport;
   readonly operations: number;
   readonly inconclusive: number;
@@ -44,10 +47,14 @@ export interface SeedResult {
 
 /**
  * Every third seed runs the server's state machine. Soak runs do not: keys are rotated, so after
- * hours there would be so many that saving them would dominate the run time.
+ * hours there would be so many that saving them would dominate the run time. Neither do runs
+ * that ask for scarce resources, whose bursts are not Redis commands.
  */
-const machineOf = ({ seed, machine, soakMsMax = 0 }: SeedCase): 'digest' | 'key-value' =>
-  machine ?? (seed % 3 === 0 && soakMsMax === 0 ? 'key-value' : 'digest');
+function machineOf(seedCase: SeedCase): 'digest' | 'key-value' {
+  const { seed, machine, soakMsMax = 0, boundaryLimits, finiteBandwidth } = seedCase;
+  const needsDigest = soakMsMax > 0 || boundaryLimits === true || finiteBandwidth === true;
+  return machine ?? (seed % 3 === 0 && !needsDigest ? 'key-value' : 'digest');
+}
 
 export async function runSeed(
   seedCase: SeedCase,
@@ -66,7 +73,13 @@ export async function runSeed(
     ...(onTrace === undefined ? {} : { onTrace }),
   });
   const { faultProfile: faults, safetyOnly, processes, world } = simulation;
-  const resolved = { replicas: processes.length, faults, machine, safetyOnly };
+  const resolved = {
+    replicas: processes.length,
+    faults,
+    machine,
+    safetyOnly,
+    ...simulation.resources,
+  };
   const baseResult = (): Omit<SeedResult, 'report'> => {
     const { operations, inconclusive } = clients;
     return { case: seedCase, resolved, operations, inconclusive };

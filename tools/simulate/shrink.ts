@@ -44,10 +44,10 @@ async function earliestFailure(
 
 /** Yields cases that are each smaller in one respect. */
 function* candidatesOf({ case: seedCase, resolved, failure }: SeedResult): Generator<SeedCase> {
-  const { replicas, faults, machine, safetyOnly } = resolved;
+  const { replicas, faults, machine } = resolved;
   const { clients = 4, durationMs } = seedCase;
   const endMs = Math.ceil(failure?.atMs ?? 0);
-  const base: SeedCase = { ...seedCase, replicas, faults, machine, safetyOnly, clients };
+  const base: SeedCase = { ...seedCase, ...resolved, clients };
   const kinds = Object.entries(faults).filter(([, level]) => level > 0);
   for (const [kind] of kinds) yield { ...base, faults: { ...faults, [kind]: 0 } };
   if (replicas > 3) yield { ...base, replicas: 3 };

@@ -39,6 +39,7 @@ export interface RunSummary {
   readonly timeResets: number;
   readonly divergence: Readonly<Record<string, number>>;
   readonly frames: number;
+  readonly burst: Readonly<Record<string, number>>;
   readonly operations: number;
   readonly inconclusive: number;
   readonly secondsPerSeed: MinAndMedian;
@@ -79,6 +80,7 @@ export function summarize(results: readonly SeedResult[]): RunSummary {
     timeResets: sum(reports.map((r) => r.timeResets)),
     divergence: mergeCounts(reports.map((r) => ({ ...r.divergence }))),
     frames: sum(reports.map((r) => r.frames)),
+    burst: mergeCounts(reports.map((r) => r.burst)),
     operations: sum(results.map((r) => r.operations)),
     inconclusive: sum(results.map((r) => r.inconclusive)),
     secondsPerSeed: minAndMedian(liveReports.map((r) => Math.floor(r.simulatedMs / 1_000))),

@@ -10,7 +10,7 @@ import type { SimProcess } from './process.ts';
 import type { SimSession, UnansweredCommand } from './session.ts';
 import type { SimWorld } from './world.ts';
 import type { CheckerSet } from './checkers/checker-set.ts';
-import { withCommandId } from './recording-state-machine.ts';
+import { commandIdBytes, withCommandId } from './recording-state-machine.ts';
 
 /** The error for a call to a replica that is not running, or that exits before it responds. */
 export class ReplicaDownError extends Error {
@@ -59,6 +59,11 @@ export class ClientTurn {
     return this.#options.process.id;
   }
 
+  /** The size of the largest command that the replica accepts from `propose`. */
+  get commandBytesMax(): number {
+    return this.#options.process.limits.commandBytesMax - commandIdBytes;
+  }
+
   get nowMs(): number {
     return this.#options.world.nowMs;
   }
@@ -99,6 +104,25 @@ export class ClientTurn {
           throw error;
         },
       );
+    });
+  }
+
+  /** Proposes a command of zeros that has exactly this size, including the simulator's prefix. */
+  async proposeOfSize(bytes: number, timeoutMs = defaultTimeoutMs): Promise<Uint8Array> {
+    if (bytes >= commandIdBytes)
+      return this.propose(new Uint8Array(bytes - commandIdBytes), { timeoutMs });
+    const { outcomes } = this.#options.checkers;
+    outcomes.countWithoutId('proposed');
+    return this.#trackCall(`a command of ${bytes} bytes`, timeoutMs, async () => {
+      try {
+        const result = await this.#runningReplica.propose(new Uint8Array(bytes), { timeoutMs });
+        if (this.#isReplicaAlive) outcomes.countWithoutId('acknowledged');
+        return result;
+      } catch (error) {
+        const isRejected = error instanceof RslError && error.outcome === 'not-executed';
+        if (this.#isReplicaAlive && isRejected) outcomes.countWithoutId('not-executed');
+        throw error;
+      }
     });
   }
 

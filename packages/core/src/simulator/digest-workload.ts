@@ -5,10 +5,15 @@ import type { Workload, ClientTurn } from './client-turn.ts';
 import type { FaultProfile } from './faults/fault-profile.ts';
 import { largeCommandBytesMax } from './faults/upgrade-faults.ts';
 import { commandIdBytes } from './recording-state-machine.ts';
+import { proposeBurst, randomBurst } from './resources/bursts.ts';
 import { encodeInstruction } from './sim-machine.ts';
 
 export interface DigestWorkloadOptions {
   readonly faultProfile: FaultProfile;
+  /** The `commandBytesMax` of a run with boundary limits. */
+  readonly boundaryBytes: number | undefined;
+  /** Bursts can exceed the bandwidth, so they end with the faults. */
+  readonly isFaultPhase: () => boolean;
   readonly groupVersion: () => number;
   readonly onThrowingCommand: (replica: number) => void;
 }
@@ -16,9 +21,12 @@ export interface DigestWorkloadOptions {
 /** Mixes the ordinary calls with the commands that the enabled kinds of faults need. */
 export function createDigestWorkload(options: DigestWorkloadOptions): Workload {
   const { exclusiveCommand, limitsChange, throwingCommand, versionChange } = options.faultProfile;
+  const { boundaryBytes } = options;
   return async (turn) => {
     const { random } = turn;
-    if (throwingCommand > 0 && random.chance(2 * throwingCommand)) {
+    if (boundaryBytes !== undefined && options.isFaultPhase() && random.chance(4)) {
+      await proposeBurst(turn, randomBurst(turn, boundaryBytes), boundaryBytes);
+    } else if (throwingCommand > 0 && random.chance(2 * throwingCommand)) {
       options.onThrowingCommand(turn.replica);
       await proposeThrowing(turn);
     } else if (versionChange > 0 && random.chance(10)) {
@@ -87,9 +95,9 @@ const randomCommands = (turn: ClientTurn, count: number): Uint8Array[] =>
   Array.from({ length: count }, () => randomCommand(turn));
 
 /** Most commands are small; a few are large enough to fill a batch. */
-function randomCommand({ random }: ClientTurn): Uint8Array {
+function randomCommand({ random, commandBytesMax }: ClientTurn): Uint8Array {
   const length = random.chance(3) ? 500 + random.nextInt(1_500) : 4 + random.nextInt(24);
-  const bytes = Buffer.alloc(length);
+  const bytes = Buffer.alloc(Math.min(length, commandBytesMax));
   bytes.writeUInt32LE(random.nextInt(2 ** 32));
   return bytes;
 }

@@ -32,6 +32,8 @@ export type { SnapshotCounts } from './checkers/snapshots.ts';
 export type { DivergenceCounts } from './faults/divergence-faults.ts';
 export * from './world.ts';
 export type { ClockConfig } from './random-config.ts';
+export type { LogBounds } from './checkers/bounds.ts';
+export type { ResourceOptions } from './resources/resource-plan.ts';
 export { Simulation, type SimulationOptions, type SimulationReport } from './simulation.ts';
 export { type MachineFailureKind, SimulationFailedError } from './user-machine/failure.ts';
 export type {

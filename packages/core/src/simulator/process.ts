@@ -9,6 +9,7 @@ import type { RslErrorCode } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
 import { resolveLimits } from '../options.ts';
 import { overrideLimits } from '../testing/override-limits.ts';
+import type { LogRecord } from '../paxos/log-record.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Layer } from '../ports/layer.ts';
 import { type Logger, silentLogger } from '../ports/logger.ts';
@@ -16,6 +17,7 @@ import type { StateMachine } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
 import { startReplica } from '../start-replica.ts';
 import { startReplicaWithInProcessWorker } from '../testing/in-process-worker.ts';
+import { exceededLogBound, type LogBounds } from './checkers/bounds.ts';
 import { MonotonicityChecker } from './checkers/monotonicity.ts';
 import { MemoryDisk } from '../testing/memory-disk.ts';
 import { memoryLog } from '../testing/memory-log-store.ts';
@@ -54,6 +56,8 @@ export interface SimProcessOptions {
   readonly clockRate: number;
   readonly peers: readonly PeerAddress[];
   readonly limits: Partial<Limits>;
+  /** An append beyond these bounds is reported to `on.unexpectedError`. Defaults to no bounds. */
+  readonly logBounds?: LogBounds;
   readonly timings: Partial<Timings>;
   readonly lease?: LeaseOptions | undefined;
   /** Runs the engine through the worker-thread code path, but on this thread. Defaults to false. */
@@ -195,7 +199,7 @@ export class SimProcess {
     const log = memoryLog({
       disk: this.disk,
       scheduleWrite: this.#options.scheduleWrite,
-      onAppend: () => this.isUp && on.beforeEffect(this, 'append'),
+      onAppend: (records) => this.isUp && this.#onAppend(records),
     });
     const launch = (options: ReplicaOptions<Uint8Array, Uint8Array>): Promise<Replica> =>
       useWorker ? startReplicaWithInProcessWorker(options, clock) : startReplica(options);
@@ -240,6 +244,13 @@ export class SimProcess {
     void transport?.close();
     this.disk.crash(appendsKept);
     this.snapshotDisk.crash(nextInt);
+  }
+
+  #onAppend(records: readonly LogRecord[]): void {
+    const { logBounds, on } = this.#options;
+    const problem = logBounds && exceededLogBound(records, this.disk.pendingBytes, logBounds);
+    if (problem !== undefined) on.unexpectedError(this, problem);
+    on.beforeEffect(this, 'append');
   }
 
   #createLayers(): readonly Layer[] {

@@ -8,6 +8,8 @@ import type { ExecutedBatch } from './checkers/agreement.ts';
 
 /** Every simulated command is prefixed with a unique ID, so that checkers can trace it. */
 export const commandIdBytes = 4;
+/** Stands for the ID of a command that is too short to hold one. */
+export const noCommandId = 0;
 
 export function withCommandId(id: number, command: Uint8Array): Uint8Array {
   const bytes = Buffer.alloc(commandIdBytes + command.length);
@@ -51,7 +53,7 @@ export class RecordingStateMachine implements StateMachine {
     this.version = machine.version ?? 1;
     if (machine.commandVersion === undefined) return;
     this.commandVersion = (bytes, start, end) =>
-      machine.commandVersion?.(bytes, start + commandIdBytes, end);
+      machine.commandVersion?.(bytes, Math.min(start + commandIdBytes, end), end);
   }
 
   execute(batch: Batch, results: BatchResults): void {
@@ -62,7 +64,10 @@ export class RecordingStateMachine implements StateMachine {
     const isTimeReset = this.#timeResetSlot === slot;
     this.digest = crc32OfText(`${slot} ${timeMs} ${version} ${checksum}`, this.digest);
     const commandIds: number[] = [];
-    for (let i = 0; i < batch.count; i += 1) commandIds.push(u32At(batch.bytes, batch.start(i)));
+    for (let i = 0; i < batch.count; i += 1) {
+      const hasId = batch.end(i) - batch.start(i) >= commandIdBytes;
+      commandIds.push(hasId ? u32At(batch.bytes, batch.start(i)) : noCommandId);
+    }
     const { digest } = this;
     this.#onExecuted({ slot, timeMs, isTimeReset, version, checksum, digest }, commandIds);
     this.#batch.inner = batch;
@@ -212,7 +217,7 @@ class UnprefixedBatch implements Batch {
   }
 
   start(i: number): number {
-    return this.#current().start(i) + commandIdBytes;
+    return Math.min(this.#current().start(i) + commandIdBytes, this.end(i));
   }
 
   end(i: number): number {

@@ -1,6 +1,6 @@
 /** Runs one seed: builds a group, alternates faults with recovery, and checks the outcome. */
 import type { RetiredError, RslError } from '../errors/errors.ts';
-import { defaultTimings, type Limits, type Timings } from '../limits.ts';
+import { defaultTimings, type Timings } from '../limits.ts';
 import { type Membership, votersOf } from '../paxos/membership.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { PeerAddress } from '../ports/transport.ts';
@@ -11,10 +11,11 @@ import { checkStates } from './checkers/states.ts';
 import type { Workload } from './client-turn.ts';
 import { createDigestWorkload } from './digest-workload.ts';
 import { type Deviation, deviationOf, SimMachine } from './sim-machine.ts';
+import { BandwidthFaults } from './faults/bandwidth-faults.ts';
 import { ClockFaults } from './faults/clock-faults.ts';
 import { type DivergenceCounts, DivergenceFaults } from './faults/divergence-faults.ts';
 import { ElectionFaults } from './faults/election-faults.ts';
-import { UpgradeFaults } from './faults/upgrade-faults.ts';
+import { largeCommandBytesMax, UpgradeFaults } from './faults/upgrade-faults.ts';
 import { DiskFaults } from './faults/disk-faults.ts';
 import { faultIntervalMs, FaultContext, type RunUntil } from './faults/fault-context.ts';
 import { ForgeryFaults } from './faults/forgery-faults.ts';
@@ -31,6 +32,8 @@ import {
   hasDataLossFaults,
   type FaultProfile,
 } from './faults/fault-profile.ts';
+import { runBurstPhase } from './resources/burst-phase.ts';
+import { type ResourceOptions, ResourcePlan } from './resources/resource-plan.ts';
 import { SoakPhase } from './soak-phase.ts';
 import { IdlePhase } from './idle-phase.ts';
 import { SeededRandom } from '../testing/seeded-random.ts';
@@ -38,7 +41,6 @@ import { clientAddress, ExternalClients } from './external-clients.ts';
 import {
   type ClockConfig,
   randomClockConfig,
-  randomLimits,
   randomQuiescenceDelayMs,
   randomTimings,
 } from './random-config.ts';
@@ -50,7 +52,7 @@ import { Trace } from './trace.ts';
 import { CheckerSet } from './checkers/checker-set.ts';
 
 /** Options for a `Simulation`. Those without a stated default are derived from the seed. */
-export interface SimulationOptions {
+export interface SimulationOptions extends ResourceOptions {
   readonly seed: number;
   /** Creates the state machine each time a replica starts. The default hashes its commands. */
   readonly stateMachine?: (replica: number) => StateMachine;
@@ -87,7 +89,6 @@ export interface SimulationOptions {
   readonly faultPhaseMs?: number;
   /** Ends each round with a soak (light load, rare faults) of at most this length. Default: 0. */
   readonly soakMsMax?: number;
-  readonly limits?: Partial<Limits>;
   readonly timings?: Partial<Timings>;
   /** Lease settings and clock drift. */
   readonly clocks?: ClockConfig;
@@ -135,6 +136,8 @@ export interface SimulationReport {
   /** All zero without the `divergence` fault. */
   readonly divergence: DivergenceCounts;
   readonly frames: number;
+  /** The bytes of values that replicas sent during fault-free bursts, with and without resends. */
+  readonly burst: { readonly sentBytes: number; readonly distinctBytes: number };
   readonly faults: Readonly<Record<string, number>>;
   /** All zero unless the replicas save snapshots. */
   readonly snapshots: SnapshotCounts;
@@ -142,7 +145,7 @@ export interface SimulationReport {
   readonly traceHash: string;
 }
 
-/** After faults end, each step of the recovery must complete within this time. */
+/** After faults end, each step of the recovery must complete within this time, plus transfers. */
 const recoveryMsMax = 30_000;
 const durationMsMin = 60_000;
 const commandsMin = 500;
@@ -161,6 +164,7 @@ export class Simulation {
   readonly world: SimWorld;
   readonly faultProfile: FaultProfile;
   readonly clocks: ClockConfig;
+  readonly #resources: ResourcePlan;
   /** If true, a majority of the members may lose data, and liveness is not checked. */
   readonly safetyOnly: boolean;
   readonly network: MemoryNetwork;
@@ -170,6 +174,7 @@ export class Simulation {
   readonly #faultContext: FaultContext;
   readonly #lossBudget: LossBudget;
   readonly #networkFaults: NetworkFaults;
+  readonly #bandwidthFaults: BandwidthFaults;
   readonly #processFaults: ProcessFaults;
   readonly #diskFaults: DiskFaults;
   readonly #leaderChurn: LeaderChurnFaults;
@@ -194,13 +199,12 @@ export class Simulation {
     this.#options = options;
     this.#random = new SeededRandom(options.seed);
     const groupRandom = this.#random.fork('group');
-    this.faultProfile = faultProfileOf(options, this.#random.fork('mix'));
+    this.#resources = new ResourcePlan(options, hasBuiltInMachine(options), this.#random);
+    this.faultProfile = faultProfileOf(options, this.#resources, this.#random.fork('mix'));
     this.#trace = new Trace(options.onTrace);
     this.world = new SimWorld({ settle: options.settle ?? 'as-needed' });
     const members = options.replicas ?? groupRandom.pick([3, 3, 5]);
-    const canExceedQuorum =
-      hasDataLossFaults(this.faultProfile) || this.faultProfile.divergence > 0;
-    this.safetyOnly = options.safetyOnly ?? (canExceedQuorum && groupRandom.chance(15));
+    this.safetyOnly = options.safetyOnly ?? randomSafetyOnly(this.faultProfile, groupRandom);
     this.checkers = new CheckerSet((error) => this.fail(error));
     this.network = this.#createNetwork(groupRandom);
     const { soakMsMax = 0, workload = this.#createWorkload() } = options;
@@ -219,6 +223,7 @@ export class Simulation {
     const faultContext = this.#createFaultContext();
     this.#faultContext = faultContext;
     this.#networkFaults = new NetworkFaults(faultContext);
+    this.#bandwidthFaults = this.#createBandwidthFaults();
     this.#processFaults = new ProcessFaults(faultContext);
     this.#diskFaults = new DiskFaults(faultContext, onDiskReplaced);
     this.#leaderChurn = new LeaderChurnFaults(faultContext, this.#networkFaults);
@@ -250,6 +255,19 @@ export class Simulation {
     this.#soakPhase = new SoakPhase({ ...soak, random: this.#random.fork('day') });
   }
 
+  /** Whether this run has boundary limits and finite bandwidth. */
+  get resources(): Required<Omit<ResourceOptions, 'limits'>> {
+    const { boundaryLimits, finiteBandwidth } = this.#resources;
+    return { boundaryLimits, finiteBandwidth };
+  }
+
+  #createBandwidthFaults(): BandwidthFaults {
+    const { finiteBandwidth, sizes } = this.#resources;
+    const largeBytes = this.faultProfile.limitsChange > 0 ? largeCommandBytesMax : 0;
+    const commandBytesMax = sizes?.commandBytesMax ?? largeBytes;
+    return new BandwidthFaults(this.#faultContext, finiteBandwidth, commandBytesMax);
+  }
+
   #chooseTimings(random: SeededRandom, isSoak: boolean): Timings {
     const timings = { ...randomTimings(random, isSoak), ...this.#options.timings };
     timings.quiesceAfterMs ??= randomQuiescenceDelayMs(this.#random.fork('sleep'), timings);
@@ -259,6 +277,8 @@ export class Simulation {
   #createWorkload(): Workload {
     return createDigestWorkload({
       faultProfile: this.faultProfile,
+      boundaryBytes: this.#resources.sizes?.commandBytesMax,
+      isFaultPhase: () => this.#faultContext.isFaultPhase,
       groupVersion: () => this.checkers.versions.version,
       onThrowingCommand: (id) => this.#faultContext.recordFault('throwingCommand', id),
     });
@@ -324,12 +344,26 @@ export class Simulation {
       this.#faultContext.isFaultPhase = true;
       await this.#advance(this.#options.faultPhaseMs ?? 6_000 + this.#random.nextInt(12_000));
       await this.#recover();
+      if (!this.safetyOnly && this.#rounds === 0) await this.#runBurstPhase();
       if (!this.safetyOnly && (await this.#idlePhase.run())) await this.#recover();
       if (!this.safetyOnly && (await this.#soakPhase.run())) await this.#recover();
     }
     await checkStates(this.processes);
     await this.#divergenceFaults.run();
     return this.#report();
+  }
+
+  async #runBurstPhase(): Promise<void> {
+    if (!this.#resources.boundaryLimits && !this.#resources.finiteBandwidth) return;
+    await runBurstPhase({
+      faultContext: this.#faultContext,
+      bandwidth: this.#bandwidthFaults,
+      wastedBytes: this.checkers.wastedBytes,
+      clients: this.#localClients,
+      random: this.#random.fork('bursts'),
+      runUntil: this.#runUntil,
+      awaitCatchUp: () => this.#awaitCatchUp(),
+    });
   }
 
   async #bootstrap(): Promise<void> {
@@ -352,6 +386,7 @@ export class Simulation {
     this.#faultContext.isFaultPhase = false;
     this.#leaderChurn.heal();
     this.#networkFaults.heal();
+    this.#bandwidthFaults.heal();
     this.#processFaults.heal();
     this.#diskFaults.heal();
     this.#clockFaults.heal();
@@ -410,7 +445,9 @@ export class Simulation {
   }
 
   readonly #runUntil: RunUntil = async (goal, isDone, giveUpMs) => {
-    const deadlineMs = this.world.nowMs + (giveUpMs ?? recoveryMsMax);
+    if (isDone()) return;
+    const waitMs = giveUpMs ?? recoveryMsMax + this.#bandwidthFaults.outstandingTransferMs();
+    const deadlineMs = this.world.nowMs + waitMs;
     while (!isDone()) {
       if (this.world.nowMs < deadlineMs) await this.#advance(100);
       else if (giveUpMs !== undefined) return;
@@ -443,7 +480,8 @@ export class Simulation {
         random: this.#random.fork(`process ${id}`),
         clockRate: random.pick(initialRates),
         peers: ids.filter((other) => other !== id && other <= members).map(addressOf),
-        limits: { ...randomLimits(random), ...this.#options.limits },
+        limits: this.#resources.randomLimits(random),
+        logBounds: this.#resources.logBounds,
         timings,
         lease,
         useWorker: this.#options.useWorker ?? false,
@@ -456,7 +494,10 @@ export class Simulation {
             if (deviationOf(process.stateMachine)) this.#divergenceFaults.observe(process);
             this.checkers.onExecuted(id, executed, commands);
           },
-          started: () => this.#externalClients.serve(process),
+          started: () => {
+            this.checkers.wastedBytes.onRestart();
+            this.#externalClients.serve(process);
+          },
           beforeEffect: (_, effect) => this.#processFaults.beforeEffect(process, effect),
           stopped: (_, error) => this.#onStopped(process, error),
           exited: () => {
@@ -522,6 +563,7 @@ export class Simulation {
     this.checkers.onFrame(sender, frame);
     this.checkers.runGuarded(() => this.#forgeryFaults.onSend(from, to, frame));
     this.checkers.runGuarded(() => this.#electionFaults.checkFrame(sender, to, frame));
+    this.checkers.runGuarded(() => this.checkers.wastedBytes.onFrame(from, to, frame));
     if (this.#electionFaults.isLost(from, to, frame)) return [];
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }
@@ -529,6 +571,8 @@ export class Simulation {
   #injectFaults(): void {
     if (!this.#faultContext.isFaultPhase) return;
     this.#networkFaults.tick();
+    this.#bandwidthFaults.tick();
+    this.#redrawLimits();
     this.#processFaults.tick();
     this.#transferFaults.tick();
     this.#clockFaults.tick();
@@ -544,6 +588,13 @@ export class Simulation {
       const id = this.#externalClients.resetRandomConnections(this.#random);
       this.#faultContext.recordFault('clientConnectionReset', id);
     }
+  }
+
+  /** Lets a replica restart with other boundary limits than those with which it wrote its log. */
+  #redrawLimits(): void {
+    if (!this.#resources.boundaryLimits || !this.#random.chance(1)) return;
+    const process = this.#random.pick(this.processes);
+    process.nextLimits = { ...process.nextLimits, ...this.#resources.randomLimits(this.#random) };
   }
 
   #checkReplicas(): void {
@@ -601,6 +652,7 @@ export class Simulation {
       timeResets: this.#clockFaults.timeResets,
       divergence: this.#divergenceFaults.counts,
       frames: this.#trace.frameCount,
+      burst: { ...this.checkers.wastedBytes.totals },
       faults: this.#faultContext.counts,
       snapshots: this.checkers.snapshots.counts,
       traceHash: this.#trace.hash,
@@ -610,11 +662,21 @@ export class Simulation {
 
 const sizeLimits = ['commandBytesMax', 'frameBytesMax'];
 
-function faultProfileOf(options: SimulationOptions, random: SeededRandom): FaultProfile {
-  const { faults = {}, limits = {}, stateMachine, workload } = options;
+const hasBuiltInMachine = ({ stateMachine, workload }: SimulationOptions): boolean =>
+  stateMachine === undefined && workload === undefined;
+
+const randomSafetyOnly = (profile: FaultProfile, random: SeededRandom): boolean =>
+  (hasDataLossFaults(profile) || profile.divergence > 0) && random.chance(15);
+
+function faultProfileOf(
+  options: SimulationOptions,
+  { boundaryLimits }: ResourcePlan,
+  random: SeededRandom,
+): FaultProfile {
+  const { faults = {}, limits = {} } = options;
   return chooseFaultProfile(random, faults, {
-    builtInMachine: stateMachine === undefined && workload === undefined,
-    limitsChange: sizeLimits.every((name) => !(name in limits)),
+    builtInMachine: hasBuiltInMachine(options),
+    limitsChange: !boundaryLimits && sizeLimits.every((name) => !(name in limits)),
   });
 }
 

@@ -82,12 +82,7 @@ export class MemoryDisk {
   /** The total size of the values in pending appends. */
   get pendingBytes(): number {
     let bytes = 0;
-    for (const { records } of this.pending) {
-      for (const record of records) {
-        if (record.kind === 'vote') bytes += record.vote.value.bytes.length;
-        else if (record.kind === 'decided') bytes += record.value.bytes.length;
-      }
-    }
+    for (const { records } of this.pending) bytes += valueBytesOf(records);
     return bytes;
   }
 
@@ -275,6 +270,16 @@ export class MemoryDisk {
     this.damaged.set(slot, highestVoteBallot);
     this.#damagedDecisions.add(slot);
   }
+}
+
+/** Returns the total size of the values in `records`. */
+export function valueBytesOf(records: readonly LogRecord[]): number {
+  let bytes = 0;
+  for (const record of records) {
+    if (record.kind === 'vote') bytes += record.vote.value.bytes.length;
+    else if (record.kind === 'decided') bytes += record.value.bytes.length;
+  }
+  return bytes;
 }
 
 const isValueRecord = (record: LogRecord) => record.kind === 'vote' || record.kind === 'decided';

@@ -20,7 +20,7 @@ export interface MemoryLogOptions {
   /** Simulates write latency: calls `run` to complete a write. Defaults to `clock.defer`. */
   readonly scheduleWrite?: (run: () => void) => void;
   /** Called before each append. If the callback simulates a disk crash, the append is dropped. */
-  readonly onAppend?: () => void;
+  readonly onAppend?: (records: readonly LogRecord[]) => void;
 }
 
 /**
@@ -42,7 +42,7 @@ const noDamage: LogInfo['damaged'] = new Map();
 class MemoryLogStore implements LogStore {
   readonly #disk: MemoryDisk;
   readonly #scheduleWrite: (run: () => void) => void;
-  readonly #onAppend: () => void;
+  readonly #onAppend: (records: readonly LogRecord[]) => void;
   readonly #random: Random;
   readonly #diskGenerationAtOpen: number;
   readonly #isNewStore: boolean;
@@ -72,7 +72,7 @@ class MemoryLogStore implements LogStore {
   }
 
   append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
-    this.#onAppend();
+    this.#onAppend(records);
     if (!this.#ownsDisk) return;
     this.#disk.pending.push({ records, done });
     if (!this.#isWriting) this.#writeNext();

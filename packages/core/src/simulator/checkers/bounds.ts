@@ -1,6 +1,8 @@
 /** Checks that a replica's queues stay within their configured limits. */
 import type { ReplicaStatus } from '../../api.ts';
 import type { Limits } from '../../limits.ts';
+import type { LogRecord } from '../../paxos/log-record.ts';
+import { valueBytesOf } from '../../testing/memory-disk.ts';
 import { check } from './check.ts';
 
 export interface ResourceUsage {
@@ -10,6 +12,26 @@ export interface ResourceUsage {
   readonly unwrittenBytes: number;
   /** The most bytes that are queued for any one peer. */
   readonly longestQueueBytes: number;
+}
+
+/** The sizes of values beyond which a real log fails, and its replica stops. */
+export interface LogBounds {
+  readonly appendBytesMax: number;
+  /** Applies to all appends that are not durable yet. */
+  readonly waitingBytesMax: number;
+}
+
+/** Returns the reason why a real log would fail this append, if there is one. */
+export function exceededLogBound(
+  records: readonly LogRecord[],
+  waitingBytes: number,
+  { appendBytesMax, waitingBytesMax }: LogBounds,
+): string | undefined {
+  const bytes = valueBytesOf(records);
+  if (bytes > appendBytesMax)
+    return `an append of ${bytes} bytes exceeds the log's bound of ${appendBytesMax}`;
+  if (waitingBytes + bytes <= waitingBytesMax) return undefined;
+  return `${waitingBytes + bytes} bytes are not durable, but the log's bound is ${waitingBytesMax}`;
 }
 
 export function checkBounds(usage: ResourceUsage): void {

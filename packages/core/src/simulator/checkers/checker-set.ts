@@ -10,6 +10,7 @@ import { DurabilityChecker } from './durability.ts';
 import { SnapshotChecker } from './snapshots.ts';
 import { TimeChecker } from './time.ts';
 import { VersionChecker } from './versions.ts';
+import { WastedBytesChecker } from './wasted-bytes.ts';
 import type { SimProcess } from '../process.ts';
 
 export class CheckerSet {
@@ -21,6 +22,7 @@ export class CheckerSet {
   readonly decisions = new DecisionChecker();
   readonly time = new TimeChecker();
   readonly versions = new VersionChecker();
+  readonly wastedBytes = new WastedBytesChecker();
   readonly snapshots = new SnapshotChecker((id, { membership, slot }) =>
     this.decisions.checkSnapshotMembership(id, slot, membership),
   );

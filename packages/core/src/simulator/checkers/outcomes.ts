@@ -3,6 +3,7 @@
  * must have executed, and a command that failed with the outcome `not-executed` must never execute.
  */
 import type { RslError } from '../../errors/errors.ts';
+import { noCommandId } from '../recording-state-machine.ts';
 import { check } from './check.ts';
 
 export interface CommandPosition {
@@ -14,6 +15,8 @@ export class OutcomeChecker {
   readonly #executed = new Map<number, CommandPosition>();
   readonly #acknowledged = new Set<number>();
   readonly #notExecuted = new Set<number>();
+  /** Commands that are too short for an ID can only be counted. */
+  readonly #withoutId = { mayExecute: 0, executed: 0, acknowledged: 0 };
   /** The number of failed commands that may or may not have executed. */
   unknown = 0;
 
@@ -31,6 +34,7 @@ export class OutcomeChecker {
 
   /** Called once per slot that holds the command, when the first replica executes that slot. */
   onExecuted(commandId: number, position: CommandPosition): void {
+    if (commandId === noCommandId) return this.countWithoutId('executed');
     const previous = this.#executed.get(commandId);
     check(previous === undefined, () => {
       return `command ${commandId} executed twice: ${format(previous)} and ${format(position)}`;
@@ -39,6 +43,17 @@ export class OutcomeChecker {
       return `command ${commandId} executed at ${format(position)} after a not-executed outcome`;
     });
     this.#executed.set(commandId, position);
+  }
+
+  /** Records an event of a command that has no ID. */
+  countWithoutId(event: 'proposed' | 'executed' | 'acknowledged' | 'not-executed'): void {
+    const counts = this.#withoutId;
+    if (event === 'proposed') counts.mayExecute += 1;
+    else if (event === 'not-executed') counts.mayExecute -= 1;
+    else counts[event] += 1;
+    check(counts.acknowledged <= counts.executed && counts.executed <= counts.mayExecute, () => {
+      return `the counts of the commands without an ID contradict: ${JSON.stringify(counts)}`;
+    });
   }
 
   /** Records an acknowledgement and returns where the command was executed. */

@@ -60,6 +60,7 @@ export const faultKinds = {
   priorityChange: "a replica's priority changes",
   electionTimeoutChange: "a replica's election timeout changes",
   stuckSlot: "a leader's 2a or 2b messages are lost for a while, but its heartbeats are not",
+  bandwidthDrop: 'a replica sends or receives up to 128 times more slowly for a while',
 } as const;
 
 /** The name of a kind of fault. */
@@ -117,7 +118,7 @@ export function randomFaultProfile(random: SeededRandom): FaultProfile {
   const profile = Object.fromEntries(kinds.map((kind) => [kind, randomLevel()])) as FaultProfile;
   // Every seed needs frequent faults, but the excluded kinds may never cause one. So add crashes.
   const excluded = [frameFaultKinds, dataLossKinds, snapshotFaultKinds, membershipKinds].flat();
-  excluded.push('limitsChange', 'forgery', ...builtInMachineKinds);
+  excluded.push('limitsChange', 'forgery', 'bandwidthDrop', ...builtInMachineKinds);
   const hasEvents = kinds.some((kind) => profile[kind] > 0 && !excluded.includes(kind));
   return hasEvents ? profile : { ...profile, crash: 2 };
 }
@@ -139,7 +140,7 @@ export function chooseFaultProfile(
     if (level === 0 || !unavailable.includes(kind as FaultKind)) continue;
     const reason =
       kind === 'limitsChange'
-        ? 'cannot be combined with size limits in `limits`'
+        ? 'cannot be combined with `boundaryLimits`, or with size limits in `limits`'
         : 'needs the default state machine and workload';
     throw new InvalidOptionError(`faults.${kind}`, reason);
   }

@@ -1,0 +1,101 @@
+/** Gives the links between replicas a finite bandwidth, and lowers it further for a while. */
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import { SimulatedLinks } from '../../testing/simulated-links.ts';
+import type { SimProcess } from '../process.ts';
+import type { FaultContext } from './fault-context.ts';
+
+const KiB = 1024;
+/** Twice what the ordinary workload and the heartbeats need in the largest group. */
+const bytesPerSecondMin = 128 * KiB;
+
+export class BandwidthFaults {
+  readonly #context: FaultContext;
+  readonly #random: SeededRandom;
+  /** Undefined if the bandwidth is unlimited. */
+  readonly #links: SimulatedLinks | undefined;
+  /** Whether all links of a sender share its bandwidth, or each link has that bandwidth. */
+  readonly #isShared: boolean;
+  readonly #normalBytesPerSecond: number;
+  /** The bandwidth wherever no fault has lowered it. */
+  #bytesPerSecond = Infinity;
+
+  /** `commandBytesMax` is the size of the workload's largest commands. */
+  constructor(context: FaultContext, isFinite: boolean, commandBytesMax: number) {
+    const { network, world } = context;
+    const random = context.random.fork('bandwidth');
+    this.#context = context;
+    this.#random = random;
+    this.#isShared = random.chance(70);
+    const lowest = Math.max(bytesPerSecondMin, 16 * commandBytesMax);
+    this.#normalBytesPerSecond = lowest * random.pick([1, 1, 4, 16]);
+    if (!isFinite) return;
+    this.#links = new SimulatedLinks({
+      nowMs: () => world.nowMs,
+      schedule: (delayMs, run) => world.schedule(delayMs, run),
+    });
+    this.#links.latencyMs = random.pick([0, 0, 2]);
+    this.#links.socketBufferBytes = random.pick([0, 8 * KiB, 4_096 * KiB]);
+    network.links = this.#links;
+    this.heal();
+  }
+
+  tick(): void {
+    const context = this.#context;
+    const random = this.#random;
+    if (this.#links === undefined || !context.shouldInject('bandwidthDrop', random)) return;
+    const links = this.#links;
+    const victim = context.pickVictim();
+    const bytesPerSecond = this.#bytesPerSecond / random.pick([4, 16, 128]);
+    context.recordFault('bandwidthDrop', victim.id);
+    const isInbound = random.chance(50);
+    const affected = isInbound ? context.processes.filter((other) => other !== victim) : [victim];
+    for (const { id } of affected) {
+      if (isInbound) links.setLinkRate(id, victim.id, bytesPerSecond);
+      else links.setSenderRate(id, bytesPerSecond);
+    }
+    context.world.schedule(500 + random.nextInt(5_000), () => {
+      for (const sender of affected) this.#restore(sender);
+    });
+  }
+
+  heal(): void {
+    this.#setBandwidth(this.#normalBytesPerSecond);
+  }
+
+  /** Lowers the bandwidth of all replicas until `heal`, but not below what the workload needs. */
+  slowDownTo(bytesPerSecond: number): void {
+    const lowered = Math.max(bytesPerSecondMin, bytesPerSecond);
+    this.#setBandwidth(Math.min(this.#normalBytesPerSecond, lowered));
+  }
+
+  /**
+   * Returns how long one replica needs to transmit all that is outstanding now, with half of its
+   * bandwidth: the queued frames, each pending command to every peer, and the slots that each
+   * replica has not executed. Frames that are sent later, such as resends, add nothing.
+   */
+  outstandingTransferMs(): number {
+    const links = this.#links;
+    if (links === undefined) return 0;
+    const { processes } = this.#context;
+    const { disk } = processes.reduce((a, b) => (b.disk.lastSlot > a.disk.lastSlot ? b : a));
+    let bytes = 0;
+    for (const { id, recorder, replica } of processes) {
+      bytes += links.backlogBytes(id) + processes.length * (replica?.status().pendingBytes ?? 0);
+      const first = Math.max(disk.firstSlot, (recorder?.slot ?? 0) + 1);
+      for (let slot = first; slot <= disk.lastSlot; slot += 1)
+        bytes += disk.values.get(slot)?.value.bytes.length ?? 0;
+    }
+    return (1_000 * bytes) / (this.#bytesPerSecond / 2);
+  }
+
+  #setBandwidth(bytesPerSecond: number): void {
+    this.#bytesPerSecond = bytesPerSecond;
+    for (const sender of this.#context.allProcesses) this.#restore(sender);
+  }
+
+  #restore({ id }: SimProcess): void {
+    this.#links?.setSenderRate(id, this.#isShared ? this.#bytesPerSecond : Infinity);
+    for (const peer of this.#context.allProcesses)
+      this.#links?.setLinkRate(id, peer.id, this.#isShared ? Infinity : this.#bytesPerSecond);
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * Draws the primary limits of a replica at their boundaries. Commands of 16 MiB would make a run
+ * too slow, so a run may be a scale model: each of its bytes then stands for `scale` real bytes, in
+ * the limits, in the limits derived from them, and in the bounds of the log.
+ */
+import {
+  defaultPrimaryLimits,
+  deriveLimits,
+  frameOverheadBytes,
+  highestLimits,
+  type Limits,
+} from '../../limits.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import type { LogBounds } from '../checkers/bounds.ts';
+
+const KiB = 1024;
+const MiB = 1024 * KiB;
+
+/** The sizes that all replicas of a group share. */
+export interface GroupSizes {
+  /** In simulated bytes. */
+  readonly commandBytesMax: number;
+  readonly scale: number;
+}
+
+const standingFor = (commandBytesMax: number, realBytes: number): GroupSizes => ({
+  commandBytesMax,
+  scale: realBytes / commandBytesMax,
+});
+
+const groupSizes: readonly GroupSizes[] = [
+  // The simulator's own commands, which carry an ID and an instruction, need this much.
+  { commandBytesMax: 128, scale: 1 },
+  { commandBytesMax: 1_000, scale: 1 },
+  // A frame's allowance for headers cannot hide a miscalculation with commands of this size.
+  { commandBytesMax: frameOverheadBytes + 1, scale: 1 },
+  standingFor(4 * KiB, defaultPrimaryLimits.commandBytesMax),
+  standingFor(4 * KiB, highestLimits.commandBytesMax / 4),
+  standingFor(4 * KiB, highestLimits.commandBytesMax),
+  standingFor(16 * KiB, highestLimits.commandBytesMax),
+];
+
+export const randomGroupSizes = (random: SeededRandom): GroupSizes => random.pick(groupSizes);
+
+/** The bounds of `fileLog`, `sharedFileLog` and `nvmLog` with their default options. */
+export const logBoundsAt = (scale: number): LogBounds => ({
+  appendBytesMax: (128 * MiB) / scale,
+  waitingBytesMax: (256 * MiB) / scale,
+});
+
+/** Each limit is the lowest, the highest, the default, or one that a command just fits or misses. */
+export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): Limits {
+  const { scale } = sizes;
+  const commandBytesMax = sizes.commandBytesMax * scale;
+  const pick = (name: keyof typeof highestLimits, ...low: number[]): number =>
+    random.pick([...low, defaultPrimaryLimits[name], highestLimits[name]]);
+  const real = deriveLimits({
+    ...defaultPrimaryLimits,
+    commandBytesMax,
+    batchBytesMax: pick('batchBytesMax', 1, commandBytesMax - scale, commandBytesMax),
+    batchCommandsMax: pick('batchCommandsMax', 1, 2),
+    slotsInFlightMax: pick('slotsInFlightMax', 1, 2),
+    pendingCommandsMax: pick('pendingCommandsMax', 1, 16),
+    pendingBytesMax: pick('pendingBytesMax', commandBytesMax, highestLimits.pendingBytesMax),
+    pendingReadsMax: pick('pendingReadsMax', 1),
+    cacheBytesMax: pick('cacheBytesMax', 1, commandBytesMax),
+    streamBytesMax: pick('streamBytesMax', 1),
+  });
+  return scaleDown(real, scale);
+}
+
+function scaleDown(real: Limits, scale: number): Limits {
+  const entries = Object.entries(real).map(([name, value]: [string, number]) => {
+    if (!name.includes('Bytes')) return [name, value];
+    // Headers do not shrink with the values.
+    const isForFrames = name === 'frameBytesMax' || name === 'sendQueueBytesMax';
+    const fixedBytes = isForFrames ? frameOverheadBytes : 0;
+    return [name, fixedBytes + Math.ceil((value - fixedBytes) / scale)];
+  });
+  return Object.fromEntries(entries) as Limits;
+}

@@ -1,0 +1,72 @@
+/** Decides whether a run has boundary limits and finite bandwidth, and draws their values. */
+import { InvalidOptionError } from '../../errors/errors.ts';
+import type { Limits } from '../../limits.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
+import type { LogBounds } from '../checkers/bounds.ts';
+import type { FaultProfile } from '../faults/fault-profile.ts';
+import { randomLimits } from '../random-config.ts';
+import {
+  type GroupSizes,
+  logBoundsAt,
+  randomBoundaryLimits,
+  randomGroupSizes,
+} from './boundary-limits.ts';
+
+/** The options of a `Simulation` that concern scarce resources. */
+export interface ResourceOptions {
+  /**
+   * Sets the primary limits to their extremes, and proposes bursts of commands with sizes around
+   * the limit. Needs the default state machine and workload. On in a fifth of such seeds.
+   */
+  readonly boundaryLimits?: boolean;
+  /**
+   * Limits the bandwidth between replicas, and checks for needless resends. Needs the default state
+   * machine and workload. On in a fifth of such seeds.
+   */
+  readonly finiteBandwidth?: boolean;
+  /** Overrides limits on every replica, including derived ones. */
+  readonly limits?: Partial<Limits>;
+}
+
+const enabledPercent = 20;
+
+export class ResourcePlan {
+  readonly #overrides: Partial<Limits> | undefined;
+  /** Undefined unless the run has boundary limits. */
+  readonly sizes: GroupSizes | undefined;
+  readonly finiteBandwidth: boolean;
+  readonly logBounds: LogBounds;
+
+  /** Throws RSL_INVALID_OPTION if the options ask for something that this run cannot have. */
+  constructor(
+    options: ResourceOptions & { readonly faults?: Partial<FaultProfile> | 'none' },
+    hasBuiltInMachine: boolean,
+    parentRandom: SeededRandom,
+  ) {
+    const random = parentRandom.fork('resources');
+    for (const name of ['boundaryLimits', 'finiteBandwidth'] as const) {
+      if (options[name] === true && !hasBuiltInMachine)
+        throw new InvalidOptionError(name, 'needs the default state machine and workload');
+    }
+    const faults = options.faults === 'none' ? {} : (options.faults ?? {});
+    const hasOwnLimits = options.limits !== undefined || (faults.limitsChange ?? 0) > 0;
+    const drawsLimits = random.chance(enabledPercent) && !hasOwnLimits;
+    const drawsBandwidth = random.chance(enabledPercent) || (faults.bandwidthDrop ?? 0) > 0;
+    const { boundaryLimits = hasBuiltInMachine && drawsLimits } = options;
+    this.finiteBandwidth = options.finiteBandwidth ?? (hasBuiltInMachine && drawsBandwidth);
+    this.sizes = boundaryLimits ? randomGroupSizes(random) : undefined;
+    this.logBounds = logBoundsAt(this.sizes?.scale ?? 1);
+    this.#overrides = options.limits;
+  }
+
+  get boundaryLimits(): boolean {
+    return this.sizes !== undefined;
+  }
+
+  /** Returns the limits for one replica. */
+  randomLimits(random: SeededRandom): Partial<Limits> {
+    const { sizes } = this;
+    const drawn = sizes === undefined ? randomLimits(random) : randomBoundaryLimits(random, sizes);
+    return { ...drawn, ...this.#overrides };
+  }
+}
