@@ -28,6 +28,7 @@ const layerContext: LayerContext = {
   isNewStore: true,
   limits,
   timings,
+  links: () => instantLinks,
   randomInt,
   ...allCompatible,
 };

@@ -129,6 +129,9 @@ export const engineMessages: readonly EngineMessage[] = [
   { kind: 'quiesce', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
   { kind: 'quiesce-ack', ballot, round: 2 ** 33 + 1 },
   { kind: 'wake', ballot },
+  { kind: 'link-probe', route: 'outbound', sentAtMs: 2 ** 33 + 2 },
+  { kind: 'link-echo', route: 'inbound', sentAtMs: 2 ** 33 + 2 },
+  { kind: 'link-progress' },
   { kind: 'status-request', id: requestId, checksumsThrough: 2 ** 33 + 3 },
   {
     kind: 'status-reply',

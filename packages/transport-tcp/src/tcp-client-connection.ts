@@ -108,6 +108,10 @@ export class TcpClientConnection implements ClientConnection, ConnectionOwner<Cl
     if (this.#phase === 'open') this.#connection?.resume();
   }
 
+  get partialFrameBytes(): number {
+    return this.#connection?.partialFrameBytes ?? 0;
+  }
+
   close(): void {
     const wasOpen = this.#phase === 'open';
     if (!this.#markClosed()) return;

@@ -89,6 +89,10 @@ export class ReplicaConnection {
     return this.#isUp;
   }
 
+  get partialFrameBytes(): number {
+    return this.#connection?.partialFrameBytes ?? 0;
+  }
+
   /** True if the client is connected, or the last attempt at some address reached a replica. */
   get hasReachedReplica(): boolean {
     return this.#isUp || this.#log.hasReachedReplica;

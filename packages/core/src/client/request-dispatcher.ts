@@ -199,6 +199,10 @@ export class RequestDispatcher implements ProposalSink {
 
   onTick(): void {
     const nowMs = this.#options.clock.nowMs();
+    this.#responseTimeout.onProgress(
+      this.#proposals.doneThrough,
+      this.#connection.partialFrameBytes,
+    );
     const isOverdue = this.#responseTimeout.checkExpired(this.#isAwaitingResponse, nowMs);
     if (isOverdue) this.#connection.disconnect('response timed out');
     const callCount = this.#proposals.pendingCount + this.#queries.count + this.#requests.count;
@@ -415,6 +419,7 @@ export class RequestDispatcher implements ProposalSink {
         this.#frameBytesMax,
       );
       if (segment === undefined) return;
+      this.#responseTimeout.onCommandsSent(segment.length, this.#proposals.firstQueued - 1);
       this.#unsentFrame = { kind: 'commands', timeoutMs: relayTimeoutMs, segment };
     }
   }

@@ -1,4 +1,4 @@
-/** Encodes the non-Paxos messages: forwarding, idling, bootstrap and store rollback detection. */
+/** Encodes the non-Paxos messages: forwarding, idling, link probes, bootstrap and rollback checks. */
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
@@ -136,12 +136,33 @@ export interface StoreVersionReply {
   readonly position: number;
 }
 
+/** The wire code of a route is its index. */
+const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
+/** With `outbound` the probe uses the bulk lane, and with `inbound` its echo does. */
+export type ProbeRoute = (typeof probeRoutes)[number];
+
+/** Measures a lane. The recipient of a `link-probe` returns its fields in a `link-echo`. */
+export interface LinkProbe {
+  readonly kind: 'link-probe' | 'link-echo';
+  readonly route: ProbeRoute;
+  /** The monotonic time of the replica that sent the probe, in whole milliseconds. */
+  readonly sentAtMs: number;
+}
+
+/** The sender is slowly receiving a large frame from the recipient. */
+export interface LinkProgress {
+  readonly kind: 'link-progress';
+}
+
+export type LinkMessage = LinkProbe | LinkProgress;
+
 export type QuiescenceMessage = QuiesceRequest | QuiesceAck | WakeMessage;
 
 export type EngineMessage =
   | ForwardMessage
   | ForwardAck
   | QuiescenceMessage
+  | LinkMessage
   | DiscoverRequest
   | BootstrapRequest
   | BootstrapAccepted
@@ -164,6 +185,9 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   wake: [channels.requests, 20],
   'status-request': [channels.requests, 21],
   'status-reply': [channels.requests, 22],
+  'link-probe': [channels.requests, 23],
+  'link-echo': [channels.requests, 24],
+  'link-progress': [channels.requests, 25],
   discover: [channels.bootstrap, 1],
   'bootstrap-request': [channels.bootstrap, 2],
   'bootstrap-accepted': [channels.bootstrap, 3],
@@ -201,6 +225,11 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return writeStatusRequest(message, fields);
     case 'status-reply':
       return writeStatusReply(message, fields);
+    case 'link-probe':
+    case 'link-echo':
+      fields.u8(probeRoutes.indexOf(message.route));
+      return fields.u64(message.sentAtMs);
+    case 'link-progress':
     case 'discover':
       return;
     case 'bootstrap-request':
@@ -258,6 +287,10 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       return readStatusRequest(fields);
     case 'status-reply':
       return readStatusReply(fields);
+    case 'link-probe':
+    case 'link-echo':
+      return { kind, route: readRoute(fields), sentAtMs: fields.u64() };
+    case 'link-progress':
     case 'discover':
       return { kind };
     case 'bootstrap-request':
@@ -288,6 +321,12 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     default:
       return unreachable(kind);
   }
+}
+
+function readRoute(fields: ByteReader): ProbeRoute {
+  const route = probeRoutes[fields.u8()];
+  if (route === undefined) throw new FrameError('unknown route of a link probe');
+  return route;
 }
 
 function writeVersion(version: Omit<StoreVersion, 'store'>, fields: ByteWriter): void {

@@ -12,6 +12,7 @@ import type { ForwardMessage, ForwardAck } from '../codec/engine-codec.ts';
 import { encodeSegment, placementOf } from '../codec/segment.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot } from '../paxos/ballot.ts';
+import type { LinkView } from '../paxos/links/link-view.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import type { Protocol, ReplicaView } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
@@ -51,6 +52,7 @@ export interface BatcherOptions {
   readonly execution: ExecutionProgress;
   readonly proposals: CommandSource;
   readonly send: SendEngineMessage;
+  readonly links?: LinkView;
 }
 
 /** `isLast` is true if the leader must propose nothing after `value` in its ballot. */
@@ -92,6 +94,7 @@ export class Batcher {
           this.#dropOversized(proposals.takeSegments(ballot, commandsMax, this.#batchBytesMax)),
       },
       send,
+      options.links,
     );
     this.#forwarded = new ForwardQueue(limits);
   }

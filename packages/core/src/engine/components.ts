@@ -11,6 +11,7 @@ import type { LocalEngineOptions } from './engine-options.ts';
 import { GroupCommit } from './group-commit.ts';
 import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
+import { LinkMonitor } from './links/link-monitor.ts';
 import { LogGrowthMonitor } from './log-growth-monitor.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
@@ -28,6 +29,7 @@ export interface EngineComponents {
   readonly diskSpace: DiskSpaceMonitor;
   readonly election: ElectionControl;
   readonly groupCommit: GroupCommit;
+  readonly links: LinkMonitor;
   /** Undefined if a layer truncates the log. */
   readonly logGrowth: LogGrowthMonitor | undefined;
   readonly memberMonitor: MemberMonitor;
@@ -65,7 +67,9 @@ export function createComponents(
     metrics,
   );
   const group = new MemberMonitor(context, options);
-  const batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
+  const links = new LinkMonitor(context, timings, endpoint);
+  const { send } = context;
+  const batcher = new Batcher({ group, limits, clock, execution, proposals, send, links });
   const membershipTracker = new MembershipTracker(options.self);
   const admission = new Admission(context, {
     tracker: membershipTracker,
@@ -85,6 +89,7 @@ export function createComponents(
     diskSpace: new DiskSpaceMonitor(limits.logReserveBytes),
     election,
     groupCommit,
+    links,
     logGrowth: options.support.truncatesLog === true ? undefined : new LogGrowthMonitor(logger),
     memberMonitor: group,
     membershipTracker,

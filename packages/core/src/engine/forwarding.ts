@@ -11,6 +11,9 @@ import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-
 import { FrameError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../paxos/ballot.ts';
+import { instantLinks } from '../paxos/links/link-view.ts';
+import { SendWindow } from '../paxos/links/send-window.ts';
+import { TransferTimer } from '../paxos/links/transfer-timer.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { decodeControl } from '../sessions/control.ts';
 import type { CommandSource } from '../boundary.ts';
@@ -26,7 +29,6 @@ type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 export const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
-const resendDelayMsMax = 2_000;
 
 /** The follower's side of forwarding. */
 export class Forwarder {
@@ -36,32 +38,46 @@ export class Forwarder {
   #ballot: Ballot = zeroBallot;
   #number = 0; // The sequence number of the newest frame.
   #unacknowledged: ForwardMessage[] = [];
-  #resendDelayMs = resendDelayMsMin;
+  #window: SendWindow;
+  readonly #resendTimer: TransferTimer;
+  /** The number of resends since the last acknowledgment. */
+  #resendCount = 0;
+  /** When the last frame was sent. */
   #sentAtMs = 0;
 
-  constructor(limits: Limits, proposals: ForwardedCommands, send: SendEngineMessage) {
+  constructor(
+    limits: Limits,
+    proposals: ForwardedCommands,
+    send: SendEngineMessage,
+    links = instantLinks,
+  ) {
     this.#limits = limits;
     this.#proposals = proposals;
     this.#send = send;
+    this.#window = this.#createWindow();
+    this.#resendTimer = new TransferTimer(links, 'outbound');
   }
 
-  /** Resends overdue frames, then sends new ones until `forwardsInFlightMax` are in flight. */
+  /** Resends overdue frames, then sends new ones up to the limits on frames and bytes in flight. */
   sendFrames(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
-    if (this.#unacknowledged.length > 0 && nowMs - this.#sentAtMs >= this.#resendDelayMs) {
-      this.#resendDelayMs = Math.min(resendDelayMsMax, 2 * this.#resendDelayMs);
+    if (this.#unacknowledged.length > 0 && this.#isOverdue(leader.id, nowMs)) {
+      this.#resendCount += 1;
+      this.#resendTimer.start(nowMs);
       this.#sentAtMs = nowMs;
       for (const forward of this.#unacknowledged) this.#send(leader.id, forward);
     }
-    while (this.#unacknowledged.length < forwardsInFlightMax) {
+    while (this.#unacknowledged.length < forwardsInFlightMax && this.#window.hasRoomFor(0)) {
       const { ballot } = leader;
       const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, batchBytesMax);
       if (taken.length === 0) return;
       this.#number += 1;
       const segments = concatSegments(taken);
       const forward: ForwardMessage = { kind: 'forward', ballot, number: this.#number, segments };
-      if (this.#unacknowledged.length === 0) this.#sentAtMs = nowMs;
+      if (this.#unacknowledged.length === 0) this.#resendTimer.start(nowMs);
+      this.#sentAtMs = nowMs;
+      this.#window.add(segments.length, nowMs);
       this.#unacknowledged.push(forward);
       invariant(
         () =>
@@ -74,6 +90,16 @@ export class Forwarder {
     }
   }
 
+  #isOverdue(leader: ReplicaId, nowMs: number): boolean {
+    const timeoutMs = this.#window.resendTimeoutMs(resendDelayMsMin, this.#resendCount);
+    return this.#resendTimer.hasExpired(leader, timeoutMs, nowMs);
+  }
+
+  /** A frame's size is not known before it is built, so half of the send queue is kept for it. */
+  #createWindow(): SendWindow {
+    return new SendWindow(this.#limits.sendQueueBytesMax / 2);
+  }
+
   get isIdle(): boolean {
     return this.#unacknowledged.length === 0;
   }
@@ -83,15 +109,17 @@ export class Forwarder {
     const countBefore = this.#unacknowledged.length;
     this.#unacknowledged = this.#unacknowledged.filter((frame) => frame.number > received);
     if (this.#unacknowledged.length === countBefore) return;
-    this.#resendDelayMs = resendDelayMsMin;
-    this.#sentAtMs = nowMs;
+    this.#window.acknowledge(countBefore - this.#unacknowledged.length, nowMs);
+    this.#resendCount = 0;
+    this.#resendTimer.start(nowMs, this.#sentAtMs);
   }
 
   #reset(ballot: Ballot): void {
     this.#ballot = ballot;
     this.#number = 0;
     this.#unacknowledged = [];
-    this.#resendDelayMs = resendDelayMsMin;
+    this.#window = this.#createWindow();
+    this.#resendCount = 0;
   }
 }
 

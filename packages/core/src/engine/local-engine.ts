@@ -18,6 +18,7 @@ import {
 } from '../errors/errors.ts';
 import { logStop } from '../events.ts';
 import type { Input } from '../paxos/input.ts';
+import type { LinkView } from '../paxos/links/link-view.ts';
 import type { LogRecord } from '../paxos/log-record.ts';
 import type { Membership, ReplicaId } from '../paxos/membership.ts';
 import type { Message } from '../paxos/messages.ts';
@@ -135,6 +136,10 @@ export class LocalEngine implements Engine, TransportEvents {
     return this.#protocol;
   }
 
+  get links(): LinkView {
+    return this.#components.links;
+  }
+
   get executedThrough(): Slot {
     return this.#application.progress.executedThrough;
   }
@@ -227,6 +232,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if ('otherGroup' in routed) memberMonitor.onOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
+    this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
     if (this.#isLogFull() && carriesValues(routed.message))
       return counters.increment('framesDroppedLogFull');
@@ -253,6 +259,11 @@ export class LocalEngine implements Engine, TransportEvents {
       case 'wake':
         quiescence.onQuiescenceMessage(from, message);
         return this.#scheduleTurn();
+      case 'link-probe':
+      case 'link-echo':
+      case 'link-progress':
+        this.#components.links.onMessage(from.id, message);
+        return this.#scheduleTurn();
       case 'status-request':
         return this.#runOrFail(() => memberMonitor.onRequest(from.id, message));
       case 'status-reply':
@@ -268,7 +279,9 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   peer(peer: PeerIdentity, up: boolean): void {
-    if (!this.#stopped) this.#components.admission.onConnection(peer, up);
+    if (this.#stopped) return;
+    this.#components.links.onConnection(peer.id, up);
+    this.#components.admission.onConnection(peer, up);
   }
 
   #onReader(peer: PeerIdentity, up: boolean): void {
@@ -340,6 +353,7 @@ export class LocalEngine implements Engine, TransportEvents {
       batcher.sendAcks();
     }
     groupCommit.flush();
+    this.#components.links.flush();
     quiescence.onTurnEnd();
     outbound.onTurnEnd();
     this.#application.onTurnEnd();
@@ -371,6 +385,7 @@ export class LocalEngine implements Engine, TransportEvents {
     this.#options.metrics.onTurnStart(nowMs);
     for (const read of this.#application.expire(nowMs))
       this.#inputs.push({ kind: 'cancel-read', read });
+    this.#components.links.onTick(nowMs);
     admission.onTick(nowMs);
     bootstrapper.onTick(nowMs, this.#options.timings.discoveryIntervalMs);
     rollbackDetector.onTick(nowMs);

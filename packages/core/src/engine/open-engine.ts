@@ -5,6 +5,7 @@ import type { Timings } from '../limits.ts';
 import type { SkipOptions, Support } from '../options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
+import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
 import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
@@ -125,7 +126,7 @@ export function createEngine(
     return new MultiPaxos(
       membership,
       restored,
-      { ...settings, policy: election.policy },
+      { ...settings, policy: election.policy, links: engine.links },
       clock.nowMs(),
     );
   };
@@ -139,6 +140,7 @@ export function createEngine(
     timings,
     randomInt,
     capabilitiesOf,
+    links: (): LinkView => engine.links,
     groupSettings: () => deps.application.progress.settings,
   };
   const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(

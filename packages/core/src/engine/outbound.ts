@@ -89,7 +89,7 @@ export class Outbound {
     const [channel, kind] = engineMessageKinds[message.kind];
     this.#writer.begin(channel, kind, isAnonymous(message.kind) ? blankEnvelope : this.#envelope);
     writeEngineMessage(message, this.#writer);
-    this.#send(to, message.kind === 'forward' ? 'bulk' : 'votes', this.#writer.end());
+    this.#send(to, laneOf(message), this.#writer.end());
   }
 
   sendLayerMessage(to: ReplicaId, channel: number, codec: LayerCodec, message: object): void {
@@ -106,6 +106,12 @@ export class Outbound {
     if (isAccepted) this.framesSent += 1;
     else this.framesDropped += 1;
   }
+}
+
+function laneOf(message: EngineMessage): Lane {
+  if (message.kind === 'link-probe') return message.route === 'outbound' ? 'bulk' : 'votes';
+  if (message.kind === 'link-echo') return message.route === 'inbound' ? 'bulk' : 'votes';
+  return message.kind === 'forward' ? 'bulk' : 'votes';
 }
 
 const frameLengthOf = (parts: readonly Uint8Array[]): number =>

@@ -79,6 +79,11 @@ export class LanesEndpoint implements Endpoint {
     return this.#endpoints.votes.queuedBytes(to) + this.#endpoints.bulk.queuedBytes(to);
   }
 
+  partialFrameBytes(from: ReplicaId): number {
+    const transport = this.#routes.get(from)?.transportByLane.bulk;
+    return (transport && this.#endpoints[transport].partialFrameBytes?.(from)) ?? 0;
+  }
+
   lastError(peer: ReplicaId): string | undefined {
     if (this.#routes.get(peer)?.activePeer !== undefined) return undefined;
     const errors = (['votes', 'bulk'] as const).flatMap((lane) => {

@@ -4,14 +4,14 @@ import { FollowerProgress } from './follower-progress.ts';
 
 /** The progress of a follower that has already replied in this ballot. */
 function createResponsive(): FollowerProgress {
-  const progress = new FollowerProgress(2, 1, 200, 0);
+  const progress = new FollowerProgress(2, 1, 200);
   progress.hasReplied = true;
   return progress;
 }
 
 test('does not resend to a follower that has never replied', () => {
   // The follower is probably down, and its first reply will show what it needs.
-  const progress = new FollowerProgress(2, 1, 200, 0);
+  const progress = new FollowerProgress(2, 1, 200);
   progress.markSent(1, 0);
   expect(progress.rewindIfTimedOut(9_000)).toBe(false);
   progress.on2b(0, 9_000);
@@ -20,13 +20,13 @@ test('does not resend to a follower that has never replied', () => {
 
 test('starts the watermark one slot below the base', () => {
   // Slots below the base are decided, so they are learned rather than proposed (P6).
-  const progress = new FollowerProgress(2, 5, 200, 0);
+  const progress = new FollowerProgress(2, 5, 200);
   expect([progress.id, progress.acceptedThrough, progress.nextSlot]).toEqual([2, 4, 5]);
 });
 
 test('only raises the watermark, and advances the next slot with it', () => {
   // 2b messages can be reordered, and a restarted follower may have more than it was sent.
-  const progress = new FollowerProgress(2, 1, 200, 0);
+  const progress = new FollowerProgress(2, 1, 200);
   progress.markSent(1, 0);
   progress.on2b(3, 0);
   expect([progress.acceptedThrough, progress.nextSlot]).toEqual([3, 4]);
@@ -71,9 +71,7 @@ test('measures the resend timeout from the first unacknowledged 2a', () => {
 });
 
 test.runIf(CONTRACTS)('slots are sent in order', () => {
-  expect(() => new FollowerProgress(2, 1, 200, 0).markSent(2, 0)).toThrow(
-    'slots are sent in order',
-  );
+  expect(() => new FollowerProgress(2, 1, 200).markSent(2, 0)).toThrow('slots are sent in order');
 });
 
 test('measures outstanding time from the first send, despite retransmissions', () => {

@@ -1,10 +1,11 @@
 /** The leader's view of one follower in the current ballot, with go-back-N retransmission. */
 import { ensures, old, requires } from '@rsl/contracts';
 import { defaultEligibility } from './election/policy.ts';
+import { instantLinks } from './links/link-view.ts';
+import { SendWindow } from './links/send-window.ts';
+import { TransferTimer } from './links/transfer-timer.ts';
 import type { ReplicaId } from './membership.ts';
 import type { Slot } from './slot.ts';
-
-const resendMsMax = 2_000;
 
 /** What the leader knows about one follower, for its status. Times are monotonic. */
 export interface FollowerView {
@@ -34,31 +35,42 @@ export class FollowerProgress implements FollowerView {
   hasReplied = false;
   payload: bigint | undefined;
   readonly #resendMsMin: number;
-  #resendTimeoutMs: number;
-  #resendTimerStartMs: number;
+  readonly #resendTimer: TransferTimer;
+  /** Holds the slots after `acceptedThrough`, up to `sentThrough`. */
+  readonly #window: SendWindow;
+  /** The number of resends since the watermark last advanced. */
+  #resendCount = 0;
+  /** The connection was lost, and with it whatever was in flight. */
+  #isResendDue = false;
   /** When the leader began to wait for the next 2b. A resend does not reset this time. */
   #outstandingSinceMs: number | undefined;
 
   /** `base` is the first slot that the leader proposes in this ballot. */
-  constructor(id: ReplicaId, base: Slot, resendMsMin: number, nowMs: number) {
+  constructor(
+    id: ReplicaId,
+    base: Slot,
+    resendMsMin: number,
+    { links = instantLinks, bytesMax = Infinity } = {},
+  ) {
     this.id = id;
     this.acceptedThrough = base - 1;
     this.nextSlot = base;
     this.#resendMsMin = resendMsMin;
-    this.#resendTimeoutMs = resendMsMin;
-    this.#resendTimerStartMs = nowMs;
+    this.#resendTimer = new TransferTimer(links, 'outbound');
+    this.#window = new SendWindow(bytesMax);
   }
 
   on2b(through: Slot, nowMs: number): void {
     this.hasReplied = true;
     if (through <= this.acceptedThrough) return;
     const before = old(() => this.acceptedThrough);
+    this.#window.acknowledge(through - this.acceptedThrough, nowMs);
     this.acceptedThrough = through;
     this.acceptedAtMs = nowMs;
     ensures(() => this.acceptedThrough > before, 'progress-5 the watermark only increases (P6)');
     this.nextSlot = Math.max(this.nextSlot, through + 1);
-    this.#resendTimeoutMs = this.#resendMsMin;
-    this.#resendTimerStartMs = nowMs;
+    this.#resendCount = 0;
+    this.#resendTimer.start(nowMs, this.sentAtMs);
     this.#outstandingSinceMs = this.nextSlot === through + 1 ? undefined : nowMs;
     ensures(
       () => this.nextSlot > this.acceptedThrough,
@@ -66,13 +78,29 @@ export class FollowerProgress implements FollowerView {
     );
   }
 
-  markSent(slot: Slot, nowMs: number): void {
+  /** True if the next slot, with a value of this size, fits in the limit on bytes in flight. */
+  hasRoomFor(bytes: number): boolean {
+    return this.nextSlot <= this.sentThrough || this.#window.hasRoomFor(bytes);
+  }
+
+  /** Resends once the follower has replied, because a restarted follower may lack nothing. */
+  onReconnected(): void {
+    this.hasReplied = false;
+    this.#isResendDue = this.nextSlot > this.acceptedThrough + 1;
+  }
+
+  markSent(slot: Slot, nowMs: number, bytes = 0): void {
     requires(() => slot === this.nextSlot, 'progress-2 slots are sent in order (P6)');
-    if (this.nextSlot === this.acceptedThrough + 1) this.#resendTimerStartMs = nowMs;
+    if (this.nextSlot === this.acceptedThrough + 1) {
+      this.#resendTimer.start(nowMs);
+      this.#isResendDue = false;
+    }
     this.#outstandingSinceMs ??= nowMs;
     this.nextSlot = slot + 1;
-    if (slot > this.sentThrough) this.sentThrough = slot;
     this.sentAtMs = nowMs;
+    if (slot <= this.sentThrough) return;
+    this.sentThrough = slot;
+    this.#window.add(bytes, nowMs);
   }
 
   /** How long the leader has waited for the watermark to advance, or 0 if it is not waiting. */
@@ -82,16 +110,17 @@ export class FollowerProgress implements FollowerView {
 
   /**
    * If the follower has made no progress within the timeout, rewinds `nextSlot` to its first
-   * missing slot, doubles the timeout up to a limit, and returns true.
+   * missing slot, doubles the timeout up to a limit, and returns true. The timeout does not run
+   * while the slot is in transit.
    */
   rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
-    if (nowMs - this.#resendTimerStartMs < this.#resendTimeoutMs) return false;
+    const timeoutMs = this.#window.resendTimeoutMs(this.#resendMsMin, this.#resendCount);
+    if (!this.#isResendDue && !this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs))
+      return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
     this.nextSlot = this.acceptedThrough + 1;
-    this.#resendTimerStartMs = nowMs;
-    this.#resendTimeoutMs = Math.min(resendMsMax, 2 * this.#resendTimeoutMs);
-    ensures(() => this.#resendTimeoutMs <= resendMsMax, 'progress-4 the backoff is bounded (L6)');
+    this.#resendCount = this.#isResendDue ? 0 : this.#resendCount + 1;
     return true;
   }
 }

@@ -1,6 +1,7 @@
 /** Tracks a leader's followers during one ballot, and sends each the proposals that it lacks. */
 import type { Ballot } from './ballot.ts';
 import type { Learner } from './learner.ts';
+import { instantLinks } from './links/link-view.ts';
 import type { ReplicaId } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import { FollowerProgress } from './follower-progress.ts';
@@ -54,10 +55,12 @@ export class FollowerTracker {
   }
 
   /** Starts tracking a new ballot whose first slot is `base`. */
-  beginBallot(base: Slot, nowMs: number): void {
-    const resendMs = 4 * this.#settings.timings.heartbeatMs;
+  beginBallot(base: Slot): void {
+    const { limits, links = instantLinks, timings } = this.#settings;
+    const resendMs = 4 * timings.heartbeatMs;
+    const link = { links, bytesMax: limits.sendQueueBytesMax };
     for (const id of this.#others)
-      this.#progress.set(id, new FollowerProgress(id, base, resendMs, nowMs));
+      this.#progress.set(id, new FollowerProgress(id, base, resendMs, link));
   }
 
   clear(): void {
@@ -75,16 +78,33 @@ export class FollowerTracker {
     }
   }
 
-  /** Sends unsent slots, up to the first value not in memory, which the follower must request. */
-  replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
-    const { ballot, base, proposedThrough } = this.#leader;
+  /** Counts the values of a catch-up reply as sent, so that no 2a repeats them. */
+  onServed(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
+    const progress = this.#progress.get(to);
+    if (progress === undefined || fromSlot > progress.nextSlot) return;
+    for (const { bytes } of values.slice(progress.nextSlot - fromSlot)) {
+      if (progress.nextSlot > this.#lastSendableSlot(progress)) return;
+      progress.markSent(progress.nextSlot, nowMs, bytes.length);
+    }
+  }
+
+  #lastSendableSlot({ acceptedThrough }: FollowerProgress): Slot {
     const { slotsInFlightMax } = this.#settings.limits;
-    const last = Math.min(proposedThrough, progress.acceptedThrough + 2 * slotsInFlightMax);
+    return Math.min(this.#leader.proposedThrough, acceptedThrough + 2 * slotsInFlightMax);
+  }
+
+  /**
+   * Sends the unsent slots that fit in the follower's window, up to the first value not in memory,
+   * which the follower must request.
+   */
+  replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
+    const { ballot, base } = this.#leader;
+    const last = this.#lastSendableSlot(progress);
     while (progress.nextSlot <= last) {
       const slot = progress.nextSlot;
       const value = this.#leader.valueAt(slot);
-      if (value === undefined) return;
-      progress.markSent(slot, nowMs);
+      if (value === undefined || !progress.hasRoomFor(value.bytes.length)) return;
+      progress.markSent(slot, nowMs, value.bytes.length);
       const decidedThrough = this.#learner.dispatchedThrough;
       out.send(progress.id, { kind: '2a', ballot, base, slot, value, decidedThrough });
     }

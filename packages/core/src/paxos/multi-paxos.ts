@@ -23,11 +23,13 @@ import type { Input } from './input.ts';
 import type { Learner } from './learner.ts';
 import { DecidedThroughWriter } from './learning/decided-through-writer.ts';
 import { LogCatchUp } from './learning/log-catch-up.ts';
+import { ElectionHold } from './links/election-hold.ts';
 import { isVoter, type Membership, peerIdsOf, type ReplicaId } from './membership.ts';
 import type { Heartbeat, LearnReply, Message, Nack, Phase1a, TimeoutNow } from './messages.ts';
 import { Outbox } from './outbox.ts';
 import type { Proposer } from './proposer.ts';
 import type { Protocol, ReplicaView, RestoredState, Role } from './protocol.ts';
+import { Quorum } from './quorum.ts';
 import type { LeaseGrantor } from './reads/lease-grantor.ts';
 import { ReadIndex } from './reads/read-index.ts';
 import { createRoles, installSnapshot, truncateLog } from './roles.ts';
@@ -53,6 +55,7 @@ export class MultiPaxos implements Protocol {
   readonly #succession: Succession;
   readonly #preVote: PreVote;
   readonly #idleCheck: IdleCheck;
+  readonly #electionHold: ElectionHold;
   readonly #out = new Outbox();
   #isVoter: boolean;
   /** The highest round of any ballot seen so far. */
@@ -84,6 +87,7 @@ export class MultiPaxos implements Protocol {
     this.willingness = roles.willingness;
     this.leaseGrantor = roles.leaseGrantor;
     this.#preVote = new PreVote(this.election, others);
+    this.#electionHold = new ElectionHold(settings, roles, new Quorum(membership));
     this.#readIndex = new ReadIndex(settings, this.proposer, this.executor);
     this.#decidedThroughWriter = new DecidedThroughWriter(settings, this.executor, nowMs);
     this.#logCatchUp = new LogCatchUp(settings, { ...roles, membership });
@@ -167,6 +171,7 @@ export class MultiPaxos implements Protocol {
         return void (this.willingness.isClosing = true);
       case 'connection':
         if (!input.up) this.#succession.priorities.onDisconnected(input.peer);
+        else this.proposer.progressOf(input.peer)?.onReconnected();
         return this.#transfer.onConnection(input.peer, input.up, nowMs);
       case 'snapshot-installed':
         this.#onSnapshotInstalled(input.slot, nowMs);
@@ -238,6 +243,7 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.onTick(this.#leader?.id, nowMs, this.#out);
     if (!this.#mayVote()) return;
     if (this.proposer.isLeading) return this.#onLeaderTick(nowMs);
+    this.#electionHold.onTick(this.#leader?.id, nowMs);
     const hasSkewedClock = this.#skewedMembers.includes(this.#settings.self);
     const delayMs = this.willingness.campaignDelayMs(hasSkewedClock, nowMs);
     // A candidate sends no 1a until its own promise is durable, so do not time out before then.
@@ -245,12 +251,18 @@ export class MultiPaxos implements Protocol {
     if (!this.willingness.canLead) return this.#stepDown(nowMs);
     if (!this.leaseGrantor.canPromise(this.#settings.self, nowMs)) return;
     if (!this.proposer.resend1a(this.#out)) return this.#startPreVote(nowMs);
+    this.#extendCampaign(nowMs);
+  }
+
+  #extendCampaign(nowMs: number): void {
     this.election.extendCampaignDeadline(nowMs);
+    this.#electionHold.onPhase1Message(this.#settings.self, nowMs);
   }
 
   #onLeaderTick(nowMs: number): void {
     const { electionTimeoutMsMin } = this.#settings.timings;
-    if (!this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs)) {
+    const hasContact = this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs);
+    if (!hasContact && !this.#electionHold.isQuorumDelayed(nowMs)) {
       // Another replica may already be the leader. Step down, which also notifies local callers.
       this.election.onSteppedDown(nowMs);
       return this.#follow(undefined);
@@ -320,6 +332,7 @@ export class MultiPaxos implements Protocol {
   #onLeaderContact(from: ReplicaId, ballot: Ballot, nowMs: number): void {
     if (from === this.#settings.self) return;
     this.election.onLeaderContact(nowMs);
+    this.#electionHold.onLeaderContact(nowMs);
     const isRival = this.#role() !== 'follower';
     if (isRival && compareBallots(ballot, this.proposer.ballot) >= 0) this.#follow(this.#leader);
   }
@@ -353,6 +366,7 @@ export class MultiPaxos implements Protocol {
         if (this.#isAtOrAbovePromise(message.ballot))
           this.#onLeaderContact(from, message.ballot, nowMs);
         this.acceptor.on2a(from, message, this.#out);
+        this.#logCatchUp.on2a(message.slot);
         if (!this.#isAtOrAbovePromise(message.ballot)) return;
         return this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
       case '2b':
@@ -371,7 +385,7 @@ export class MultiPaxos implements Protocol {
       case 'lease-grant':
         return this.proposer.onLeaseGrant(from, message);
       case 'learn-request':
-        return this.#logCatchUp.onRequest(from, message, this.#out);
+        return this.#logCatchUp.onRequest(from, message, nowMs, this.#out);
       case 'learn-reply':
         return this.#onLearnReply(from, message, nowMs);
       case 'read-request':
@@ -434,11 +448,12 @@ export class MultiPaxos implements Protocol {
       this.#leader !== undefined && sameBallot(this.#leader.ballot, message.ballot);
     this.#follow(isFromKnownLeader ? this.#leader : undefined);
     this.election.onLeaderContact(nowMs);
+    this.#electionHold.onPhase1Message(from, nowMs);
   }
 
   #on1b(from: ReplicaId, message: Message & { kind: '1b' }, nowMs: number): void {
     if (!this.#mayVote()) return;
-    if (this.proposer.isCandidate) this.election.extendCampaignDeadline(nowMs);
+    if (this.proposer.isCandidate) this.#extendCampaign(nowMs);
     if (!this.proposer.on1b(from, message, nowMs, this.#out)) return;
     this.election.onElected();
     this.#succession.onElected();

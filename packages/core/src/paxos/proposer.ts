@@ -90,6 +90,11 @@ export class Proposer implements LeaderState {
     return this.#candidacy?.isPersistingPromise ?? false;
   }
 
+  /** The peers whose promises a candidate has requested, and has not yet received in full. */
+  get awaitedPromisers(): readonly ReplicaId[] {
+    return this.#candidacy?.awaitedPromisers ?? [];
+  }
+
   get proposedThrough(): Slot {
     return this.isLeading ? this.#nextSlot - 1 : 0;
   }
@@ -329,6 +334,15 @@ export class Proposer implements LeaderState {
     this.#lastLearnedAtMs = nowMs;
   }
 
+  /** Time during which missing slots were in transit does not count as a stall. */
+  onLearningDelayed(delayMs: number, nowMs: number): void {
+    this.#lastLearnedAtMs = Math.min(nowMs, this.#lastLearnedAtMs + delayMs);
+  }
+
+  onServed(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
+    this.#followers.onServed(to, fromSlot, values, nowMs);
+  }
+
   sendHeartbeat(nowMs: number, out: Outbox): void {
     requires(() => this.isLeading, 'heartbeat-1 only a leader sends heartbeats (P6)');
     const message: Heartbeat = {
@@ -382,7 +396,7 @@ export class Proposer implements LeaderState {
     this.#barrier = base + values.length - 1;
     this.#ownWatermark = base - 1;
     this.#announcedThrough = 0;
-    this.#followers.beginBallot(base, nowMs);
+    this.#followers.beginBallot(base);
     this.sendHeartbeat(nowMs, out);
     for (const [slot, value] of decided) {
       if (learner.isDecided(slot)) continue;

@@ -1,6 +1,7 @@
 /** The settings that all Paxos roles of a replica share. */
 import type { Limits, Timings } from '../limits.ts';
 import type { ElectionPolicy } from './election/policy.ts';
+import type { LinkView } from './links/link-view.ts';
 import type { ReplicaId, StoreId } from './membership.ts';
 import type { Random } from './random.ts';
 import type { LeaseTerms } from './reads/lease.ts';
@@ -21,6 +22,8 @@ export interface PaxosSettings {
   readonly timings: Timings;
   readonly random: Random;
   readonly userData?: UserData;
+  /** Tells slow messages from lost ones. Without it, every late message counts as lost. */
+  readonly links?: LinkView;
   /** The lease to request when leading. A replica grants leases to others even if this is unset. */
   readonly lease?: LeaseTerms;
   /** Applies until the first `policy` input. By default, any voter may lead and has priority 0. */

@@ -48,6 +48,8 @@ export interface ClientConnection {
   pause(): void;
   /** Resumes reading, starting with the frames that were held back. */
   resume(): void;
+  /** The bytes that have arrived of an incomplete frame. A client waits while this number grows. */
+  readonly partialFrameBytes?: number;
   /**
    * On a listener: `serveClients` passes false while it accepts the connection, and true once the
    * client has logged in. In between, the listener should accept only a few KiB, and should

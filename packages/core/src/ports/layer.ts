@@ -4,6 +4,7 @@ import type { GroupSettings } from '../codec/group-settings.ts';
 import type { Capabilities } from '../codec/status-codec.ts';
 import type { DivergedError, RslError } from '../errors/errors.ts';
 import type { Limits, Timings } from '../limits.ts';
+import type { LinkView } from '../paxos/links/link-view.ts';
 import type { PeerClasses } from '../paxos/peer-class.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
@@ -55,6 +56,8 @@ export interface LayerContext {
    * reported since it connected, because it may have restarted with other capabilities.
    */
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
+  /** Returns what is known of the links to peers. A `TransferTimer` uses it to await bulk data. */
+  readonly links: () => LinkView;
   /** Returns the group's versions and size limit, as of the last executed slot. */
   readonly groupSettings: () => GroupSettings;
 }

@@ -93,6 +93,12 @@ export interface Endpoint {
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */
   queuedBytes(to: ReplicaId): number;
   /**
+   * The bytes that have arrived of an incomplete frame on the bulk lane from a peer's process, or 0.
+   * Their growth shows that the peer is alive while its heartbeats queue behind that frame. A
+   * transport that cannot tell may omit this method.
+   */
+  partialFrameBytes?(from: ReplicaId): number;
+  /**
    * Says why a peer is down, in a lower-case phrase such as `connection refused`, for error
    * messages and the replica's status. Returns undefined if the peer is up or no attempt to connect
    * has failed. A transport that cannot tell may omit this method.

@@ -76,7 +76,7 @@ testViolation('promise-1 the ballot matches (P4)', () => {
 });
 
 testViolation('progress-2 slots are sent in order (P6)', () => {
-  new FollowerProgress(2, 1, 100, 0).markSent(2, 0);
+  new FollowerProgress(2, 1, 100).markSent(2, 0);
 });
 
 testViolation('read-1 a reply is for a round that was sent (Q1)', () => {

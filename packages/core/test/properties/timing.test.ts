@@ -116,7 +116,7 @@ test(
     const [base, resendMsMin, resendMsMax] = [4, 200, 2_000];
     fc.assert(
       fc.property(steps, (sequence) => {
-        const progress = new FollowerProgress(2, base, resendMsMin, 0);
+        const progress = new FollowerProgress(2, base, resendMsMin);
         progress.hasReplied = true;
         let through = base - 1;
         let nowMs = 0;

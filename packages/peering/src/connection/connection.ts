@@ -74,6 +74,9 @@ export class Connection<Hello = Handshake> {
   readonly #liveness: LivenessMonitor;
   /** The socket's `writableLength` at the last tick. */
   #unsentBytes = 0;
+  /** True if the last read since the previous tick ended in the middle of a frame. */
+  #isMidFrame = false;
+  #wroteAtMs: number;
   #pendingPing: number | undefined;
   #pendingPong: number | undefined;
   #isAdmitted = false;
@@ -90,7 +93,7 @@ export class Connection<Hello = Handshake> {
     this.#socket = socket;
     this.remote = remote;
     this.remoteAddress = socket.remoteAddress;
-    this.openedAtMs = context.time.nowMs;
+    this.openedAtMs = this.#wroteAtMs = context.time.nowMs;
     this.#limits = protocol.limits;
     this.#helloReader = protocol.createReader();
     this.#context = context;
@@ -199,6 +202,11 @@ export class Connection<Hello = Handshake> {
     return this.#scheduler.controlBytes;
   }
 
+  /** The bytes that have arrived of an incomplete frame. */
+  get partialFrameBytes(): number {
+    return this.#splitter?.bufferedBytes ?? 0;
+  }
+
   /** Stops reading, and stops timing out the peer. Bytes already read are still delivered. */
   pause(): void {
     if (this.#closed) return;
@@ -237,6 +245,10 @@ export class Connection<Hello = Handshake> {
         this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
       return;
     }
+    // On a slow link, the peer's pings wait behind its frames, even in the kernel's buffer.
+    if (this.#isMidFrame && nowMs - this.#wroteAtMs >= this.#context.settings.pingIntervalMs)
+      this.#sendPong(this.#pendingPong ?? this.#liveness.recordKeepalive(nowMs));
+    this.#isMidFrame = false;
     const status = this.#liveness.check(nowMs);
     if (status === 'ping') this.#sendPing(this.#liveness.startPing(nowMs));
     else if (status !== 'alive') this.#abort(status.dead, new Error(status.dead));
@@ -281,6 +293,7 @@ export class Connection<Hello = Handshake> {
     } catch (error) {
       this.#onReceiveError(error);
     }
+    this.#isMidFrame = this.partialFrameBytes > 0;
     // Checked afterwards, because these bytes may have contained the join that admits the peer.
     this.#allowedBytes -= bytes.length;
     if (this.#allowedBytes < 0 && !this.#closed) this.evict('too-much-traffic');
@@ -367,6 +380,7 @@ export class Connection<Hello = Handshake> {
     this.#writing = batch;
     this.#writesStarted += 1;
     this.#writeTicks = 0;
+    this.#wroteAtMs = this.#context.time.nowMs;
     this.#context.counters.bytesOut += batch.bytes;
     this.#context.counters.writes += 1;
     this.#allowedBytes -= batch.bytes;

@@ -95,6 +95,10 @@ export class PeerEndpoint implements Endpoint, PeerOwner, Tickable {
     return this.#peers.get(to)?.queuedBytes ?? 0;
   }
 
+  partialFrameBytes(from: ReplicaId): number {
+    return this.#peers.get(from)?.partialFrameBytes ?? 0;
+  }
+
   lastError(id: ReplicaId): string | undefined {
     const peer = this.#peers.get(id);
     return peer?.isUp === true ? undefined : (this.#addressErrors.get(id) ?? peer?.lastError);

@@ -176,6 +176,10 @@ export class Peer implements ChannelOwner, DialerSubscriber {
     return this.#channel?.queuedBytes ?? 0;
   }
 
+  get partialFrameBytes(): number {
+    return this.#channel?.phase === 'up' ? this.#channel.link.bulkLane.partialFrameBytes : 0;
+  }
+
   /** Handles a join that the caller has already validated with `checkJoin`. */
   onIncomingJoin(join: IncomingJoin): void {
     const channel = this.#channel;

@@ -7,6 +7,7 @@
  * Chunks between `drained` and `requested` are either in flight or were received out of order.
  */
 import { ensures, invariant, old, requires } from '@rsl/contracts';
+import { SendWindow } from '@rsl/core/protocol';
 
 export interface ChunkRange {
   readonly offset: number;
@@ -26,6 +27,8 @@ export class ChunkWindow {
   readonly #windowBytes: number;
   readonly #pending = new Map<number, PendingRequest>(); // Unanswered requests, by offset.
   readonly #received = new Map<number, Uint8Array>(); // Chunks that are not drained yet, by offset.
+  /** Limits the unanswered requests on a slow link, where other values queue behind the chunks. */
+  readonly #linkWindow = new SendWindow(Infinity);
   #requested: number;
   #drained: number;
   #written: number;
@@ -72,6 +75,8 @@ export class ChunkWindow {
     for (;;) {
       const bytes = Math.min(this.#chunkBytes, this.totalBytes - this.#requested);
       if (bytes === 0 || this.inFlightBytes + bytes > this.#windowBytes) break;
+      if (!this.#linkWindow.hasRoomFor(bytes)) break;
+      this.#linkWindow.add(bytes, nowMs);
       ranges.push(this.#request(this.#requested, bytes, nowMs));
       this.#requested += bytes;
     }
@@ -111,7 +116,7 @@ export class ChunkWindow {
   }
 
   /** Returns false for a chunk that is unrequested, a duplicate, empty or too large. */
-  accept(offset: number, bytes: Uint8Array): boolean {
+  accept(offset: number, bytes: Uint8Array, nowMs: number): boolean {
     const request = this.#pending.get(offset);
     if (request === undefined || bytes.length === 0 || bytes.length > request.bytes) return false;
     this.#pending.delete(offset);
@@ -119,6 +124,7 @@ export class ChunkWindow {
     // A peer with a smaller chunk limit sends fewer bytes. Mark the rest as overdue for a retry.
     const rest = { bytes: request.bytes - bytes.length, atMs: -Infinity, sequence: 0 };
     if (rest.bytes > 0) this.#pending.set(offset + bytes.length, rest);
+    else this.#linkWindow.acknowledge(1, nowMs);
     this.#received.set(offset, bytes);
     return true;
   }

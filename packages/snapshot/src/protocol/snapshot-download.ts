@@ -1,5 +1,5 @@
 /** Downloads one snapshot from a peer (the source), and switches peers if the source fails. */
-import type { ReplicaId, SnapshotMeta } from '@rsl/core/protocol';
+import { instantLinks, type ReplicaId, type SnapshotMeta, TransferTimer } from '@rsl/core/protocol';
 import { ChunkWindow } from './chunk-window.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
@@ -21,8 +21,8 @@ export class SnapshotDownload {
   #source: ReplicaId | undefined;
   /** The sources used so far. All are notified at the end, and penalized if the copy is corrupt. */
   readonly usedSources = new Set<ReplicaId>();
-  /** When the current source last sent a chunk, or when this replica began to wait for one. */
-  #sourceActiveAtMs = 0;
+  /** Runs from the source's last chunk, or from when this replica began to wait for one. */
+  readonly #stallTimer: TransferTimer;
   /** When the download last made progress, from any source. */
   #lastProgressAtMs: number;
   #isCommitting = false;
@@ -32,7 +32,9 @@ export class SnapshotDownload {
     sources: SourceSelector,
     options: Options,
     nowMs: number,
+    links = instantLinks,
   ) {
+    this.#stallTimer = new TransferTimer(links, 'inbound');
     this.meta = meta;
     this.requestId = requestId;
     this.#sources = sources;
@@ -59,7 +61,7 @@ export class SnapshotDownload {
   }
 
   #isStalled(nowMs: number): boolean {
-    return nowMs - this.#sourceActiveAtMs >= this.#options.stallMs;
+    return this.#stallTimer.hasExpired(this.#source, this.#options.stallMs, nowMs);
   }
 
   get inFlightBytes(): number {
@@ -90,9 +92,9 @@ export class SnapshotDownload {
     out: SnapshotOutbox,
   ): void {
     if (this.#window === undefined || !this.usedSources.has(from)) return;
-    if (!this.#window.accept(offset, bytes)) return;
+    if (!this.#window.accept(offset, bytes, nowMs)) return;
     this.#lastProgressAtMs = nowMs;
-    if (from === this.#source) this.#sourceActiveAtMs = nowMs;
+    if (from === this.#source) this.#stallTimer.start(nowMs);
     for (const chunk of this.#window.drainInOrder())
       out.toApplication({ kind: 'write', bytes: chunk });
     this.#advance(nowMs, out);
@@ -128,7 +130,7 @@ export class SnapshotDownload {
     const source = this.#source;
     if (source === undefined) return;
     this.usedSources.add(source);
-    if (isNewSource || !window.hasPendingRequests) this.#sourceActiveAtMs = nowMs;
+    if (isNewSource || !window.hasPendingRequests) this.#stallTimer.start(nowMs);
     // A new source takes over the pending requests of the previous one.
     const { chunkRetryMs } = this.#options;
     const retries = isNewSource ? window.retryAll(nowMs) : window.retryOverdue(chunkRetryMs, nowMs);

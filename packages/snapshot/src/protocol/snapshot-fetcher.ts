@@ -10,7 +10,7 @@
  * partial copy. Failures are retried with exponential backoff, with delays of at most `giveUpMs`.
  */
 import { ensures, requires } from '@rsl/contracts';
-import type { ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
+import type { LinkView, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
 import type { SnapshotResponse, SnapshotMessage } from '../messages.ts';
 import { SnapshotDownload } from './snapshot-download.ts';
 import type { SnapshotProtocolOptions } from './protocol-options.ts';
@@ -21,6 +21,7 @@ import { type FetchGoal, FetchTarget } from './fetch-target.ts';
 export interface SnapshotFetcherContext {
   readonly options: SnapshotProtocolOptions;
   readonly randomBelow: (limit: number) => number;
+  readonly links: () => LinkView;
   readonly peers: () => Iterable<ReplicaId>;
   /** The last slot handed to the state machine. Only a later snapshot is worth installing. */
   readonly dispatchedThrough: () => Slot;
@@ -152,7 +153,8 @@ export class SnapshotFetcher {
   #startCopy(meta: SnapshotMeta, nowMs: number, out: SnapshotOutbox): void {
     this.#requestId += 1;
     const request = { kind: 'copy', meta, requestId: this.#requestId } as const;
-    const copy = new SnapshotDownload(request, this.#sources, this.#options, nowMs);
+    const links = this.#context.links();
+    const copy = new SnapshotDownload(request, this.#sources, this.#options, nowMs, links);
     this.#state = { kind: 'copying', copy };
     this.#target.onCopyStarted(meta, nowMs);
     out.toApplication(request);

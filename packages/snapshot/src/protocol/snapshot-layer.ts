@@ -66,6 +66,7 @@ export class SnapshotLayer implements Protocol {
     this.#fetcher = new SnapshotFetcher({
       options,
       randomBelow: context.randomInt,
+      links: context.links,
       peers: () => this.#peers(),
       dispatchedThrough: () => this.#inner.view.dispatchedThrough,
       localSnapshots: () => this.#server.snapshots,

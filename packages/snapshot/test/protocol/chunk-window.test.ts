@@ -18,7 +18,7 @@ test('requests one window of chunks from the resume offset; the last may be shor
     { offset: 330, bytes: 100 },
   ]);
   expect(window.requestNext(0)).toEqual([]);
-  for (const offset of [30, 130, 230, 330]) window.accept(offset, bytes(100));
+  for (const offset of [30, 130, 230, 330]) window.accept(offset, bytes(100), 0);
   window.drainInOrder();
   expect(window.requestNext(0)).toEqual([]);
   window.onWritten(430);
@@ -34,29 +34,29 @@ test('drains chunks in order, regardless of their order of arrival', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   const parts = [1, 2, 3, 4].map((n) => bytes(100).fill(n));
-  expect(window.accept(200, parts[2] as Uint8Array)).toBe(true);
-  expect(window.accept(100, parts[1] as Uint8Array)).toBe(true);
+  expect(window.accept(200, parts[2] as Uint8Array, 0)).toBe(true);
+  expect(window.accept(100, parts[1] as Uint8Array, 0)).toBe(true);
   expect(window.drainInOrder()).toEqual([]);
-  window.accept(0, parts[0] as Uint8Array);
+  window.accept(0, parts[0] as Uint8Array, 0);
   expect(window.drainInOrder()).toEqual(parts.slice(0, 3));
 });
 
 test('rejects a chunk that is unrequested, too large, empty or a duplicate', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
-  expect(window.accept(50, bytes(50))).toBe(false);
-  expect(window.accept(0, bytes(101))).toBe(false);
-  expect(window.accept(0, bytes(0))).toBe(false);
-  expect(window.accept(0, bytes(100))).toBe(true);
-  expect(window.accept(0, bytes(100))).toBe(false);
+  expect(window.accept(50, bytes(50), 0)).toBe(false);
+  expect(window.accept(0, bytes(101), 0)).toBe(false);
+  expect(window.accept(0, bytes(0), 0)).toBe(false);
+  expect(window.accept(0, bytes(100), 0)).toBe(true);
+  expect(window.accept(0, bytes(100), 0)).toBe(false);
 });
 
 test('requests the remainder of a short chunk', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
-  window.accept(0, bytes(30));
+  window.accept(0, bytes(30), 0);
   expect(window.retryOverdue(1_000, 1)).toEqual([{ offset: 30, bytes: 70 }]);
-  window.accept(30, bytes(70));
+  window.accept(30, bytes(70), 0);
   expect(window.drainInOrder().map(({ length }) => length)).toEqual([30, 70]);
 });
 
@@ -64,7 +64,7 @@ test('retries a request only if it was overtaken and has timed out', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
   expect(window.retryOverdue(1_000, 60_000)).toEqual([]);
-  window.accept(200, bytes(100));
+  window.accept(200, bytes(100), 0);
   expect(window.retryOverdue(1_000, 999)).toEqual([]);
   expect(offsets(window.retryOverdue(1_000, 1_000))).toEqual([0, 100]);
   expect(window.retryOverdue(1_000, 60_000)).toEqual([]);
@@ -73,14 +73,14 @@ test('retries a request only if it was overtaken and has timed out', () => {
 test('retryAll returns every pending request', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
-  window.accept(100, bytes(100));
+  window.accept(100, bytes(100), 0);
   expect(offsets(window.retryAll(1))).toEqual([0, 200, 300]);
 });
 
 test.runIf(CONTRACTS)('an impossible offset from the store violates a contract', () => {
   const window = new ChunkWindow(400, 0, sizes);
   window.requestNext(0);
-  window.accept(0, bytes(100));
+  window.accept(0, bytes(100), 0);
   expect(() => window.onWritten(1)).toThrow('fetch-4');
   window.drainInOrder();
   window.onWritten(100);
@@ -100,7 +100,7 @@ test('drains every byte exactly once and stays within the window, for any arriva
       const drained = [...content.subarray(0, Math.min(resumeOffset, total))];
       const requested: { offset: number; bytes: number }[] = [];
       const receive = (offset: number, length: number): void => {
-        window.accept(offset, content.slice(offset, offset + length));
+        window.accept(offset, content.slice(offset, offset + length), 0);
         for (const part of window.drainInOrder()) drained.push(...part);
       };
       for (const [nowMs, [index, length, shouldWrite]] of chunks.entries()) {

@@ -1,6 +1,6 @@
 /** Creates a `LayerContext` for protocol tests. */
 import { defaultLimits, defaultTimings } from '@rsl/core';
-import type { LayerContext, ReplicaId } from '@rsl/core/protocol';
+import { instantLinks, type LayerContext, type ReplicaId } from '@rsl/core/protocol';
 
 /** By default, every random choice picks the first candidate. */
 export const createLayerContext = (
@@ -13,6 +13,7 @@ export const createLayerContext = (
   limits: defaultLimits,
   timings: defaultTimings,
   randomInt,
+  links: () => instantLinks,
   capabilitiesOf: () => undefined,
   groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20 }),
 });

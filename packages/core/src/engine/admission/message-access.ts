@@ -20,6 +20,7 @@ const known: PeerClasses = [...readers, 'former', 'seed'];
 const anyone: PeerClasses = [...known, 'guest'];
 
 const fromMembers: MessageAccess = { from: members, to: readers };
+const learners: PeerClasses = [...readers, 'predecessor', 'former'];
 
 export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, MessageAccess>> = {
   // Consensus.
@@ -52,6 +53,11 @@ export const messageAccess: Readonly<Record<MessageKind | EngineMessageKind, Mes
   quiesce: fromMembers,
   'quiesce-ack': { from: members, to: members },
   wake: { from: readers, to: members },
+
+  // Links. Whoever may send or receive values may measure the link that carries them.
+  'link-probe': { from: learners, to: learners },
+  'link-echo': { from: learners, to: learners },
+  'link-progress': { from: learners, to: learners },
 
   // Status. A non-member's reply counts only as a statement of what that replica supports.
   'status-request': { from: readers, to: readers },

@@ -42,6 +42,11 @@ export class Candidacy {
     return !this.#isPromiseDurable;
   }
 
+  get awaitedPromisers(): readonly ReplicaId[] {
+    if (!this.#isPromiseDurable) return [];
+    return this.#options.others.filter((id) => this.#phase1.nextSlotOf(id) !== undefined);
+  }
+
   /** Returns true if this 1b completes the sender's promise. Otherwise requests the next part. */
   on1b(from: ReplicaId, message: Phase1b, out: Outbox): boolean {
     const isOwn = from === this.#options.ballot.proposer;

@@ -22,6 +22,7 @@ export class Election {
   /** The number of campaigns since the last contact with a leader, up to `campaignsMax`. */
   #campaigns = 0;
   #leaderContactMs = -Infinity;
+  #heldUntilMs = -Infinity;
 
   constructor(options: ElectionOptions) {
     this.#options = options;
@@ -51,6 +52,13 @@ export class Election {
   onNack(nowMs: number): void {
     this.#deadlineMs = nowMs + 10 + this.#options.random.nextInt(40);
     ensures(() => !this.isDue(nowMs), 'elect-7 a nack is not retried immediately (L6)');
+  }
+
+  /** Neither campaigns nor grants a pre-vote for `forMs`, because a message is on its way. */
+  hold(forMs: number, nowMs: number): void {
+    this.#heldUntilMs = nowMs + forMs;
+    // Replicas whose holds end together must not campaign together.
+    if (this.#deadlineMs < this.#heldUntilMs) this.#deadlineMs = nowMs + this.#randomTimeout(forMs);
   }
 
   isDue(nowMs: number): boolean {
@@ -98,6 +106,7 @@ export class Election {
 
   /** True if this replica has not heard from a leader within the minimum election timeout. */
   wouldGrantPreVote(nowMs: number): boolean {
+    if (nowMs < this.#heldUntilMs) return false;
     return nowMs - this.#leaderContactMs >= this.#options.timings.electionTimeoutMsMin;
   }
 

@@ -14,7 +14,7 @@ const ownBallot = ballot(3, 1);
 
 /** A follower with a slot unacknowledged since `outstandingSinceMs`, if that is given. */
 function createFollower(id: ReplicaId, outstandingSinceMs?: number, through = 5): FollowerProgress {
-  const progress = new FollowerProgress(id, 1, 200, 0);
+  const progress = new FollowerProgress(id, 1, 200);
   progress.on2b(through, 0);
   if (outstandingSinceMs !== undefined) progress.markSent(through + 1, outstandingSinceMs);
   return progress;

@@ -1,5 +1,7 @@
 /** Chooses which replica to ask for missing slots, with one request in flight at a time. */
 import { ensures, old } from '@rsl/contracts';
+import { instantLinks } from '../links/link-view.ts';
+import { TransferTimer } from '../links/transfer-timer.ts';
 import type { ReplicaId } from '../membership.ts';
 import type { LearnReply } from '../messages.ts';
 import type { Slot } from '../slot.ts';
@@ -8,37 +10,55 @@ export class CatchUpScheduler {
   readonly #retryMs: number;
   #pending: { readonly to: ReplicaId; readonly fromSlot: Slot; readonly atMs: number } | undefined;
   #nextSourceIndex = 0;
-  #missing: { readonly slot: Slot; readonly sinceMs: number } | undefined;
+  #missingSlot: Slot | undefined;
+  /** Times the wait for the 2a of the missing slot. */
+  readonly #graceTimer: TransferTimer;
+  readonly #replyTimer: TransferTimer;
   /** The last replica that returned values. It is asked again, because it probably has more. */
   #preferred: ReplicaId | undefined;
 
-  constructor(retryMs: number) {
+  constructor(retryMs: number, links = instantLinks) {
     this.#retryMs = retryMs;
+    this.#graceTimer = new TransferTimer(links, 'inbound');
+    this.#replyTimer = new TransferTimer(links, 'inbound');
+  }
+
+  /** Returns the time that replies have spent in transit on slow links since the last call. */
+  takeTransitMs(): number {
+    const { pausedMs } = this.#replyTimer;
+    this.#replyTimer.pausedMs = 0;
+    return pausedMs;
   }
 
   /**
    * Returns the replica to ask for `slot` now, if any, and records the request as sent. Waits until
    * the slot has been missing for `graceMs`, because its 2a message may only have been reordered.
+   * Also waits while that 2a may be in transit from `leader`.
    */
   nextSource(
     slot: Slot,
     sources: readonly ReplicaId[],
     graceMs: number,
     nowMs: number,
+    leader?: ReplicaId,
   ): ReplicaId | undefined {
     if (sources.length === 0) return undefined;
-    if (this.#missing?.slot !== slot) this.#missing = { slot, sinceMs: nowMs };
-    if (this.#pending === undefined) {
-      if (nowMs - this.#missing.sinceMs < graceMs) return undefined;
-    } else {
-      if (nowMs - this.#pending.atMs < this.#retryMs) return undefined;
+    if (this.#missingSlot !== slot) this.#graceTimer.start(nowMs);
+    this.#missingSlot = slot;
+    const pending = this.#pending;
+    if (pending !== undefined) {
+      if (!this.#replyTimer.hasExpired(pending.to, this.#retryMs, nowMs)) return undefined;
       this.#preferred = undefined;
     }
+    const mayGet2a = pending === undefined || (leader !== undefined && pending.fromSlot !== slot);
+    if (mayGet2a && graceMs > 0 && !this.#graceTimer.hasExpired(leader, graceMs, nowMs))
+      return undefined;
     const next = this.#preferred ?? sources[this.#nextSourceIndex % sources.length];
     if (next === undefined) return undefined;
     if (this.#preferred === undefined) this.#nextSourceIndex += 1;
     const before = old(() => this.#pending);
     this.#pending = { to: next, fromSlot: slot, atMs: nowMs };
+    this.#replyTimer.start(nowMs);
     ensures(
       () => before === undefined || nowMs - before.atMs >= this.#retryMs,
       'catch-up-2 one request is in flight until it times out (L6)',

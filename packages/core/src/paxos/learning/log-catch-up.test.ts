@@ -75,7 +75,7 @@ test('requests from another member if there is no leader', () => {
 test('serves cached values within the requested and the configured byte limits', () => {
   const { repair, out } = createFixture(['a', 'b', 'c', 'ddddddddd']);
   const countServed = (fromSlot: number, bytesMax?: number) => {
-    repair.onRequest(3, request(fromSlot, bytesMax), out);
+    repair.onRequest(3, request(fromSlot, bytesMax), 0, out);
     return filterByKind(sentMessagesOf(out.drain(), 3), 'learn-reply')[0]?.values.length;
   };
   expect([
@@ -89,7 +89,7 @@ test('serves cached values within the requested and the configured byte limits',
 
 test('asks the engine to serve values that are only in the log', () => {
   const { repair, out } = createFixture(['a', 'b', 'c'], 2);
-  repair.onRequest(3, request(1), out);
+  repair.onRequest(3, request(1), 0, out);
   expect(out.drain()).toEqual([
     {
       kind: 'serve',
@@ -106,7 +106,7 @@ test('asks the engine to serve values that are only in the log', () => {
 test('serves no values for truncated slots', () => {
   // The reply carries `firstSlot`, so that the requester can ask for a snapshot instead.
   const { repair, out } = createFixture(['a', 'b', 'c'], 1_000, 3);
-  repair.onRequest(3, request(1), out);
+  repair.onRequest(3, request(1), 0, out);
   expect(sentMessagesOf(out.drain(), 3)).toEqual([
     learnReply(1, [], { firstSlot: 3, decidedThrough: 3 }),
   ]);

@@ -6,7 +6,7 @@
 import { ensures, old, requires } from '@rsl/contracts';
 import { persistEffectsIn } from '../contracts/acceptor-state.ts';
 import type { LogRecord } from '../log-record.ts';
-import { type Membership, peerIdsOf, type ReplicaId } from '../membership.ts';
+import { isVoter, type Membership, peerIdsOf, type ReplicaId } from '../membership.ts';
 import type { LearnReply, LearnRequest } from '../messages.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Roles } from '../roles.ts';
@@ -30,11 +30,16 @@ export class LogCatchUp {
   readonly #sources: Set<ReplicaId>;
   /** How many entries at the start of `#sources` are current or previous members. */
   readonly #memberCount: number;
+  /** Only a voter acknowledges 2a messages, so only a voter keeps receiving them. */
+  readonly #isVoter: boolean;
+  /** The lowest slot of any 2a that has arrived since the last request. */
+  #lowest2aSlot = Infinity;
 
   constructor(settings: PaxosSettings, context: LogRepairContext) {
     this.#settings = settings;
     this.#context = context;
-    this.#catchUp = new CatchUpScheduler(settings.timings.learnRetryMs);
+    this.#catchUp = new CatchUpScheduler(settings.timings.learnRetryMs, settings.links);
+    this.#isVoter = isVoter(context.membership, settings);
     const { members, previous } = context.membership;
     this.#sources = new Set(peerIdsOf([...members, ...previous], settings.self));
     this.#memberCount = this.#sources.size;
@@ -58,10 +63,20 @@ export class LogCatchUp {
   /** Requests a missing slot, but only after half a heartbeat interval, in case its 2a is late. */
   onTick(leader: ReplicaId | undefined, nowMs: number, out: Outbox): void {
     this.#request(leader, this.#settings.timings.heartbeatMs / 2, nowMs, out);
+    this.#context.proposer.onLearningDelayed(this.#catchUp.takeTransitMs(), nowMs);
+  }
+
+  on2a(slot: Slot): void {
+    if (slot < this.#lowest2aSlot) this.#lowest2aSlot = slot;
   }
 
   /** Serves values from the cache if possible, else from the log. Serves only dispatched slots. */
-  onRequest(from: ReplicaId, { fromSlot, bytesMax }: LearnRequest, out: Outbox): void {
+  onRequest(
+    from: ReplicaId,
+    { fromSlot, bytesMax }: LearnRequest,
+    nowMs: number,
+    out: Outbox,
+  ): void {
     const { firstSlot } = this.#context.acceptor;
     const decidedThrough = this.#context.learner.dispatchedThrough;
     if (fromSlot > decidedThrough) return;
@@ -87,6 +102,7 @@ export class LogCatchUp {
       () => fromSlot + values.length - 1 <= decidedThrough,
       'learn-2 only dispatched slots are served (R1)',
     );
+    this.#context.proposer.onServed(from, fromSlot, values, nowMs);
     out.send(from, { kind: 'learn-reply', fromSlot, values, firstSlot, decidedThrough });
   }
 
@@ -116,6 +132,8 @@ export class LogCatchUp {
     if (!madeProgress) return;
     learner.dispatchDecided(acceptor.votes, out);
     acceptor.forgetDispatched();
+    // The leader's 2a messages have reached this position, so they will bring the next slots.
+    if (this.#lowest2aSlot <= learner.dispatchedThrough + 1) return;
     if (learner.dispatchedThrough >= neededSlot) this.#request(leader, 0, nowMs, out);
   }
 
@@ -154,8 +172,10 @@ export class LogCatchUp {
     // A leader proposes in the slots from `base` on, so it learns them by counting votes instead.
     if (proposer.isLeading && fromSlot >= proposer.base) return;
     const sources = [...this.#sources].sort((a, b) => Number(b === leader) - Number(a === leader));
-    const source = this.#catchUp.nextSource(fromSlot, sources, graceMs, nowMs);
+    const senderOf2a = this.#isVoter ? leader : undefined;
+    const source = this.#catchUp.nextSource(fromSlot, sources, graceMs, nowMs, senderOf2a);
     if (source === undefined) return;
+    this.#lowest2aSlot = Infinity;
     const bytesMax = this.#settings.limits.replyValueBytesMax;
     out.send(source, { kind: 'learn-request', fromSlot, bytesMax });
   }

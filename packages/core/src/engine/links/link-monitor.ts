@@ -1,0 +1,208 @@
+/**
+ * Finds out whether late messages are lost or still in transit. A peer is reached over two ordered
+ * lanes: `bulk` for values, and `votes` for the rest. A probe or its echo travels on the bulk lane,
+ * so once the echo is back, everything ahead of it on that lane has arrived or is lost. Probes are
+ * sent only while the protocol asks about a late message.
+ */
+import type { LinkMessage, LinkProbe, ProbeRoute } from '../../codec/engine-codec.ts';
+import type { Timings } from '../../limits.ts';
+import type { LinkDirection, LinkView } from '../../paxos/links/link-view.ts';
+import type { ReplicaId } from '../../paxos/membership.ts';
+import type { Endpoint } from '../../ports/transport.ts';
+import type { EngineContext } from '../engine-context.ts';
+
+const warningIntervalMs = 60_000;
+/** A link counts as the bottleneck if its bulk lane lags this far behind its votes lane. */
+const slowLagMs = 250;
+
+/** The probes of one direction of a link's bulk lane. */
+class LaneProbes {
+  /** What was sent before this time has arrived or is lost. */
+  clearedAtMs: number;
+  probedAtMs = -Infinity;
+  /** When the oldest probe without an echo was sent, or a little later. */
+  waitingSinceMs = Infinity;
+  isDue = false;
+  /** The time in the peer's latest probe, until it is echoed. */
+  echoMs: number | undefined;
+
+  constructor(nowMs: number) {
+    this.clearedAtMs = nowMs;
+  }
+}
+
+class Link {
+  readonly outbound: LaneProbes;
+  readonly inbound: LaneProbes;
+  /** Set for each message, and turned into `heardAtMs` on the next tick, to save a clock read. */
+  isHeard = false;
+  heardAtMs = -Infinity;
+  /** The send time of the last probe that returned on the votes lane, and its round trip. */
+  answeredProbeMs = -Infinity;
+  roundTripMs = 0;
+  echoMs: number | undefined;
+  /** The received part of an incomplete frame, as of the last tick. */
+  partialBytes = 0;
+  congestedAtMs = -Infinity;
+  reportedProgressAtMs = -Infinity;
+
+  constructor(nowMs: number) {
+    this.outbound = new LaneProbes(nowMs);
+    this.inbound = new LaneProbes(nowMs);
+  }
+}
+
+type MonitorContext = Pick<EngineContext, 'clock' | 'logger' | 'send'>;
+
+export class LinkMonitor implements LinkView {
+  readonly #context: MonitorContext;
+  readonly #timings: Timings;
+  readonly #endpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined;
+  /** The connected peers. A new connection starts with nothing in transit. */
+  readonly #links = new Map<ReplicaId, Link>();
+  #hasMessagesDue = false;
+  #warnedAtMs = -Infinity;
+
+  constructor(
+    context: MonitorContext,
+    timings: Timings,
+    endpoint: () => Pick<Endpoint, 'partialFrameBytes'> | undefined,
+  ) {
+    this.#context = context;
+    this.#timings = timings;
+    this.#endpoint = endpoint;
+  }
+
+  onConnection(peer: ReplicaId, isUp: boolean): void {
+    if (isUp) this.#links.set(peer, new Link(this.#context.clock.nowMs()));
+    else this.#links.delete(peer);
+  }
+
+  /** Called for each Paxos or layer message. Its sender admits this replica, so it echoes probes. */
+  onFrame(from: ReplicaId, bytes: number): void {
+    const link = this.#links.get(from);
+    if (link === undefined) return;
+    link.isHeard = true;
+    if (bytes >= link.partialBytes) link.partialBytes = 0;
+  }
+
+  isInTransit(peer: ReplicaId, direction: LinkDirection, sentAtMs: number): boolean {
+    const link = this.#links.get(peer);
+    if (link === undefined) return false;
+    const lane = link[direction];
+    if (lane.clearedAtMs > sentAtMs) return false;
+    const sinceProbeMs = this.#context.clock.nowMs() - lane.probedAtMs;
+    if (lane.probedAtMs <= sentAtMs || sinceProbeMs >= this.#timings.heartbeatMs)
+      lane.isDue = this.#hasMessagesDue = true;
+    // Sending again cannot help while a probe does not get through, but asking another peer can.
+    return direction === 'outbound' || !this.isSilent(peer);
+  }
+
+  isSilent(peer: ReplicaId): boolean {
+    const link = this.#links.get(peer);
+    if (link === undefined) return true;
+    const silenceMs = this.#context.clock.nowMs() - link.heardAtMs;
+    return !link.isHeard && silenceMs >= this.#timings.electionTimeoutMsMin + link.roundTripMs;
+  }
+
+  isCongested(peer: ReplicaId): boolean {
+    const congestedAtMs = this.#links.get(peer)?.congestedAtMs ?? -Infinity;
+    return this.#context.clock.nowMs() - congestedAtMs < 2 * this.#timings.electionTimeoutMsMin;
+  }
+
+  onMessage(from: ReplicaId, message: LinkMessage): void {
+    const link = this.#links.get(from);
+    if (link === undefined) return;
+    const nowMs = this.#context.clock.nowMs();
+    link.isHeard = true;
+    if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
+    else if (message.kind === 'link-probe') this.#onProbe(link, message);
+    // A later time is from a previous run of this replica.
+    else if (message.sentAtMs <= nowMs) this.#onEcho(link, message, nowMs);
+  }
+
+  /** The echo waits for the end of the turn, to follow the replies to the earlier messages. */
+  #onProbe(link: Link, { route, sentAtMs }: LinkProbe): void {
+    this.#hasMessagesDue = true;
+    if (route !== 'outbound') link.echoMs = sentAtMs;
+    if (route !== 'votes') link[route].echoMs = sentAtMs;
+  }
+
+  #onEcho(link: Link, { route, sentAtMs }: LinkProbe, nowMs: number): void {
+    if (route === 'votes') {
+      link.answeredProbeMs = sentAtMs;
+      link.roundTripMs = nowMs - sentAtMs;
+      return;
+    }
+    const lane = link[route];
+    lane.clearedAtMs = Math.max(lane.clearedAtMs, sentAtMs);
+    lane.waitingSinceMs = lane.clearedAtMs < lane.probedAtMs ? lane.clearedAtMs : Infinity;
+  }
+
+  onTick(nowMs: number): void {
+    for (const [peer, link] of this.#links) {
+      this.#checkPartialFrame(peer, link, nowMs);
+      if (link.isHeard) link.heardAtMs = nowMs;
+      link.isHeard = false;
+      this.#warnIfSlow(peer, link, 'outbound', nowMs);
+      this.#warnIfSlow(peer, link, 'inbound', nowMs);
+    }
+  }
+
+  /** A frame that grows from tick to tick proves to both ends that the link is slow but works. */
+  #checkPartialFrame(peer: ReplicaId, link: Link, nowMs: number): void {
+    const before = link.partialBytes;
+    link.partialBytes = this.#endpoint()?.partialFrameBytes?.(peer) ?? 0;
+    if (before === 0 || link.partialBytes <= before) return;
+    link.congestedAtMs = nowMs;
+    if (nowMs - link.reportedProgressAtMs < this.#timings.heartbeatMs) return;
+    link.reportedProgressAtMs = nowMs;
+    link.isHeard = true;
+    this.#context.send(peer, { kind: 'link-progress' });
+  }
+
+  #warnIfSlow(peer: ReplicaId, link: Link, direction: LinkDirection, nowMs: number): void {
+    const { probedAtMs, waitingSinceMs } = link[direction];
+    const lagMs = Math.min(link.answeredProbeMs, probedAtMs) - waitingSinceMs;
+    if (lagMs < slowLagMs || nowMs - probedAtMs > slowLagMs) return;
+    if (nowMs - this.#warnedAtMs < warningIntervalMs) return;
+    this.#warnedAtMs = nowMs;
+    this.#context.logger.warn(
+      { event: 'slow-link', peer, direction, lagMs },
+      'values are queuing on the link to a peer; send less data, or add bandwidth',
+    );
+  }
+
+  /** Sends the probes and echoes that are due. Call at the end of each pass of the event loop. */
+  flush(): void {
+    if (!this.#hasMessagesDue) return;
+    this.#hasMessagesDue = false;
+    const sentAtMs = Math.floor(this.#context.clock.nowMs());
+    for (const [peer, link] of this.#links) {
+      this.#echo(peer, link, 'votes');
+      this.#echo(peer, link.outbound, 'outbound');
+      this.#echo(peer, link.inbound, 'inbound');
+      // An inbound probe is echoed on the votes lane too.
+      if (link.outbound.isDue && !link.inbound.isDue)
+        this.#context.send(peer, { kind: 'link-probe', route: 'votes', sentAtMs });
+      this.#probe(peer, link.outbound, 'outbound', sentAtMs);
+      this.#probe(peer, link.inbound, 'inbound', sentAtMs);
+    }
+  }
+
+  #echo(peer: ReplicaId, state: Link | LaneProbes, route: ProbeRoute): void {
+    const sentAtMs = state.echoMs;
+    state.echoMs = undefined;
+    if (sentAtMs !== undefined) this.#context.send(peer, { kind: 'link-echo', route, sentAtMs });
+  }
+
+  #probe(peer: ReplicaId, lane: LaneProbes, route: LinkDirection, sentAtMs: number): void {
+    if (!lane.isDue) return;
+    lane.isDue = false;
+    // After a pause, the earlier probes that have no echo were probably lost.
+    const isResumed = sentAtMs - lane.probedAtMs > slowLagMs + this.#timings.heartbeatMs;
+    lane.waitingSinceMs = isResumed ? sentAtMs : Math.min(lane.waitingSinceMs, sentAtMs);
+    lane.probedAtMs = sentAtMs;
+    this.#context.send(peer, { kind: 'link-probe', route, sentAtMs });
+  }
+}

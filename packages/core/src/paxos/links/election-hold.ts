@@ -1,0 +1,86 @@
+/**
+ * Keeps a slow link from causing elections. A large promise (1b) can take longer than an election
+ * timeout to arrive, and heartbeats can queue in the network behind a large value.
+ */
+import type { Election } from '../election/election.ts';
+import type { ReplicaId } from '../membership.ts';
+import type { Proposer } from '../proposer.ts';
+import type { Quorum } from '../quorum.ts';
+import type { PaxosSettings } from '../settings.ts';
+import { instantLinks, type LinkView } from './link-view.ts';
+
+/** Congestion stands in for heartbeats for at most this many election timeouts. */
+const congestionTimeoutsMax = 32;
+
+export class ElectionHold {
+  readonly #settings: PaxosSettings;
+  readonly #links: LinkView;
+  readonly #election: Election;
+  readonly #proposer: Proposer;
+  readonly #quorum: Quorum;
+  /** The candidate that this replica has promised, until a leader makes contact. */
+  #candidate: ReplicaId | undefined;
+  /** When this replica last sent or received a 1a or 1b. */
+  #phase1AtMs = 0;
+  #leaderContactMs = -Infinity;
+
+  constructor(
+    settings: PaxosSettings,
+    roles: { readonly election: Election; readonly proposer: Proposer },
+    quorum: Quorum,
+  ) {
+    this.#settings = settings;
+    this.#links = settings.links ?? instantLinks;
+    this.#election = roles.election;
+    this.#proposer = roles.proposer;
+    this.#quorum = quorum;
+  }
+
+  /** Called when this replica answers a 1a of `candidate`, or is the candidate and requests a 1b. */
+  onPhase1Message(candidate: ReplicaId, nowMs: number): void {
+    this.#candidate = candidate;
+    this.#phase1AtMs = nowMs;
+  }
+
+  onLeaderContact(nowMs: number): void {
+    this.#candidate = undefined;
+    this.#leaderContactMs = nowMs;
+  }
+
+  /** Called on each tick of a replica that does not lead. */
+  onTick(leader: ReplicaId | undefined, nowMs: number): void {
+    const { electionTimeoutMsMin } = this.#settings.timings;
+    const halfMs = electionTimeoutMsMin / 2;
+    if (nowMs - Math.max(this.#leaderContactMs, this.#phase1AtMs) < halfMs) return;
+    const isLeaderDelayed =
+      leader !== undefined &&
+      nowMs - this.#leaderContactMs < congestionTimeoutsMax * electionTimeoutMsMin &&
+      this.#links.isCongested(leader);
+    if (isLeaderDelayed || this.#isPromiseInTransit()) this.#election.hold(halfMs, nowMs);
+  }
+
+  /** True if a leader that lacks heartbeat replies has reason to think that they are only late. */
+  isQuorumDelayed(nowMs: number): boolean {
+    const { self, timings } = this.#settings;
+    const { electionTimeoutMsMin } = timings;
+    const { reads } = this.#proposer;
+    if (!this.#proposer.hasQuorum(congestionTimeoutsMax * electionTimeoutMsMin, nowMs))
+      return false;
+    const isInContact = (id: ReplicaId): boolean =>
+      id === self ||
+      nowMs - (reads?.lastContactMs(id) ?? -Infinity) < electionTimeoutMsMin ||
+      this.#links.isCongested(id);
+    return this.#quorum.isMetBy(new Set(this.#quorum.voters.filter(isInContact)));
+  }
+
+  #isPromiseInTransit(): boolean {
+    const candidate = this.#candidate;
+    if (candidate === undefined) return false;
+    const [links, sentAtMs] = [this.#links, this.#phase1AtMs];
+    if (candidate !== this.#settings.self)
+      return links.isInTransit(candidate, 'outbound', sentAtMs) && !links.isSilent(candidate);
+    // `some` would stop at the first peer, and leave the links to the others unprobed.
+    const late = this.#proposer.awaitedPromisers;
+    return late.filter((id) => links.isInTransit(id, 'inbound', sentAtMs)).length > 0;
+  }
+}

@@ -1,0 +1,121 @@
+/** Runs groups on links with little bandwidth, where a value takes longer than any timeout. */
+import { type Logger, type Replica, silentLogger } from '@rsl/core';
+import { SimulatedLinks } from '@rsl/core/testing';
+import { afterEach, expect, test } from 'vitest';
+import { clock, Cluster, type ClusterOptions, until } from './cluster.ts';
+
+const KiB = 1024;
+/** A value of 100 KiB takes a second. */
+const slowBytesPerSecond = 100 * KiB;
+const timeoutMs = 120_000;
+
+let cluster: Cluster;
+afterEach(() => cluster.close());
+
+async function setUp(options: ClusterOptions = {}) {
+  cluster = await new Cluster(options).bootstrap();
+  const leader = await cluster.leader();
+  await write(leader, 1, 1);
+  const links = new SimulatedLinks(clock);
+  links.latencyMs = 1;
+  cluster.network.links = links;
+  const [first, second] = cluster.ids.filter((id) => id !== leader.id) as [number, number];
+  const valueBytesTo = (to: number): number =>
+    links.sentBytes({ to, kind: '2a' }) + links.sentBytes({ to, kind: 'learn-reply' });
+  return { leader, links, first, second, valueBytesTo };
+}
+
+/** Proposes the commands one at a time, so that each takes its own slot. */
+async function write(replica: Replica, count: number, bytes: number): Promise<void> {
+  for (let i = 0; i < count; i += 1) await replica.propose(new Uint8Array(bytes), { timeoutMs });
+}
+
+const caughtUp = (id: number, leader: Replica): Promise<void> =>
+  until('the follower', () => cluster.replica(id).executedThrough >= leader.executedThrough);
+
+test('a leader on a slow link sends each value once, stays leader, and logs why', async () => {
+  const warnings: unknown[] = [];
+  const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
+  const { leader, links, first, second, valueBytesTo } = await setUp({ logger });
+  const { ballot } = leader.status();
+  links.setSenderRate(leader.id, slowBytesPerSecond);
+  await Promise.all([write(leader, 2, 100 * KiB), write(leader, 2, 100 * KiB)]);
+  expect(valueBytesTo(first) + valueBytesTo(second)).toBeLessThan(810 * KiB);
+  expect(leader.status()).toMatchObject({ state: 'leader', ballot });
+  expect(warnings).toContainEqual(expect.objectContaining({ event: 'slow-link' }));
+  expect(warnings.length).toBeLessThanOrEqual(3);
+});
+
+test('a fast link carries no probes', async () => {
+  const { leader, links, first } = await setUp();
+  await Promise.all([write(leader, 20, KiB), write(cluster.replica(first), 20, KiB)]);
+  expect(links.sentBytes({ kind: 'link-probe' })).toBe(0);
+});
+
+test('a slow follower delays no command, gets each value once, and has a short queue', async () => {
+  const { leader, links, first, valueBytesTo } = await setUp();
+  links.setLinkRate(leader.id, first, 5 * slowBytesPerSecond);
+  const startMs = clock.nowMs();
+  await write(leader, 15, 200 * KiB);
+  expect(clock.nowMs() - startMs).toBeLessThan(200);
+  expect(links.backlogBytes(leader.id)).toBeLessThan(1_100 * KiB);
+  await caughtUp(first, leader);
+  expect(valueBytesTo(first)).toBeLessThan(3_010 * KiB);
+});
+
+test('a follower forwards each command once over a slow link', async () => {
+  const { links, first } = await setUp();
+  links.setSenderRate(first, slowBytesPerSecond);
+  await write(cluster.replica(first), 2, 100 * KiB);
+  expect(links.sentBytes({ kind: 'forward' })).toBeLessThan(210 * KiB);
+});
+
+test('a lagging replica does not request values again while they are in transit', async () => {
+  const { leader, links, first, second, valueBytesTo } = await setUp({
+    limits: { cacheBytesMax: KiB },
+  });
+  await cluster.stop(first);
+  await write(leader, 3, 100 * KiB);
+  await write(leader, 1, 2 * KiB);
+  for (const from of [leader.id, second]) links.setLinkRate(from, first, slowBytesPerSecond);
+  await cluster.start(first);
+  await caughtUp(first, leader);
+  expect(valueBytesTo(first)).toBeLessThan(320 * KiB);
+});
+
+test('an election waits for a large promise, which is sent once', async () => {
+  const { leader, links, first, second } = await setUp();
+  // Both followers vote, so either one's promise holds the value. Neither learns the decision.
+  cluster.shouldDeliver = (_, to) => to !== leader.id;
+  void write(leader, 1, 200 * KiB).catch(() => {});
+  const sentAtMs = clock.nowMs();
+  await until('the votes', () => clock.nowMs() > sentAtMs + 20);
+  await cluster.stop(leader.id);
+  for (const id of [first, second]) links.setSenderRate(id, slowBytesPerSecond);
+  await until('a successor', () => cluster.replica(first).status().leader !== leader.id);
+  await write(await cluster.leader(), 1, 1);
+  expect(links.sentBytes({ kind: '1b' })).toBeGreaterThan(200 * KiB);
+  expect(links.sentBytes({ kind: '1b' })).toBeLessThan(210 * KiB);
+});
+
+test('a lost value is sent again after the usual timeout', async () => {
+  const { leader } = await setUp();
+  const startMs = clock.nowMs();
+  cluster.shouldDeliver = (_, __, lane) => lane === 'votes' || clock.nowMs() > startMs + 50;
+  await write(leader, 1, KiB);
+  expect(clock.nowMs() - startMs).toBeGreaterThanOrEqual(200);
+  expect(clock.nowMs() - startMs).toBeLessThanOrEqual(220);
+});
+
+test('a value that was lost with its connection is sent again without a timeout', async () => {
+  const { leader, links, first, second } = await setUp();
+  await cluster.stop(second);
+  links.setSenderRate(leader.id, slowBytesPerSecond);
+  const written = write(leader, 1, KiB);
+  await until('the 2a', () => links.backlogBytes(leader.id) > KiB);
+  const startMs = clock.nowMs();
+  cluster.network.disconnect(leader.id, first);
+  cluster.network.updateConnections();
+  await written;
+  expect(clock.nowMs() - startMs).toBeLessThan(100);
+});
