@@ -22,3 +22,4 @@ export {
 export * from './seeded-random.ts';
 export { SimulatedClock } from './simulated-clock.ts';
 export { overrideLimits } from './override-limits.ts';
+export { type LinkClock, SimulatedLinks, type TrafficFilter } from './simulated-links.ts';
