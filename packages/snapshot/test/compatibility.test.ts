@@ -102,13 +102,18 @@ test('a snapshot that is too new fails the start, and stays in place', async () 
 
 test.each([[[1, 2]], [[3]]])('a snapshot reaches a peer if %j have smaller frames', async (ids) => {
   const limits = overrideLimits({
+    cacheBytesMax: 1,
     frameBytesMax: 100_000,
     commandBytesMax: 16_000,
     batchBytesMax: 16_000,
     replyValueBytesMax: 16_000,
   });
   const overrides = Object.fromEntries(ids.map((id) => [id, { limits }]));
-  await bootstrap(overrides, { machine: () => new KeyValueMachine() });
+  // Without a cache, the leader cannot send the truncated values.
+  await bootstrap(overrides, {
+    machine: () => new KeyValueMachine(),
+    limits: { cacheBytesMax: 1 },
+  });
   await group.stop(3);
   await group.leader();
   for (let i = 0; i < 30; i += 1) {

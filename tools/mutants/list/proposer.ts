@@ -87,6 +87,14 @@ const proposer = inFile(
       replace: '>= undecidedBytesMax * 1e6) return 0;',
     },
     {
+      name: 'retains votes of any size after a missing slot',
+      rule: 'L6',
+      file: 'packages/core/src/paxos/acceptor.ts',
+      killers: ['packages/core/src/paxos/acceptor.test.ts'],
+      find: 'this.#holdsTooManyBytes() ? 1 :',
+      replace: 'this.#holdsTooManyBytes() ? Infinity :',
+    },
+    {
       name: 'does not limit the slots in flight',
       rule: 'L6',
       find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',

@@ -11,7 +11,7 @@ export const snapshotServerMutants: readonly Mutant[] = [
       {
         name: 'does not limit a peer’s pending chunk requests',
         rule: 'S5',
-        find: 'isDuplicate || pending.length >= this.#options.requestsPerPeerMax',
+        find: 'isDuplicate || pending.length >= requestsPerPeerMax',
         replace: 'isDuplicate',
       },
       {

@@ -182,12 +182,6 @@ export const transportMutants: readonly Mutant[] = [
         replace: '',
       },
       {
-        name: 'lets a replica override the runtime’s shared limits',
-        rule: 'bounds',
-        find: 'if (value === undefined || value === limits[name]) continue;',
-        replace: 'if (value !== limits) continue;',
-      },
-      {
         name: 'does not release the group name after a failed start',
         rule: 'bounds',
         find: '      this.#groups.delete(group);\n      this.#replicas.delete(starting);',

@@ -159,7 +159,7 @@ test('accepts an oversized frame if each of its segments fits in a batch', () =>
   const many = Uint8Array.from(Buffer.concat([large, large, large]));
   queue.onForward(2, { ...forward(1), segments: many });
   expect(queue.bytes).toBe(many.length);
-  queue.onForward(2, { ...forward(2), segments: segmentOf(2 ** 22) });
+  queue.onForward(2, { ...forward(2), segments: segmentOf(defaultLimits.frameBytesMax / 2) });
   expect(queue.bytes).toBe(many.length);
   // The dropped segment does not block the frames after it.
   queue.onForward(2, forward(3));

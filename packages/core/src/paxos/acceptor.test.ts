@@ -297,3 +297,15 @@ test.runIf(CONTRACTS)('never votes below the promise, in a decided slot or below
   expect(() => fixture.acceptor.truncate(5)).toThrow('only dispatched slots');
   expect(() => fixture.acceptor.forget(5)).toThrow('decided');
 });
+
+test('decided votes after a missing slot leave memory once they exceed voteBytesMax', () => {
+  const value = batch('large');
+  const { acceptor, learner, out } = createFixture({ voteBytesMax: 3 * value.bytes.length });
+  for (let slot = 2; slot <= 12; slot += 1) {
+    acceptor.vote(ballot(1, 1), 1, slot, value, out);
+    learner.onLeaderDecided(ballot(1, 1), 1, slot - 1);
+    acceptor.moveVotesToBacklog(out);
+    expect(acceptor.votes.size).toBeLessThanOrEqual(3);
+  }
+  expect(learner.backlog.ranges).toEqual([{ from: 2, through: 9 }]);
+});

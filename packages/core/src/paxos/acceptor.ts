@@ -32,6 +32,8 @@ export interface AcceptorOptions {
   /** The ballots of lost votes: votes whose values are corrupt in the log. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly voteAheadSlotsMax: number;
+  /** While a slot is missing, decided votes beyond this size leave memory. Default: no limit. */
+  readonly voteBytesMax?: number;
   readonly replyValueBytesMax: number;
   readonly learner: Learner;
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
@@ -170,7 +172,8 @@ export class Acceptor {
   /** Moves some decided votes that are far past a missing slot from memory to the backlog. */
   moveVotesToBacklog(out: Outbox): void {
     const learner = this.#learner;
-    const nearThrough = learner.dispatchedThrough + this.#options.voteAheadSlotsMax;
+    const nearSlots = this.#holdsTooManyBytes() ? 1 : this.#options.voteAheadSlotsMax;
+    const nearThrough = learner.dispatchedThrough + nearSlots;
     if (learner.knownThrough <= nearThrough) return;
     let count = 0;
     for (const [slot, vote] of this.#votes) {
@@ -179,6 +182,14 @@ export class Acceptor {
       count += 1;
       if (count === backlogSlotsPer2a) return;
     }
+  }
+
+  /** True if the votes that wait for a missing slot exceed `voteBytesMax`. */
+  #holdsTooManyBytes(): boolean {
+    if (this.#isDecidedOrVoted(this.#promised, this.#learner.dispatchedThrough + 1)) return false;
+    let bytes = 0;
+    for (const { value } of this.#votes.values()) bytes += value.bytes.length;
+    return bytes > (this.#options.voteBytesMax ?? Infinity);
   }
 
   /** Votes in `ballot`, which is at or above the promise. Sends the 2b once the vote is durable. */

@@ -66,6 +66,7 @@ export function createRoles(
     votes,
     lost,
     voteAheadSlotsMax,
+    voteBytesMax: 4 * limits.undecidedBytesMax,
     replyValueBytesMax,
     learner,
     userData: settings.userData,

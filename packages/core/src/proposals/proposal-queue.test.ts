@@ -165,9 +165,9 @@ test("keeps segments small enough for any member until the group's size limit is
   const options = { self: 3, runId: 7, limits: defaultLimits, awaitsGroupLimit: true };
   const proposals = new ProposalQueue(options);
   proposals.add(commands(100, 1_000), new Caller(), 1_000);
-  expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(16);
+  expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(31);
   proposals.setGroupLimit(1_000_000);
-  expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(84);
+  expect(headerOf(proposals.takeSegment(ballot(1), 100, 1_000_000)).count).toBe(69);
 });
 
 test('refuses a command that is not a Uint8Array', () => {

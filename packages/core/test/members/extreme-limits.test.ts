@@ -119,7 +119,7 @@ test.each(['inline', 'thread'] as const)(
     );
     await group.proposeOnAll();
     lose2b(group);
-    const outcomes = times(45, () => group.propose(1, 1, 30 * KiB));
+    const outcomes = times(45, () => group.propose(1, 1, 20 * KiB));
     await group.wait(50);
     for (const id of [1, 2, 3]) await group.stop(id);
     expect(new Set(await Promise.all(outcomes))).toEqual(new Set(['RSL_OUTCOME_UNKNOWN']));
@@ -131,7 +131,7 @@ test.each(['inline', 'thread'] as const)(
     await group.replica(1).barrier('linearizable');
     expect(group.machine(1).commandCount).toBe(3 + 45 + 3);
     const { logQueueBytesMax } = group.replica(1).limits;
-    expect(logQueueBytesMax).toBeLessThan(3 * 30 * KiB);
+    expect(logQueueBytesMax).toBeLessThan(4 * 20 * KiB);
     for (const log of logs) expect(log.peakBytes).toBeLessThanOrEqual(logQueueBytesMax);
   },
 );
@@ -144,4 +144,26 @@ test('a member with the lowest limits catches up on older, larger values', async
   await group.start(3, { limits: lowestLimits });
   expect(await group.propose(3)).toBe(1);
   expect(group.machine(3).commandCount).toBe(3 + 1 + 1);
+});
+
+test('a follower that misses one slot executes the large values after it', async () => {
+  const limits = { commandBytesMax: 4 * KiB, batchBytesMax: KiB, slotsInFlightMax: 2 };
+  const group = await new MixedGroup().bootstrap([{ limits }, { limits }, { limits }]);
+  await group.proposeOnAll();
+  await group.stop(3);
+  await group.propose(1);
+  await group.wait(600);
+  // Member 3 votes from here on, but cannot fetch the slot that it has missed.
+  await group.start(1, { limits, timings: { electionTimeoutMsMin: 150 } });
+  await group.propose(1);
+  const [channel, kind] = messageKinds['learn-reply'];
+  group.delaysOf = (_, to, frame) =>
+    to === 3 && frame[2] === channel && frame[3] === kind ? [] : [0];
+  await group.start(3, { limits });
+  await group.stop(2);
+  for (let i = 0; i < 20; i += 1) expect(await group.propose(1, 1, 4 * KiB)).toBe(1);
+  expect(group.machine(3).commandCount).toBeLessThanOrEqual(3);
+  group.delaysOf = () => [0];
+  expect(await group.propose(3)).toBe(1);
+  expect(group.machine(3).commandCount).toBe(3 + 2 + 20 + 1);
 });

@@ -9,6 +9,9 @@ const GiB = 1024 * MiB;
 /** The largest chunk on the wire, whatever size the peer requests. */
 export const wireChunkBytesMax = MiB;
 
+/** The chunk requests that a replica queues per peer. No download has a larger window. */
+export const requestsPerPeerMax = 64;
+
 /** The largest chunk that a replica with these limits requests or sends. */
 export const chunkBytesMaxOf = ({ frameBytesMax }: Pick<Limits, 'frameBytesMax'>): number =>
   Math.min(wireChunkBytesMax, Math.floor(frameBytesMax / 2));
@@ -33,7 +36,7 @@ export const defaultProtocolOptions = {
 
   // ---- fetching from a peer
 
-  /** Bytes per request, capped at half of `frameBytesMax`. A chunk must arrive within `stallMs`. */
+  /** Bytes per request. A chunk must arrive within `stallMs`. */
   chunkBytes: MiB,
   /**
    * The most chunks that may be requested but not yet written. This limits memory use to
@@ -62,8 +65,6 @@ export const defaultProtocolOptions = {
 
   // ---- serving peers
 
-  /** Pending chunk requests per peer. Further requests are dropped, and the peer retries. */
-  requestsPerPeerMax: 64,
   /** Concurrent chunk reads across all peers. Each takes up to 1 MiB of memory. */
   readsMax: 16,
   /** The limit on the total rate of sending chunks to all peers. 0 means unlimited. */
@@ -99,7 +100,7 @@ const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
   retainSlotsMax: [0, Number.MAX_SAFE_INTEGER],
   retainBytesMax: [0, Number.MAX_SAFE_INTEGER],
   chunkBytes: [512, wireChunkBytesMax],
-  windowChunks: [1, 1_024],
+  windowChunks: [1, requestsPerPeerMax],
   queryIntervalMs: [1, 2 ** 31],
   offerWaitMs: [1, 2 ** 31],
   chunkRetryMs: [1, 2 ** 31],
@@ -108,7 +109,6 @@ const ranges: Readonly<Record<keyof SnapshotProtocolOptions, Range>> = {
   writeRetryMs: [1, 2 ** 31],
   downloadAfterSlots: [0, Number.MAX_SAFE_INTEGER],
   downloadAfterBytes: [0, Number.MAX_SAFE_INTEGER],
-  requestsPerPeerMax: [1, 65_536],
   readsMax: [1, 1_024],
   bytesPerSecondMax: [0, Number.MAX_SAFE_INTEGER],
   pinMs: [1, 2 ** 31],

@@ -6,14 +6,18 @@ import { ensures, requires } from '@rsl/contracts';
 import type { ReplicaId, Slot, SnapshotMeta } from '@rsl/core/protocol';
 import type { SnapshotResponse, SnapshotMessage } from '../messages.ts';
 import { TokenBucket } from './token-bucket.ts';
-import { wireChunkBytesMax, type SnapshotProtocolOptions } from './protocol-options.ts';
+import {
+  requestsPerPeerMax,
+  wireChunkBytesMax,
+  type SnapshotProtocolOptions,
+} from './protocol-options.ts';
 import type { SnapshotOutbox } from './snapshot-outbox.ts';
 import { SnapshotPins } from './snapshot-pins.ts';
 import { offeredSnapshotsMax } from './snapshot-codec.ts';
 
 type Options = Pick<
   SnapshotProtocolOptions,
-  'requestsPerPeerMax' | 'bytesPerSecondMax' | 'giveUpMs' | 'pinMs' | 'pinsMax' | 'readsMax'
+  'bytesPerSecondMax' | 'giveUpMs' | 'pinMs' | 'pinsMax' | 'readsMax'
 >;
 
 type Query = Extract<SnapshotMessage, { readonly kind: 'query' }>;
@@ -132,7 +136,7 @@ export class SnapshotServer {
       (other) => other.peer === peer,
     );
     const isDuplicate = pending.some((other) => other.offset === offset && other.digest === digest);
-    if (isDuplicate || pending.length >= this.#options.requestsPerPeerMax) return;
+    if (isDuplicate || pending.length >= requestsPerPeerMax) return;
     if (!this.#pins.tryPin(peer, meta, offset + bytes, nowMs)) {
       return out.send(peer, { kind: 'unavailable', digest });
     }

@@ -141,13 +141,14 @@ test('replies with unavailable for an unknown snapshot', () => {
 });
 
 test('drops duplicate requests and those beyond requestsPerPeerMax', () => {
-  const fixture = new Fixture({ requestsPerPeerMax: 3, readsMax: 2 });
-  for (const offset of [0, 0, 1_000, 2_000, 3_000]) fixture.receiveGet(2, offset);
+  const fixture = new Fixture({ readsMax: 2 });
+  fixture.receiveGet(2, 0);
+  fixture.receiveGet(2, 0);
+  expect(fixture.readIds).toEqual([1]);
+  for (let i = 1; i < 70; i += 1) fixture.receiveGet(2, i * 100);
   expect(fixture.readIds).toEqual([1, 2]);
-  fixture.completeRead(1);
-  fixture.completeRead(2);
-  fixture.completeRead(3);
-  expect(fixture.readIds).toEqual([1, 2, 3]);
+  for (let id = 1; id <= 64; id += 1) fixture.completeRead(id);
+  expect(fixture.readIds).toHaveLength(64);
   expect(fixture.server.isIdle).toBe(true);
 });
 
@@ -163,7 +164,6 @@ test('serves at most bytesPerSecondMax across all peers', () => {
   const fixture = new Fixture({
     bytesPerSecondMax: 10_000,
     readsMax: 1_000,
-    requestsPerPeerMax: 1_000,
   });
   for (let i = 0; i < 50; i += 1) for (const peer of [2, 3]) fixture.receiveGet(peer, i * 1_000);
   for (let ms = 0; ms < 3_000; ms += 10) fixture.advance(10);
