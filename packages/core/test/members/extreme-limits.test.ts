@@ -16,10 +16,10 @@ const lowestLimits = Object.fromEntries(
 const extremes: [string, Partial<PrimaryLimits>][] = [
   ['every limit at its minimum', lowestLimits],
   ['every limit at its maximum', highestLimits],
-  ...Object.entries(lowestLimits).map(([name, value]): [string, Partial<PrimaryLimits>] => [
-    `${name} ${value}`,
-    { [name]: value },
-  ]),
+  ['the smallest batches', { batchBytesMax: 1, batchCommandsMax: 1 }],
+  ['room for one pending command', { pendingCommandsMax: 1 }],
+  ['room for one pending byte', { pendingBytesMax: 1 }],
+  ['the shortest pipeline and no cache', { slotsInFlightMax: 1, cacheBytesMax: 1 }],
   ['one-byte batches in the deepest pipeline', { batchBytesMax: 1, slotsInFlightMax: 4_096 }],
   ['the largest batches in the shortest pipeline', { ...highestLimits, slotsInFlightMax: 1 }],
 ];
