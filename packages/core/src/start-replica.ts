@@ -11,6 +11,8 @@ import { LocalApplication } from './application/local-application.ts';
 import { createInstrumentation } from './metrics/instrumentation.ts';
 import { createEngine, openEngineResources, startEngine } from './engine/open-engine.ts';
 import { restoreStateMachine } from './application/restore.ts';
+import type { GroupId } from './paxos/membership.ts';
+import type { Slot } from './paxos/slot.ts';
 import { systemClock } from './ports/system-clock.ts';
 import { systemRandom } from './ports/system-random.ts';
 import { replicaOptionNames, type ResolvedOptions, resolveOptions } from './options.ts';
@@ -57,7 +59,11 @@ export async function startReplicaWith<C, R>(
   const clock = options.clock ?? systemClock;
   const random = options.random ?? systemRandom;
   const logger = resolveLogger(options.logger, group, self);
-  const context: OpenContext = { group, self, limits, clock, random, logger };
+  const findSnapshotSlot = async (id: GroupId): Promise<Slot> => {
+    const layer = options.layers?.find((one) => one.findSnapshotSlot !== undefined);
+    return (await layer?.findSnapshotSlot?.(context, id)) ?? 0;
+  };
+  const context: OpenContext = { group, self, limits, clock, random, logger, findSnapshotSlot };
   const source = { group, replica: self };
   const events = new ReplicaEventQueue(clock, new ReplicaDiagnostics(source));
   const sides = await start(options, resolved, context, events);
@@ -127,7 +133,15 @@ async function startInline<C, R>(
     const { progress } = application;
     const { restored } = recovered;
     const log = instrumentation.metrics.measureReads(resources.log);
-    const slot = await restoreStateMachine(log, restored, stateMachine, progress, source, skipPlan);
+    const slot = await restoreStateMachine(
+      log,
+      restored,
+      stateMachine,
+      progress,
+      source,
+      skipPlan,
+      clock,
+    );
     engine.onStateRestored(slot);
     startEngine(engine, context, resources, runId);
     return { application, engine, store: recovered.info.store, close };

@@ -6,11 +6,14 @@ import {
   type EngineLayer,
   type Layer,
   type Factory,
+  type GroupId,
   type OpenContext,
+  type Slot,
   type SnapshotMeta,
   type SnapshotReader,
   type SnapshotStore,
 } from '@rsl/core/protocol';
+import { findSnapshotSlot } from './service/find-snapshot-slot.ts';
 import { SnapshotService } from './service/snapshot-service.ts';
 import {
   resolveSaveOptions,
@@ -119,6 +122,10 @@ class SnapshotsImpl implements Snapshots {
       remote: { module, name: 'snapshotsWorkerEntry', options: protocol },
     };
     this.application = { open: (context) => this.#open(context) };
+  }
+
+  findSnapshotSlot(context: OpenContext, group: GroupId): Promise<Slot> {
+    return findSnapshotSlot(this.#store, context, group);
   }
 
   get list(): readonly SnapshotMeta[] {

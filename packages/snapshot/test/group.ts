@@ -46,13 +46,17 @@ const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } })
 export class Group {
   readonly #options: GroupOptions;
   /** Return false to drop a frame. */
-  shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
+  shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk', frame: Uint8Array) => boolean =
+    () => true;
   readonly network = new MemoryNetwork({
-    deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
+    deliveryDelays: (from, to, lane, frame) =>
+      this.shouldDeliver(from, to, lane, frame) ? [0] : [],
   });
   readonly ids = [1, 2, 3];
   /** Applies to replicas that are started after it is set. */
   onProgress: ((progress: SnapshotProgress) => void) | undefined;
+  /** Applies to replicas that are started after it is set. */
+  snapshotOverrides: GroupOptions['snapshots'];
   /** Replaces options of a replica, from its next start on. */
   readonly overrides = new Map<number, Overrides>();
   readonly disks = new Map(this.ids.map((id) => [id, new MemoryDisk()]));
@@ -73,6 +77,7 @@ export class Group {
     const layer = snapshots({
       store,
       ...this.#options.snapshots,
+      ...this.snapshotOverrides,
       ...(onProgress && { onProgress }),
     });
     this.layers.set(id, layer);

@@ -136,8 +136,8 @@ const voting = inFile(
     {
       name: 'does not advance the voting window by the decided slots in a 2a',
       rule: 'L6',
-      find: 'return Math.max(start, dispatchableThrough) + voteAheadSlotsMax;',
-      replace: 'return start + voteAheadSlotsMax;',
+      find: 'Math.max(start, base - 1, dispatchableThrough)',
+      replace: 'Math.max(start, base - 1)',
     },
     {
       name: 'restores votes from an earlier configuration',
@@ -163,9 +163,9 @@ const replies = inFile(
     {
       name: 'advances the watermark over a gap',
       rule: 'P6',
-      find: 'while (this.#isDecidedOrVoted(ballot, through + 1)) through += 1;',
-      replace: `for (const [slot, vote] of this.#votes)
-      if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);`,
+      find: 'while (this.#isDecidedOrVoted(ballot, through + 1)) through = this.#endOfRun(through + 1);',
+      replace:
+        'for (const [slot, vote] of this.#votes)\n      if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);',
     },
     {
       name: 'reuses the cached watermark of an earlier ballot',

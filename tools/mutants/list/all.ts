@@ -1,6 +1,7 @@
 /** All mutants, in the order in which they are reported. */
 import type { Mutant } from '../mutant.ts';
 import { acceptorMutants } from './acceptor.ts';
+import { backlogMutants } from './backlog.ts';
 import { clientAccessMutants } from './client-access.ts';
 import { clientMutants } from './clients.ts';
 import { clockMutants } from './clocks.ts';
@@ -101,6 +102,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,
+  ...backlogMutants,
   ...divergenceDetectionMutants,
   ...divergenceMutants,
   ...layerCompatibilityMutants,

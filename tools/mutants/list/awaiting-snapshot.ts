@@ -11,40 +11,16 @@ const protocol = inFile(
   ['packages/snapshot/test/protocol/awaiting-snapshot.test.ts'],
   [
     {
-      name: 'starts the protocol without replaying the log after an awaited snapshot',
+      name: 'hides the decided slots in the log while awaiting a snapshot',
       rule: 'P4, S6',
-      find: 'if (this.#installed === undefined || this.#dispatchedThrough < decidedThrough)',
-      replace: 'if (this.#installed === undefined)',
-    },
-    {
-      name: 'starts the protocol before the replayed slots have executed',
-      rule: 'P7',
-      find: 'return this.#executedThrough >= this.#dispatchedThrough;',
-      replace: 'return true;',
-    },
-    {
-      name: 'executes a slot twice when a log read is answered twice',
-      rule: 'P7',
-      find: 'if (this.#installed === undefined || fromSlot !== this.#dispatchedThrough + 1)',
-      replace: 'if (this.#installed === undefined)',
-    },
-    {
-      name: 'also truncates the log after an awaited snapshot',
-      rule: 'P11',
-      find: "{ kind: 'truncate-log', before: slot + 1 },",
-      replace: "{ kind: 'truncate-log', before: this.#context.restored.decidedThrough + 1 },",
-    },
-    {
-      name: 'does not retry a failed log read after an awaited snapshot',
-      rule: 'L6',
-      find: 'nowMs - this.#lastReadAtMs < readRetryMs',
-      replace: 'this.#lastReadAtMs > -Infinity',
+      find: '{ ...log, backlog, decidedThrough',
+      replace: '{ ...log, decidedThrough',
     },
     {
       name: 'drops the inputs buffered while awaiting a snapshot',
       rule: 'R8',
-      find: '[...installed, ...this.#bufferedInputs.drain()]',
-      replace: '[...installed]',
+      find: '[input, loaded, ...this.#bufferedInputs.drain()]',
+      replace: '[input, loaded]',
     },
   ],
 );

@@ -20,8 +20,8 @@ const paxos = inFile('packages/core/src/paxos/multi-paxos.ts', protocolTests, [
   {
     name: 'votes for a member from which it withholds its votes',
     rule: 'L2',
-    find: 'if (!this.#mayVoteFor(from)) return;\n        if (this.#isAt',
-    replace: 'if (!this.#mayVote()) return;\n        if (this.#isAt',
+    find: 'if (!this.#mayVoteFor(from)) return;\n    if (this.#isAt',
+    replace: 'if (!this.#mayVote()) return;\n    if (this.#isAt',
   },
   {
     name: 'promises a member from which it withholds its votes',

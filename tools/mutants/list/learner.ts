@@ -55,8 +55,8 @@ const learner = inFile(
     {
       name: 'dispatches slots after a stop',
       rule: 'R9',
-      find: 'while (this.#executor.stoppedAt === undefined) {',
-      replace: 'for (;;) {',
+      find: 'while (this.#executor.stoppedAt === undefined && ',
+      replace: 'while (',
       killers: [campaignTest, learnerTest],
     },
     {
@@ -69,9 +69,8 @@ const learner = inFile(
     {
       name: 'does not detect a gap below the slot that the leader announced',
       rule: 'L6',
-      find: `this.#knownThrough = Math.max(this.#knownThrough, through);
-    const order`,
-      replace: 'const order',
+      find: 'Math.max(this.#knownThrough, through, base - 1)',
+      replace: 'Math.max(this.#knownThrough, base - 1)',
     },
   ],
 );
@@ -124,7 +123,7 @@ const logRepair = inFile(
     {
       name: 'answers a learn request for undispatched slots',
       rule: 'R1',
-      find: 'if (fromSlot > decidedThrough) return;',
+      find: 'if (fromSlot > decidedThrough) return this.#serveBacklog(from, fromSlot, byteLimit, out);',
       replace: '',
     },
     {

@@ -53,8 +53,8 @@ const recover = inFile(
     {
       name: 'ignores a missing first segment',
       rule: 'S6',
-      find: 'if (sequence > Math.max(last.oldestNeededSegment, 1))',
-      replace: 'if (sequence < 0)',
+      find: 'sequence > Math.max(last.oldestNeededSegment, 1)',
+      replace: 'sequence < 0',
       killers: [damageTest, syncMarkersTest],
     },
     {

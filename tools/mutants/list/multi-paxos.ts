@@ -137,9 +137,8 @@ const participation = inFile(
     {
       name: 'lets a non-voter vote',
       rule: 'S2',
-      find: `case '2a':
-        if (!this.#mayVoteFor(from)) return;`,
-      replace: "case '2a':",
+      find: 'if (!this.#mayVoteFor(from)) return;\n    if (this.#isAt',
+      replace: 'if (this.#isAt',
     },
     {
       name: 'lets a non-voter reply to heartbeats',
@@ -171,9 +170,8 @@ const participation = inFile(
     {
       name: 'trusts the decided slots in a 2a from a deposed leader',
       rule: 'P8',
-      find: `this.acceptor.on2a(from, message, this.#out);
-        if (!this.#isAtOrAbovePromise(message.ballot)) return;`,
-      replace: 'this.acceptor.on2a(from, message, this.#out);',
+      find: 'on2a(message.slot);\n    if (!this.#isAtOrAbovePromise(message.ballot)) return;',
+      replace: 'on2a(message.slot);',
       killers: [decidingTest, multiPaxosMessagesTest],
     },
     {

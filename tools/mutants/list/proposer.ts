@@ -196,8 +196,8 @@ const leadershipTransfer = inFile(
     {
       name: 'does not transfer leadership when the leader needs a snapshot',
       rule: 'L3',
-      find: 'const cannotLearn = this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;',
-      replace: 'const cannotLearn = false;',
+      find: 'isFarBehind || this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;',
+      replace: 'false;',
       killers: ['packages/core/test/paxos/truncation.test.ts'],
     },
     {

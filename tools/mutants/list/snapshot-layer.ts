@@ -12,17 +12,16 @@ const snapshotLayer: readonly Mutant[] = inFile(
   [snapshotLayerTest],
   [
     {
-      name: 'buffers messages during a snapshot install',
+      name: 'lets a read run during a snapshot install',
       rule: 'R8',
-      find: "case 'message':\n      case 'layer-message':",
-      replace: "case 'layer-message':",
+      find: "if (input.message.kind === 'read-reply') return;",
+      replace: '',
     },
     {
       name: 'buffers ticks during a snapshot install',
       rule: 'R8',
-      find: `case 'layer-message':
-      case 'tick':`,
-      replace: "case 'layer-message':",
+      find: "case 'tick':\n      case 'storage':",
+      replace: "case 'storage':",
     },
     {
       name: 'delivers buffered inputs before reporting the installed snapshot',

@@ -5,11 +5,14 @@ import { missingSnapshotLayerError } from '../errors/missing-snapshot-layer.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
+import type { Clock } from '../ports/clock.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
 import type { StateMachineRunner } from './state-machine-runner.ts';
 
 const replayBytesMax = 1024 * 1024;
+/** The replay lets the event loop run this often, because other replicas may share the process. */
+const replaySliceMs = 10;
 
 /** Provides snapshots at startup. Implemented by layers (protocol plug-ins). */
 export interface SnapshotSource {
@@ -73,12 +76,14 @@ export async function restoreStateMachine(
   runner: StateMachineRunner,
   snapshots?: SnapshotSource,
   skipPlan?: { readonly addedSlots: readonly Slot[]; record(): Promise<void> },
+  clock?: Clock,
 ): Promise<Slot> {
   await openStateMachine(restored, stateMachine, runner, snapshots);
   checkAddedSkips(skipPlan?.addedSlots ?? [], runner);
   await skipPlan?.record();
   const { stateThrough } = runner;
-  if (!runner.isAwaitingSnapshot) await replay(log, restored.decidedThrough, runner, snapshots);
+  if (!runner.isAwaitingSnapshot)
+    await replay(log, restored.decidedThrough, runner, snapshots, clock);
   return stateThrough;
 }
 
@@ -87,7 +92,9 @@ async function replay(
   through: Slot,
   runner: StateMachineRunner,
   snapshots: SnapshotSource | undefined,
+  clock: Clock | undefined,
 ): Promise<void> {
+  let sliceStartMs = clock?.nowMs() ?? 0;
   while (runner.executedThrough < through) {
     const next = runner.executedThrough + 1;
     const stored = await log.read(next, through, replayBytesMax);
@@ -95,6 +102,9 @@ async function replay(
     for (const { slot, value } of stored) {
       runner.execute(slot, value, false);
       snapshots?.onExecuted(slot, value);
+      if (clock === undefined || clock.nowMs() - sliceStartMs < replaySliceMs) continue;
+      await new Promise<void>((resolve) => clock.defer(resolve));
+      sliceStartMs = clock.nowMs();
     }
   }
 }

@@ -97,7 +97,7 @@ test('leaves decided values far past a gap in the log, except for a stop (R9)', 
   ]);
   const { restored } = await recoverLog(logOf(records));
   expect(restored.backlog).toEqual([{ from: 500, through: 501 }]);
-  expect([[...restored.decided.keys()], [...restored.votes.keys()]]).toEqual([[502], [502]]);
+  expect([[...restored.decided.keys()], [...restored.votes.keys()]]).toEqual([[502], []]);
 });
 
 test('starts the log after the initial state of the group (S6)', async () => {

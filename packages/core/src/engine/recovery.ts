@@ -160,18 +160,18 @@ class RecoveryScan {
 
   #onDecided(slot: Slot, value: Value): void {
     if (slot <= this.decidedThrough) return;
+    this.votes.delete(slot);
     // A 1b must report a stop with its value, or a new leader could propose after the stop.
     if (slot <= this.decidedThrough + loadedSlotsMax || valueKindOf(value) === 'stop') {
       this.decided.set(slot, copyValue(value));
       return;
     }
     this.backlog.add(slot);
-    this.votes.delete(slot);
   }
 
   #onVote(slot: Slot, { ballot, value }: Vote): void {
     this.promised = higherBallot(this.promised, ballot);
-    if (this.backlog.has(slot)) return;
+    if (this.backlog.has(slot) || this.decided.has(slot)) return;
     if (slot > this.decidedThrough) this.votes.set(slot, { ballot, value: copyValue(value) });
   }
 }

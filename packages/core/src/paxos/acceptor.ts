@@ -41,6 +41,8 @@ export interface AcceptorOptions {
 const voteWindowsMax = 3;
 /** More than one, so that votes leave memory faster than they arrive. */
 const backlogSlotsPer2a = 2;
+/** Decided votes stay in memory up to this many times `replyValueBytesMax`. */
+const nearRepliesMax = 16;
 
 export class Acceptor {
   readonly #options: AcceptorOptions;
@@ -167,14 +169,19 @@ export class Acceptor {
     return Math.max(start, base - 1, dispatchableThrough) + voteAheadSlotsMax;
   }
 
-  /** Moves some decided votes that are far past a missing slot from memory to the backlog. */
+  /** Moves some decided votes that wait for a missing slot from memory to the backlog. */
   moveVotesToBacklog(out: Outbox): void {
     const learner = this.#learner;
-    const nearThrough = learner.dispatchedThrough + this.#options.voteAheadSlotsMax;
-    if (learner.knownThrough <= nearThrough) return;
+    if (learner.knownThrough <= learner.dispatchedThrough) return;
+    const { replyValueBytesMax, voteAheadSlotsMax } = this.#options;
+    const nearThrough = learner.dispatchedThrough + voteAheadSlotsMax;
+    let bytes = 0;
     let count = 0;
     for (const [slot, vote] of this.#votes) {
-      if (slot <= nearThrough || !learner.tryAddToBacklog(slot, vote, out)) continue;
+      bytes += vote.value.bytes.length;
+      // A short gap is soon filled, so the votes just after it are not worth writing again.
+      const isNear = slot <= nearThrough && bytes <= nearRepliesMax * replyValueBytesMax;
+      if (isNear || !learner.tryAddToBacklog(slot, vote, out)) continue;
       this.forget(slot);
       count += 1;
       if (count === backlogSlotsPer2a) return;

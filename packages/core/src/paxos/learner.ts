@@ -44,7 +44,7 @@ export class Learner {
     this.#knownThrough = executor.dispatchedThrough;
     // Not `Math.max(...keys)`: if an early slot is corrupt, the keys can exceed the argument limit.
     for (const slot of this.#decided.keys()) this.noteDecidedThrough(slot);
-    this.noteDecidedThrough(backlog.at(-1)?.through ?? 0);
+    this.noteDecidedThrough(this.#backlog.ranges.at(-1)?.through ?? 0);
   }
 
   get dispatchedThrough(): Slot {

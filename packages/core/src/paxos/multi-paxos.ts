@@ -192,7 +192,7 @@ export class MultiPaxos implements Protocol {
     }
   }
 
-  #finishStep(nowMs: number): void {
+  #dispatch(nowMs: number): void {
     const dispatchedBefore = this.executor.dispatchedThrough;
     if (this.executor.stoppedAt === undefined) {
       this.learner.dispatchDecided(this.acceptor.votes, this.#out);
@@ -201,6 +201,10 @@ export class MultiPaxos implements Protocol {
       this.acceptor.forgetDispatched();
       this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     }
+  }
+
+  #finishStep(nowMs: number): void {
+    this.#dispatch(nowMs);
     // Once a stop is dispatched, the leader announces the decision and steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
       this.proposer.onTurnEnd(this.#out);
@@ -469,6 +473,7 @@ export class MultiPaxos implements Protocol {
     this.#logCatchUp.on2a(message.slot);
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+    this.#dispatch(nowMs);
     // This writes values, so it happens only here: the engine drops a 2a while the log is full.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }

@@ -1,6 +1,7 @@
 /** The factories through which users supply a replica's stores, transport and middleware. */
 import type { Limits } from '../limits.ts';
-import type { ReplicaId } from '../paxos/membership.ts';
+import type { GroupId, ReplicaId } from '../paxos/membership.ts';
+import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from './clock.ts';
 import type { Logger } from './logger.ts';
 import type { Random } from './random.ts';
@@ -18,6 +19,12 @@ export interface OpenContext extends ProcessContext {
   /** The group name that the user configured: 1 to 128 bytes of UTF-8. */
   readonly group: string;
   readonly self: ReplicaId;
+  /**
+   * Resolves with the slot of the replica's newest verified snapshot of `group`, or 0 if there is
+   * none. A log that is corrupt may discard the slots up to that one instead of failing to open.
+   * This reads the whole snapshot, and may be called only while the log is being opened.
+   */
+  readonly findSnapshotSlot?: (group: GroupId) => Promise<Slot>;
 }
 
 /**

@@ -10,7 +10,7 @@ import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
-import type { Factory } from './factory.ts';
+import type { Factory, OpenContext } from './factory.ts';
 import type { Lane, PeerIdentity } from './transport.ts';
 
 /**
@@ -28,6 +28,8 @@ export interface Layer {
   readonly isLast?: boolean;
   /** True if the layer removes old slots from the log. Otherwise a large log causes a warning. */
   readonly truncatesLog?: boolean;
+  /** Provides `OpenContext.findSnapshotSlot`. Called before either side of the layer is opened. */
+  findSnapshotSlot?(context: OpenContext, group: GroupId): Promise<Slot>;
   /** Opens the engine side, which runs on the protocol's thread. */
   readonly engine: Factory<EngineLayer>;
   /** Opens the application side, which runs on the state machine's thread. */

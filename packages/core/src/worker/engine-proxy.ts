@@ -189,6 +189,7 @@ export class EngineProxy implements Engine {
       case 'running':
         return this.#sharedStatus.setInitialStatus(response.update);
       // Handled by WorkerHandle.
+      case 'find-snapshot-slot':
       case 'opened':
       case 'closed':
         return;

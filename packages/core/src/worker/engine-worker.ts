@@ -12,6 +12,7 @@ import {
   openEngineResources,
   startEngine,
 } from '../engine/open-engine.ts';
+import type { GroupId } from '../paxos/membership.ts';
 import type { RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
@@ -54,6 +55,7 @@ export class EngineWorker {
   /** Sends decided slots to the state machine through a ring buffer in shared memory. */
   #slotFeed: SlotFeed | undefined;
   #engine: LocalEngine | undefined;
+  #onSnapshotSlot: ((slot: Slot) => void) | undefined;
   #isReplayStarted = false;
   /** The replay ends when the state machine has executed through this slot. */
   #replayThrough: Slot = 0;
@@ -71,7 +73,12 @@ export class EngineWorker {
     const { group, self, limits, timings, shared } = data;
     this.#events = new EngineEventQueue((events) => send({ kind: 'events', events }));
     const logger = createForwardingLogger((event) => this.#events.add(event));
-    this.#context = { group, self, limits, clock, random, logger };
+    const findSnapshotSlot = (id: GroupId): Promise<Slot> =>
+      new Promise((resolve) => {
+        this.#onSnapshotSlot = resolve;
+        send({ kind: 'find-snapshot-slot', group: id });
+      });
+    this.#context = { group, self, limits, clock, random, logger, findSnapshotSlot };
     this.#instrumentation = createInstrumentation(data, clock, logger);
     this.#sharedStatus = new SharedStatusWriter(shared.status);
     this.#application = new ApplicationProxy({
@@ -134,6 +141,8 @@ export class EngineWorker {
     switch (request.kind) {
       case 'wake':
         return this.#pollMainThread();
+      case 'snapshot-slot':
+        return this.#onSnapshotSlot?.(request.slot);
       case 'begin':
         this.#begin(request.executedThrough).catch((error: unknown) => this.#fail(error));
         return;

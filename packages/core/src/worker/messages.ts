@@ -82,6 +82,8 @@ export type EngineEvent =
 export type WorkerResponse =
   /** The ring buffer has new slots, and the application asked to be woken when that happens. */
   | { readonly kind: 'wake' }
+  /** The log is corrupt, and opening it waits for `snapshot-slot`. */
+  | { readonly kind: 'find-snapshot-slot'; readonly group: GroupId }
   /** The log and transport are open, and the engine is waiting for `begin`. */
   | {
       readonly kind: 'opened';
@@ -113,6 +115,8 @@ export type WorkerResponse =
 /** Messages from the application to the engine. Commands use the ring buffer instead. */
 export type WorkerRequest =
   | { readonly kind: 'wake' }
+  /** Answers `find-snapshot-slot`. */
+  | { readonly kind: 'snapshot-slot'; readonly slot: Slot }
   /** The state machine is restored up to `executedThrough`. The engine may send later slots. */
   | { readonly kind: 'begin'; readonly executedThrough: Slot }
   /** Sent before `begin` with the last slot that the restored state includes. */

@@ -32,6 +32,7 @@ export async function startWorkerEngine<C, R>(
   const { clock, logger } = context;
   const data = createEngineData(options, resolved, context);
   const handle = launchThread(data);
+  handle.findSnapshotSlot = context.findSnapshotSlot;
   let applicationLayers: ApplicationLayers | undefined;
   let startedEngine: EngineProxy | undefined;
   const close = async (): Promise<void> => {

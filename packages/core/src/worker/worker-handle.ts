@@ -2,6 +2,8 @@
 import { EngineFailedError, type RslError } from '../errors/errors.ts';
 import { asRslError } from '../errors/as-rsl-error.ts';
 import { logStop } from '../events.ts';
+import type { GroupId } from '../paxos/membership.ts';
+import type { OpenContext } from '../ports/factory.ts';
 import type { Logger } from '../ports/logger.ts';
 import { deserializeError } from './serialized-error.ts';
 import type { EngineProxy } from './engine-proxy.ts';
@@ -32,6 +34,8 @@ export class WorkerHandle {
   #failure: RslError | undefined;
   #isClosing = false;
   #hasExited = false;
+  /** Answers the engine's question while it opens a corrupt log. */
+  findSnapshotSlot: OpenContext['findSnapshotSlot'];
 
   constructor(connection: WorkerConnection, logger: Logger) {
     this.#connection = connection;
@@ -67,6 +71,7 @@ export class WorkerHandle {
 
   onMessage(response: WorkerResponse): void {
     if (response.kind === 'opened') return this.#onOpened(response);
+    if (response.kind === 'find-snapshot-slot') return void this.#sendSnapshotSlot(response.group);
     if (response.kind === 'running') {
       this.#engine?.onMessage(response);
       return this.#onRunning();
@@ -79,6 +84,13 @@ export class WorkerHandle {
     for (const event of response.events)
       if (event.kind === 'log') writeLogEvent(this.#logger, event);
     this.send({ kind: 'events-ack' });
+  }
+
+  async #sendSnapshotSlot(group: GroupId): Promise<void> {
+    const slot = await this.findSnapshotSlot?.(group).catch((error: unknown) => {
+      this.#onFailed(asRslError(error));
+    });
+    this.send({ kind: 'snapshot-slot', slot: slot ?? 0 });
   }
 
   /** Rejects `opened` and `running`, unless they have already resolved. */

@@ -146,8 +146,7 @@ export class EffectChecker {
       if (highest === undefined || !isInRange) continue;
       const report = reports.find((r) => r.slot <= slot && slot <= lastSlotOf(r));
       if (report === undefined) throw new Error(`P4: ${name} omits slot ${slot}`);
-      const isStale =
-        'ballot' in report && compareBallots(report.ballot, highest.ballot) < 0;
+      const isStale = 'ballot' in report && compareBallots(report.ballot, highest.ballot) < 0;
       check(!isStale, () => `P4: ${name} reports a stale vote in slot ${slot}`);
     }
     for (const report of reports) {

@@ -120,7 +120,7 @@ function applyAction(action: Action, learner: Learner, model: Model): void {
   if (action.kind === 'leader-decided') {
     const leaderBallot = ballot(action.round, 1);
     model.announcements.push({ ballot: leaderBallot, through: action.through });
-    model.knownThrough = Math.max(model.knownThrough, action.through, baseOf(ballot(action.round, 1)) - 1);
+    model.knownThrough = Math.max(model.knownThrough, action.through, baseOf(leaderBallot) - 1);
     learner.onLeaderDecided(leaderBallot, baseOf(leaderBallot), action.through);
   }
   if (action.kind === 'decided-hint') {

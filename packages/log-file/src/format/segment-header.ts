@@ -7,13 +7,14 @@
  *    8 u32 format version, 1          40 u64 number of the first write group
  *   12 u32 sequence: 1, 2, 3 …        48 u64 previousEnd; 0 in the first segment
  *   16 8 bytes store ID               56 u64 device, 64 u64 inode, 72 u64 birth time; 0 if unknown
- *   24 u32 random salt                80 u32 flags (1: followsLostTail), then zeros
+ *   24 u32 random salt                80 u32 flags (1: followsLostTail)
+ *                                    88 u64 discardedThrough, or 0; then zeros
  *
  * `previousEnd` is the offset at which the previous segment's data ends. That data is durable
  * before this header is written, so invalid data below that offset is corruption, not a torn write.
  */
 import { crc32 } from 'node:zlib';
-import type { StoreId } from '@rsl/core/protocol';
+import type { Slot, StoreId } from '@rsl/core/protocol';
 import { getUint53, byteViewOf, type FileId, setUint53 } from '@rsl/storage';
 import { readFileId, writeFileId } from './header-file-id.ts';
 import { blockBytes } from './record.ts';
@@ -36,6 +37,8 @@ export interface SegmentHeader {
    * metadata, and need not have the next number.
    */
   readonly followsLostTail?: boolean;
+  /** Set if the log before this segment was corrupt, and was truncated through this slot. */
+  readonly discardedThrough?: Slot | undefined;
   /** Identifies the physical file, to detect a copy. Filled in when the header is written. */
   readonly fileId: FileId;
 }
@@ -54,6 +57,7 @@ export function encodeSegmentHeader(header: SegmentHeader): Uint8Array {
   setUint53(view, 48, header.previousEnd);
   writeFileId(memory, header.fileId);
   view.setUint32(80, header.followsLostTail ? 1 : 0, true);
+  setUint53(view, 88, header.discardedThrough ?? 0);
   view.setUint32(4, crc32(bytes.subarray(8)), true);
   return bytes;
 }
@@ -79,6 +83,7 @@ export function readSegmentHeader(block: Uint8Array): SegmentHeader | string {
     previousEnd: getUint53(view, 48),
     fileId: readFileId(memory),
     followsLostTail: view.getUint32(80, true) === 1,
+    discardedThrough: getUint53(view, 88) || undefined,
   };
 }
 

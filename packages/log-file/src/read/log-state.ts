@@ -46,6 +46,7 @@ export class LogState extends SegmentCatalog {
     if (previous !== undefined && previous.header.store !== segment.header.store)
       this.#discardAcceptorState();
     super.add(segment);
+    this.firstSlot = Math.max(this.firstSlot, (segment.header.discardedThrough ?? 0) + 1);
     this.touch(segment);
   }
 

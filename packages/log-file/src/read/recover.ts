@@ -207,8 +207,8 @@ async function readSegment(
       await checkTailIsTorn(segment, scan, reader);
       // The last write group records the oldest segment that must still exist. If the marker allows
       // more to be missing, the log has lost the write group that recorded their truncation.
-      const { sequence } = catalog.segments[0] as Segment;
-      if (sequence > Math.max(last.oldestNeededSegment, 1)) {
+      const { sequence, discardedThrough } = (catalog.segments[0] as Segment).header;
+      if (discardedThrough === undefined && sequence > Math.max(last.oldestNeededSegment, 1)) {
         if (catalog.position > marker.position || sequence > marker.oldestNeededSegment)
           throw missingError(path.dirname(file), sequence - 1);
         last.isTruncationLost = true;

@@ -12,6 +12,7 @@ import {
 } from '../format/directory.ts';
 import { endMarkerFiles, newestEndMarker, noEndMarkerProblem } from '../format/end-marker.ts';
 import { readEndMarkers, type StoredEndMarker } from '../format/end-marker.ts';
+import { discardDamagedHead, isDamage } from './damaged-head.ts';
 import { EndMarkerWriter } from './end-marker-writer.ts';
 import { repairLostTail, restoreSegmentFiles } from './lost-tail.ts';
 import { fileMissingError } from './errors.ts';
@@ -136,7 +137,10 @@ async function recoverState<S extends SegmentCatalog>(
   const { writeBytesMax } = options;
   const repair = { directory, identity, marker, files, writeBytesMax, logger, random };
   restoreSegmentFiles(repair);
-  const result = await read();
+  const result = await read().catch(async (error: unknown) => {
+    if (!isDamage(error) || !(await discardDamagedHead(repair, context, error))) throw error;
+    return read();
+  });
   if (!result.recovered.isTailLost) return result;
   repairLostTail(repair, result.state);
   return read();

@@ -1,0 +1,171 @@
+/**
+ * Opens a corrupt log by discarding its *head*: everything up to the end of the last damage. That
+ * is safe if a snapshot covers every slot that has no record after the damage, and if the promise
+ * and the other metadata survive, either in a later segment (log file) or in the end marker (the
+ * separate record of how far the log was durable). An interrupted repair is repeated.
+ */
+import { CorruptionError } from '@rsl/core';
+import type { OpenContext, Slot } from '@rsl/core/protocol';
+import { byteViewOf } from '@rsl/storage';
+import { listDirectory, segmentFile } from '../format/directory.ts';
+import { runTask } from '../format/file-system.ts';
+import { blockBytes, buildWriteGroup, decodeRecord, encodeWriteGroup } from '../format/record.ts';
+import { forEachRecord, isSlotRecord, sealWriteGroup } from '../format/record.ts';
+import type { WriteGroup, WriteGroupHeader } from '../format/record.ts';
+import { encodeSegmentHeader, readSegmentHeader } from '../format/segment-header.ts';
+import { findSegmentMismatch, readFirstBlock } from '../read/recover.ts';
+import { SegmentReader, type WriteGroupVisitor } from '../read/segment-reader.ts';
+import { Segment } from '../read/segment.ts';
+import type { RepairContext } from './lost-tail.ts';
+
+/** Consecutive valid write groups (atomic appends) that reach the end of their segment. */
+interface Run {
+  readonly segment: Segment;
+  readonly first: WriteGroupHeader;
+  /** The slots after the snapshot that have a record. */
+  readonly slots: Slot[];
+  decidedThrough: Slot;
+}
+
+export const isDamage = (error: unknown): boolean =>
+  error instanceof CorruptionError || (error as NodeJS.ErrnoException).code === 'EIO';
+
+/** Returns false, and changes nothing, if the log cannot do without its head. */
+export async function discardDamagedHead(
+  repair: RepairContext,
+  { findSnapshotSlot }: OpenContext,
+  cause: unknown,
+): Promise<boolean> {
+  const { directory, identity, marker, files, logger } = repair;
+  // A shared log has no records of owner 0. No single snapshot could cover its head.
+  const records = marker.records.get(0) ?? [];
+  const group = records.find((record) => record.kind === 'configuration')?.membership.group;
+  if (group === undefined || marker.store !== identity.store) return false;
+  const snapshotSlot = (await findSnapshotSlot?.(group)) ?? 0;
+  if (snapshotSlot === 0) return false;
+  const carryOver = buildWriteGroup(records);
+  const runs = await findIntactRuns(repair, snapshotSlot, blockBytes + carryOver.bytes);
+  const [oldest] = runs;
+  if (oldest === undefined) return false;
+  const votesThrough = records.find((record) => record.kind === 'lost-tail')?.through ?? 0;
+  const neededThrough = Math.max(votesThrough, ...runs.map((run) => run.decidedThrough));
+  const slots = new Set(runs.flatMap((run) => run.slots));
+  for (let slot = snapshotSlot + 1; slot <= neededThrough; slot += 1)
+    if (!slots.has(slot)) return false;
+  // The marker vouches only for the write groups that were durable when it was written.
+  const { first, segment } = oldest;
+  if (marker.position < first.number - 1) return false;
+  if (!first.isCarryOver && segment.header.store !== marker.store) return false;
+  const fields = { directory, snapshotSlot, err: cause };
+  logger.warn(fields, 'discarded a corrupt part of the log that a snapshot covers; check the disk');
+  startLogAt(repair, oldest, carryOver, snapshotSlot);
+  for (const sequence of listDirectory(directory).segments) {
+    if (sequence >= segment.sequence) break;
+    runTask(files, { kind: 'retire', file: segmentFile(directory, sequence), spare: undefined });
+  }
+  return true;
+}
+
+/** Returns the runs after the last damage, oldest first. All but the oldest are whole segments. */
+async function findIntactRuns(
+  { directory, identity }: RepairContext,
+  snapshotSlot: Slot,
+  resumeOffsetMin: number,
+): Promise<Run[]> {
+  const runs: Run[] = [];
+  for (const sequence of listDirectory(directory).segments.toReversed()) {
+    const next = runs[0]?.segment;
+    if (next !== undefined && (sequence !== next.sequence - 1 || !runs[0]?.first.isCarryOver))
+      break;
+    try {
+      const file = segmentFile(directory, sequence);
+      const { block, size } = readFirstBlock(file);
+      const header = readSegmentHeader(block);
+      if (typeof header === 'string') break;
+      const mismatch = findSegmentMismatch(header, sequence, size, identity);
+      // A file of another log is an operator's mistake, and must not be deleted.
+      if (mismatch !== undefined) return mismatch.isReadable ? runs : [];
+      const end = next?.header.previousEnd;
+      const run = await findLastRun(new Segment(file, header), end, snapshotSlot, resumeOffsetMin);
+      if (run === undefined) break;
+      runs.unshift(run);
+      if (run.segment.header.discardedThrough !== undefined) break;
+      if (run.first.number !== header.firstGroupNumber) break;
+    } catch (error) {
+      if (!isDamage(error)) throw error;
+      break;
+    }
+  }
+  return runs;
+}
+
+/** `end` is undefined for the newest segment, which may end in a torn write. */
+async function findLastRun(
+  segment: Segment,
+  end: number | undefined,
+  snapshotSlot: Slot,
+  resumeOffsetMin: number,
+): Promise<Run | undefined> {
+  const reader = await SegmentReader.open(segment);
+  try {
+    let first = await reader.findNextHeader(blockBytes, 1);
+    while (first !== undefined && first.offset < (end ?? Infinity)) {
+      const run: Run = { segment, first, slots: [], decidedThrough: 0 };
+      const scan = await reader.scan(first.offset, first.number, collect(run, snapshotSlot), end);
+      const syncedEnd = end ?? (await reader.findSyncedExtent(scan.end, scan.nextGroupNumber)).end;
+      const hasRoom = first.isCarryOver || first.offset >= resumeOffsetMin;
+      if (hasRoom && scan.end > first.offset && scan.end >= syncedEnd) return run;
+      first = hasRoom
+        ? await reader.findNextHeader(scan.end, scan.nextGroupNumber + 1)
+        : await reader.findNextHeader(resumeOffsetMin, first.number);
+    }
+    return undefined;
+  } finally {
+    await reader.close();
+  }
+}
+
+const collect =
+  (run: Run, snapshotSlot: Slot): WriteGroupVisitor =>
+  (memory, at, header) => {
+    forEachRecord(memory, at, header, (stored) => {
+      const record = isSlotRecord(stored) ? undefined : decodeRecord(memory, stored);
+      if (record?.kind === 'decided-through')
+        run.decidedThrough = Math.max(run.decidedThrough, record.slot);
+      if (isSlotRecord(stored) && stored.slot > snapshotSlot) run.slots.push(stored.slot);
+      return true;
+    });
+  };
+
+/** If the run starts inside its segment, one write group with the metadata replaces the rest. */
+function startLogAt(
+  { files, marker }: RepairContext,
+  { first, segment }: Run,
+  carryOver: WriteGroup,
+  snapshotSlot: Slot,
+): void {
+  const firstGroupNumber = first.isCarryOver ? first.number : first.number - 1;
+  const discardedThrough = Math.max(snapshotSlot, segment.header.discardedThrough ?? 0);
+  const fd = files.open(segment.file, 'existing');
+  try {
+    if (!first.isCarryOver) {
+      const memory = byteViewOf(new Uint8Array(first.offset - blockBytes));
+      encodeWriteGroup(memory, 0, carryOver, {
+        number: firstGroupNumber,
+        syncedSegment: segment.sequence,
+        syncedOffset: blockBytes,
+        firstSlot: Math.max(discardedThrough + 1, marker.firstSlot),
+        oldestNeededSegment: segment.sequence,
+        isCarryOver: true,
+        offset: blockBytes,
+      });
+      sealWriteGroup(memory, 0, memory.bytes.length, segment.checksumSeed);
+      files.write(fd, memory.bytes, blockBytes);
+    }
+    // Only the first sector changes, so a crash leaves either the old header or the new one.
+    const header = { ...segment.header, firstGroupNumber, discardedThrough };
+    files.write(fd, encodeSegmentHeader(header), 0);
+  } finally {
+    files.close(fd);
+  }
+}

@@ -1,0 +1,28 @@
+/** Finds how much of a corrupt log a replica can do without. */
+import type { Factory, GroupId, OpenContext, Slot, SnapshotStore } from '@rsl/core/protocol';
+import { imageLayout } from '../image-layout.ts';
+import { isCorrupt } from './snapshot-loader.ts';
+
+/** Returns the slot of the newest snapshot of `group` that passes verification, or else 0. */
+export async function findSnapshotSlot(
+  factory: Factory<SnapshotStore>,
+  context: OpenContext,
+  group: GroupId,
+): Promise<Slot> {
+  const store = await factory.open(context);
+  try {
+    for (const meta of await store.list()) {
+      if (meta.membership.group !== group || meta.layout !== imageLayout) continue;
+      try {
+        const reader = await store.open(meta);
+        await reader.verify().finally(() => reader.close());
+        return meta.slot;
+      } catch (error) {
+        if (!isCorrupt(error)) throw error;
+      }
+    }
+    return 0;
+  } finally {
+    await store.close();
+  }
+}
