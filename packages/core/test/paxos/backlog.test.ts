@@ -74,7 +74,7 @@ test('a follower reads its backlog from its own log, and asks a peer if that fai
   const executed = receive(3, learnReply(101, ['v101']), 50);
   expect([executedOf(executed), recordsOf(executed)]).toEqual([['v101'], []]);
   receive(3, learnReply(102, []), 50);
-  const requests = [60, 100].flatMap((nowMs) => sentMessagesOf(step({ kind: 'tick' }, nowMs)));
+  const requests = [60, 100, 140].flatMap((nowMs) => sentMessagesOf(step({ kind: 'tick' }, nowMs)));
   expect(requests).toMatchObject([{ kind: 'learn-request', fromSlot: 102 }]);
   const repair = recordsOf(receive(1, learnReply(102, ['v102']), 100));
   expect(repair[0]).toMatchObject({ kind: 'decided', slot: 102 });
