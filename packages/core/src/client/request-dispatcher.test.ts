@@ -69,6 +69,14 @@ test('resends a command after a backoff if the error is retryable', async () => 
   }
 });
 
+test('resends a refused command before a keep-alive can take its place in the queue', async () => {
+  const { replicas, wait } = await createConnectedFixture('x');
+  takeCommands(replicas.last);
+  sendFailure(replicas.last, 1, 'RSL_OVERLOADED', 'not-executed');
+  await wait(ttlMs / 3);
+  expect(replicas.last.received.map(({ kind }) => kind).slice(-2)).toEqual(['commands', 'request']);
+});
+
 test('reports a permanent error to the caller without resending', async () => {
   const { outcomes, replicas, wait } = await createConnectedFixture('x', 'y');
   takeCommands(replicas.last);

@@ -398,6 +398,8 @@ export class RequestDispatcher implements ProposalSink {
     const nowMs = this.#options.clock.nowMs();
     if (!this.#connection.isUp || this.#isClosed || nowMs < this.#pausedUntilMs) return;
     if (this.session === undefined && this.#proposals.pendingCount > 0) this.#openSession();
+    // Keep-alives use the replica's queue too. Sent first, they could fill it before every retry.
+    if (this.session !== undefined && this.#backoffMs > backoffMsMin) this.#sendCommands();
     const send = (request: ClientRequest): boolean => this.#connection.send(request);
     this.#requests.pump(nowMs, send);
     this.#queries.pump(nowMs, send);
