@@ -2,6 +2,7 @@
 import { defaultLimits, defaultTimings } from '@rsl/core';
 import {
   type Effect,
+  instantLinks,
   type LayerContext,
   type Membership,
   type Protocol,

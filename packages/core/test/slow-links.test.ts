@@ -119,3 +119,22 @@ test('a value that was lost with its connection is sent again without a timeout'
   await written;
   expect(clock.nowMs() - startMs).toBeLessThan(100);
 });
+
+test('a large frame that is arriving stands in for heartbeats, but not forever', async () => {
+  const { leader } = await setUp();
+  const { ballot } = leader.status();
+  let partialBytes = 0;
+  const partialFrameBytes = (from: number): number => (from === leader.id ? ++partialBytes : 0);
+  for (const endpoint of cluster.network.endpoints())
+    Object.assign(endpoint, { partialFrameBytes });
+  // The network queues all that the leader sends behind that frame.
+  cluster.shouldDeliver = (from) => from !== leader.id;
+  const startMs = clock.nowMs();
+  await until('many election timeouts', () => clock.nowMs() > startMs + 2_000);
+  for (const replica of cluster.replicas.values())
+    expect(replica.status()).toMatchObject({ leader: leader.id });
+  expect(leader.status()).toMatchObject({ state: 'leader', ballot });
+  clock.block(8_000);
+  await until('an election', () => clock.nowMs() > startMs + 12_000);
+  expect([...cluster.replicas.values()].filter((r) => r.status().leader === leader.id)).toEqual([]);
+});

@@ -1,8 +1,9 @@
 /** Tests state transfer on complete replicas, with partitions, restarts and a failing source. */
 import type { Limits } from '@rsl/core';
+import { SimulatedLinks } from '@rsl/core/testing';
 import { afterEach, expect, test } from 'vitest';
 import { defaultProtocolOptions } from '../src/index.ts';
-import { Group, until } from './group.ts';
+import { clock, Group, until } from './group.ts';
 import { KeyValueMachine } from './key-value-machine.ts';
 
 let group: Group;
@@ -111,4 +112,15 @@ test('a snapshot is copied even if the frame limit is below the chunk size', asy
   await group.start(id);
   await expectEqualStates(id, other as number);
   expect(contentOf(id).length).toBeGreaterThan(keys * value.length);
+});
+
+test('a snapshot is sent once over a link on which a chunk takes longer than stallMs', async () => {
+  const id = await createLaggingReplica({ ...options, chunkBytes: 512 * 1024 });
+  const links = new SimulatedLinks(clock);
+  group.network.links = links;
+  for (const from of group.replicas.keys()) links.setLinkRate(from, id, 1_500_000);
+  await group.start(id);
+  await expectEqualStates(id, (await group.leader()).id);
+  const logBytes = links.sentBytes({ kind: '2a' }) + links.sentBytes({ kind: 'learn-reply' });
+  expect(links.sentBytes({ to: id }) - logBytes).toBeLessThan(1.1 * keys * value.length);
 });

@@ -5,6 +5,7 @@ import { closeAll, RawClient, until, FaultyProxy } from './peer-helpers.ts';
 import {
   closeAllClients,
   createTestConnector,
+  encodeTextFrame,
   connectRawClient,
   ManualClock,
   connectPair,
@@ -86,6 +87,22 @@ test('pings an idle connection, and closes it after deadAfterMs of silence', asy
   expect([client.events, serverEnd.events]).toEqual([['open', 'closed'], ['closed']]);
   expect(client.error?.message).toMatch(/silent for 400 ms/);
   expect(serverEnd.error?.message).toMatch(/silent for 400 ms/);
+});
+
+test('a side that slowly receives a frame sends keep-alives, as pings wait behind it', async () => {
+  const clock = new ManualClock();
+  const server = await openTestListener({ clock, ...shortTimeouts });
+  const rawClient = await connectRawClient(server.address);
+  const bytesBefore = rawClient.received.length;
+  const frame = encodeTextFrame('x'.repeat(100));
+  for (let sent = 10; sent <= 100; sent += 10) {
+    rawClient.socket.write(frame.subarray(sent - 10, sent));
+    await until(() => server.connections[0]?.connection.partialFrameBytes === sent, 'the bytes');
+    await advanceTime(clock, 25);
+  }
+  await until(() => rawClient.received.length > bytesBefore, 'a keep-alive has arrived');
+  const pong = [4, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0];
+  expect([...rawClient.received.subarray(bytesBefore, bytesBefore + 12)]).toEqual(pong);
 });
 
 test('a paused connection does not time out at either end', async () => {

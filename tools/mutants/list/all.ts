@@ -17,6 +17,7 @@ import { learnerMutants } from './learner.ts';
 import { layerCompatibilityMutants } from './layer-compatibility.ts';
 import { leadershipMutants } from './leadership.ts';
 import { leaseMutants } from './leases.ts';
+import { linkMutants } from './links.ts';
 import { logFileMutants } from './log-files.ts';
 import { sharedLogMutants } from './shared-log.ts';
 import { logWriteMutants } from './log-writes.ts';
@@ -59,6 +60,7 @@ export const mutants: readonly Mutant[] = [
   ...phase1Mutants,
   ...proposerMutants,
   ...learnerMutants,
+  ...linkMutants,
   ...multiPaxosMutants,
   ...readMutants,
   ...leaseMutants,

@@ -33,7 +33,7 @@ export const defaultProtocolOptions = {
 
   // ---- fetching from a peer
 
-  /** Bytes per request, capped at half of `frameBytesMax`. A chunk must arrive within `stallMs`. */
+  /** Bytes per request, capped at half of `frameBytesMax`. */
   chunkBytes: MiB,
   /**
    * The most chunks that may be requested but not yet written. This limits memory use to
@@ -46,7 +46,7 @@ export const defaultProtocolOptions = {
   offerWaitMs: 250,
   /** A chunk is requested again if it is missing for this long while later chunks arrive. */
   chunkRetryMs: 1_000,
-  /** If the source sends nothing for this long, the download switches to another peer. */
+  /** A source that sends nothing for this long is replaced. Time in transit does not count. */
   stallMs: 5_000,
   /** If no peer serves the chosen snapshot for this long, another snapshot is chosen. */
   giveUpMs: 60_000,

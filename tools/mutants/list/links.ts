@@ -1,0 +1,37 @@
+/** Mutants of the handling of slow links: probes, send windows and held elections. */
+import { inFile, type Mutant } from '../mutant.ts';
+
+const killers = ['packages/core/test/slow-links.test.ts'];
+
+export const linkMutants: readonly Mutant[] = [
+  ...inFile('packages/core/src/engine/outbound.ts', killers, [
+    {
+      name: 'lets a link probe overtake the values that it measures',
+      rule: 'L6',
+      find: "message.route === 'outbound' ? 'bulk' : 'votes'",
+      replace: "'votes'",
+    },
+    {
+      name: 'lets a link echo overtake the values that it measures',
+      rule: 'L6',
+      find: "message.route === 'inbound' ? 'bulk' : 'votes'",
+      replace: "'votes'",
+    },
+  ]),
+  ...inFile('packages/core/src/paxos/follower-tracker.ts', killers, [
+    {
+      name: 'ignores the limit on bytes in flight to a follower',
+      rule: 'L6',
+      find: ' || !progress.hasRoomFor(value.bytes.length)',
+      replace: '',
+    },
+  ]),
+  ...inFile('packages/core/src/paxos/links/election-hold.ts', killers, [
+    {
+      name: 'lets a congested link suppress elections forever',
+      rule: 'L1',
+      find: 'const congestionTimeoutsMax = 32;',
+      replace: 'const congestionTimeoutsMax = 1e9;',
+    },
+  ]),
+];
