@@ -59,8 +59,6 @@ const actionArbitrary: fc.Arbitrary<Action> = fc.oneof(
 class InvariantChecker {
   readonly #cluster: TestCluster;
   readonly #windowBytes: number;
-  /** For each layer that is installing, the number of inputs that its protocol had received. */
-  readonly #inputsAtInstall = new Map<TestNode['layer'], number>();
   /** For each peer that has the snapshot being copied, when it became reachable. */
   readonly #reachableSince = new Map<number, { digest: string; ms: number }>();
   #requestsSeen = 0;
@@ -85,13 +83,8 @@ class InvariantChecker {
     const reads = pendingRequests.filter(({ item }) => item.kind === 'read');
     expect(reads.length).toBeLessThanOrEqual(options.readsMax);
     expect(service.openReaders).toBeLessThanOrEqual(this.#cluster.options.pinsMax);
-    // The protocol receives no input during an install, and the install is its next input.
-    const inputCount = this.#inputsAtInstall.get(layer);
-    if (inputCount !== undefined && inputCount < inner.inputs.length) {
-      assert.equal(inner.inputs[inputCount]?.kind, 'snapshot-installed');
-      this.#inputsAtInstall.delete(layer);
-    }
-    if (layer.fetchState === 'installing') this.#inputsAtInstall.set(layer, inner.inputs.length);
+    // The protocol executes nothing during an install, and resumes afterwards.
+    assert.equal(inner.isLoading, layer.fetchState === 'installing');
   }
 
   /** Also checks that a partial copy is not abandoned while a source has long been reachable. */
