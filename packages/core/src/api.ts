@@ -207,6 +207,7 @@ export interface Alarm {
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    * - `unknown-members`: replicas that this one does not trust claim to be its group; see `peers`.
+   * - `log-full`: this replica's log has less free space than its reserve for elections.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: its snapshot store has no room for `alarmFreeSnapshots` more snapshots.
    */
@@ -220,6 +221,7 @@ export interface Alarm {
     | 'other-group'
     | 'not-admitted'
     | 'unknown-members'
+    | 'log-full'
     | 'snapshot-large'
     | 'snapshot-space';
   readonly member?: ReplicaId;

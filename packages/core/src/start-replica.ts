@@ -102,6 +102,7 @@ async function startInline<C, R>(
       limits,
       skip: new Set(recovered.skippedSlots),
       difference: recovered.difference,
+      truncatesLog: resolved.support.truncatesLog,
       clock,
       logger,
       stateMachine,

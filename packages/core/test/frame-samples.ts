@@ -150,6 +150,7 @@ export const engineMessages: readonly EngineMessage[] = [
     unsentFrameBytes: 2 ** 24 + 7,
     executedThrough: 2 ** 33 + 4,
     votePayload: 0x0807_0605_0403_0201n,
+    isLogFull: true,
     layers: ['snapshot', 'config-change'],
     checksums,
   },

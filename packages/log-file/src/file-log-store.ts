@@ -110,7 +110,7 @@ export class FileLogStore implements LogStore {
 
   info(): LogInfo {
     const { created, options, pool, diskMonitor } = this.#components;
-    diskMonitor.pollIfDue();
+    diskMonitor.pollIfDue(pool.isVolumeShort);
     const { store, firstSlot, lastSlot, bytesUsed, position } = this.#state;
     return {
       store,
@@ -118,7 +118,7 @@ export class FileLogStore implements LogStore {
       firstSlot,
       lastSlot,
       bytesUsed: bytesUsed + pool.bytesUsed,
-      bytesFree: this.#bytesFree(),
+      bytesFree: pool.bytesFree,
       damaged: this.#state.lost.damagedSlots(firstSlot),
       lostTail: this.#state.votes.lostTail,
       position,
@@ -127,16 +127,11 @@ export class FileLogStore implements LogStore {
     };
   }
 
-  /** Unused preallocated space, plus as many whole new segments as the disk and quota allow. */
-  #bytesFree(): number {
-    const { options, pool, diskMonitor, appender } = this.#components;
-    const { segmentBytes } = options;
-    const { hasAllocationFailed, remainingQuotaBytes } = pool;
-    const available = hasAllocationFailed
-      ? 0
-      : Math.min(diskMonitor.freeBytes, remainingQuotaBytes);
-    const allocatable = Math.floor(available / segmentBytes) * segmentBytes;
-    return Math.max(0, appender.segmentFreeBytes + pool.bytesUsed + allocatable);
+  leaveFree(volume: string, bytes: number): void {
+    const { appender, pool, volume: ownVolume } = this.#components;
+    if (volume !== ownVolume || this.#closing !== undefined) return;
+    pool.headroomBytes = bytes;
+    appender.onSpaceAvailable();
   }
 
   close(): Promise<void> {

@@ -1,7 +1,6 @@
 /** The factory for a single replica's file log, passed to a replica as its `log` option. */
-import type { Factory, LogFactory, LogStore } from '@rsl/core/protocol';
+import type { Factory, LogStore } from '@rsl/core/protocol';
 import { FileLogStore } from './file-log-store.ts';
-import { blockBytes } from './format/record.ts';
 import { checkAgainstLimits, resolveOptions, type FileLogOptions } from './options.ts';
 
 /** The argument of `remoteFileLog`. It is plain data, so it can be sent to a worker thread. */
@@ -15,22 +14,13 @@ export interface FileLogArguments {
  * Opening the log creates the directory if needed, and can fail with `RSL_STORAGE_LOCKED` (the
  * directory is in use), `RSL_WRONG_STORE` (it belongs to another replica) or `RSL_LOG_CORRUPT`.
  */
-export function fileLog(directory: string, options: FileLogOptions = {}): LogFactory {
+export function fileLog(directory: string, options: FileLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(directory, options);
   const entryPoint = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: async (context) => {
       checkAgainstLimits(context.limits, resolved);
       return FileLogStore.open(directory, resolved, context);
-    },
-    size() {
-      if (options.storeBytesMax === undefined) return undefined;
-      return {
-        // One segment is being prepared, and the oldest is freed only once all of it is truncated.
-        capacityBytes: resolved.storeBytesMax - 2 * resolved.segmentBytes,
-        // A write fills whole blocks. A slot may need one for its vote and one for its decision.
-        slotOverheadBytes: 2 * blockBytes,
-      };
     },
     remote: {
       module: new URL(entryPoint, import.meta.url).href,

@@ -2,6 +2,7 @@
 import { InvalidOptionError, type Limits } from '@rsl/core';
 import { checkOptionNames } from '@rsl/core/protocol';
 import { blockBytes } from './format/record.ts';
+import { segmentBytesFor } from './format/segment-size.ts';
 
 const KiB = 1024;
 const MiB = 1024 * KiB;
@@ -22,7 +23,11 @@ export interface FileLogOptions {
    * unsupported, the log warns and uses the cache. Defaults to false. Invalid with `sync: 'none'`.
    */
   readonly direct?: boolean;
-  /** The size of each log file (segment): 64 KiB to 1 GiB, a multiple of 4,096. Default: 64 MiB. */
+  /**
+   * The size of each log file (segment): 64 KiB to 1 GiB, a multiple of 4,096. Defaults to 64 MiB,
+   * or about a sixteenth of `storeBytesMax` if that is less. If the volume is small or nearly full,
+   * new segments are smaller, down to 1 MiB.
+   */
   readonly segmentBytes?: number;
   /** The size limit of a batched write: 64 KiB to 64 MiB, a multiple of 4,096. Default: 4 MiB. */
   readonly writeBytesMax?: number;
@@ -98,6 +103,9 @@ export function resolveOptions(directory: string, overrides: FileLogOptions): Re
     const expected = `${step === 1 ? 'an integer' : `a multiple of ${step}`} from ${min} to ${max}`;
     throw new InvalidOptionError(name, `expected ${expected}, got ${String(value)}`);
   }
+  const [bytesMin] = ranges.segmentBytes;
+  if (overrides.segmentBytes === undefined)
+    options.segmentBytes = segmentBytesFor(options.storeBytesMax, options.segmentBytes, bytesMin);
   checkSegmentsFit(options, segmentsMin);
   return options;
 }
@@ -113,7 +121,14 @@ export function checkSegmentsFit(options: ResolvedOptions, count: number): void 
 }
 
 /** Requires twice `logQueueBytesMax`, because a replica may briefly exceed that limit. */
-export function checkAgainstLimits(limits: Limits, { waitingBytesMax }: ResolvedOptions): void {
+export function checkAgainstLimits(limits: Limits, options: ResolvedOptions): void {
+  const { segmentBytes, storeBytesMax, waitingBytesMax } = options;
+  // The oldest segment may be mostly truncated, and commands need more than the reserve.
+  const storeBytesMin = 2 * limits.logReserveBytes + segmentBytes;
+  if (storeBytesMax < storeBytesMin) {
+    const expected = `at least ${storeBytesMin} (a segment plus twice the reserve for elections)`;
+    throw new InvalidOptionError('storeBytesMax', `expected ${expected}, got ${storeBytesMax}`);
+  }
   const bytesMin = 2 * limits.logQueueBytesMax;
   if (waitingBytesMax >= bytesMin) return;
   const problem = `expected at least ${bytesMin} (twice logQueueBytesMax), got ${waitingBytesMax}`;

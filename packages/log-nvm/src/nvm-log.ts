@@ -1,6 +1,5 @@
 /** The factory for a log on non-volatile memory, passed to a replica as its `log` option. */
-import { statSync } from 'node:fs';
-import type { Factory, LogFactory, LogStore } from '@rsl/core/protocol';
+import type { Factory, LogStore } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
@@ -15,16 +14,11 @@ export interface NvmLogArguments {
  * `RSL_INVALID_OPTION`. The factory's `open` creates the file if necessary, and can reject with
  * `RSL_STORAGE_LOCKED`, `RSL_WRONG_STORE`, `RSL_LOG_CORRUPT` or `RSL_DEVICE_UNAVAILABLE`.
  */
-export function nvmLog(path: string, options: NvmLogOptions = {}): LogFactory {
+export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(path, options);
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: (context) => NvmLogStore.open(path, resolved, context),
-    size: () => ({
-      // An existing log keeps its size, whatever `bytes` is.
-      capacityBytes: sizeOf(path) || resolved.bytes,
-      slotOverheadBytes: 128,
-    }),
     remote: {
       module: new URL(file, import.meta.url).href,
       name: 'remoteNvmLog',
@@ -36,12 +30,3 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): LogFactory {
 /** Recreates the result of `nvmLog` on a worker thread; see `Factory.remote`. */
 export const remoteNvmLog = ({ path, options }: NvmLogArguments): Factory<LogStore> =>
   nvmLog(path, options);
-
-/** Returns 0 if the file is missing or cannot be read. Opening the log reports why. */
-function sizeOf(path: string): number {
-  try {
-    return statSync(path).size;
-  } catch {
-    return 0;
-  }
-}

@@ -24,7 +24,7 @@ import type {
   StateMachine,
 } from '@rsl/core';
 import type { ClientServer, Users } from '@rsl/core/client';
-import type { LogFactory, SnapshotStore, Transport } from '@rsl/core/protocol';
+import type { LogStore, SnapshotStore, Transport } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import type { FileSnapshotsOptions, Snapshots, SnapshotsOptions } from '@rsl/snapshot';
 import type {
@@ -122,7 +122,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    */
   readonly checks?: boolean;
   /** Options for the file log in `dataDir/log`, or another log, such as `nvmLog(path)`. */
-  readonly log?: FileLogOptions | LogFactory;
+  readonly log?: FileLogOptions | Factory<LogStore>;
   /** Options for TCP between the nodes, or another transport, such as `rdma(options)`. */
   readonly transport?:
     | Omit<TcpOptions, 'allowPlaintext' | 'listen' | 'resolve'>
@@ -134,10 +134,7 @@ export interface NodeOptions<M extends NodeMachine = NodeMachine> extends Shared
    * certificate that names a role. Without `users` and `tls`, every client is an admin.
    */
   readonly users?: string | Uint8Array | Users;
-  /**
-   * Options for snapshots, or the result of `snapshots()`. If the log has a fixed size, the options
-   * are reduced so that it does not fill up. The result of `snapshots()` is used as it is.
-   */
+  /** Options for snapshots, or the result of `snapshots()`. */
   readonly snapshots?: NodeSnapshotOptions | Snapshots;
   /**
    * A node that fails writes a JSON file with the error, its status and the state of the process,

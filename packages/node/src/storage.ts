@@ -1,23 +1,21 @@
 /** Selects a node's log and snapshot store: by default, files under `dataDir`. */
 import { join, resolve } from 'node:path';
-import { type Factory, InvalidOptionError, resolveLimits } from '@rsl/core';
-import type { LogFactory, SnapshotStore } from '@rsl/core/protocol';
+import { type Factory, InvalidOptionError } from '@rsl/core';
+import type { LogStore, SnapshotStore } from '@rsl/core/protocol';
 import { type FileLogOptions, fileLog } from '@rsl/log-file';
 import { type FileSnapshotsOptions, fileSnapshots, type Snapshots, snapshots } from '@rsl/snapshot';
 import { describe, isRecord } from './addresses.ts';
 import type { NodeOptions, NodeSnapshotOptions } from './api.ts';
 import { hasMethod, withOptionPrefix } from './options.ts';
-import { fitSnapshotsToLog } from './snapshot-limits.ts';
 
 export interface Storage {
-  readonly log: LogFactory;
+  readonly log: Factory<LogStore>;
   readonly snapshots: Snapshots;
 }
 
 /** Opens nothing. Throws RSL_INVALID_OPTION. */
 export function resolveStorage(options: NodeOptions): Storage {
-  const log = resolveLog(options);
-  return { log, snapshots: resolveSnapshots(options, log) };
+  return { log: resolveLog(options), snapshots: resolveSnapshots(options) };
 }
 
 function directoryOf({ dataDir }: NodeOptions, name: string): string {
@@ -27,25 +25,20 @@ function directoryOf({ dataDir }: NodeOptions, name: string): string {
   throw new InvalidOptionError('dataDir', reason);
 }
 
-function resolveLog(options: NodeOptions): LogFactory {
+function resolveLog(options: NodeOptions): Factory<LogStore> {
   const { log = {} } = options;
-  if (hasMethod(log, 'open')) return log as LogFactory;
+  if (hasMethod(log, 'open')) return log as Factory<LogStore>;
   const directory = directoryOf(options, 'log');
   return withOptionPrefix('log', () => fileLog(directory, log as FileLogOptions));
 }
 
-function resolveSnapshots(options: NodeOptions, log: LogFactory): Snapshots {
+function resolveSnapshots(options: NodeOptions): Snapshots {
   if (hasMethod(options.snapshots, 'saveNow')) return options.snapshots as Snapshots;
   if (hasMethod(options.snapshots, 'open'))
     throw new InvalidOptionError('snapshots', 'this is a store; pass it as snapshots: { store }');
   const { store: storeOption = {}, ...given } = (options.snapshots ?? {}) as NodeSnapshotOptions;
   const store = resolveStore(options, storeOption);
-  // This call also checks the given values, before they are compared with the size of the log.
-  const layer = withOptionPrefix('snapshots', () => snapshots({ ...given, store }));
-  const size = log.size?.();
-  if (size === undefined) return layer;
-  const reserveBytes = resolveLimits(options.limits).logReserveBytes;
-  return snapshots({ ...given, ...fitSnapshotsToLog(given, size, reserveBytes), store });
+  return withOptionPrefix('snapshots', () => snapshots({ ...given, store }));
 }
 
 function resolveStore(options: NodeOptions, store: unknown): Factory<SnapshotStore> {

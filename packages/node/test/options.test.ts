@@ -39,7 +39,6 @@ test.each<[object, RegExp]>([
   [{ group: '' }, /^group: /],
   [{ log: 'data/log' }, /^log: expected an object/],
   [{ log: { synk: 'none' } }, /^log\.synk: unknown option; did you mean sync\?/],
-  [{ log: { segmentBytes: 65_536, storeBytesMax: 2 ** 20 } }, /^log: .*logReserveBytes/],
   [{ transport: { deadAfter: 1 } }, /^transport\.deadAfter: unknown option/],
   [{ transport: { listen: '127.0.0.1:1' } }, /^transport\.listen: /],
   [{ clients: { connectionsMax: 0 } }, /^clients\.connectionsMax: /],

@@ -2,7 +2,14 @@
  * Snapshot messages, as plain objects. Some pass between replicas. The rest pass within a replica,
  * between the protocol (which may run on a worker thread) and the `SnapshotService` that does I/O.
  */
-import type { Membership, ReplicaId, Slot, SnapshotMeta, SnapshotKey } from '@rsl/core/protocol';
+import type {
+  Membership,
+  ReplicaId,
+  Slot,
+  SnapshotFootprint,
+  SnapshotMeta,
+  SnapshotKey,
+} from '@rsl/core/protocol';
 
 /** Marks a network frame as a snapshot message. See `codec/frame.ts` in @rsl/core. */
 export const snapshotChannel = 16;
@@ -116,6 +123,10 @@ export type SnapshotRequest =
   | { readonly kind: 'suspend-copy' }
   /** A peer needs a snapshot that covers `neededSlot`. The slot has executed but is not saved. */
   | { readonly kind: 'save-needed'; readonly neededSlot: Slot }
+  /** The log is filling up, so a save is due. See `SpacePressure` for the levels. */
+  | { readonly kind: 'space-needed'; readonly level: 'short' | 'critical' | 'full' }
+  /** The log is to be truncated past the older snapshots. Response: `verified`, or none. */
+  | { readonly kind: 'verify-newest' }
   /** Sent when a difference is found, and whenever it changes. No response. */
   | ({ readonly kind: 'diverged' } & StateDifference)
   /** The verdict is still `unknown`, and no more digests are expected. No response. */
@@ -143,6 +154,12 @@ export type SnapshotResponse =
    * the amount replayed since the previous report. The last 1 MiB or less may go unreported.
    */
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
+  /** This snapshot was just read and found intact. */
+  | { readonly kind: 'verified'; readonly digest: string }
+  /** Sent with every new list of snapshots, and as a save proceeds, which has written `draftBytes`. */
+  | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
+  /** A save or a copy failed for lack of space. */
+  | { readonly kind: 'store-full' }
   /** The user has called `fetchNow`. Answered by a `fetch-ended` request. */
   | { readonly kind: 'fetch-requested' }
   /** The digest for `slot` is being computed. 0 if the computation ended without a result. */

@@ -40,6 +40,8 @@ export class FakeFileSystem implements FileSystem {
     return Math.max(0, this.bytesFree);
   }
 
+  volumeOf = async (): Promise<string> => 'fake';
+
   bytesOf(file: string): Uint8Array {
     return this.#names.get(file)?.bytes ?? new Uint8Array(0);
   }

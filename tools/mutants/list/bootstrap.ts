@@ -105,8 +105,8 @@ const bootstrapper = inFile(
 );
 
 const diskSpace = inFile(
-  'packages/core/src/engine/disk-space-monitor.ts',
-  ['packages/core/src/engine/disk-space-monitor.test.ts'],
+  'packages/core/src/engine/space/disk-space-monitor.ts',
+  ['packages/core/src/engine/space/disk-space-monitor.test.ts'],
   [
     {
       name: 'reports the disk as exhausted before it is low',

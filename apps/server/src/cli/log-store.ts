@@ -1,7 +1,7 @@
 /** Selects the replica's log store: files under `--data`, or a file on persistent memory. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LogFactory } from '@rsl/core/protocol';
+import type { Factory, LogStore } from '@rsl/core/protocol';
 import type { FileLogOptions } from '@rsl/log-file';
 import { nvmLog } from '@rsl/log-nvm';
 import { InvalidArgumentError } from 'commander';
@@ -14,7 +14,7 @@ export function parseNvmLogPath(text: string): string {
 }
 
 /** Returns the `log` option of `startNode`. */
-export function selectLog(settings: StartSettings): FileLogOptions | LogFactory {
+export function selectLog(settings: StartSettings): FileLogOptions | Factory<LogStore> {
   const { direct, log, logBytes: bytes, moved } = settings;
   return log === undefined ? { direct, moved } : nvmLog(log, { bytes, moved });
 }

@@ -1,12 +1,14 @@
 /** The capabilities of replicas in protocol tests, where all replicas are compatible. */
 import { defaultLimits } from '@rsl/core';
+import type { LayerContext } from '@rsl/core/protocol';
 import type { CompatibilityContext } from '../../src/protocol/compatibility-rule.ts';
 
 const supported = { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 1024 * 1024 };
 const { frameBytesMax, membersMax } = defaultLimits;
 const capabilities = { supported, frameBytesMax, membersMax, layers: ['config-change'] };
 
-export const allCompatible: CompatibilityContext = {
+export const allCompatible: CompatibilityContext & Pick<LayerContext, 'logUsage'> = {
   capabilitiesOf: () => capabilities,
   groupSettings: () => supported,
+  logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
 };

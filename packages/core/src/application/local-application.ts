@@ -9,8 +9,8 @@ import {
   CommandUnreadableError,
   DivergedError,
   type RslError,
-  StorageError,
 } from '../errors/errors.ts';
+import { logFullError } from '../errors/log-full.ts';
 import type { EmitEvent } from '../events.ts';
 import type { Limits } from '../limits.ts';
 import type { ReadId } from '../paxos/input.ts';
@@ -47,6 +47,8 @@ export interface LocalApplicationOptions {
   readonly skip: ReadonlySet<Slot>;
   /** The difference that the log records. Calls are refused until the engine ends the refusal. */
   readonly difference?: RecordedDifference | undefined;
+  /** True if a layer truncates the log. */
+  readonly truncatesLog?: boolean | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly stateMachine: StateMachine;
@@ -143,7 +145,8 @@ export class LocalApplication implements Application, ProposalSink {
   ): number {
     this.throwIfClosed();
     if (session !== controlMarker) this.throwIfDiverged();
-    if (this.#engine()?.refusesCommands === true) throw storageFullError();
+    if (this.#engine()?.refusesCommands === true)
+      throw logFullError(this.#options.truncatesLog === true);
     const firstSequence = this.#proposals.add(
       commands,
       listener,
@@ -382,9 +385,3 @@ function createVersionReader(machine: StateMachine): ProposalQueueOptions['versi
     }
   };
 }
-
-const storageFullError = (): StorageError =>
-  new StorageError(
-    'RSL_STORAGE_FULL',
-    'the log is low on disk space; the replica will accept commands again when space is freed',
-  );

@@ -51,6 +51,8 @@ export interface StatusReply extends Capabilities {
   /** A voter also reports these two in its replies to heartbeats, but an observer sends none. */
   readonly executedThrough: Slot;
   readonly votePayload: bigint;
+  /** True if the sender's log has less free space than its reserve. */
+  readonly isLogFull: boolean;
   /** Omitted unless the requester is a member. */
   readonly election: ElectionStatus | undefined;
   /** Omitted if the requester already has the latest checksums. */
@@ -90,6 +92,7 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   reply.checksums?.write(out);
   out.u8(reply.election === undefined ? 0 : 1);
   if (reply.election !== undefined) writeElection(reply.election, out);
+  out.u8(reply.isLogFull ? 1 : 0);
 }
 
 function writeElection(election: ElectionStatus, out: ByteWriter): void {
@@ -127,6 +130,7 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     layers: Array.from({ length: reader.u8() }, readName),
     checksums: reader.u8() === 1 ? ChecksumHistory.read(reader) : undefined,
     election: reader.u8() === 1 ? readElection(reader) : undefined,
+    isLogFull: reader.u8() === 1,
   };
   reader.skip(reader.remaining);
   return reply;

@@ -5,18 +5,17 @@ import { Admission } from './admission/admission.ts';
 import { Batcher } from './batcher.ts';
 import { Bootstrapper } from './bootstrapper.ts';
 import { CatchUpServer } from './catch-up-server.ts';
-import { DiskSpaceMonitor } from './disk-space-monitor.ts';
 import type { EngineContext } from './engine-context.ts';
 import type { LocalEngineOptions } from './engine-options.ts';
 import { GroupCommit } from './group-commit.ts';
 import { ElectionControl } from './leadership/election-control.ts';
 import { TransferCalls } from './leadership/transfer-calls.ts';
-import { LogGrowthMonitor } from './log-growth-monitor.ts';
 import { MemberMonitor } from './members/member-monitor.ts';
 import { MembershipTracker } from './membership-tracker.ts';
 import { Outbound } from './outbound.ts';
 import { Quiescence } from './quiescence.ts';
 import { RollbackDetector } from './rollback-detector.ts';
+import { LogSpace } from './space/log-space.ts';
 import { SuspendDetector } from './suspend-detector.ts';
 import { Ticker } from './ticker.ts';
 
@@ -25,11 +24,9 @@ export interface EngineComponents {
   readonly batcher: Batcher;
   readonly bootstrapper: Bootstrapper;
   readonly catchUpServer: CatchUpServer;
-  readonly diskSpace: DiskSpaceMonitor;
   readonly election: ElectionControl;
   readonly groupCommit: GroupCommit;
-  /** Undefined if a layer truncates the log. */
-  readonly logGrowth: LogGrowthMonitor | undefined;
+  readonly logSpace: LogSpace;
   readonly memberMonitor: MemberMonitor;
   readonly membershipTracker: MembershipTracker;
   readonly outbound: Outbound;
@@ -55,16 +52,17 @@ export function createComponents(
   options: LocalEngineOptions,
   { endpoint, fail, onReader }: ComponentHost,
 ): EngineComponents {
-  const { application, clock, limits, log, logger, metrics, timings } = options;
+  const { application, clock, limits, metrics, timings } = options;
   const { membership, bootstrapMembership, storeVersions } = options.recovered;
   const { commands: proposals, progress: execution } = application;
+  const group = new MemberMonitor(context, options);
+  const logSpace = new LogSpace(context, options, group);
   const groupCommit = new GroupCommit(
-    log,
+    logSpace.appends,
     ({ to, message }) => context.deliver(to, message),
     fail,
     metrics,
   );
-  const group = new MemberMonitor(context, options);
   const batcher = new Batcher({ group, limits, clock, execution, proposals, send: context.send });
   const membershipTracker = new MembershipTracker(options.self);
   const admission = new Admission(context, {
@@ -82,10 +80,9 @@ export function createComponents(
     batcher,
     bootstrapper: new Bootstrapper(context, membership, bootstrapMembership, options.peers),
     catchUpServer: new CatchUpServer(context),
-    diskSpace: new DiskSpaceMonitor(limits.logReserveBytes),
     election,
     groupCommit,
-    logGrowth: options.support.truncatesLog === true ? undefined : new LogGrowthMonitor(logger),
+    logSpace,
     memberMonitor: group,
     membershipTracker,
     outbound: new Outbound(

@@ -68,6 +68,8 @@ export class EffectPerformer {
         // Truncate at once. If a snapshot skipped slots, the log lacks their values, so it must
         // drop those slots before a later record marks them as decided.
         return log.truncate(effect.before);
+      case 'leave-free':
+        return log.leaveFree?.(effect.volume, effect.bytes);
       case 'leading':
       case 'recovered':
       case 'following':

@@ -12,7 +12,7 @@ import type { LogStore } from '../ports/log-store.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 
 export class GroupCommit {
-  readonly #log: LogStore;
+  readonly #log: Pick<LogStore, 'append'>;
   readonly #deliver: (send: Send<DurableMessage>) => void;
   readonly #fail: (error: RslError) => void;
   readonly #metrics: Metrics | undefined;
@@ -30,7 +30,7 @@ export class GroupCommit {
   pendingBytes = 0;
 
   constructor(
-    log: LogStore,
+    log: Pick<LogStore, 'append'>,
     deliver: (send: Send<DurableMessage>) => void,
     fail: (error: RslError) => void,
     metrics?: Metrics,

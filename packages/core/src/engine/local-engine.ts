@@ -24,7 +24,7 @@ import type { Message } from '../paxos/messages.ts';
 import type { Protocol, RestoredState } from '../paxos/protocol.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Clock } from '../ports/clock.ts';
-import type { LayerResponse } from '../ports/layer.ts';
+import type { LayerResponse, LogUsage } from '../ports/layer.ts';
 import type { Endpoint, PeerIdentity, TransportEvents } from '../ports/transport.ts';
 import type { Bootstrapper } from './bootstrapper.ts';
 import { createComponents, type EngineComponents } from './components.ts';
@@ -115,7 +115,7 @@ export class LocalEngine implements Engine, TransportEvents {
       pushInput: (input) => this.#inputs.push(input),
       scheduleTick: () => this.#scheduleTick(),
       wake: () => this.wake(),
-      hasFreeSpace: () => !this.#components.diskSpace.isLow,
+      hasFreeSpace: () => !this.#components.logSpace.isLow,
       isIdle: () => this.#isIdle(),
       hasPassedRollbackCheck: () => this.#components.rollbackDetector.isAdmitted,
       onRollbackCheckPassed: () => this.#admit(),
@@ -175,7 +175,11 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   get refusesCommands(): boolean {
-    return this.#components.diskSpace.isLow && this.#protocol?.view.role === 'phase2';
+    return this.#components.logSpace.refusesCommands;
+  }
+
+  get logUsage(): LogUsage {
+    return this.#components.logSpace.usage;
   }
 
   /** Lets a layer set the membership and initial state from a snapshot, before `start` runs. */
@@ -228,7 +232,7 @@ export class LocalEngine implements Engine, TransportEvents {
     if (routed.to === 'none') return counters.increment(routed.reason);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
-    if (this.#isLogFull() && carriesValues(routed.message))
+    if (!this.#admitToLog(routed.message, bytes.length))
       return counters.increment('framesDroppedLogFull');
     quiescence.onPaxosMessage(from.id, routed.message.kind);
     const input = { kind: 'message', from: from.id, message: routed.message } as const;
@@ -319,7 +323,8 @@ export class LocalEngine implements Engine, TransportEvents {
   }
 
   #turn(): void {
-    const { batcher, groupCommit, outbound, quiescence, transferCalls } = this.#components;
+    const { batcher, groupCommit, logSpace, outbound, quiescence } = this.#components;
+    const { transferCalls } = this.#components;
     const isTick = this.#isTickDue;
     if (isTick) this.#tick();
     const read = this.#protocol === undefined ? undefined : this.#application.takeRead();
@@ -328,11 +333,13 @@ export class LocalEngine implements Engine, TransportEvents {
     transferCalls.advance();
     const protocol = this.#protocol;
     if (protocol !== undefined) {
-      if (!this.#isLogFull()) {
+      if (!this.#isLogQueueFull() && !logSpace.blocksCommands) {
         batcher.proposeOrForward(protocol, (value, isLast) => {
           quiescence.wake();
           this.#step({ kind: 'propose', value, isLast });
           this.#options.metrics.onProposed(protocol.view.proposedThrough);
+          if (logSpace.onProposed(value.bytes.length))
+            this.#step({ kind: 'storage', isDiskFull: true });
         });
       }
       this.#step({ kind: 'turn-end' });
@@ -340,31 +347,38 @@ export class LocalEngine implements Engine, TransportEvents {
       batcher.sendAcks();
     }
     groupCommit.flush();
+    logSpace.onAppended();
     quiescence.onTurnEnd();
     outbound.onTurnEnd();
     this.#application.onTurnEnd();
     if (isTick) this.#options.metrics.onTurnEnd();
   }
 
-  /** True if the disk is full or too many writes are pending. No new values are accepted then. */
-  #isLogFull(): boolean {
-    const { diskSpace, groupCommit } = this.#components;
-    const { logQueueBytesMax } = this.#options.limits;
-    return diskSpace.isExhausted || groupCommit.pendingBytes > logQueueBytesMax;
+  /** True if too many writes are pending. No new values are accepted then. */
+  #isLogQueueFull(): boolean {
+    return this.#components.groupCommit.pendingBytes > this.#options.limits.logQueueBytesMax;
+  }
+
+  /** Returns false if the log cannot take what `message`, a frame of `bytes`, would add to it. */
+  #admitToLog(message: Message, bytes: number): boolean {
+    const { logSpace } = this.#components;
+    if (logSpace.appends.isOverfull) return false;
+    if (!carriesValues(message)) return true;
+    return !this.#isLogQueueFull() && logSpace.admitValues(message, bytes);
   }
 
   #isIdle(): boolean {
-    const { admission, batcher, bootstrapper, diskSpace, groupCommit } = this.#components;
+    const { admission, batcher, bootstrapper, groupCommit, logSpace } = this.#components;
     const { memberMonitor, rollbackDetector, transferCalls } = this.#components;
     if (!this.#application.isIdle || !batcher.isIdle || !groupCommit.isIdle) return false;
     if (!memberMonitor.isIdle || !bootstrapper.isIdle) return false;
     if (!admission.isIdle) return false;
     if (!transferCalls.isIdle) return false;
-    return rollbackDetector.isAdmitted && this.#inputs.length === 0 && !diskSpace.isLow;
+    return rollbackDetector.isAdmitted && this.#inputs.length === 0 && logSpace.isIdle;
   }
 
   #tick(): void {
-    const { admission, batcher, bootstrapper, diskSpace, election, logGrowth } = this.#components;
+    const { admission, batcher, bootstrapper, election, logSpace } = this.#components;
     const { memberMonitor, quiescence, rollbackDetector } = this.#components;
     this.#isTickDue = false;
     const nowMs = this.#clock.nowMs();
@@ -376,13 +390,11 @@ export class LocalEngine implements Engine, TransportEvents {
     rollbackDetector.onTick(nowMs);
     memberMonitor.onTick(nowMs);
     election.onTick(nowMs);
-    const acceptsCommands = !this.#isLogFull() && !diskSpace.isLow;
+    const acceptsCommands = !this.#isLogQueueFull() && !logSpace.refusesCommands;
     batcher.onTick(this.#protocol, acceptsCommands, nowMs);
-    const logInfo = this.#options.log.info();
-    logGrowth?.check(logInfo);
-    if (diskSpace.update(logInfo.bytesFree)) {
-      this.#inputs.push({ kind: 'storage', isDiskFull: diskSpace.isLow });
-    }
+    logSpace.onTick(nowMs);
+    // Changing the store ID must be the log's last operation.
+    if (!this.#isRolledBack) logSpace.appends.retryIfDue(nowMs);
     if (quiescence.onTick(nowMs)) this.#inputs.push({ kind: 'tick' });
   }
 
@@ -429,7 +441,7 @@ export class LocalEngine implements Engine, TransportEvents {
 
   #persistRecord(record: LogRecord, then: () => void): void {
     if (this.#isRolledBack) return; // Changing the store ID must be the log's last operation.
-    this.#options.log.append([record], (error) => {
+    this.#components.logSpace.appends.append([record], (error) => {
       if (this.#stopped) return;
       if (error !== undefined) this.fail(error);
       else this.#runOrFail(then);
@@ -482,7 +494,7 @@ export class LocalEngine implements Engine, TransportEvents {
       for (const id of this.#components.admission.readers.keys())
         this.#inputs.push({ kind: 'connection', peer: id, up: true });
     }
-    if (this.#components.diskSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
+    if (this.#components.logSpace.isLow) this.#inputs.push({ kind: 'storage', isDiskFull: true });
     this.#scheduleTurn();
   }
 

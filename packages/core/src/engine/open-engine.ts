@@ -6,7 +6,7 @@ import type { SkipOptions, Support } from '../options.ts';
 import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
-import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
+import type { EngineLayer, Layer, LayerContext, LogUsage } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
@@ -140,6 +140,7 @@ export function createEngine(
     randomInt,
     capabilitiesOf,
     groupSettings: () => deps.application.progress.settings,
+    logUsage: (): LogUsage => engine.logUsage,
   };
   const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
     (inner, layer) => layer.wrap(inner, layerContext),

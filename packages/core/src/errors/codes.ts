@@ -245,10 +245,10 @@ export const errorCodes = {
   RSL_STORAGE_FULL: {
     class: 'StorageError',
     outcome: 'not-executed',
-    meaning: 'There is no free space to create or extend the log. The failed write stored nothing.',
+    meaning: 'The log or the snapshot store is out of space. The failed write stored nothing.',
     action:
-      'Free up space on the log disk. A leader resumes accepting commands automatically; a ' +
-      'replica that has stopped must be restarted.',
+      'Retry later: a snapshot may be about to truncate the log. If the error lasts, free or add ' +
+      'disk space, or add the snapshots layer. Replicas resume by themselves.',
   },
   RSL_STORAGE_LOCKED: {
     class: 'StorageError',

@@ -57,6 +57,8 @@ export type Effect =
   /** Admit these non-members, and stay connected to them. Replaces the previous list. */
   | { readonly kind: 'set-extra-peers'; readonly peers: readonly ExtraPeer[] }
   | { readonly kind: 'truncate-log'; readonly before: Slot }
+  /** See `LogStore.leaveFree`. */
+  | { readonly kind: 'leave-free'; readonly volume: string; readonly bytes: number }
   /** A snapshot of `slot` was loaded into the state machine. Execution continues after it. */
   | { readonly kind: 'installed'; readonly slot: Slot }
   /** Send a message for a layer (middleware around the protocol), which `channel` identifies. */

@@ -10,6 +10,7 @@ import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../p
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Factory } from './factory.ts';
+import type { LogInfo } from './log-store.ts';
 import type { Lane, PeerIdentity } from './transport.ts';
 
 /**
@@ -57,7 +58,12 @@ export interface LayerContext {
   readonly capabilitiesOf: (id: ReplicaId) => Capabilities | undefined;
   /** Returns the group's versions and size limit, as of the last executed slot. */
   readonly groupSettings: () => GroupSettings;
+  /** Returns the size and the free space of the log, as of the last tick. */
+  readonly logUsage: () => LogUsage;
 }
+
+/** The size and the free space of a log. */
+export type LogUsage = Pick<LogInfo, 'bytesFree' | 'bytesUsed'>;
 
 /** A message between instances of a layer on different replicas. Opaque to everything else. */
 export type LayerMessage = object;

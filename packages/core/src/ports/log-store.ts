@@ -5,21 +5,6 @@ import type { StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { Value } from '../paxos/value.ts';
-import type { Factory } from './factory.ts';
-
-/** A factory for a log. */
-export interface LogFactory extends Factory<LogStore> {
-  /** Returns the size of a log that cannot grow, so that snapshots can be saved before it fills. */
-  size?(): LogSize | undefined;
-}
-
-/** The size of a log that cannot grow. */
-export interface LogSize {
-  /** The space for slots, including their overhead. */
-  readonly capacityBytes: number;
-  /** The most space that a slot takes in addition to its value. */
-  readonly slotOverheadBytes: number;
-}
 
 /** An upper bound on a set of votes: none is in a later slot, and none has a higher ballot. */
 export interface VoteBounds {
@@ -49,7 +34,10 @@ export interface LogInfo {
    * were copied or restored from a backup. `device`: only the disk's device number has changed.
    */
   readonly copyStatus: 'no' | 'device' | 'files';
-  /** An estimate of the number of bytes that can be written before the disk is full. */
+  /**
+   * An estimate of the bytes that can still be appended. Snapshots are saved in time only if it
+   * falls as the log grows, and rises after a truncation.
+   */
   readonly bytesFree: number;
   /** Maps each slot whose vote is recorded but whose value is unreadable to the vote's ballot. */
   readonly damaged: ReadonlyMap<Slot, Ballot>;
@@ -124,6 +112,12 @@ export interface LogStore {
    * could leave a `decided-through` record that covers slots that are neither stored nor truncated.
    */
   truncate(before: Slot): void;
+  /**
+   * Asks a log that is stored on `volume` (see `SnapshotFootprint`) to leave `bytes` of it free,
+   * and to exclude them from `bytesFree`. Replaces the previous request. A log of fixed size, or
+   * one that shares no volume with snapshots, may omit this method.
+   */
+  leaveFree?(volume: string, bytes: number): void;
   /** Returns the current state, counting only the appends that are durable. */
   info(): LogInfo;
   /** Waits for all appends, then releases the lock. Idempotent. */

@@ -47,6 +47,8 @@ export class MemoryDisk {
   leaseMs = 0;
   /** Test hook: the free space that the store reports. */
   bytesFree: number = Number.MAX_SAFE_INTEGER;
+  /** Test hook: the space for values. An append that exceeds it fails with RSL_STORAGE_FULL. */
+  capacityBytes = Infinity;
   /** Test hook: while true, non-empty appends fail with RSL_STORAGE_FULL. */
   isFull = false;
   /** Test hook: whether the store reports that its files were copied or restored from a backup. */
@@ -81,14 +83,7 @@ export class MemoryDisk {
 
   /** The total size of the values in pending appends. */
   get pendingBytes(): number {
-    let bytes = 0;
-    for (const { records } of this.pending) {
-      for (const record of records) {
-        if (record.kind === 'vote') bytes += record.vote.value.bytes.length;
-        else if (record.kind === 'decided') bytes += record.value.bytes.length;
-      }
-    }
-    return bytes;
+    return this.pending.reduce((bytes, { records }) => bytes + valueBytesOf(records), 0);
   }
 
   /** Makes the records of one append durable. */
@@ -246,7 +241,7 @@ export class MemoryDisk {
     this.#damagedDecisions.delete(slot);
     this.values.set(slot, { slot, ballot, value });
     this.lastSlot = Math.max(this.lastSlot, slot);
-    this.bytes += value.bytes.length;
+    this.bytes += value.bytes.length - (existing?.value.bytes.length ?? 0);
   }
 
   /** A corrupt vote cannot be replaced by an older vote, nor a corrupt decision by any vote. */
@@ -275,6 +270,16 @@ export class MemoryDisk {
     this.damaged.set(slot, highestVoteBallot);
     this.#damagedDecisions.add(slot);
   }
+}
+
+/** The total size of the values in `records`. */
+export function valueBytesOf(records: readonly LogRecord[]): number {
+  let bytes = 0;
+  for (const record of records) {
+    if (record.kind === 'vote') bytes += record.vote.value.bytes.length;
+    else if (record.kind === 'decided') bytes += record.value.bytes.length;
+  }
+  return bytes;
 }
 
 const isValueRecord = (record: LogRecord) => record.kind === 'vote' || record.kind === 'decided';

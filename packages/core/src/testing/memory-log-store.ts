@@ -11,7 +11,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { LogInfo, LogStore, StoredValue } from '../ports/log-store.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { Random } from '../ports/random.ts';
-import { type PendingAppend, MemoryDisk } from './memory-disk.ts';
+import { type PendingAppend, MemoryDisk, valueBytesOf } from './memory-disk.ts';
 
 /** Options for `memoryLog`. */
 export interface MemoryLogOptions {
@@ -132,13 +132,19 @@ class MemoryLogStore implements LogStore {
       firstSlot,
       lastSlot,
       bytesUsed: bytes,
-      bytesFree,
+      bytesFree: Math.min(bytesFree, this.#unusedBytes),
       position,
       copyStatus,
       damaged: damaged.size === 0 ? noDamage : new Map(damaged),
       lostTail: this.#disk.lostTail,
       mode: 'memory',
     };
+  }
+
+  get #unusedBytes(): number {
+    const disk = this.#disk;
+    if (disk.capacityBytes === Infinity) return Infinity;
+    return Math.max(0, disk.capacityBytes - disk.bytes - disk.pendingBytes);
   }
 
   close(): Promise<void> {
@@ -187,11 +193,16 @@ class MemoryLogStore implements LogStore {
     });
   }
 
-  /** On a full disk, only the empty appends at the head of the queue succeed. */
+  /** Empty appends at the head of the queue succeed even on a full disk. */
   #countAppendsThatFit(appends: readonly PendingAppend[], count: number): number {
-    if (!this.#disk.isFull) return count;
-    const firstNonEmpty = appends.findIndex(({ records }) => records.length > 0);
-    return firstNonEmpty < 0 ? count : Math.min(firstNonEmpty, count);
+    const disk = this.#disk;
+    if (!disk.isFull && disk.capacityBytes === Infinity) return count;
+    let bytesLeft = Math.max(0, disk.capacityBytes - disk.bytes);
+    const firstRejected = appends.findIndex(({ records }) => {
+      bytesLeft -= valueBytesOf(records);
+      return records.length > 0 && (disk.isFull || bytesLeft < 0);
+    });
+    return firstRejected < 0 ? count : Math.min(firstRejected, count);
   }
 
   /** Fails the append that did not fit and all appends queued after it. */

@@ -36,6 +36,8 @@ export class MemorySnapshotDisk {
   partialCopy: MemorySnapshot | undefined;
   /** Test hook: how many more bytes can be written. */
   bytesFree = Infinity;
+  /** Test hook: the space for all snapshots. Unlike `bytesFree`, a deletion makes room in it. */
+  capacityBytes = Infinity;
   /** Test hook: while set, writes, commits and removals fail with this error. */
   failure: RslError | undefined;
   /** Test hook: if true, a failed commit still takes effect, and is visible after the next open. */

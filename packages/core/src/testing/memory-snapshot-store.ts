@@ -99,6 +99,11 @@ class MemorySnapshotStore implements SnapshotStore {
     this.#disk.remove([slot], 'quarantined');
   }
 
+  async reclaim({ partialCopy }: { readonly partialCopy: boolean }): Promise<void> {
+    if (partialCopy && this.#isAlive && this.#writers.copy === undefined)
+      this.#disk.partialCopy = undefined;
+  }
+
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -226,7 +231,8 @@ class MemoryWriter implements SnapshotWriter {
   #consumeSpace(bytes: number): void {
     const disk = this.#disk;
     checkWritable(disk, this.#operation);
-    if (bytes > disk.bytesFree) {
+    const draftBytes = this.#source === undefined ? this.#bytes : 0;
+    if (bytes > Math.min(disk.bytesFree, disk.capacityBytes - disk.bytes - draftBytes)) {
       disk.on.faultHit('full', this.#operation);
       throw new StorageError('RSL_STORAGE_FULL', 'the snapshot disk is full');
     }

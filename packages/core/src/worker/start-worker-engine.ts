@@ -47,6 +47,7 @@ export async function startWorkerEngine<C, R>(
       runId: data.runId,
       skip: new Set(skips.slots),
       difference,
+      truncatesLog: resolved.support.truncatesLog,
       stateMachine: options.stateMachine,
       metrics,
       emit: events.emit,

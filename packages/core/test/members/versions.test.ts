@@ -217,6 +217,7 @@ const replyOf = (supported: Partial<GroupSettings>): codec.StatusReply => ({
   unsentFrameBytes: 0,
   executedThrough: 0,
   votePayload: 0n,
+  isLogFull: false,
   layers: ['snapshot'],
   checksums: undefined,
 });

@@ -134,6 +134,7 @@ export class HarnessReplica {
         break;
       case 'configured':
       case 'set-extra-peers':
+      case 'leave-free':
       case 'reconfiguration-complete':
       case 'installed':
         this.events.push(effect);

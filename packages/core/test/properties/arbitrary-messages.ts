@@ -163,6 +163,7 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     unsentFrameBytes: u64,
     executedThrough: u64,
     votePayload: big64,
+    isLogFull: fc.boolean(),
     layers: fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }),
     checksums: fc.option(checksumHistory, { nil: undefined }),
   }),

@@ -98,7 +98,13 @@ export type FileTask =
   /** Renames `from` to `to`, replacing any existing file, and syncs the directory. */
   | { readonly kind: 'rename'; readonly from: string; readonly to: string }
   /** Recycles an obsolete segment as `spare`, or deletes it if `spare` is undefined. */
-  | { readonly kind: 'retire'; readonly file: string; readonly spare: string | undefined };
+  | {
+      readonly kind: 'retire';
+      readonly file: string;
+      readonly spare: string | undefined;
+      /** The space is needed now, so deletions must not be throttled. */
+      readonly isUrgent?: boolean;
+    };
 
 /** Runs a task in steps, so that the caller can append to the log between steps. */
 export function* taskSteps(files: FileSystem, task: FileTask): Generator<void> {

@@ -148,6 +148,10 @@ export class GroupLog implements LogStore {
     return owner.store;
   }
 
+  leaveFree(volume: string, bytes: number): void {
+    if (this.#closing === undefined) this.#storage.leaveFree(this.#owner, volume, bytes);
+  }
+
   info(): LogInfo {
     const { created } = this.#deps;
     const { store, requestedFirstSlot, lastSlot, liveBytes, position, copied, lost } = this.#owner;

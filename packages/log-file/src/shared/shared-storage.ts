@@ -27,11 +27,16 @@ export class SharedStorage {
   readonly #components: LogComponents<SharedLogState>;
   readonly #compactor: Compactor;
   readonly #openGroups = new Set<string>();
+  /** The space that each open group wants left on the volume for its next snapshot. */
+  readonly #headrooms = new Map<string, number>();
   #nextOwnerId: number;
   #pendingOwnerCount = 0;
 
   private constructor(components: LogComponents<SharedLogState>, options: ResolvedOptions) {
-    const { state, appender, context } = components;
+    const { state, appender, context, pool } = components;
+    // Compact before the replicas refuse commands. That is futile if the reserve never fits.
+    const { logReserveBytes } = context.limits;
+    const reserveBytes = logReserveBytes <= options.storeBytesMax ? logReserveBytes : 0;
     this.directory = components.directory;
     this.options = options;
     this.state = state;
@@ -41,8 +46,10 @@ export class SharedStorage {
       state,
       appender,
       logger: context.logger,
-      segmentBytes: options.segmentBytes,
-      isLowOnSpace: () => this.#totalFreeBytes() < 2 * options.segmentBytes,
+      get segmentBytes() {
+        return pool.segmentBytes;
+      },
+      isLowOnSpace: () => pool.bytesFree < 2 * (this.#compactionBytes + reserveBytes),
     });
   }
 
@@ -96,6 +103,7 @@ export class SharedStorage {
 
   releaseOwner({ group }: RecordOwner): void {
     this.#openGroups.delete(group);
+    this.#headrooms.delete(group);
   }
 
   append(writeGroup: WriteGroup, done: (error?: RslError) => void): void {
@@ -111,7 +119,8 @@ export class SharedStorage {
 
   /** Returns an error if an append must be rejected. One segment is reserved for compaction. */
   checkCapacity(bytes: number): RslError | undefined {
-    const { segmentBytes, waitingBytesMax } = this.options;
+    const { waitingBytesMax } = this.options;
+    const segmentBytes = this.#compactionBytes;
     const { appender, pool } = this.#components;
     const { waitingBytes, failure } = appender;
     if (failure !== undefined) return undefined;
@@ -122,8 +131,8 @@ export class SharedStorage {
       return this.#fullError(`${waitingBytes} pending bytes plus ${bytes} exceed waitingBytesMax`);
     }
     // Fast path: a spare (preallocated) segment provides the space that compaction needs.
-    if (pool.hasSpare && appender.segmentFreeBytes >= bytes) return undefined;
-    const freeBytes = this.#totalFreeBytes();
+    if (pool.bytesUsed >= segmentBytes && appender.segmentFreeBytes >= bytes) return undefined;
+    const freeBytes = pool.bytesFree;
     if (freeBytes - bytes >= segmentBytes) return undefined;
     this.#compactor.startIfDue();
     return this.#fullError(`only ${freeBytes} bytes are free, and compaction needs one segment`);
@@ -137,13 +146,20 @@ export class SharedStorage {
 
   /** The space available for appends, shared by all groups. */
   get bytesFree(): number {
-    this.#components.diskMonitor.pollIfDue();
+    const { diskMonitor, pool } = this.#components;
+    diskMonitor.pollIfDue(pool.isVolumeShort);
     this.#compactor.noteActivity();
     this.#compactor.startIfDue();
-    // A rejected append stops its replica, and replicas do not see each other's pending bytes. So
-    // report a full disk at half of `waitingBytesMax`, to make them all back off before the limit.
-    if (this.#components.appender.waitingBytes > this.options.waitingBytesMax / 2) return 0;
-    return Math.max(0, this.#totalFreeBytes() - this.options.segmentBytes);
+    return Math.max(0, pool.bytesFree - this.#compactionBytes);
+  }
+
+  /** Leaves room for the largest snapshot. Groups that save at the same time may have to retry. */
+  leaveFree({ group }: RecordOwner, volume: string, bytes: number): void {
+    const { appender, pool, volume: ownVolume } = this.#components;
+    if (volume !== ownVolume) return;
+    this.#headrooms.set(group, bytes);
+    pool.headroomBytes = Math.max(...this.#headrooms.values());
+    appender.onSpaceAvailable();
   }
 
   async close(): Promise<void> {
@@ -156,12 +172,10 @@ export class SharedStorage {
     }
   }
 
-  /** Unused preallocated space, plus as many new segments as the disk and `storeBytesMax` allow. */
-  #totalFreeBytes(): number {
-    const { options, pool, diskMonitor, appender } = this.#components;
-    const available = Math.min(diskMonitor.freeBytes, pool.remainingQuotaBytes);
-    const allocatable = available - (available % options.segmentBytes);
-    return appender.segmentFreeBytes + pool.bytesUsed + allocatable;
+  /** The space that compaction needs: the oldest segment, or the next if that may be larger. */
+  get #compactionBytes(): number {
+    const oldestBytes = Math.min(this.state.segments[0]?.size ?? 0, this.options.segmentBytes);
+    return Math.max(oldestBytes, this.#components.pool.segmentBytes);
   }
 
   async #createOwner({ group, self, random }: OpenContext): Promise<RecordOwner> {

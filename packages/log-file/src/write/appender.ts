@@ -96,7 +96,6 @@ export class Appender {
       this.#advance();
     });
     this.#space = new SegmentSpace(context.state, context.pool, this.#reclaimer);
-    context.pool.preallocate();
     this.#markers.schedule();
   }
 
@@ -144,7 +143,7 @@ export class Appender {
   /** Retries work that may have failed for lack of disk space. */
   onSpaceAvailable(): void {
     if (this.#failure !== undefined) return;
-    this.#context.pool.preallocate();
+    this.#context.pool.adjust();
     this.#scheduleMarker();
   }
 
@@ -346,7 +345,7 @@ export class Appender {
     this.#isSwitching = false;
     this.#filling.reset(segment, blockBytes);
     this.#addCarryOver(carryOver);
-    this.#context.pool.preallocate();
+    this.#context.pool.adjust();
     this.#context.onProgress(true);
     this.#advance();
   }

@@ -3,6 +3,8 @@ import fs from 'node:fs';
 import type { Clock } from '@rsl/core';
 
 export const diskPollIntervalMs = 1_000;
+/** The interval while space is short, when snapshots and deletions change it quickly. */
+const urgentPollIntervalMs = 100;
 
 export interface ActiveFile {
   readonly file: string;
@@ -29,24 +31,30 @@ export class DiskMonitor {
   /** Allocations that `#freeBytes` does not reflect yet. */
   #bytesToDeduct = 0;
   #closed = false;
+  /** How many more files the volume can hold, as of the last poll. */
+  freeInodes: number;
 
   constructor(options: DiskMonitorOptions) {
     this.#options = options;
     this.#polledAtMs = options.clock.nowMs();
-    this.#freeBytes = freeBytesOf(fs.statfsSync(options.directory));
+    const stats = fs.statfsSync(options.directory);
+    this.#freeBytes = freeBytesOf(stats);
+    this.freeInodes = freeInodesOf(stats);
   }
 
   get freeBytes(): number {
     return Math.max(0, this.#freeBytes - this.#bytesToDeduct);
   }
 
-  /** Deducts `bytes` from the free space until the next poll accounts for them. */
+  /** Deducts `bytes` from the free space until the next poll. Negative for a deletion. */
   recordAllocation(bytes: number): void {
     this.#bytesToDeduct += bytes;
+    this.freeInodes = Math.max(0, this.freeInodes - Math.sign(bytes));
   }
 
-  pollIfDue(): void {
-    if (this.#options.clock.nowMs() - this.#polledAtMs >= diskPollIntervalMs) this.poll();
+  pollIfDue(isSpaceShort = false): void {
+    const intervalMs = isSpaceShort ? urgentPollIntervalMs : diskPollIntervalMs;
+    if (this.#options.clock.nowMs() - this.#polledAtMs >= intervalMs) this.poll();
   }
 
   poll(): void {
@@ -65,7 +73,9 @@ export class DiskMonitor {
       const tempFiles = this.#options.tempFiles();
       // Temp files count as free space. Measure them before statfs, or growth would count twice.
       const tempBytes = tempFiles.length === 0 ? 0 : await allocatedBytesOf(tempFiles);
-      const freeBytes = freeBytesOf(await fs.promises.statfs(this.#options.directory));
+      const stats = await fs.promises.statfs(this.#options.directory);
+      const freeBytes = freeBytesOf(stats);
+      this.freeInodes = freeInodesOf(stats);
       // A failed preallocation deletes its temp file, and statfs may already count that as free.
       const tempFilesExist = tempFiles.every((file) => this.#options.tempFiles().includes(file));
       // Discard the result if an allocation completed meanwhile: statfs may or may not include it.
@@ -107,5 +117,7 @@ async function allocatedBytesOf(files: readonly string[]): Promise<number> {
 }
 
 /** A file system that does not report its size counts as unlimited. */
-const freeBytesOf = ({ blocks, bavail, bsize }: fs.StatsFs): number =>
+export const freeBytesOf = ({ blocks, bavail, bsize }: fs.StatsFs): number =>
   blocks === 0 ? Number.MAX_SAFE_INTEGER : bavail * bsize;
+
+const freeInodesOf = ({ files, ffree }: fs.StatsFs): number => (files === 0 ? Infinity : ffree);

@@ -21,10 +21,11 @@ import { supportsDirectIo } from '@rsl/storage/direct-io';
 import { type DirectoryLock, lockDirectory } from '@rsl/storage/directory-lock';
 import type { CopyStatus } from '@rsl/storage';
 import type { SegmentCatalog } from '../read/segment-catalog.ts';
-import { DiskMonitor } from './disk-monitor.ts';
+import { segmentBytesFor } from '../format/segment-size.ts';
+import { DiskMonitor, freeBytesOf } from './disk-monitor.ts';
 import type { ResolvedOptions } from '../options.ts';
 import { type SegmentRecoveryResult, recordFileIds, recoverSegments } from '../read/recover.ts';
-import { SegmentPool } from './segment-pool.ts';
+import { isSpareSize, SegmentPool, type Spare } from './segment-pool.ts';
 import { prepareUnsyncedFlag, syncAndClearUnsyncedFlag } from './unsynced-flag.ts';
 import { InlineWriter, ThreadWriter, type Writer } from './writer.ts';
 
@@ -56,6 +57,8 @@ export interface LogComponents<S extends SegmentCatalog> extends LogSetup<S> {
   /** Whether this open created the log, and whether the log's files appear to be a copy. */
   readonly created: boolean;
   readonly copied: CopyStatus;
+  /** Identifies the file system; see `LogStore.leaveFree`. */
+  readonly volume: string;
   readonly state: S;
   readonly pool: SegmentPool;
   readonly diskMonitor: DiskMonitor;
@@ -94,7 +97,9 @@ export async function openLogComponents<S extends SegmentCatalog>(
   await prepareUnsyncedFlag(directory, options);
   if (created) {
     removeUnfinishedStore(directory, listing, files);
-    await createStore(directory, context, options, files);
+    const freeBytes = freeBytesOf(fs.statfsSync(directory));
+    const segmentBytes = segmentBytesFor(freeBytes, options.segmentBytes);
+    await createStore(directory, context, { ...options, segmentBytes }, files);
   }
   const identity = existingIdentity ?? readIdentity(directory, context);
   const markers = readEndMarkers(directory);
@@ -142,13 +147,17 @@ async function recoverState<S extends SegmentCatalog>(
   return read();
 }
 
-function recoverSpares({ directory, options, files }: LockedDirectory): readonly string[] {
+function recoverSpares({ directory, options, files }: LockedDirectory): readonly Spare[] {
   const { spares } = listDirectory(directory);
   // The previous process may have crashed between a rename and the directory sync.
   files.syncDirectory(directory);
-  // Spares are preallocated files for future segments, so they must have the configured size.
-  const usable = spares.filter((file) => fs.statSync(file).size === options.segmentBytes);
-  for (const file of spares) if (!usable.includes(file)) files.remove(file);
+  // Spares are preallocated files for future segments, so their size must suit the options.
+  const usable: Spare[] = [];
+  for (const file of spares) {
+    const bytes = fs.statSync(file).size;
+    if (isSpareSize(bytes, options.segmentBytes)) usable.push({ file, bytes });
+    else files.remove(file);
+  }
   return usable;
 }
 
@@ -170,7 +179,7 @@ function createComponents<S extends SegmentCatalog>(
   setup: LogSetup<S>,
   state: S,
   { isSyncMarkerNeeded }: SegmentRecoveryResult,
-  spares: readonly string[],
+  spares: readonly Spare[],
   markers: readonly (StoredEndMarker | undefined)[],
 ): Omit<LogComponents<S>, 'created' | 'copied'> {
   const { directory, options, context, files } = setup;
@@ -199,7 +208,9 @@ function createComponents<S extends SegmentCatalog>(
     segmentBytes: options.segmentBytes,
     storeBytesMax: options.storeBytesMax,
     bytesInSegments: () => state.bytesUsed,
-    onAllocated: (bytes: number) => diskMonitor.recordAllocation(bytes),
+    segmentFreeBytes: () => appender.segmentFreeBytes,
+    reserveBytes: context.limits.logReserveBytes,
+    disk: diskMonitor,
   };
   const pool: SegmentPool = new SegmentPool(poolOptions, writer);
   const onFailed = (error: RslError) => appender.fail(error);
@@ -218,6 +229,16 @@ function createComponents<S extends SegmentCatalog>(
     { state, files, writer, pool, clock, random, onProgress },
     isSyncMarkerNeeded,
   );
+  pool.adjust();
   endMarker.schedule();
-  return { ...setup, state, pool, diskMonitor, writer, appender, endMarker };
+  return {
+    ...setup,
+    volume: String(fs.statSync(directory, { bigint: true }).dev),
+    state,
+    pool,
+    diskMonitor,
+    writer,
+    appender,
+    endMarker,
+  };
 }

@@ -1,11 +1,16 @@
 /**
  * Manages *spares*: preallocated or recycled files that are ready to become log segments. Because
- * space is allocated up front, a full disk is detected before any part of an append is written.
+ * space is allocated up front, a full disk is detected before any part of an append is written, and
+ * other programs cannot take the log's reserve. Snapshots may share the volume, so the pool leaves
+ * the space that they ask for (the *headroom*) unallocated, and deletes spares to restore it.
  */
 import type { Logger } from '@rsl/core';
-import { tempFile, spareFile } from '../format/directory.ts';
+import { isDiskFullCode, tempFile, spareFile } from '../format/directory.ts';
 import type { Segment } from '../read/segment.ts';
 import { encodeSegmentHeader, type SegmentHeader } from '../format/segment-header.ts';
+import { blockBytes } from '../format/record.ts';
+import type { DiskMonitor } from './disk-monitor.ts';
+import { segmentBytesFor, smallestSegmentBytes } from '../format/segment-size.ts';
 import type { IoCallback, Writer } from './writer.ts';
 
 /**
@@ -16,45 +21,87 @@ import type { IoCallback, Writer } from './writer.ts';
 const sparesMax = ({ segmentBytes, storeBytesMax }: SegmentPoolOptions): number =>
   Math.max(2, Math.min(8, Math.floor(storeBytesMax / (4 * segmentBytes))));
 
+/** Without space for this many more segments, the pool frees whatever it does not need, at once. */
+const ampleSegments = 8;
+/** The last spare is not deleted unless the active segment can still record a truncation. */
+const truncationBytes = 4 * blockBytes;
+
+export interface Spare {
+  readonly file: string;
+  readonly bytes: number;
+}
+
 export interface SegmentPoolOptions {
   readonly directory: string;
+  /** The largest regular segment. Segments are smaller if space is short. */
   readonly segmentBytes: number;
   readonly storeBytesMax: number;
+  /** The replica's `logReserveBytes`. */
+  readonly reserveBytes: number;
   /** Whether zero-filling bypasses the page cache. */
   readonly isDirect: boolean;
   readonly logger: Logger;
-  readonly spares: readonly string[];
+  readonly spares: readonly Spare[];
+  readonly disk: Pick<DiskMonitor, 'freeBytes' | 'freeInodes' | 'recordAllocation'>;
   /** Returns the total size of the segments in use. */
   bytesInSegments(this: void): number;
-  onAllocated(this: void, bytes: number): void;
+  /** Returns the space left in the active segment. */
+  segmentFreeBytes(this: void): number;
 }
 
-/** Receives either an error or the path of a spare. */
-export type AcquireCallback = (error: NodeJS.ErrnoException | undefined, spare?: string) => void;
+/** Receives either an error or a spare. */
+export type AcquireCallback = (error: NodeJS.ErrnoException | undefined, spare?: Spare) => void;
 
 export class SegmentPool {
   readonly #options: SegmentPoolOptions;
   readonly #writer: Writer;
-  readonly #spares: string[];
+  readonly #spares: Spare[];
   readonly #tempFiles = new Set<string>();
+  readonly #smallestBytes: number;
   #nextFileNumber: number;
   #isPreallocating = false;
+  #isDeletingSpare = false;
   #allocatingBytes = 0;
   /** An `acquire` call that is waiting for the preallocation in progress. */
-  #waiter: IoCallback | undefined;
+  #waiter: (() => void) | undefined;
   #hasWarned = false;
+  /** True if the last preallocation failed, even if the file system still reports free space. */
   #hasAllocationFailed = false;
+  /** The part of the volume that is left for snapshots. */
+  headroomBytes = 0;
 
   constructor(options: SegmentPoolOptions, writer: Writer) {
     this.#options = options;
     this.#writer = writer;
     this.#spares = [...options.spares];
-    const numbers = this.#spares.map((file) => Number(/[0-9]+$/.exec(file)?.[0] ?? 0));
+    this.#smallestBytes = smallestSegmentBytes(options.segmentBytes);
+    const numbers = this.#spares.map(({ file }) => Number(/[0-9]+$/.exec(file)?.[0] ?? 0));
     this.#nextFileNumber = Math.max(0, ...numbers) + 1;
   }
 
   get bytesUsed(): number {
-    return this.#spares.length * this.#options.segmentBytes;
+    return this.#spares.reduce((sum, { bytes }) => sum + bytes, 0);
+  }
+
+  /** Unused preallocated space, plus as many new segments as the disk and the quota allow. */
+  get bytesFree(): number {
+    const { reserveBytes, segmentFreeBytes } = this.#options;
+    const ownBytes = segmentFreeBytes() + this.bytesUsed;
+    if (this.#hasAllocationFailed) return Math.max(0, ownBytes);
+    // Elections may use the headroom, but commands may not: they need more than the reserve.
+    const electionBytes = Math.min(ownBytes + this.#allocatableBytes(0), 0.75 * reserveBytes);
+    return Math.max(0, electionBytes, ownBytes + this.#allocatableBytes(this.headroomBytes));
+  }
+
+  /** The size of a new segment, unless less space than that is available. */
+  get segmentBytes(): number {
+    const { bytesInSegments, disk, segmentBytes } = this.#options;
+    return segmentBytesFor(disk.freeBytes + bytesInSegments() + this.bytesUsed, segmentBytes);
+  }
+
+  /** True if the volume has little space beyond the headroom. */
+  get isVolumeShort(): boolean {
+    return this.#volumeBytes(this.headroomBytes) < ampleSegments * this.segmentBytes;
   }
 
   /** The files being preallocated. */
@@ -66,51 +113,44 @@ export class SegmentPool {
     return this.#spares.length > 0;
   }
 
-  /** True if the last preallocation failed, even if the file system still reports free space. */
-  get hasAllocationFailed(): boolean {
-    return this.#hasAllocationFailed;
-  }
-
-  /** The part of `storeBytesMax` that segments and spares do not use. */
-  get remainingQuotaBytes(): number {
-    const { storeBytesMax, bytesInSegments } = this.#options;
-    return Math.max(0, storeBytesMax - bytesInSegments() - this.bytesUsed);
-  }
-
-  /** Starts preallocating a spare, unless one already exists or is being preallocated. */
-  preallocate(): void {
-    if (this.hasSpare || this.#isPreallocating) return;
+  /** Starts to preallocate a spare if one is needed, or to delete one if the volume is short. */
+  adjust(): void {
+    if (this.#isPreallocating || this.#isDeletingSpare) return;
+    if (this.#shouldDeleteSpare()) return this.#deleteSpare(() => this.adjust());
+    if (!this.#needsSpare(this.bytesUsed)) return;
+    const bytes = Math.min(this.segmentBytes, this.#allocatableBytes(this.headroomBytes));
+    if (bytes === 0) return;
     this.#isPreallocating = true;
-    const { logger, directory, segmentBytes } = this.#options;
-    this.#allocate(segmentBytes, (error, file) => {
+    const { logger, directory } = this.#options;
+    this.#allocate(bytes, (error, spare) => {
       this.#isPreallocating = false;
-      if (file !== undefined) this.#spares.push(file);
+      if (spare !== undefined) this.#spares.push(spare);
       else if (!this.#hasWarned)
         logger.warn({ err: error, directory }, 'failed to preallocate a segment');
-      this.#hasWarned = this.#hasAllocationFailed = file === undefined;
+      this.#hasWarned = this.#hasAllocationFailed = spare === undefined;
       const waiter = this.#waiter;
       this.#waiter = undefined;
-      waiter?.(error);
+      if (waiter !== undefined) waiter();
+      else if (spare !== undefined) this.adjust();
     });
   }
 
-  /** Passes `done` a spare of size `bytes`, allocating one if necessary. */
-  acquire(bytes: number, done: AcquireCallback): void {
-    if (bytes !== this.#options.segmentBytes) {
-      this.#allocate(bytes, done);
-      return;
-    }
+  /** Passes `done` a spare of at least `bytesMin`, allocating one if necessary. */
+  acquire(bytesMin: number, done: AcquireCallback): void {
     // Take the most recently written spare, which is the most likely to be in the page cache.
-    const spare = this.#spares.pop();
-    if (spare !== undefined) {
-      done(undefined, spare);
-      return;
-    }
-    this.#waiter = (error) => {
-      if (error !== undefined && !this.hasSpare) done(error);
-      else this.acquire(bytes, done);
-    };
-    this.preallocate();
+    const index = this.#spares.findLastIndex(({ bytes }) => bytes >= bytesMin);
+    if (index >= 0) return done(undefined, this.#spares.splice(index, 1)[0]);
+    const retry = (): void => this.acquire(bytesMin, done);
+    if (this.#isPreallocating) return void (this.#waiter = retry);
+    // An append is waiting, and it may be for an election, so the headroom does not apply.
+    const regularBytes = Math.min(this.segmentBytes, this.#allocatableBytes(0));
+    this.#allocate(Math.max(bytesMin, regularBytes, this.#smallestBytes), (error, spare) => {
+      if (spare !== undefined) this.#hasAllocationFailed = false;
+      // The spares are too small for this append, but their space may be enough for it.
+      const couldFit = bytesMin <= this.#allocatableBytes(0) + this.bytesUsed;
+      if (isDiskFullCode(error?.code) && couldFit && this.#canDeleteSpare) this.#deleteSpare(retry);
+      else done(error, spare);
+    });
   }
 
   /** Durably turns a spare into the segment `file`. */
@@ -120,26 +160,83 @@ export class SegmentPool {
   }
 
   /** Durably removes a segment from the log, by recycling or deleting its file. */
-  retire(segment: Segment, done: IoCallback): void {
-    const { directory, segmentBytes } = this.#options;
-    const recycle = segment.size === segmentBytes && this.#spares.length < sparesMax(this.#options);
+  retire({ file, size: bytes }: Pick<Segment, 'file' | 'size'>, done: IoCallback): void {
+    const { directory, disk } = this.#options;
+    const isUrgent = this.isVolumeShort;
+    const shouldRecycle = isUrgent
+      ? this.#needsSpare(this.bytesUsed)
+      : bytes >= this.segmentBytes && this.#spares.length < sparesMax(this.#options);
+    const recycle = shouldRecycle && isSpareSize(bytes, this.#options.segmentBytes);
     const spare = recycle ? spareFile(directory, this.#nextFileNumber++) : undefined;
-    this.#writer.run({ kind: 'retire', file: segment.file, spare }, (error) => {
-      if (error === undefined && spare !== undefined) this.#spares.push(spare);
+    this.#writer.run({ kind: 'retire', file, spare, isUrgent }, (error) => {
+      if (error === undefined && spare !== undefined) this.#spares.push({ file: spare, bytes });
+      else if (error === undefined && isUrgent) disk.recordAllocation(-bytes);
       // Space was freed. Reset the flag now: no preallocation would reset it while a spare exists.
       this.#hasAllocationFailed = false;
       done(error);
     });
   }
 
+  /** True if spares of this total size are too few. Tiny segments would need too many files. */
+  #needsSpare(spareBytes: number): boolean {
+    const { reserveBytes, segmentBytes } = this.#options;
+    return spareBytes === 0 || (segmentBytes >= reserveBytes && spareBytes < 1.5 * reserveBytes);
+  }
+
+  get #canDeleteSpare(): boolean {
+    if (this.#spares.length !== 1) return this.hasSpare;
+    return this.#options.segmentFreeBytes() >= truncationBytes;
+  }
+
+  #shouldDeleteSpare(): boolean {
+    const { disk, reserveBytes, segmentFreeBytes } = this.#options;
+    const [spare] = this.#spares;
+    if (spare === undefined || !this.#canDeleteSpare || !this.isVolumeShort) return false;
+    const otherBytes = this.bytesUsed - spare.bytes;
+    if (!this.#needsSpare(otherBytes)) return true;
+    if (this.headroomBytes <= (disk.freeInodes === 0 ? 0 : disk.freeBytes)) return false;
+    // Half of the reserve stays for elections. A much larger spare is replaced by smaller ones.
+    return segmentFreeBytes() + otherBytes >= reserveBytes / 2 || spare.bytes >= 2 * reserveBytes;
+  }
+
+  /** If the deletion fails, the file remains unused until the log is opened again. */
+  #deleteSpare(done: () => void): void {
+    const { file, bytes } = this.#spares.shift() as Spare;
+    const { disk, logger } = this.#options;
+    this.#isDeletingSpare = true;
+    this.#writer.run({ kind: 'retire', file, spare: undefined, isUrgent: true }, (err) => {
+      this.#isDeletingSpare = false;
+      if (err === undefined) disk.recordAllocation(-bytes);
+      else logger.warn({ err, file }, 'failed to delete a spare segment');
+      done();
+    });
+  }
+
+  /** The part of `storeBytesMax` that segments and spares do not use. */
+  get #remainingQuotaBytes(): number {
+    const { storeBytesMax, bytesInSegments } = this.#options;
+    return Math.max(0, storeBytesMax - bytesInSegments() - this.bytesUsed);
+  }
+
+  /** The free space of the volume beyond `headroomBytes`. The last inode is left for a snapshot. */
+  #volumeBytes(headroomBytes: number): number {
+    const { freeBytes, freeInodes } = this.#options.disk;
+    return freeInodes <= (headroomBytes > 0 ? 1 : 0) ? 0 : Math.max(0, freeBytes - headroomBytes);
+  }
+
+  #allocatableBytes(headroomBytes: number): number {
+    const bytes = Math.min(this.#volumeBytes(headroomBytes), this.#remainingQuotaBytes);
+    return bytes - (bytes % this.#smallestBytes);
+  }
+
   #allocate(bytes: number, done: AcquireCallback): void {
-    if (bytes > this.remainingQuotaBytes - this.#allocatingBytes) {
+    if (bytes > this.#remainingQuotaBytes - this.#allocatingBytes) {
       const message = `${bytes} more bytes exceed storeBytesMax (${this.#options.storeBytesMax})`;
       queueMicrotask(() => done(Object.assign(new Error(message), { code: 'ENOSPC' })));
       return;
     }
     const fileNumber = this.#nextFileNumber++;
-    const { directory, isDirect } = this.#options;
+    const { directory, disk, isDirect } = this.#options;
     const file = spareFile(directory, fileNumber);
     const temp = tempFile(directory, fileNumber);
     this.#allocatingBytes += bytes;
@@ -147,8 +244,12 @@ export class SegmentPool {
     this.#writer.run({ kind: 'preallocate', temp, file, bytes, isDirect }, (error) => {
       this.#allocatingBytes -= bytes;
       this.#tempFiles.delete(temp);
-      if (error === undefined) this.#options.onAllocated(bytes);
-      done(error, error === undefined ? file : undefined);
+      if (error === undefined) disk.recordAllocation(bytes);
+      done(error, error === undefined ? { file, bytes } : undefined);
     });
   }
 }
+
+/** True if a file of `bytes` can serve as a spare in a log with the option `segmentBytes`. */
+export const isSpareSize = (bytes: number, segmentBytes: number): boolean =>
+  bytes >= smallestSegmentBytes(segmentBytes) && bytes <= segmentBytes && bytes % blockBytes === 0;

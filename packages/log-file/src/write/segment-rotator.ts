@@ -15,7 +15,6 @@ import type { SegmentPool } from './segment-pool.ts';
 
 export interface SegmentRotatorOptions {
   readonly directory: string;
-  readonly segmentBytes: number;
   readonly writeBytesMax: number;
   /** Whether writes bypass the page cache. */
   readonly isDirect: boolean;
@@ -64,23 +63,23 @@ export class SegmentRotator {
    */
   rotate(bytes: number, reservedBytes: number, callbacks: RotationCallbacks): void {
     const { state, pool, random } = this.#context;
-    const { directory, segmentBytes, writeBytesMax } = this.#options;
+    const { directory, writeBytesMax } = this.#options;
     const previous = state.current;
     const carryOver = state.buildCarryOver();
     const neededBytes =
       blockBytes + roundUp(carryOver.bytes, blockBytes) + roundUp(bytes, blockBytes);
-    const header: SegmentHeader = {
+    const header: Omit<SegmentHeader, 'size'> = {
       sequence: previous.sequence + 1,
       store: state.store,
       salt: random.nextInt(2 ** 32),
       writeBytesMax,
-      size: Math.max(segmentBytes, neededBytes + reservedBytes),
       firstGroupNumber: state.nextGroupNumber,
       previousEnd: previous.end,
       fileId: unknownFileId,
     };
-    pool.acquire(header.size, (error, spareFile) => {
-      if (spareFile !== undefined) return this.#activate(spareFile, header, carryOver, callbacks);
+    pool.acquire(neededBytes + reservedBytes, (error, spare) => {
+      if (spare !== undefined)
+        return this.#activate(spare.file, { ...header, size: spare.bytes }, carryOver, callbacks);
       const cause: NodeJS.ErrnoException = error ?? new Error('no spare file is available');
       if (isDiskFullCode(cause.code)) callbacks.onDiskFull(diskFullError(directory, cause));
       else callbacks.onFailed(fileOperationError(directory, cause));

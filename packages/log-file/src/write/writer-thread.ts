@@ -87,7 +87,9 @@ function stepTask(): void {
 function* stepsOf(task: FileTask): Generator<void> {
   // First free as much space from deleted files as this task needs, so disk usage does not grow.
   if (task.kind === 'preallocate') deleter.freeNow(task.bytes);
-  if (task.kind !== 'retire' || task.spare !== undefined) yield* taskSteps(files, task);
+  if (task.kind === 'retire' && task.isUrgent) deleter.freeNow(Infinity);
+  if (task.kind !== 'retire' || task.spare !== undefined || task.isUrgent)
+    yield* taskSteps(files, task);
   else deleter.deleteFile(task.file, () => runTask(files, task));
 }
 

@@ -147,22 +147,6 @@ describe('many groups in one log', () => {
   });
 });
 
-test('reports no free space while the groups together have too many pending bytes', async () => {
-  // No single queue is too long, so this backpressure is what lets the groups ride out a stall.
-  const shared = createSharedLog(createTempDirectory(), {
-    ...options,
-    waitingBytesMax: 1024 * KiB,
-  });
-  const logs = await Promise.all(groupNames(8).map((group) => openGroup(shared, group)));
-  const quiet = await openGroup(shared, 'quiet');
-  expect(quiet.info().bytesFree).toBeGreaterThan(1024 * KiB);
-  const appends = logs.map((log) => append(log, [vote(1, 1, 90_000)]));
-  expect(quiet.info().bytesFree).toBe(0);
-  await Promise.all(appends);
-  expect(quiet.info().bytesFree).toBeGreaterThan(1024 * KiB);
-  for (const log of [...logs, quiet]) await log.close();
-});
-
 describe('opening a shared log', () => {
   test('locks the directory from the first open until the last close', async () => {
     const directory = createTempDirectory();

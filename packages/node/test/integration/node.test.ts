@@ -99,8 +99,8 @@ test('a log of fixed size takes many times its size in commands', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1], {
     ...alone,
-    log: { segmentBytes: 2 ** 18, storeBytesMax: 2 ** 22 },
-    limits: { logReserveBytes: 2 ** 18 },
+    log: { storeBytesMax: 2 ** 22 },
+    limits: { commandBytesMax: 2 ** 16, batchBytesMax: 2 ** 16, slotsInFlightMax: 4 },
   });
   const id = 'x'.repeat(20_000);
   for (let i = 0; i < 600; i++) await node.commands.tag({ id, tag: 'unused' }, patiently);

@@ -50,6 +50,11 @@ export class LogSizeIndex {
     return Math.min(startSample?.slot ?? through, through) + 1;
   }
 
+  /** The size of the values after `slot`, overestimated by at most one interval. */
+  bytesAfter(slot: Slot): number {
+    return this.#totalBytes - (this.#samples.findLast((other) => other.slot <= slot)?.bytes ?? 0);
+  }
+
   truncateBefore(before: Slot): void {
     const lastIndex = this.#samples.findLastIndex(({ slot }) => slot < before);
     if (lastIndex > 0) this.#samples = this.#samples.slice(lastIndex);

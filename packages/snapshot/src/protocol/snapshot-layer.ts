@@ -29,7 +29,8 @@ import { RequestedFetch } from './requested-fetch.ts';
 import { SnapshotOutbox } from './snapshot-outbox.ts';
 import { LogSizeIndex } from './log-size-index.ts';
 import { SnapshotServer } from './snapshot-server.ts';
-import { computeTruncationPoint } from './truncation.ts';
+import { SpacePressure } from './space-pressure.ts';
+import { computeTruncationPoint, type RetentionState } from './truncation.ts';
 
 type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
 
@@ -45,6 +46,7 @@ export class SnapshotLayer implements Protocol {
   readonly #divergence: DivergenceDetector;
   readonly #bufferedInputs: InputBuffer;
   readonly #logSizes = new LogSizeIndex();
+  readonly #pressure: SpacePressure;
   readonly #connected = new Set<ReplicaId>();
   readonly #notifier = new MembershipNotifier();
   readonly #out = new SnapshotOutbox();
@@ -62,6 +64,7 @@ export class SnapshotLayer implements Protocol {
       peers: () => this.#peers(),
       membership: () => this.#inner.view.membership,
     });
+    this.#pressure = new SpacePressure(context);
     this.#bufferedInputs = new InputBuffer(options.bufferedInputsMax);
     this.#fetcher = new SnapshotFetcher({
       options,
@@ -181,7 +184,9 @@ export class SnapshotLayer implements Protocol {
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
     );
-    if (nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
+    const isShort = this.#pressure.onTick(nowMs, this.#out);
+    if (isShort || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
+    this.#pressure.updateHeadroom(this.#unsavedBytes, this.#out);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
@@ -225,6 +230,12 @@ export class SnapshotLayer implements Protocol {
     if (response.kind === 'state-digest') {
       const { digest, layout, slot } = response;
       return this.#divergence.onLocalDigest({ slot, layout, digest }, nowMs, this.#out);
+    }
+    if (response.kind === 'footprint') return this.#pressure.onFootprint(response);
+    if (response.kind === 'store-full') return this.#server.dropOlderPins(this.#out);
+    if (response.kind === 'verified') {
+      this.#pressure.verifiedDigest = response.digest;
+      return this.#truncateLog(nowMs);
     }
     if (response.kind === 'hashing') return this.#divergence.onHashing(response.slot);
     if (response.kind === 'replayed') return this.#onReplayed(response);
@@ -290,12 +301,40 @@ export class SnapshotLayer implements Protocol {
     const snapshots = this.#server.snapshots.map(({ slot }) => slot);
     const { pinnedSlots } = this.#server;
     const retention = { snapshots, pinned: pinnedSlots, executedThrough, logSizes: this.#logSizes };
-    const before = computeTruncationPoint(retention, this.#options);
+    const before = this.#chooseTruncationPoint(retention);
     if (before > firstSlot) {
       this.#logSizes.truncateBefore(before);
       this.#stepInner({ kind: 'truncate', before }, nowMs);
     }
     this.#fetchIfSnapshotIsStale(snapshots[0] ?? 0, nowMs);
+  }
+
+  /**
+   * A log that is short of space retains less, and in the end gives up pins too. The replica then
+   * depends on its newest snapshot alone, so that snapshot is verified first.
+   */
+  #chooseTruncationPoint(retention: RetentionState): Slot {
+    const { executedThrough, firstSlot } = this.#inner.view;
+    const pressure = this.#pressure;
+    const regular = computeTruncationPoint(retention, this.#options);
+    const affordableSlots = pressure.affordableSlots(executedThrough + 1 - firstSlot);
+    const pinned = pressure.isCritical ? [] : retention.pinned;
+    const reduced = computeTruncationPoint(
+      { ...retention, affordableSlots, pinned },
+      this.#options,
+    );
+    if (reduced <= Math.max(regular, firstSlot)) return regular;
+    if (this.#server.snapshots[0]?.digest !== pressure.verifiedDigest) {
+      this.#out.toApplication({ kind: 'verify-newest' });
+      return regular;
+    }
+    if (pressure.isCritical) this.#server.dropOlderPins(this.#out);
+    return reduced;
+  }
+
+  /** The size of the values that were executed after the newest snapshot. */
+  get #unsavedBytes(): number {
+    return this.#logSizes.bytesAfter(this.#server.snapshots[0]?.slot ?? 0);
   }
 
   /** Under `followersOnly`, the leader saves no snapshots, so it copies one if its own is old. */

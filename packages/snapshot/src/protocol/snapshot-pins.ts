@@ -45,6 +45,10 @@ export class SnapshotPins {
     return [...this.#pins.values()].map(({ meta }) => meta.slot);
   }
 
+  get snapshots(): readonly SnapshotMeta[] {
+    return [...this.#pins.values()].map(({ meta }) => meta);
+  }
+
   /** Pins `meta` for a read that ends at `endOffset`. Returns false if `pinsMax` is reached. */
   tryPin(peer: ReplicaId, meta: SnapshotMeta, endOffset: number, nowMs: number): boolean {
     const pin = this.#pins.get(meta.digest) ?? this.#add(meta);

@@ -107,6 +107,18 @@ export class SnapshotServer {
     this.#startReads(nowMs, out);
   }
 
+  /**
+   * Unpins all snapshots but the newest, so that their files and the log after them can be freed.
+   * A peer that was downloading one of them has to start again.
+   */
+  dropOlderPins(out: SnapshotOutbox): void {
+    for (const { digest } of this.#pins.snapshots) {
+      if (digest === this.#snapshots[0]?.digest) continue;
+      this.#cancel((request) => request.digest === digest);
+      if (this.#pins.drop(digest)) out.toApplication({ kind: 'release', digest });
+    }
+  }
+
   /** Includes deleted snapshots that are still open, so that peers can finish downloading them. */
   get #offeredSnapshots(): readonly SnapshotMeta[] {
     const digests = new Set(this.#snapshots.map(({ digest }) => digest));

@@ -10,6 +10,8 @@ export interface RetentionState {
   /** The slots of the snapshots that peers are copying from this replica, or have just copied. */
   readonly pinned: readonly Slot[];
   readonly executedThrough: Slot;
+  /** How many slots before the newest snapshot the log has room for. Unlimited by default. */
+  readonly affordableSlots?: number;
   readonly logSizes: Pick<LogSizeIndex, 'firstSlotWithin'>;
 }
 
@@ -27,7 +29,8 @@ type Options = Pick<
  *     install it, find that the next slot is already truncated, and start over, forever.
  *
  * `retainSlotsMax` and `retainBytesMax` limit how much is retained for any of these reasons. The
- * byte limits count only the values that were executed since startup.
+ * byte limits count only the values that were executed since startup. `affordableSlots` limits
+ * the first two reasons only.
  */
 export function computeTruncationPoint(retention: RetentionState, options: Options): Slot {
   const { logSizes, executedThrough, pinned, snapshots } = retention;
@@ -37,7 +40,9 @@ export function computeTruncationPoint(retention: RetentionState, options: Optio
     Math.max(newest + 1 - slotsMax, logSizes.firstSlotWithin(bytesMax, newest));
   const firstForFollowers = firstSlotUnderLimits(options.retainSlots, options.retainBytes);
   const oldestSpare = snapshots[Math.min(options.spareSnapshots, snapshots.length - 1)] ?? newest;
-  const desired = Math.min(firstForFollowers, oldestSpare + 1, ...pinned.map((slot) => slot + 1));
+  const firstAffordable = newest + 1 - (retention.affordableSlots ?? Infinity);
+  const firstUnpinned = Math.max(Math.min(firstForFollowers, oldestSpare + 1), firstAffordable);
+  const desired = Math.min(firstUnpinned, ...pinned.map((slot) => slot + 1));
   const firstWithinCap = firstSlotUnderLimits(options.retainSlotsMax, options.retainBytesMax);
   const first = Math.min(Math.max(desired, firstWithinCap, 0), newest + 1, executedThrough + 1);
   ensures(() => first <= newest + 1, 'snap-2 the newest snapshot covers every truncated slot');

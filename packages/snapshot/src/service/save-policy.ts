@@ -62,6 +62,7 @@ export class SavePolicy {
   /** The last save failed, or its snapshot was lost or corrupt. */
   #isSnapshotMissing = false;
   #isNeededByPeer = false;
+  #isSpaceNeeded = false;
 
   constructor(options: SavePolicyOptions) {
     this.#options = options;
@@ -111,6 +112,7 @@ export class SavePolicy {
     this.#bytesSinceSave = 0;
     this.#isSnapshotMissing = false;
     this.#isNeededByPeer = false;
+    this.#isSpaceNeeded = false;
     ensures(() => !this.isDue, 'policy-2 nothing is due right after a save');
   }
 
@@ -130,8 +132,18 @@ export class SavePolicy {
     this.#isNeededByPeer = true;
   }
 
+  /** Forces a save, even with `followersOnly` and without intervals, as the log is filling up. */
+  markSpaceNeeded(): void {
+    this.#isSpaceNeeded = true;
+  }
+
+  get isSpaceNeeded(): boolean {
+    return this.#isSpaceNeeded;
+  }
+
   get isDue(): boolean {
     if (this.#isPaused) return false;
+    if (this.#isSpaceNeeded) return true;
     if (this.#isNeededByPeer) return true;
     const { everyBytes, followersOnly } = this.#options;
     if (followersOnly && this.#isLeader && this.#memberCount > 1) return false;

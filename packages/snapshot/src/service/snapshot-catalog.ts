@@ -67,6 +67,13 @@ export class SnapshotCatalog {
     this.#onChanged(this.loadable);
   }
 
+  /** Deletes the snapshots before `meta`, which the caller has verified. */
+  async discardBefore(meta: SnapshotMeta): Promise<void> {
+    await this.store.discard(meta.slot);
+    await this.refresh();
+    this.#onChanged(this.loadable);
+  }
+
   /** Call when a snapshot has disappeared although this replica did not delete it. */
   async onMissing(meta: SnapshotMeta): Promise<void> {
     this.#logger.error({ slot: meta.slot }, 'snapshot is missing; check the disk');

@@ -1,6 +1,6 @@
 /** Saves snapshots in the background, one at a time, when they are due or requested. */
 import { requires } from '@rsl/contracts';
-import { ClosedError, OverloadedError, UnsupportedValueError } from '@rsl/core';
+import { ClosedError, OverloadedError, StorageError, UnsupportedValueError } from '@rsl/core';
 import type {
   Clock,
   Logger,
@@ -9,7 +9,7 @@ import type {
   Slot,
   SnapshotMeta,
 } from '@rsl/core/protocol';
-import { toError } from '../errors.ts';
+import { errorCodeOf, toError } from '../errors.ts';
 import { imageLayout } from '../image-layout.ts';
 import type { SnapshotCatalog } from './snapshot-catalog.ts';
 import { waitForThrottle, WriteThrottle } from './write-throttle.ts';
@@ -40,6 +40,8 @@ interface Save {
 }
 
 export const saveCallersMax = 1_024;
+/** A save that the log needs is retried after this long, or after as long as the failed one took. */
+const earlyRetryMsMin = 1_000;
 
 export interface SnapshotSaverContext {
   /** Its `membership` is the one in effect for the next slot that the state machine executes. */
@@ -63,6 +65,10 @@ export interface SnapshotSaverContext {
    * would replace the older snapshots and the log, from which a correct state can be rebuilt.
    */
   readonly divergence: () => Error | undefined;
+  /** Called as a save proceeds, and with 0 when it has failed. */
+  readonly onDraftBytes: (bytes: number) => void;
+  /** Called when a save has failed for lack of space. */
+  readonly onStoreFull: () => void;
   /** Stops the replica after an unexpected error. */
   readonly fail: (error: Error) => void;
 }
@@ -80,6 +86,11 @@ export class SnapshotSaver {
   #isAborted = false;
   #isSuspended = false;
   #retryAtMs = -Infinity;
+  /** When a failed save is retried if the log is filling up, or space has been freed. */
+  #earlyRetryAtMs = -Infinity;
+  #failureLoggedAtMs = -Infinity;
+  /** True while the log is about to be full. Saves are not throttled then. */
+  #isUrgent = false;
   #isClosed = false;
 
   constructor(context: SnapshotSaverContext) {
@@ -117,6 +128,26 @@ export class SnapshotSaver {
       this.#onFailure(slot, toError(cause), []);
     }
     if (logMembership !== undefined) this.#requested.onMembership(logMembership);
+  }
+
+  /** Saves the current state, so that the log can be truncated. */
+  onSpaceNeeded(isUrgent: boolean): void {
+    const { catalog, policy, state } = this.#context;
+    this.#isUrgent = isUrgent;
+    if (state.executedThrough > (catalog.snapshots[0]?.slot ?? 0)) policy.markSpaceNeeded();
+    this.saveIfDue();
+  }
+
+  /** Rejects the `saveNow` calls that wait for a slot, which a full log cannot take. */
+  onLogFull(): void {
+    if (this.#runningSave !== undefined || this.#isSuspended) return;
+    for (const { reject } of this.#waiters.splice(0)) reject(logFullError());
+  }
+
+  /** Retries a save that failed for lack of space. */
+  onSpaceFreed(): void {
+    this.#retryAtMs = -Infinity;
+    this.saveIfDue();
   }
 
   onMembership(membership: Membership): void {
@@ -181,18 +212,20 @@ export class SnapshotSaver {
 
   /**
    * After a replay, the engine reports the membership only with the next slot, which an idle group
-   * never decides. Callers of `saveNow` therefore get the log's, if it applies to the current slot.
+   * never decides. A save that cannot wait therefore gets the log's, if it applies to this slot.
    */
   get #currentMembership(): Membership | undefined {
-    const { appliedMembership, logMembership, state } = this.#context;
+    const { appliedMembership, logMembership, policy, state } = this.#context;
     const { membership, stopSlot } = appliedMembership;
-    if (membership !== undefined || this.#waiters.length === 0) return membership;
+    const canWait = this.#waiters.length === 0 && !policy.isSpaceNeeded;
+    if (membership !== undefined || canWait) return membership;
     const position = { slot: state.executedThrough, stopSlot };
     return logMembership && appliesAfter(logMembership, position) ? logMembership : undefined;
   }
 
   get #isDue(): boolean {
     const { clock, policy } = this.#context;
+    if (policy.isSpaceNeeded && clock.nowMs() >= this.#earlyRetryAtMs) return policy.isDue;
     return policy.isDue && clock.nowMs() >= this.#retryAtMs;
   }
 
@@ -204,15 +237,19 @@ export class SnapshotSaver {
     if (existing !== undefined && image !== undefined) void release({ image });
     this.#isAborted = false;
     this.#isScheduledSave = waiters.length === 0 && image === undefined;
+    const startMs = clock.nowMs();
     try {
-      const startMs = clock.nowMs();
       const meta = existing ?? (await this.#write(save));
       const location = catalog.store.locationOf(meta);
       if (existing === undefined) this.#reportSaved(meta, location, clock.nowMs() - startMs);
       for (const { resolve } of waiters) resolve({ meta, location });
     } catch (cause) {
+      const nowMs = clock.nowMs();
+      this.#earlyRetryAtMs = nowMs + Math.max(earlyRetryMsMin, nowMs - startMs);
+      this.#context.onDraftBytes(0);
       this.#onFailure(slot, toError(cause), waiters);
     }
+    this.#isUrgent = false;
   }
 
   async #write({ image, membership, slot }: Save): Promise<SnapshotMeta> {
@@ -228,9 +265,12 @@ export class SnapshotSaver {
     reporter.report({ kind: 'saving', slot, bytes: 0 });
     const meta = await saveImage(catalog.store, descriptor, chunks, {
       isAborted,
-      onWritten: (bytes) => reporter.report({ kind: 'saving', slot, bytes }),
+      onWritten: (bytes) => {
+        reporter.report({ kind: 'saving', slot, bytes });
+        this.#context.onDraftBytes(bytes);
+      },
       nowMs: () => clock.nowMs(),
-      throttle: (bytes) => waitForThrottle(throttle, bytes, clock, isAborted),
+      throttle: (bytes) => waitForThrottle(throttle, this.#isUrgent ? 0 : bytes, clock, isAborted),
     });
     await catalog.onAdded();
     return meta;
@@ -253,10 +293,15 @@ export class SnapshotSaver {
     }
     this.#retryAtMs = clock.nowMs() + saveRetryMs;
     const fields = { err: error, slot, saveRetryMs };
-    // Retrying cannot help until a command or a new release has removed the value.
-    if (error instanceof UnsupportedValueError)
-      logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
-    else logger.warn(fields, 'failed to save a snapshot; will retry');
+    // Retries can be frequent while the log is full, but are logged at the regular interval.
+    if (waiters.length > 0 || clock.nowMs() - this.#failureLoggedAtMs >= saveRetryMs) {
+      this.#failureLoggedAtMs = clock.nowMs();
+      // Retrying cannot help until a command or a new release has removed the value.
+      if (error instanceof UnsupportedValueError)
+        logger.error(fields, `cannot save snapshots, so the log keeps growing: ${error.message}`);
+      else logger.warn(fields, 'failed to save a snapshot; will retry');
+    }
+    if (errorCodeOf(error) === 'RSL_STORAGE_FULL') this.#context.onStoreFull();
     reporter.report({ kind: 'save-failed', slot, error });
     for (const { reject } of waiters) reject(error);
   }
@@ -266,5 +311,11 @@ const overloadedError = (): OverloadedError => {
   const reason = `too many pending saveNow calls (saveCallersMax = ${saveCallersMax}); retry later`;
   return new OverloadedError('saveCallersMax', reason);
 };
+
+const logFullError = (): StorageError =>
+  new StorageError(
+    'RSL_STORAGE_FULL',
+    'cannot save until this replica executes another slot, but its log is full; free or add space',
+  );
 
 const closedError = (): ClosedError => new ClosedError('cannot save: the replica is closed');

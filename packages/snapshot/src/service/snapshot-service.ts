@@ -32,6 +32,7 @@ import { ProgressReporter } from './progress.ts';
 import { ReaderPool } from './reader-pool.ts';
 import { SavePolicy } from './save-policy.ts';
 import { SnapshotSaver, type SavedSnapshot } from './snapshot-saver.ts';
+import { SpaceReclaimer } from './space-reclaimer.ts';
 import { StateHasher } from './state-hasher.ts';
 
 /** An upper bound on the engine's outstanding requests. Only an assertion checks it. */
@@ -43,6 +44,8 @@ const immediateKinds = [
   'leadership-changed',
   'no-source', // No peer is serving a snapshot that this replica needs.
   'save-needed',
+  'space-needed',
+  'verify-newest',
   'diverged',
   'verdict-overdue',
   'divergence-ended',
@@ -67,6 +70,7 @@ interface Components {
   readonly copyWriter: CopyWriter;
   readonly reporter: ProgressReporter;
   readonly alarms: SnapshotAlarms;
+  readonly space: SpaceReclaimer;
 }
 
 export class SnapshotService implements ApplicationLayer {
@@ -100,7 +104,7 @@ export class SnapshotService implements ApplicationLayer {
     firstSlot: Slot,
   ): Promise<'awaiting-snapshot' | void> {
     this.#components = this.#createComponents(replica);
-    const { alarms, catalog, loader } = this.#components;
+    const { alarms, catalog, loader, space } = this.#components;
     const result = await loader.loadNewest(firstSlot, replica);
     // A replica that has not joined a group has no peers to fetch a snapshot from.
     if (result.kind === 'awaiting-snapshot' && replica.group === undefined) throw result.error;
@@ -113,6 +117,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#isStartupLoadDone = true;
     alarms.onSnapshots(catalog.loadable);
     this.#respond({ kind: 'snapshots', snapshots: catalog.loadable, partialCopy });
+    space.onSnapshots();
     if (result.kind !== 'awaiting-snapshot') return;
     this.#isAwaitingSnapshot = true;
     return 'awaiting-snapshot';
@@ -132,17 +137,23 @@ export class SnapshotService implements ApplicationLayer {
     const request = layerRequest as SnapshotRequest;
     this.#replayedBytes = undefined;
     if (isImmediate(request)) return this.#handleImmediate(request);
+    void this.#enqueue(() => this.#handleQueued(request));
+  }
+
+  /** Runs `task` after all earlier ones, unless the service is closing by then. */
+  #enqueue(task: () => Promise<void>): Promise<void> {
     this.#queueLength += 1;
     invariant(
       () => this.#queueLength <= queuedRequestsMax,
       'snapshot-service-1 the request queue is bounded',
     );
     this.#queue = this.#queue
-      .then(() => (this.#closing === undefined ? this.#handleQueued(request) : undefined))
+      .then(() => (this.#closing === undefined ? task() : undefined))
       .catch((cause: unknown) => this.#startedComponents.replica.fail(toError(cause)))
       .finally(() => {
         this.#queueLength -= 1;
       });
+    return this.#queue;
   }
 
   close(failure?: RslError): Promise<void> {
@@ -193,7 +204,7 @@ export class SnapshotService implements ApplicationLayer {
 
   #createComponents(replica: ApplicationLayerContext): Components {
     const { clock, logger } = this.#context;
-    const { keep, onProgress, readersMax, saveRetryMs, saveBytesPerSecondMax } = this.#options;
+    const { keep, onProgress, readersMax } = this.#options;
     const { state } = replica;
     const reporter = new ProgressReporter(onProgress, this.#context);
     const options = this.#options;
@@ -209,25 +220,13 @@ export class SnapshotService implements ApplicationLayer {
       if (!this.#isStartupLoadDone) return;
       this.#respond({ kind: 'snapshots', snapshots });
       alarms.onSnapshots(snapshots);
+      this.#startedComponents.space.onSnapshots();
     });
     const divergence = new DivergenceHandler({ ...options, replica, logger, reporter });
     const respond = (response: SnapshotResponse): void => this.#respond(response);
     const hasher = new StateHasher({ state, options, clock, logger, respond });
-    const saver = new SnapshotSaver({
-      appliedMembership: this.#appliedMembership,
-      logMembership: replica.membership,
-      keep,
-      catalog,
-      policy: this.#policy,
-      state,
-      saveRetryMs,
-      saveBytesPerSecondMax,
-      clock,
-      logger,
-      reporter,
-      divergence: () => divergence.error,
-      fail: (error) => replica.fail(error),
-    });
+    const space = this.#createSpaceReclaimer(catalog, divergence);
+    const saver = this.#createSaver({ replica, catalog, divergence, reporter, space });
     const loader = new SnapshotLoader({ catalog, state, clock, logger, reporter });
     const readers = new ReaderPool(catalog, readersMax);
     const copyWriter = new CopyWriter(catalog, reporter);
@@ -242,16 +241,56 @@ export class SnapshotService implements ApplicationLayer {
       copyWriter,
       reporter,
       alarms,
+      space,
     };
+  }
+
+  #createSpaceReclaimer(catalog: SnapshotCatalog, divergence: DivergenceHandler): SpaceReclaimer {
+    return new SpaceReclaimer({
+      catalog,
+      logger: this.#context.logger,
+      mayBeDiverged: () => divergence.error !== undefined,
+      respond: (response) => this.#respond(response),
+      enqueue: (task) => this.#enqueue(task),
+      onCorrupt: (meta, error) => this.#onSnapshotLost(meta, error),
+      onFreed: () => this.#startedComponents.saver.onSpaceFreed(),
+    });
+  }
+
+  #createSaver(
+    parts: Pick<Components, 'catalog' | 'divergence' | 'replica' | 'reporter' | 'space'>,
+  ): SnapshotSaver {
+    const { catalog, divergence, replica, reporter, space } = parts;
+    const { clock, logger } = this.#context;
+    const { keep, saveRetryMs, saveBytesPerSecondMax } = this.#options;
+    return new SnapshotSaver({
+      appliedMembership: this.#appliedMembership,
+      logMembership: replica.membership,
+      keep,
+      catalog,
+      policy: this.#policy,
+      state: replica.state,
+      saveRetryMs,
+      saveBytesPerSecondMax,
+      clock,
+      logger,
+      reporter,
+      divergence: () => divergence.error,
+      onDraftBytes: (bytes) => space.onDraftBytes(bytes),
+      onStoreFull: () => space.onStoreFull('save'),
+      fail: (error) => replica.fail(error),
+    });
   }
 
   #respond(response: SnapshotResponse | undefined): void {
     if (response === undefined || this.#closing !== undefined) return;
+    if (response.kind === 'copy-failed' && response.code === 'RSL_STORAGE_FULL')
+      this.#startedComponents.space.onStoreFull('copy');
     this.#startedComponents.replica.sendToEngine(response);
   }
 
   #handleImmediate(request: ImmediateRequest): void {
-    const { catalog, divergence, reporter, saver } = this.#startedComponents;
+    const { catalog, divergence, reporter, saver, space } = this.#startedComponents;
     switch (request.kind) {
       case 'membership-changed':
         this.#appliedMembership.onMembershipChanged(request);
@@ -265,6 +304,12 @@ export class SnapshotService implements ApplicationLayer {
         if (catalog.loadable.some(({ slot }) => slot >= request.neededSlot)) return;
         this.#policy.markNeededByPeer();
         return saver.saveIfDue();
+      case 'space-needed':
+        saver.onSpaceNeeded(request.level !== 'short');
+        if (request.level === 'full' && !this.#isAwaitingSnapshot) saver.onLogFull();
+        return space.onSpaceNeeded(request.level !== 'short');
+      case 'verify-newest':
+        return space.verifyNewest();
       case 'diverged':
         divergence.onDifference(request);
         return saver.saveIfDue();
@@ -402,6 +447,7 @@ export class SnapshotService implements ApplicationLayer {
     this.#fetchCall.close();
     try {
       await Promise.all([components?.saver.close(), components?.hasher.suspend()]);
+      await components?.space.close();
       await this.#queue;
       if (failure?.code === 'RSL_DIVERGED') await components?.catalog.quarantineAll(failure);
       await components?.copyWriter.suspend();

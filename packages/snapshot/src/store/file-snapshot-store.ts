@@ -11,6 +11,7 @@ import type {
   OpenContext,
   Slot,
   SnapshotDescriptor,
+  SnapshotFootprint,
   SnapshotMeta,
   SnapshotKey,
   SnapshotReader,
@@ -110,6 +111,27 @@ export class FileSnapshotStore implements SnapshotStore {
 
   bytesFree(): Promise<number> {
     return withStorageErrors(this.#directory, () => this.#files.freeSpace(this.#directory));
+  }
+
+  footprint(): Promise<SnapshotFootprint> {
+    return withStorageErrors(this.#directory, async () => {
+      const volume = await this.#files.volumeOf(this.#directory);
+      const [newest] = await this.list();
+      if (newest === undefined) return { volume, newestBytes: 0 };
+      const file = await this.#files.open(this.locationOf(newest), 'read');
+      return { volume, newestBytes: await file.length().finally(() => file.close()) };
+    });
+  }
+
+  async reclaim({ partialCopy }: { readonly partialCopy: boolean }): Promise<void> {
+    this.#assertOpen();
+    await this.#deleter.flush();
+    await withStorageErrors(this.#directory, async () => {
+      await this.#files.remove(quarantinePath(this.#directory));
+      if (!partialCopy) return;
+      for (const name of (await this.#files.list(this.#directory)).filter(isCopyFileName))
+        if (this.#copyWriter === undefined) await this.#files.remove(this.#pathOf(name));
+    });
   }
 
   locationOf({ slot }: SnapshotMeta): string {

@@ -38,6 +38,8 @@ export interface FileSystem {
   makeDirectory(directory: string): Promise<void>;
   /** The bytes that this process may still use on the directory's file system. */
   freeSpace(directory: string): Promise<number>;
+  /** The device number of the directory's file system. */
+  volumeOf(directory: string): Promise<string>;
   /** Takes an exclusive lock across processes, or rejects with RSL_STORAGE_LOCKED. */
   lock(directory: string): Promise<DirectoryLock>;
 }
@@ -68,6 +70,7 @@ export const nodeFileSystem: FileSystem = {
     const { bavail, bsize } = await fs.statfs(directory);
     return bavail * bsize;
   },
+  volumeOf: async (directory) => String((await fs.stat(directory, { bigint: true })).dev),
   async syncDirectory(directory) {
     const handle = await fs.open(directory, 'r');
     try {

@@ -13,6 +13,7 @@ export const createLayerContext = (
   limits: defaultLimits,
   timings: defaultTimings,
   randomInt,
+  logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
   capabilitiesOf: () => undefined,
   groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20 }),
 });

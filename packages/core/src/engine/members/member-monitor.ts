@@ -37,6 +37,7 @@ import { ReadGate } from './read-gate.ts';
 export type MemberMonitorContext = Pick<
   EngineContext,
   | 'clock'
+  | 'hasFreeSpace'
   | 'hasPassedRollbackCheck'
   | 'isMember'
   | 'log'
@@ -114,6 +115,9 @@ export class MemberMonitor implements GroupView {
   #checkedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
   #admissionAlarms: readonly Alarm[] = [];
+  #spaceAlarm: Alarm | undefined;
+  /** The connected members whose last status reported a full log. */
+  readonly #fullMembers = new Set<ReplicaId>();
   #clocksCheckedAtMs = -Infinity;
   /** How far the last timestamp was ahead of each local clock. */
   #wallOffsetMs = 0;
@@ -264,6 +268,26 @@ export class MemberMonitor implements GroupView {
     this.#updateAlarms();
   }
 
+  setSpaceAlarm(alarm: Alarm | undefined): void {
+    this.#spaceAlarm = alarm;
+    this.#updateAlarms();
+  }
+
+  /** True if the member `id`, or any other member if `id` is omitted, has reported a full log. */
+  isLogFullOn(id?: ReplicaId): boolean {
+    return id === undefined ? this.#fullMembers.size > 0 : this.#fullMembers.has(id);
+  }
+
+  /** True if some voter's log is full, and the other reachable voters do not form a quorum. */
+  isQuorumOutOfSpace(isOwnLogFull: boolean): boolean {
+    if (!isOwnLogFull && this.#fullMembers.size === 0) return false;
+    const self = this.#context.self.id;
+    const isFull = (id: ReplicaId): boolean => (id === self ? isOwnLogFull : this.isLogFullOn(id));
+    const { size, voters } = this.#quorum;
+    const able = voters.filter((id) => !isFull(id) && (id === self || this.#polls.has(id)));
+    return able.length < size && voters.some(isFull);
+  }
+
   /** False while a difference awaits a verdict, which only further polling can bring. */
   get isIdle(): boolean {
     return this.#undecidedSinceMs === undefined || this.#refusesCalls;
@@ -282,6 +306,7 @@ export class MemberMonitor implements GroupView {
     const status = this.#statuses.get(id);
     if (status !== undefined) status.isCurrent = false;
     this.#polls.delete(id);
+    this.#fullMembers.delete(id);
     if (this.#otherGroups.delete(id)) this.#updateAlarms();
     if (isUp) {
       const connectedAtMs = wholeMs(this.#context.clock.nowMs());
@@ -308,7 +333,10 @@ export class MemberMonitor implements GroupView {
     const wallMs = readWallMs(this.#context.clock);
     for (const [id, poll] of this.#polls) {
       const isKnown = this.hasStatusOf(id) && !this.#needsReading(id, nowMs, wallMs);
-      const intervalMs = isKnown ? statusIntervalMs : Math.min(heartbeatMs, statusIntervalMs);
+      const intervalMs =
+        isKnown && !this.isLogFullOn(id)
+          ? statusIntervalMs
+          : Math.min(heartbeatMs, statusIntervalMs);
       if (nowMs - poll.requestedAtMs >= intervalMs) this.#request(id, poll);
     }
     const hadSkewed = this.#skewed.length > 0;
@@ -364,6 +392,7 @@ export class MemberMonitor implements GroupView {
       firstSlot: this.#context.log.info().firstSlot,
       unsentFrameBytes: this.#polls.get(from)?.unsentFrameBytes ?? 0,
       executedThrough,
+      isLogFull: !this.#context.hasFreeSpace(),
       votePayload: userData.votePayload,
       election: this.#isMember(from) ? this.ownElection : undefined,
       checksums: checksums.through === checksumsThrough ? undefined : checksums,
@@ -381,6 +410,8 @@ export class MemberMonitor implements GroupView {
     if (this.#isMember(from)) this.#compatibility.update(this.#membership);
     // A peer that has only the ID of a member says what it supports, and nothing else.
     if (!this.#context.isMember(from)) return this.readGate.release();
+    if (reply.isLogFull) this.#fullMembers.add(from);
+    else this.#fullMembers.delete(from);
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
     const problem = this.#compatibility.findProblem(from, reply, this.#membership);
     if (problem !== undefined) {
@@ -496,6 +527,7 @@ export class MemberMonitor implements GroupView {
 
   #updateAlarms(): void {
     const alarms = [...this.#admissionAlarms, ...this.#clockAlarms];
+    if (this.#spaceAlarm !== undefined) alarms.push(this.#spaceAlarm);
     const divergence = this.#divergence;
     if (divergence?.verdict === 'other-replica') {
       const { message } = new DivergedError(divergence);

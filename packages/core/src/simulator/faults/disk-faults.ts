@@ -3,6 +3,7 @@ import { StorageError } from '../../errors/errors.ts';
 import type { ReplicaId } from '../../paxos/membership.ts';
 import { MemoryDisk } from '../../testing/memory-disk.ts';
 import { MemorySnapshotDisk } from '../../testing/memory-snapshot-disk.ts';
+import type { SeededRandom } from '../../testing/seeded-random.ts';
 import type { ProcessDisks } from '../checkers/durability.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext } from './fault-context.ts';
@@ -17,12 +18,14 @@ export class DiskFaults {
   readonly #backups = new Map<ReplicaId, ProcessDisks>();
   readonly #onReplaced: (process: SimProcess) => void;
   readonly #snapshotFaults: SnapshotDiskFaults;
+  readonly #capacityRandom: SeededRandom;
 
   /** `onReplaced` is called whenever a process gets a different disk. */
   constructor(context: FaultContext, onReplaced: (process: SimProcess) => void) {
     this.#context = context;
     this.#onReplaced = onReplaced;
     this.#snapshotFaults = new SnapshotDiskFaults(context);
+    this.#capacityRandom = context.random.fork('capacity');
   }
 
   /** Returns the latency of a write that starts now. */
@@ -76,12 +79,11 @@ export class DiskFaults {
     });
   }
 
-  /** Fills the disk for a while. Meanwhile the replica cannot start, as startup writes the log. */
+  /** Rejects all appends for a while, without warning. The replica must wait instead of stopping. */
   #fillDisk(victim: SimProcess): void {
     const { random, world } = this.#context;
     const { disk } = victim;
     this.#context.recordFault('diskFull', victim.id);
-    victim.expectedErrorCodes.add('RSL_STORAGE_FULL');
     disk.isFull = true;
     world.schedule(100 + random.nextInt(3_000), () => {
       disk.isFull = false;
@@ -93,10 +95,32 @@ export class DiskFaults {
     const { random, world } = this.#context;
     const { disk } = victim;
     this.#context.recordFault('lowDiskSpace', victim.id);
-    disk.bytesFree = random.nextInt(random.pick([1, 100_000, 300_000_000]));
-    world.schedule(100 + random.nextInt(5_000), () => {
+    const bytesFree = random.nextInt(random.pick([1, 100_000, 300_000_000]));
+    const durationMs = 100 + random.nextInt(5_000);
+    if (victim.snapshotDisk.isUsed && this.#capacityRandom.chance(60))
+      return this.#limitCapacity(victim, durationMs);
+    disk.bytesFree = bytesFree;
+    world.schedule(durationMs, () => {
       disk.bytesFree = Number.MAX_SAFE_INTEGER;
     });
+  }
+
+  /**
+   * Gives one replica, or all of them, disks that are barely larger than their contents and the
+   * log's reserve. The replicas must then save snapshots, truncate and delete to keep going.
+   */
+  #limitCapacity(victim: SimProcess, durationMs: number): void {
+    const { processes, world } = this.#context;
+    const random = this.#capacityRandom;
+    for (const { disk, limits, snapshotDisk } of random.chance(50) ? processes : [victim]) {
+      const reserveBytes = limits.logReserveBytes;
+      const slackBytes = random.nextInt(random.pick([1, 2_000, 50_000]));
+      disk.capacityBytes = disk.bytes + random.pick([0, 1, 1.25, 1.5]) * reserveBytes + slackBytes;
+      snapshotDisk.capacityBytes = random.pick([1, 2, 10]) * snapshotDisk.bytes + slackBytes;
+      world.schedule(durationMs, () => {
+        disk.capacityBytes = snapshotDisk.capacityBytes = Infinity;
+      });
+    }
   }
 
   #failReads(victim: SimProcess): void {
@@ -196,7 +220,8 @@ export class DiskFaults {
     return undefined;
   }
 
-  #repair({ disk }: SimProcess): void {
+  #repair({ disk, snapshotDisk }: SimProcess): void {
+    disk.capacityBytes = snapshotDisk.capacityBytes = Infinity;
     disk.failure = undefined;
     disk.isFull = false;
     disk.isUnreadable = () => false;

@@ -30,7 +30,7 @@ export const faultKinds = {
   diskStall: 'a log disk stalls for up to 3 s',
   writeFailure: 'a log write fails, possibly after persisting some of its appends',
   diskFull: 'a log disk is full for a while',
-  lowDiskSpace: 'a log disk is low on free space for a while',
+  lowDiskSpace: 'a log disk is low on space, or log and snapshot disks are small, for a while',
   readError: 'log reads fail for a while',
   logCorruption: 'a replica restarts with some values in its log corrupted',
   wipe: 'a replica restarts with empty disks',

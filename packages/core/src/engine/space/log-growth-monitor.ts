@@ -1,6 +1,6 @@
 /** Warns about a large log on a replica that has no layer to truncate it. */
-import type { LogStore } from '../ports/log-store.ts';
-import type { Logger } from '../ports/logger.ts';
+import type { LogStore } from '../../ports/log-store.ts';
+import type { Logger } from '../../ports/logger.ts';
 
 const MiB = 1024 * 1024;
 const firstWarningBytes = 256 * MiB;

@@ -1,0 +1,72 @@
+/**
+ * Passes appends to the log, and repeats those that the log rejects for lack of space. To the rest
+ * of the replica a full disk then looks like a stalled one: appends complete late, but in order.
+ */
+import type { RslError } from '../../errors/errors.ts';
+import type { LogRecord } from '../../paxos/log-record.ts';
+import type { LogStore } from '../../ports/log-store.ts';
+
+const retryIntervalMs = 100;
+/** With this many appends waiting for space, the replica must stop producing more. */
+const waitingAppendsMax = 4_096;
+
+interface Append {
+  readonly records: readonly LogRecord[];
+  readonly done: (error?: RslError) => void;
+}
+
+export class AppendQueue {
+  readonly #log: Pick<LogStore, 'append'>;
+  readonly #onRejected: () => void;
+  /** The appends that have not completed, oldest first. */
+  readonly #appends: Append[] = [];
+  /** How many of them the log is working on. */
+  #submittedCount = 0;
+  /** True from a rejection until the next attempt. No append may overtake the rejected one. */
+  #isHeld = false;
+  #retriedAtMs = -Infinity;
+  /** Why the oldest append is waiting for space, if it is. */
+  rejection: RslError | undefined;
+
+  constructor(log: Pick<LogStore, 'append'>, onRejected: () => void) {
+    this.#log = log;
+    this.#onRejected = onRejected;
+  }
+
+  get isOverfull(): boolean {
+    return this.rejection !== undefined && this.#appends.length >= waitingAppendsMax;
+  }
+
+  /** Like `LogStore.append`, but `done` never receives RSL_STORAGE_FULL. */
+  append(records: readonly LogRecord[], done: (error?: RslError) => void): void {
+    this.#appends.push({ records, done });
+    if (!this.#isHeld) this.#submit(records);
+  }
+
+  /** Repeats the rejected appends, once the log has answered all of them. */
+  retryIfDue(nowMs: number): void {
+    if (!this.#isHeld || this.#submittedCount > 0) return;
+    if (nowMs - this.#retriedAtMs < retryIntervalMs) return;
+    this.#retriedAtMs = nowMs;
+    this.#isHeld = false;
+    for (const { records } of this.#appends) this.#submit(records);
+  }
+
+  #submit(records: readonly LogRecord[]): void {
+    this.#submittedCount += 1;
+    this.#log.append(records, this.#onDone);
+  }
+
+  readonly #onDone = (error?: RslError): void => {
+    this.#submittedCount -= 1;
+    if (error?.code === 'RSL_STORAGE_FULL') {
+      this.#isHeld = true;
+      this.rejection = error;
+      return this.#onRejected();
+    }
+    // After a rejection, this result belongs to a later append. It is repeated with the others.
+    if (this.#isHeld && error === undefined) return;
+    this.rejection = undefined;
+    this.#appends.shift()?.done(error);
+  };
+}

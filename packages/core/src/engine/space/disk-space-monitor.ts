@@ -1,0 +1,52 @@
+/**
+ * Compares the log's free space with the reserve that elections need for their writes. A leader
+ * stops accepting commands before followers stop voting, so slots in flight can still be decided.
+ * The log is measured only on ticks, so values that arrive in between are deducted as they come.
+ */
+import { ensures } from '@rsl/contracts';
+
+export class DiskSpaceMonitor {
+  readonly #reserveBytes: number;
+  #bytesFree = Infinity;
+  /** The size of the accepted values that have not been appended, and so cannot be measured. */
+  #unappendedBytes = 0;
+  /** Free space is below the reserve: a leader accepts no commands. */
+  isLow = false;
+  /** Free space is below half the reserve: a follower accepts no values. */
+  isExhausted = false;
+
+  constructor(reserveBytes: number) {
+    this.#reserveBytes = reserveBytes;
+  }
+
+  /** Takes a new measurement. Returns true if `isLow` changed. */
+  update(bytesFree: number): boolean {
+    return this.#setFree(bytesFree - this.#unappendedBytes);
+  }
+
+  /** Deducts values that are about to be appended. Returns true if `isLow` changed. */
+  consume(bytes: number): boolean {
+    this.#unappendedBytes += bytes;
+    return this.#setFree(this.#bytesFree - bytes);
+  }
+
+  onAppended(): void {
+    this.#unappendedBytes = 0;
+  }
+
+  /** True if values of this size would leave an eighth of the reserve, which is for promises. */
+  fitsInReserve(bytes: number): boolean {
+    return this.#bytesFree - bytes >= this.#reserveBytes / 8;
+  }
+
+  /** To avoid flapping, a flag clears at 125% of its threshold. */
+  #setFree(bytesFree: number): boolean {
+    const wasLow = this.isLow;
+    const reserve = this.#reserveBytes;
+    this.#bytesFree = bytesFree;
+    this.isLow = bytesFree < (wasLow ? 1.25 * reserve : reserve);
+    this.isExhausted = bytesFree < (this.isExhausted ? 0.625 * reserve : 0.5 * reserve);
+    ensures(() => this.isLow || !this.isExhausted, 'disk-1 commands are refused first (S5)');
+    return this.isLow !== wasLow;
+  }
+}

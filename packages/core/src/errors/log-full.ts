@@ -1,0 +1,16 @@
+/** What a replica tells callers and operators when logs run out of space. */
+import { StorageError } from './errors.ts';
+
+/** `isTruncated` is true if the replica has a layer that truncates its log. */
+export const logFullAdvice = (isTruncated: boolean): string =>
+  isTruncated
+    ? 'writes resume once a snapshot has made room; if this lasts, free or add disk space'
+    : 'nothing truncates the log, so add snapshots() from @rsl/snapshot to the layers of every ' +
+      'member, or add disk space';
+
+export const logFullError = (isTruncated: boolean): StorageError =>
+  new StorageError(
+    'RSL_STORAGE_FULL',
+    'the log is full on this replica, the leader or too many members (see their log-full ' +
+      `alarms); ${logFullAdvice(isTruncated)}`,
+  );

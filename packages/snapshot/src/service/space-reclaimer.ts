@@ -1,0 +1,162 @@
+/**
+ * Frees space in the snapshot store when the store or the log runs short, and reports how much the
+ * next snapshot needs. Older snapshots are deleted only after the newest one has been read and
+ * found intact. Nothing is deleted while the state may be wrong, as a repair may need all of it.
+ */
+import type { Logger, SnapshotFootprint, SnapshotMeta } from '@rsl/core/protocol';
+import { toError } from '../errors.ts';
+import type { SnapshotResponse } from '../messages.ts';
+import type { SnapshotCatalog } from './snapshot-catalog.ts';
+import { isCorrupt } from './snapshot-loader.ts';
+
+/** The progress of a save is reported in steps of this size. */
+const draftStepBytes = 1024 * 1024;
+/** Older snapshots are deleted early if the store has no space for this many new ones. */
+const ampleSnapshots = 3;
+
+export interface SpaceReclaimerContext {
+  readonly catalog: SnapshotCatalog;
+  readonly logger: Logger;
+  readonly mayBeDiverged: () => boolean;
+  readonly respond: (response: SnapshotResponse) => void;
+  /** Runs `task` between the requests that may load, add or quarantine a snapshot. */
+  readonly enqueue: (task: () => Promise<void>) => Promise<void>;
+  readonly onCorrupt: (meta: SnapshotMeta, error: Error) => Promise<void>;
+  /** Called when older snapshots have been deleted. */
+  readonly onFreed: () => void;
+}
+
+type Task = 'measure' | 'verify' | 'free-if-short' | 'free' | 'free-all';
+
+export class SpaceReclaimer {
+  readonly #context: SpaceReclaimerContext;
+  /** Tasks run one at a time, and each kind waits at most once. */
+  readonly #waiting = new Set<Task>();
+  #running: Promise<void> | undefined;
+  #footprint: SnapshotFootprint | undefined;
+  #draftBytes = 0;
+  #verifiedDigest: string | undefined;
+  #hasWarned = false;
+  #isClosed = false;
+
+  constructor(context: SpaceReclaimerContext) {
+    this.#context = context;
+  }
+
+  /** Called whenever the list of snapshots has changed. */
+  onSnapshots(): void {
+    this.#draftBytes = 0;
+    if (this.#context.catalog.store.footprint !== undefined) this.#schedule('measure');
+  }
+
+  /** A save has written `bytes` of content, which may take less space if it is compressed. */
+  onDraftBytes(bytes: number): void {
+    const contentBytes = this.#context.catalog.snapshots[0]?.bytes ?? 0;
+    const storedBytes = this.#footprint?.newestBytes ?? 0;
+    const draftBytes = bytes * (storedBytes < contentBytes ? storedBytes / contentBytes : 1);
+    if (Math.abs(draftBytes - this.#draftBytes) < draftStepBytes) return;
+    this.#draftBytes = draftBytes;
+    this.#report();
+  }
+
+  verifyNewest(): void {
+    this.#schedule('verify');
+  }
+
+  onSpaceNeeded(isCritical: boolean): void {
+    this.#schedule(isCritical ? 'free' : 'free-if-short');
+  }
+
+  /** A partial copy is given up only for a save. A copy that failed needs it to resume. */
+  onStoreFull(failed: 'copy' | 'save'): void {
+    this.#context.respond({ kind: 'store-full' });
+    this.#schedule(failed === 'save' ? 'free-all' : 'free');
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#running;
+  }
+
+  #schedule(task: Task): void {
+    if (this.#isClosed) return;
+    this.#waiting.add(task);
+    this.#running ??= this.#runWaiting();
+  }
+
+  async #runWaiting(): Promise<void> {
+    for (const task of this.#waiting) {
+      this.#waiting.delete(task);
+      await this.#run(task).catch((err: unknown) => this.#onFailure(err));
+    }
+    this.#running = undefined;
+  }
+
+  #onFailure(err: unknown): void {
+    if (this.#isClosed || this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#context.logger.warn({ err }, 'failed to measure or free snapshot space; check the disk');
+  }
+
+  async #run(task: Task): Promise<void> {
+    const { catalog, mayBeDiverged, respond } = this.#context;
+    if (this.#isClosed) return;
+    if (task === 'measure') {
+      this.#footprint = await catalog.store.footprint?.();
+      return this.#report();
+    }
+    if (mayBeDiverged()) return;
+    const [newest] = catalog.loadable;
+    if (task === 'verify') {
+      if (newest === undefined) return;
+      if (newest.digest !== this.#verifiedDigest && !(await this.#verify(newest))) return;
+      return respond({ kind: 'verified', digest: newest.digest });
+    }
+    if (task === 'free-if-short') {
+      const bytesFree = (await catalog.store.bytesFree?.()) ?? Infinity;
+      if (bytesFree >= ampleSnapshots * (this.#footprint?.newestBytes ?? 0)) return;
+    }
+    if (newest !== undefined) await this.#discardBefore(newest);
+    if (!this.#isClosed && !mayBeDiverged())
+      await catalog.store.reclaim?.({ partialCopy: task === 'free-all' });
+  }
+
+  async #discardBefore(newest: SnapshotMeta): Promise<void> {
+    const { catalog, enqueue, logger, mayBeDiverged, onFreed } = this.#context;
+    const slots = catalog.snapshots.map(({ slot }) => slot).filter((slot) => slot < newest.slot);
+    if (slots.length === 0 || !(await this.#verify(newest))) return;
+    await enqueue(async () => {
+      if (mayBeDiverged() || catalog.findByDigest(newest.digest) === undefined) return;
+      try {
+        await catalog.discardBefore(newest);
+        await catalog.store.reclaim?.({ partialCopy: false });
+      } catch (err) {
+        return this.#onFailure(err);
+      }
+      logger.info({ slots }, 'deleted older snapshots, because disk space is short');
+      onFreed();
+    });
+  }
+
+  /** Returns false if the snapshot is corrupt. It is then quarantined, and a new one is saved. */
+  async #verify(meta: SnapshotMeta): Promise<boolean> {
+    const { catalog, enqueue, onCorrupt } = this.#context;
+    try {
+      const reader = await catalog.store.open(meta);
+      await reader.verify().finally(() => reader.close());
+    } catch (error) {
+      if (catalog.findByDigest(meta.digest) === undefined) return false;
+      if (!isCorrupt(error)) throw error;
+      await enqueue(() => onCorrupt(meta, toError(error)));
+      return false;
+    }
+    this.#verifiedDigest = meta.digest;
+    this.#hasWarned = false;
+    return true;
+  }
+
+  #report(): void {
+    if (this.#footprint === undefined) return;
+    this.#context.respond({ kind: 'footprint', ...this.#footprint, draftBytes: this.#draftBytes });
+  }
+}
