@@ -59,6 +59,7 @@ export function createComponents(
   const logSpace = new LogSpace(context, options, group);
   const groupCommit = new GroupCommit(
     logSpace.appends,
+    limits,
     ({ to, message }) => context.deliver(to, message),
     fail,
     metrics,

@@ -63,7 +63,7 @@ export class SharedStorage {
       let storage: SharedStorage | undefined = undefined;
       const components = await openLogComponents({
         ...locked,
-        // At this limit the appender would stop all groups, so `checkCapacity` enforces it instead.
+        // At this limit the appender would stop all groups, so it only causes backpressure here.
         options: { ...options, waitingBytesMax: Number.MAX_SAFE_INTEGER },
         context: { ...context, ...sharedIdentity },
         createState: (store: StoreId) => new SharedLogState(store),
@@ -122,14 +122,13 @@ export class SharedStorage {
     const { waitingBytesMax } = this.options;
     const segmentBytes = this.#compactionBytes;
     const { appender, pool } = this.#components;
-    const { waitingBytes, failure } = appender;
-    if (failure !== undefined) return undefined;
+    if (appender.failure !== undefined) return undefined;
     if (bytes > appendBytesMax) {
       return this.#fullError(`an append of ${bytes} bytes exceeds the limit of ${appendBytesMax}`);
     }
-    if (waitingBytes + bytes > waitingBytesMax) {
-      return this.#fullError(`${waitingBytes} pending bytes plus ${bytes} exceed waitingBytesMax`);
-    }
+    // Each replica bounds its own pending bytes, but does not see those of the others.
+    if (appender.waitingBytes > waitingBytesMax)
+      return this.#fullError(`${appender.waitingBytes} pending bytes exceed waitingBytesMax`);
     // Fast path: a spare (preallocated) segment provides the space that compaction needs.
     if (pool.bytesUsed >= segmentBytes && appender.segmentFreeBytes >= bytes) return undefined;
     const freeBytes = pool.bytesFree;
