@@ -32,7 +32,7 @@ const recordOverheadBytes = 128;
 const appendsInFlightMax = 4_096;
 
 export class GroupCommit {
-  readonly #log: LogStore;
+  readonly #log: Pick<LogStore, 'append'>;
   readonly #inFlightBytesMax: number;
   readonly #appendBytesMax: number;
   readonly #deliver: (send: Send<DurableMessage>) => void;
@@ -55,7 +55,7 @@ export class GroupCommit {
   pendingBytes = 0;
 
   constructor(
-    log: LogStore,
+    log: Pick<LogStore, 'append'>,
     { logQueueBytesMax }: Pick<Limits, 'logQueueBytesMax'>,
     deliver: (send: Send<DurableMessage>) => void,
     fail: (error: RslError) => void,
