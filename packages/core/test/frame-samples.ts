@@ -125,7 +125,7 @@ checksums.add(batch.checksum, 7);
 
 export const engineMessages: readonly EngineMessage[] = [
   { kind: 'forward', ballot, number: 4, segments: new Uint8Array(segments) },
-  { kind: 'forward-ack', ballot, runId: 2 ** 40 + 5, received: 4 },
+  { kind: 'forward-ack', ballot, runId: 2 ** 40 + 5, received: 4, roomBytes: 70_000 },
   { kind: 'quiesce', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
   { kind: 'quiesce-ack', ballot, round: 2 ** 33 + 1 },
   { kind: 'wake', ballot },

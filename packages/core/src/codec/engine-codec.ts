@@ -34,6 +34,8 @@ export interface ForwardAck {
   /** The random ID that the follower chose at startup. It ignores acks meant for an earlier run. */
   readonly runId: number;
   readonly received: number;
+  /** How many bytes the follower may send after that message. Its last message may exceed them. */
+  readonly roomBytes: number;
 }
 
 /** An idle leader asks the recipient to become quiescent, that is, to suspend its timers. */
@@ -211,7 +213,8 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'forward-ack':
       fields.ballot(message.ballot);
       fields.u64(message.runId);
-      return fields.u64(message.received);
+      fields.u64(message.received);
+      return fields.u32(message.roomBytes);
     case 'quiesce':
       fields.ballot(message.ballot);
       fields.u64(message.round);
@@ -273,8 +276,11 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       const ballot = fields.ballot();
       return { kind, ballot, number: fields.u64(), segments: values.nextBytes(fields) };
     }
-    case 'forward-ack':
-      return { kind, ballot: fields.ballot(), runId: fields.u64(), received: fields.u64() };
+    case 'forward-ack': {
+      const ballot = fields.ballot();
+      const runId = fields.u64();
+      return { kind, ballot, runId, received: fields.u64(), roomBytes: fields.u32() };
+    }
     case 'quiesce': {
       const ballot = fields.ballot();
       return { kind, ballot, round: fields.u64(), decidedThrough: fields.u64() };

@@ -57,7 +57,7 @@ const membership: Arbitrary<Membership> = fc
 const storeVersion = fc.record({ count: slot, nonce: slot, position: slot });
 const engineMessage: Arbitrary<EngineMessage> = fc.oneof(
   fc.record({ kind: kind('forward'), ballot, number: slot, segments: bytes(900) }),
-  fc.record({ kind: kind('forward-ack'), ballot, runId: slot, received: slot }),
+  fc.record({ kind: kind('forward-ack'), ballot, runId: slot, received: slot, roomBytes: fc.nat() }),
   fc.record({ kind: kind('discover') }),
   fc.record({ kind: kind('bootstrap-request'), membership }),
   fc.record({ kind: kind('not-admitted'), reason: fc.constantFrom('not-member', 'not-listed') }),

@@ -28,6 +28,7 @@ const propose = (proposals: ProposalQueue, count: number): void =>
   );
 const ack = (round: number, received: number, runId = 7): ForwardAck => ({
   kind: 'forward-ack',
+  roomBytes: 1e6,
   ballot: ballot(round),
   runId,
   received,
@@ -105,6 +106,48 @@ test('accepts each frame once and in order, despite duplicates and reordering', 
   expect(sequences(queue)).toEqual([1, 2, 3]);
   expect(acknowledged(queue)).toEqual([3]);
   expect(acknowledged(queue)).toEqual([]);
+});
+
+/** A follower with 200 commands of 100 bytes, and a leader whose queue holds 4,000 bytes. */
+function setUpBacklog() {
+  const roomy = { ...limits, forwardsInFlightMax: 1_000 };
+  const queue = new ForwardQueue({ ...roomy, forwardedBytesMax: 4_000 });
+  queue.setBallot(ballot(1));
+  const proposals = new ProposalQueue({ self: 2, runId: 7, limits: roomy });
+  const commands = Array.from({ length: 200 }, () => new Uint8Array(100));
+  proposals.add(commands, sink, 1e9);
+  const numbers: number[] = [];
+  const forwarder = new Forwarder(roomy, proposals, (_, message) => {
+    numbers.push((message as ForwardMessage).number);
+    queue.onForward(2, message as ForwardMessage);
+  });
+  const exchange = (nowMs: number): void => {
+    forwarder.sendFrames(leader(1), nowMs);
+    queue.sendAcks((_, message) => forwarder.onAck(message as ForwardAck, nowMs));
+  };
+  return { queue, numbers, exchange };
+}
+
+test("sends each frame once, although the leader's queue drains slowly", () => {
+  const { queue, numbers, exchange } = setUpBacklog();
+  let takenCount = 0;
+  for (let nowMs = 0; nowMs < 20_100; nowMs += 100) {
+    exchange(nowMs);
+    takenCount += queue.take(1, 1e6).length;
+  }
+  expect([numbers.length, takenCount]).toEqual([200, 200]);
+});
+
+test('sends again after a while if the ack that announces new room is lost', () => {
+  const { queue, numbers, exchange } = setUpBacklog();
+  for (let i = 0; i < 10; i += 1) exchange(0);
+  const { length } = numbers;
+  queue.take(1_000, 1e6);
+  queue.sendAcks(() => {});
+  exchange(999);
+  expect(numbers).toHaveLength(length);
+  exchange(1_000);
+  expect(numbers).toHaveLength(length + 1);
 });
 
 test('accepts frames only for the ballot that it leads', () => {

@@ -3,6 +3,9 @@
  * A frame holds segments (encoded lists of commands). The leader accepts each frame once and in
  * order, despite loss, duplication and reordering. On a new ballot, the follower drops its
  * unacknowledged frames and restarts the numbering; `ProposalQueue` decides what to send again.
+ *
+ * Each acknowledgment says how many more bytes the leader has room for. A follower that sent more
+ * would have its frames dropped, and would spend its bandwidth on resending them.
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
@@ -29,6 +32,10 @@ type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 export const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
+/** Fits into the queue of any leader, whose limits may be far lower than the follower's. */
+const initialRoomBytes = 1_024;
+/** A follower that was given no room sends one frame anyway after this long. */
+const roomWaitMsMax = 1_000;
 
 /** The follower's side of forwarding. */
 export class Forwarder {
@@ -38,6 +45,12 @@ export class Forwarder {
   #ballot: Ballot = zeroBallot;
   #number = 0; // The sequence number of the newest frame.
   #unacknowledged: ForwardMessage[] = [];
+  /** How many of the first unacknowledged frames were sent since the last timeout, and their size. */
+  #sentCount = 0;
+  #sentBytes = 0;
+  /** The room in the leader's latest acknowledgment, and when that arrived. */
+  #roomBytes = initialRoomBytes;
+  #roomAtMs = 0;
   #window: SendWindow;
   readonly #resendTimer: TransferTimer;
   /** The number of resends since the last acknowledgment. */
@@ -58,36 +71,47 @@ export class Forwarder {
     this.#resendTimer = new TransferTimer(links, 'outbound');
   }
 
-  /** Resends overdue frames, then sends new ones up to the limits on frames and bytes in flight. */
+  /** Resends overdue frames, then sends new ones, within the leader's room and the link's window. */
   sendFrames(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
-    const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
-    if (this.#unacknowledged.length > 0 && this.#isOverdue(leader.id, nowMs)) {
+    if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {
       this.#resendCount += 1;
-      this.#resendTimer.start(nowMs);
-      this.#sentAtMs = nowMs;
-      for (const forward of this.#unacknowledged) this.#send(leader.id, forward);
+      this.#sentCount = this.#sentBytes = 0;
     }
-    while (this.#unacknowledged.length < forwardsInFlightMax && this.#window.hasRoomFor(0)) {
-      const { ballot } = leader;
-      const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, batchBytesMax);
-      if (taken.length === 0) return;
-      this.#number += 1;
-      const segments = concatSegments(taken);
-      const forward: ForwardMessage = { kind: 'forward', ballot, number: this.#number, segments };
-      if (this.#unacknowledged.length === 0) this.#resendTimer.start(nowMs);
+    // The acknowledgment that announces new room may have been lost.
+    if (this.#roomBytes === 0 && nowMs - this.#roomAtMs >= roomWaitMsMax) this.#roomBytes = 1;
+    while (this.#sentBytes < this.#roomBytes) {
+      const forward = this.#unacknowledged[this.#sentCount] ?? this.#createFrame(nowMs);
+      if (forward === undefined) return;
+      if (this.#sentCount === 0) this.#resendTimer.start(nowMs);
       this.#sentAtMs = nowMs;
-      this.#window.add(segments.length, nowMs);
-      this.#unacknowledged.push(forward);
-      invariant(
-        () =>
-          this.#unacknowledged.every(
-            (frame, i) => frame.number === this.#number - this.#unacknowledged.length + 1 + i,
-          ),
-        'forward-1 unacknowledged frames are numbered consecutively',
-      );
+      this.#sentCount += 1;
+      this.#sentBytes += forward.segments.length;
       this.#send(leader.id, forward);
     }
+  }
+
+  #createFrame(nowMs: number): ForwardMessage | undefined {
+    const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
+    if (this.#unacknowledged.length >= forwardsInFlightMax || !this.#window.hasRoomFor(0))
+      return undefined;
+    const ballot = this.#ballot;
+    const bytesMax = Math.min(batchBytesMax, this.#roomBytes - this.#sentBytes);
+    const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, bytesMax);
+    if (taken.length === 0) return undefined;
+    this.#number += 1;
+    const segments = concatSegments(taken);
+    const forward: ForwardMessage = { kind: 'forward', ballot, number: this.#number, segments };
+    this.#window.add(segments.length, nowMs);
+    this.#unacknowledged.push(forward);
+    invariant(
+      () =>
+        this.#unacknowledged.every(
+          (frame, i) => frame.number === this.#number - this.#unacknowledged.length + 1 + i,
+        ),
+      'forward-1 unacknowledged frames are numbered consecutively',
+    );
+    return forward;
   }
 
   #isOverdue(leader: ReplicaId, nowMs: number): boolean {
@@ -104,9 +128,17 @@ export class Forwarder {
     return this.#unacknowledged.length === 0;
   }
 
-  onAck({ ballot, runId, received }: ForwardAck, nowMs: number): void {
+  onAck({ ballot, runId, received, roomBytes }: ForwardAck, nowMs: number): void {
     if (!sameBallot(ballot, this.#ballot) || runId !== this.#proposals.runId) return;
     const countBefore = this.#unacknowledged.length;
+    if (received < this.#number - countBefore) return;
+    this.#roomBytes = roomBytes;
+    this.#roomAtMs = nowMs;
+    for (const { number, segments } of this.#unacknowledged) {
+      if (number > received || this.#sentCount === 0) break;
+      this.#sentCount -= 1;
+      this.#sentBytes -= segments.length;
+    }
     this.#unacknowledged = this.#unacknowledged.filter((frame) => frame.number > received);
     if (this.#unacknowledged.length === countBefore) return;
     this.#window.acknowledge(countBefore - this.#unacknowledged.length, nowMs);
@@ -118,6 +150,8 @@ export class Forwarder {
     this.#ballot = ballot;
     this.#number = 0;
     this.#unacknowledged = [];
+    this.#sentCount = this.#sentBytes = 0;
+    this.#roomBytes = initialRoomBytes;
     this.#window = this.#createWindow();
     this.#resendCount = 0;
   }
@@ -129,6 +163,7 @@ interface Source {
   readonly runId: number;
   received: number; // The number of the last frame accepted.
   needsAck: boolean;
+  roomBytes: number; // The room in the last acknowledgment.
 }
 
 const sourcesMax = 65_536;
@@ -138,6 +173,7 @@ export class ForwardQueue {
   readonly #limits: Limits;
   #ballot: Ballot | undefined;
   readonly #sources = new Map<string, Source>();
+  readonly #sourceIds = new Set<ReplicaId>();
   #segments: Uint8Array[] = [];
   #bytes = 0;
 
@@ -160,6 +196,7 @@ export class ForwardQueue {
       return;
     this.#ballot = ballot;
     this.#sources.clear();
+    this.#sourceIds.clear();
     this.#segments = [];
     this.#bytes = 0;
   }
@@ -222,15 +259,19 @@ export class ForwardQueue {
     return taken;
   }
 
-  /** Acknowledges every source that has sent a frame since the last call. */
+  /** Acknowledges every source that has sent a frame since the last call, or whose room doubled. */
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
     if (ballot === undefined) return;
+    // Half of the queue is shared out. The other half takes the frames that exceed their room.
+    const freeBytes = Math.max(0, this.#limits.forwardedBytesMax / 2 - this.#bytes);
+    const roomBytes = Math.ceil(freeBytes / this.#sourceIds.size);
     for (const source of this.#sources.values()) {
-      if (!source.needsAck) continue;
+      if (!source.needsAck && roomBytes <= 2 * source.roomBytes) continue;
       source.needsAck = false;
+      source.roomBytes = roomBytes;
       const { id, runId, received } = source;
-      send(id, { kind: 'forward-ack', ballot, runId, received });
+      send(id, { kind: 'forward-ack', ballot, runId, received, roomBytes });
     }
   }
 
@@ -238,7 +279,8 @@ export class ForwardQueue {
     const key = `${id}:${runId}`;
     const existing = this.#sources.get(key);
     if (existing !== undefined || this.#sources.size >= sourcesMax) return existing;
-    const source: Source = { id, runId, received: 0, needsAck: false };
+    const source: Source = { id, runId, received: 0, needsAck: false, roomBytes: 0 };
+    this.#sourceIds.add(id);
     this.#sources.set(key, source);
     return source;
   }

@@ -64,7 +64,8 @@ export class WastedBytesChecker {
     const { sentBytes, distinctBytes, largestFrameBytes } = link;
     if (sentBytes <= factorMax * distinctBytes + spareFrames * largestFrameBytes) return;
     const problem = `${name} ${sentBytes} bytes of values, of which ${distinctBytes} are distinct`;
-    throw new CheckFailedError('liveness', `wasted bytes: ${problem}, although nothing was lost`);
+    const last = `the last frame has the wire code ${bytes[2]}.${bytes[3]}`;
+    throw new CheckFailedError('liveness', `wasted bytes without loss: ${problem}; ${last}`);
   }
 
   #count(link: LinkUsage, key: string, bytes: number): void {
