@@ -30,7 +30,9 @@ const scarceResources = {
   finiteBandwidth: true,
   safetyOnly: false,
   durationMs: 1,
-  faultPhaseMs: 8_000,
+  faultPhaseMs: 4_000,
+  // This fault would add a round of its own, which takes longer than the rest of the run.
+  faults: { divergence: 0 },
 } as const;
 
 const usage = `usage: npm run simulate -- [options]

@@ -3,7 +3,7 @@ import type { RetiredError, RslError } from '../errors/errors.ts';
 import { defaultTimings, type Timings } from '../limits.ts';
 import { type Membership, votersOf } from '../paxos/membership.ts';
 import type { StateMachine } from '../ports/state-machine.ts';
-import type { PeerAddress } from '../ports/transport.ts';
+import type { Lane, PeerAddress } from '../ports/transport.ts';
 import { checkBounds } from './checkers/bounds.ts';
 import { check, CheckFailedError } from './checkers/check.ts';
 import type { SnapshotCounts } from './checkers/snapshots.ts';
@@ -307,7 +307,7 @@ export class Simulation {
   #createNetwork(random: SeededRandom): MemoryNetwork {
     return new MemoryNetwork({
       schedule: (delayMs, run) => this.world.schedule(delayMs, () => this.checkers.runGuarded(run)),
-      deliveryDelays: (from, to, _, frame) => this.#onSend(from, to, frame),
+      deliveryDelays: (from, to, lane, frame) => this.#onSend(from, to, lane, frame),
       deliverAfterReconnect: random.chance(50),
     });
   }
@@ -554,7 +554,7 @@ export class Simulation {
     return this.#upgradeFaults.handleIncompatible(process, error);
   }
 
-  #onSend(from: number, to: number, frame: Uint8Array): readonly number[] {
+  #onSend(from: number, to: number, lane: Lane, frame: Uint8Array): readonly number[] {
     const sender = this.#allProcesses[from - 1];
     if (sender === undefined) return [];
     this.#processFaults.beforeEffect(sender, 'send');
@@ -563,7 +563,8 @@ export class Simulation {
     this.checkers.onFrame(sender, frame);
     this.checkers.runGuarded(() => this.#forgeryFaults.onSend(from, to, frame));
     this.checkers.runGuarded(() => this.#electionFaults.checkFrame(sender, to, frame));
-    this.checkers.runGuarded(() => this.checkers.wastedBytes.onFrame(from, to, frame));
+    if (lane === 'bulk')
+      this.checkers.runGuarded(() => this.checkers.wastedBytes.onFrame(from, to, frame));
     if (this.#electionFaults.isLost(from, to, frame)) return [];
     return this.#networkFaults.deliveryDelays(from, to, frame);
   }

@@ -41,11 +41,12 @@ export class WastedBytesChecker {
     this.#links?.clear();
   }
 
+  /** Takes the frames of the bulk lane. Those of the other lane are repeated on purpose. */
   onFrame(from: ReplicaId, to: ReplicaId, bytes: Uint8Array): void {
     if (this.#links === undefined) return;
     const message = readMessage(readFrame(bytes));
     // A new leader has to collect the undecided values, and to propose them again.
-    if (message?.kind === '1a' || message?.kind === '1b') return this.#links.clear();
+    if (message?.kind === '1b') return this.#links.clear();
     const valueBytes = bytes.length - u32At(bytes, headLengthOffset);
     if (valueBytes === 0) return;
     const name = `replica ${from} sent replica ${to}`;

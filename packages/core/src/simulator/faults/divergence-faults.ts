@@ -204,11 +204,24 @@ export class DivergenceFaults {
     const deviating = [...this.#holders.values()].flatMap((ids) => [...ids]);
     const correct = this.#members
       .filter((process) => !deviating.includes(process.id) && !this.stopped.has(process))
+      .filter((process) => !this.#needsDisputedSnapshot(process))
       .map(({ id }) => id)
       .filter((id) => faultContext.lossBudget.isIntact(id));
     if (safetyOnly || !decisions.quorumAt(Infinity).isMetBy(new Set(correct))) return;
     const target = outcomes.acknowledged + 5;
     await runUntil('the correct replicas to continue', () => outcomes.acknowledged >= target);
+  }
+
+  /**
+   * A replica whose state is in dispute serves no snapshots. A member that is too far behind for
+   * the logs of such replicas cannot catch up, and so cannot settle the dispute.
+   */
+  #needsDisputedSnapshot({ replica }: SimProcess): boolean {
+    const executedThrough = replica?.executedThrough ?? Infinity;
+    const ahead = this.#members.filter((p) => (p.replica?.executedThrough ?? 0) > executedThrough);
+    const isUseless = (p: SimProcess): boolean =>
+      refusesReads(p) && p.disk.firstSlot > executedThrough + 1;
+    return ahead.length > 0 && ahead.every(isUseless);
   }
 }
 
