@@ -90,7 +90,7 @@ const responseTimeout = inFile(
     {
       name: 'never times out an unresponsive replica',
       rule: 'L6',
-      find: 'if (nowMs - this.#waitingSinceMs < this.#timeoutMs) return false;',
+      find: 'if (this.#waitedMs < Math.max(this.#timeoutMs, this.#transferMs)) return false;',
       replace: 'if (nowMs > 0) return false;',
     },
     {

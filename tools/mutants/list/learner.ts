@@ -195,7 +195,7 @@ const catchUpScheduler = inFile(
     {
       name: 'requests missing slots on every tick',
       rule: 'L6',
-      find: 'if (nowMs - this.#pending.atMs < this.#retryMs) return undefined;',
+      find: 'if (!this.#replyTimer.hasExpired(pending.to, this.#retryMs, nowMs)) return undefined;',
       replace: '',
     },
     {

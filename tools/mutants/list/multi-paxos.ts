@@ -48,8 +48,8 @@ const leadership = inFile(
     {
       name: 'keeps leading without contact with a quorum',
       rule: 'L2',
-      find: 'if (!this.proposer.hasQuorum(1.5 * electionTimeoutMsMin, nowMs)) {',
-      replace: 'if (nowMs < 0) {',
+      find: 'if (!hasContact && !this.#electionHold.isQuorumDelayed(nowMs)) {',
+      replace: 'if (!hasContact && nowMs < 0) {',
     },
     {
       name: 'reuses a round when campaigning',

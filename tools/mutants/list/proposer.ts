@@ -166,13 +166,13 @@ const followerProgress = inFile(
       rule: 'P6',
       find: `this.nextSlot = this.acceptedThrough + 1;
     this.#resendTimerStartMs = nowMs;`,
-      replace: 'this.#resendTimerStartMs = nowMs;',
+      replace: 'this.#resendCount =',
     },
     {
       name: 'resends 2a without backoff',
       rule: 'L6',
-      find: 'Math.min(resendMsMax, 2 * this.#resendTimeoutMs);',
-      replace: 'this.#resendTimeoutMs;',
+      find: 'this.#resendCount + 1;',
+      replace: 'this.#resendCount;',
     },
     {
       name: 'resends 2a to a follower that has never replied',

@@ -365,8 +365,8 @@ export class MultiPaxos implements Protocol {
         if (!this.#mayVoteFor(from)) return;
         if (this.#isAtOrAbovePromise(message.ballot))
           this.#onLeaderContact(from, message.ballot, nowMs);
-        this.acceptor.on2a(from, message, this.#out);
         this.#logCatchUp.on2a(message.slot);
+        this.acceptor.on2a(from, message, this.#out);
         if (!this.#isAtOrAbovePromise(message.ballot)) return;
         return this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
       case '2b':
@@ -405,6 +405,7 @@ export class MultiPaxos implements Protocol {
     if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;
+    if (this.#electionHold.isQuorumDelayed(nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }
@@ -447,8 +448,8 @@ export class MultiPaxos implements Protocol {
     const isFromKnownLeader =
       this.#leader !== undefined && sameBallot(this.#leader.ballot, message.ballot);
     this.#follow(isFromKnownLeader ? this.#leader : undefined);
-    this.election.onLeaderContact(nowMs);
     this.#electionHold.onPhase1Message(from, nowMs);
+    this.election.onLeaderContact(nowMs);
   }
 
   #on1b(from: ReplicaId, message: Message & { kind: '1b' }, nowMs: number): void {

@@ -207,6 +207,11 @@ export class Connection<Hello = Handshake> {
     return this.#splitter?.bufferedBytes ?? 0;
   }
 
+  /** Call before `other.tick`. A frame that is arriving on `other` can delay this connection. */
+  shareActivityOf(other: Connection<Hello>): void {
+    if (other.#isMidFrame) this.#liveness.recordActivity(this.#context.time.nowMs);
+  }
+
   /** Stops reading, and stops timing out the peer. Bytes already read are still delivered. */
   pause(): void {
     if (this.#closed) return;

@@ -282,6 +282,7 @@ export class Link implements ConnectionOwner, ChannelLink {
     }
     if (!this.isUp) return;
     this.votes.tick();
+    if (this.#bulk !== undefined) this.votes.shareActivityOf(this.#bulk);
     this.#bulk?.tick();
   }
 

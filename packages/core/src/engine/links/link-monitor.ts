@@ -43,6 +43,8 @@ class Link {
   echoMs: number | undefined;
   /** The received part of an incomplete frame, as of the last tick. */
   partialBytes = 0;
+  /** The first and the latest sign of the current period of congestion. */
+  congestedSinceMs = 0;
   congestedAtMs = -Infinity;
   reportedProgressAtMs = -Infinity;
 
@@ -101,13 +103,26 @@ export class LinkMonitor implements LinkView {
   isSilent(peer: ReplicaId): boolean {
     const link = this.#links.get(peer);
     if (link === undefined) return true;
+    if (this.isCongested(peer)) return false;
     const silenceMs = this.#context.clock.nowMs() - link.heardAtMs;
     return !link.isHeard && silenceMs >= this.#timings.electionTimeoutMsMin + link.roundTripMs;
   }
 
   isCongested(peer: ReplicaId): boolean {
-    const congestedAtMs = this.#links.get(peer)?.congestedAtMs ?? -Infinity;
-    return this.#context.clock.nowMs() - congestedAtMs < 2 * this.#timings.electionTimeoutMsMin;
+    const link = this.#links.get(peer);
+    return link !== undefined && this.#isCongested(link, this.#context.clock.nowMs());
+  }
+
+  /** The longer a link is congested, the longer its queues and the gaps between its packets get. */
+  #isCongested({ congestedAtMs, congestedSinceMs }: Link, nowMs: number): boolean {
+    const { electionTimeoutMsMin } = this.#timings;
+    const durationMs = Math.min(congestedAtMs - congestedSinceMs, 8 * electionTimeoutMsMin);
+    return nowMs - congestedAtMs < 2 * electionTimeoutMsMin + Math.max(0, durationMs);
+  }
+
+  #onCongestion(link: Link, nowMs: number): void {
+    if (!this.#isCongested(link, nowMs)) link.congestedSinceMs = nowMs;
+    link.congestedAtMs = nowMs;
   }
 
   onMessage(from: ReplicaId, message: LinkMessage): void {
@@ -115,7 +130,7 @@ export class LinkMonitor implements LinkView {
     if (link === undefined) return;
     const nowMs = this.#context.clock.nowMs();
     link.isHeard = true;
-    if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
+    if (message.kind === 'link-progress') this.#onCongestion(link, nowMs);
     else if (message.kind === 'link-probe') this.#onProbe(link, message);
     // A later time is from a previous run of this replica.
     else if (message.sentAtMs <= nowMs) this.#onEcho(link, message, nowMs);
@@ -154,7 +169,7 @@ export class LinkMonitor implements LinkView {
     const before = link.partialBytes;
     link.partialBytes = this.#endpoint()?.partialFrameBytes?.(peer) ?? 0;
     if (before === 0 || link.partialBytes <= before) return;
-    link.congestedAtMs = nowMs;
+    this.#onCongestion(link, nowMs);
     if (nowMs - link.reportedProgressAtMs < this.#timings.heartbeatMs) return;
     link.reportedProgressAtMs = nowMs;
     link.isHeard = true;

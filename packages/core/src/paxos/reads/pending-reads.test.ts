@@ -1,5 +1,6 @@
 /** Tests how local reads are batched, retried and completed. */
 import { expect, test } from 'vitest';
+import { instantLinks } from '../links/link-view.ts';
 import { Outbox } from '../outbox.ts';
 import { PendingReads } from './pending-reads.ts';
 import { ballot } from '../../../test/paxos/fixture.ts';
@@ -113,4 +114,18 @@ test('drops a cancelled read, whether it is waiting, in flight or granted', () =
   reads.onReply(number, 5);
   reads.onReply(reads.nextRequest(leader(1), 0) ?? -1, 5);
   expect(readyReads(reads, 5)).toEqual([2, 4, 6]);
+});
+
+test('on a congested link, a late reply answers the reads of its request and no others', () => {
+  const reads = new PendingReads(300, 0, { ...instantLinks, isCongested: () => true });
+  const slowLeader = { id: 1, ballot: { configuration: 1, round: 1, proposer: 1 } };
+  reads.add(7);
+  expect(reads.nextRequest(slowLeader, 0)).toBe(1);
+  reads.add(8);
+  expect(reads.nextRequest(slowLeader, 300)).toBe(1);
+  reads.onReply(1, 5);
+  const out = new Outbox();
+  reads.emitReady(5, out);
+  expect(out.drain()).toEqual([{ kind: 'read-ready', read: 7 }]);
+  expect(reads.nextRequest(slowLeader, 400)).toBe(2);
 });
