@@ -165,7 +165,7 @@ const followerProgress = inFile(
       name: 'never resends a 2a',
       rule: 'P6',
       find: `this.nextSlot = this.acceptedThrough + 1;
-    this.#resendTimerStartMs = nowMs;`,
+    this.#resendCount =`,
       replace: 'this.#resendCount =',
     },
     {

@@ -7,7 +7,7 @@ import type { ElectionPolicy } from '../paxos/election/policy.ts';
 import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { LinkView } from '../paxos/links/link-view.ts';
 import { MultiPaxos } from '../paxos/multi-paxos.ts';
-import type { EngineLayer, Layer, LayerContext } from '../ports/layer.ts';
+import type { EngineLayer, Layer, LayerContext, LogUsage } from '../ports/layer.ts';
 import type { LogStore } from '../ports/log-store.ts';
 import type { Factory, OpenContext } from '../ports/factory.ts';
 import type { PeerAddress, Transport } from '../ports/transport.ts';
@@ -142,6 +142,7 @@ export function createEngine(
     capabilitiesOf,
     links: (): LinkView => engine.links,
     groupSettings: () => deps.application.progress.settings,
+    logUsage: (): LogUsage => engine.logUsage,
   };
   const makeProtocol = [...layers.values()].reduceRight<ProtocolFactory>(
     (inner, layer) => layer.wrap(inner, layerContext),

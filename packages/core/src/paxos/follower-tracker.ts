@@ -25,6 +25,8 @@ export class FollowerTracker {
   readonly #learner: Learner;
   readonly #others: readonly ReplicaId[];
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
+  /** The slot whose decision the leader is waiting for, and since when. */
+  readonly #awaited = { slot: 0, sinceMs: 0 };
 
   constructor(
     leader: LeaderState,
@@ -78,6 +80,29 @@ export class FollowerTracker {
     }
   }
 
+  /**
+   * If no quorum votes for a heartbeat interval, asks the followers that are behind to vote without
+   * the decided slots that they lack. Until then, those followers use their bandwidth to catch up.
+   * A follower learns its new base from the next heartbeat, and its 2b then covers the base.
+   */
+  raiseBasesIfStalled(nowMs: number): void {
+    const { dispatchedThrough } = this.#learner;
+    const { limits, timings } = this.#settings;
+    const slot = dispatchedThrough < this.#leader.proposedThrough ? dispatchedThrough + 1 : 0;
+    if (slot !== this.#awaited.slot) Object.assign(this.#awaited, { slot, sinceMs: nowMs });
+    if (slot === 0 || nowMs - this.#awaited.sinceMs < timings.heartbeatMs) return;
+    for (const progress of this.#progress.values()) {
+      const { acceptedThrough, executedThrough, hasReplied } = progress;
+      const isFarBehind =
+        dispatchedThrough - acceptedThrough > limits.voteAheadSlotsMax ||
+        this.#leader.valueAt(acceptedThrough + 1) === undefined;
+      // A follower that has restarted may have lost a slot that it had acknowledged.
+      const through = Math.min(isFarBehind ? Infinity : acceptedThrough, dispatchedThrough);
+      if (hasReplied && executedThrough < through)
+        progress.base = Math.max(progress.base, through + 1);
+    }
+  }
+
   /** Counts the values of a catch-up reply as sent, so that no 2a repeats them. */
   onServed(to: ReplicaId, fromSlot: Slot, values: readonly Value[], nowMs: number): void {
     const progress = this.#progress.get(to);
@@ -98,7 +123,9 @@ export class FollowerTracker {
    * which the follower must request.
    */
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
-    const { ballot, base } = this.#leader;
+    const { ballot } = this.#leader;
+    const { base } = progress;
+    if (progress.nextSlot < base) return;
     const last = this.#lastSendableSlot(progress);
     while (progress.nextSlot <= last) {
       const slot = progress.nextSlot;

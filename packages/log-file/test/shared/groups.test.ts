@@ -130,20 +130,20 @@ describe('many groups in one log', () => {
   });
 });
 
-test('reports no free space while the groups together have too many pending bytes', async () => {
-  // No single queue is too long, so this backpressure is what lets the groups ride out a stall.
+test('rejects appends while the groups together have too many pending bytes', async () => {
+  // No single queue is too long. A replica repeats a rejected append, and so rides out a stall.
   const shared = createSharedLog(createTempDirectory(), {
     ...options,
     waitingBytesMax: 1024 * KiB,
   });
   const logs = await Promise.all(groupNames(12).map((group) => openGroup(shared, group)));
-  const quiet = await openGroup(shared, 'quiet');
-  expect(quiet.info().bytesFree).toBeGreaterThan(1024 * KiB);
+  const late = await openGroup(shared, 'late');
   const appends = logs.map((log) => append(log, [vote(1, 1, 90_000)]));
-  expect(quiet.info().bytesFree).toBe(0);
+  expect(late.info().bytesFree).toBeGreaterThan(1024 * KiB);
+  await expect(append(late, [vote(1)])).rejects.toMatchObject({ code: 'RSL_STORAGE_FULL' });
   await Promise.all(appends);
-  expect(quiet.info().bytesFree).toBeGreaterThan(1024 * KiB);
-  for (const log of [...logs, quiet]) await log.close();
+  await append(late, [vote(1)]);
+  for (const log of [...logs, late]) await log.close();
 });
 
 describe('opening a shared log', () => {

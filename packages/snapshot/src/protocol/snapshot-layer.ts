@@ -1,7 +1,7 @@
 /**
  * Wraps the Paxos protocol to fetch a snapshot when the replica falls behind, serve snapshots to
  * peers, and truncate the log. While a fetched snapshot is being installed (loaded into the state
- * machine), the protocol is paused, so that the install is one atomic step for the protocol.
+ * machine), the protocol keeps voting, but executes nothing and serves no reads.
  */
 import { ensures, invariant, old } from '@rsl/contracts';
 import type {
@@ -29,7 +29,8 @@ import { RequestedFetch } from './requested-fetch.ts';
 import { SnapshotOutbox } from './snapshot-outbox.ts';
 import { LogSizeIndex } from './log-size-index.ts';
 import { SnapshotServer } from './snapshot-server.ts';
-import { computeTruncationPoint } from './truncation.ts';
+import { SpacePressure } from './space-pressure.ts';
+import { computeTruncationPoint, type RetentionState } from './truncation.ts';
 
 type InstalledResponse = Extract<SnapshotResponse, { readonly kind: 'installed' }>;
 
@@ -45,10 +46,13 @@ export class SnapshotLayer implements Protocol {
   readonly #divergence: DivergenceDetector;
   readonly #bufferedInputs: InputBuffer;
   readonly #logSizes = new LogSizeIndex();
+  readonly #pressure: SpacePressure;
   readonly #connected = new Set<ReplicaId>();
   readonly #notifier = new MembershipNotifier();
   readonly #out = new SnapshotOutbox();
   #lastTruncateAtMs = -Infinity;
+  /** Whether the protocol was last told that the state machine is loading a snapshot. */
+  #isLoading = false;
   #requestedFetch: RequestedFetch | undefined;
 
   constructor(inner: Protocol, context: LayerContext, options: SnapshotProtocolOptions) {
@@ -62,6 +66,7 @@ export class SnapshotLayer implements Protocol {
       peers: () => this.#peers(),
       membership: () => this.#inner.view.membership,
     });
+    this.#pressure = new SpacePressure(context);
     this.#bufferedInputs = new InputBuffer(options.bufferedInputsMax);
     this.#fetcher = new SnapshotFetcher({
       options,
@@ -98,9 +103,10 @@ export class SnapshotLayer implements Protocol {
     const wasInstalling = old(() => this.#fetcher.isInstalling);
     const dispatchedBefore = old(() => this.#inner.view.dispatchedThrough);
     this.#route(input, nowMs);
+    this.#reportLoading(nowMs);
     ensures(
       () => this.#inner.view.dispatchedThrough === dispatchedBefore,
-      'snap-4 the protocol is paused while a snapshot is installed (R8)',
+      'snap-4 nothing is dispatched while a snapshot is installed (R8)',
       () => wasInstalling && this.#fetcher.isInstalling && input.kind !== 'layer-response',
     );
     invariant(
@@ -129,12 +135,20 @@ export class SnapshotLayer implements Protocol {
 
   /** Passes an input to the protocol, or defers it during an install. */
   #deliver(input: Input, nowMs: number): void {
+    this.#reportLoading(nowMs);
     if (!this.#fetcher.isInstalling) return this.#stepInner(input, nowMs);
     switch (input.kind) {
       case 'message':
-      case 'layer-message':
+        // A read must not run on a partly loaded state. The protocol repeats its read request.
+        if (input.message.kind === 'read-reply') return;
+        return this.#stepInner(input, nowMs);
       case 'tick':
-        // Safe to drop: the protocol tolerates message loss, and another tick follows.
+      case 'storage':
+      case 'log-stall':
+      case 'admitted':
+        return this.#stepInner(input, nowMs);
+      case 'layer-message':
+        // It could change the configuration. Safe to drop: layers tolerate message loss.
         return;
       case 'propose': {
         const leader = this.#inner.view.leader?.id;
@@ -143,6 +157,12 @@ export class SnapshotLayer implements Protocol {
       default:
         return this.#bufferedInputs.add(input);
     }
+  }
+
+  #reportLoading(nowMs: number): void {
+    if (this.#isLoading === this.#fetcher.isInstalling) return;
+    this.#isLoading = !this.#isLoading;
+    this.#stepInner({ kind: 'loading', isLoading: this.#isLoading }, nowMs);
   }
 
   #stepInner(input: Input, nowMs: number): void {
@@ -182,7 +202,9 @@ export class SnapshotLayer implements Protocol {
       this.#requestedFetch?.onTick(this.#otherMembers(), this.#connected, nowMs),
       nowMs,
     );
-    if (nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
+    const isShort = this.#pressure.onTick(nowMs, this.#out);
+    if (isShort || nowMs - this.#lastTruncateAtMs >= truncateIntervalMs) this.#truncateLog(nowMs);
+    this.#pressure.updateHeadroom(this.#unsavedBytes, this.#out);
   }
 
   #onConnection(input: Input & { kind: 'connection' }, nowMs: number): void {
@@ -226,6 +248,12 @@ export class SnapshotLayer implements Protocol {
     if (response.kind === 'state-digest') {
       const { digest, layout, slot } = response;
       return this.#divergence.onLocalDigest({ slot, layout, digest }, nowMs, this.#out);
+    }
+    if (response.kind === 'footprint') return this.#pressure.onFootprint(response);
+    if (response.kind === 'store-full') return this.#server.dropOlderPins(this.#out);
+    if (response.kind === 'verified') {
+      this.#pressure.verifiedDigest = response.digest;
+      return this.#truncateLog(nowMs);
     }
     if (response.kind === 'hashing') return this.#divergence.onHashing(response.slot);
     if (response.kind === 'replayed') return this.#onReplayed(response);
@@ -291,12 +319,40 @@ export class SnapshotLayer implements Protocol {
     const snapshots = this.#server.snapshots.map(({ slot }) => slot);
     const { pinnedSlots } = this.#server;
     const retention = { snapshots, pinned: pinnedSlots, executedThrough, logSizes: this.#logSizes };
-    const before = computeTruncationPoint(retention, this.#options);
+    const before = this.#chooseTruncationPoint(retention);
     if (before > firstSlot) {
       this.#logSizes.truncateBefore(before);
       this.#stepInner({ kind: 'truncate', before }, nowMs);
     }
     this.#fetchIfSnapshotIsStale(snapshots[0] ?? 0, nowMs);
+  }
+
+  /**
+   * A log that is short of space retains less, and in the end gives up pins too. The replica then
+   * depends on its newest snapshot alone, so that snapshot is verified first.
+   */
+  #chooseTruncationPoint(retention: RetentionState): Slot {
+    const { executedThrough, firstSlot } = this.#inner.view;
+    const pressure = this.#pressure;
+    const regular = computeTruncationPoint(retention, this.#options);
+    const affordableSlots = pressure.affordableSlots(executedThrough + 1 - firstSlot);
+    const pinned = pressure.isCritical ? [] : retention.pinned;
+    const reduced = computeTruncationPoint(
+      { ...retention, affordableSlots, pinned },
+      this.#options,
+    );
+    if (reduced <= Math.max(regular, firstSlot)) return regular;
+    if (this.#server.snapshots[0]?.digest !== pressure.verifiedDigest) {
+      this.#out.toApplication({ kind: 'verify-newest' });
+      return regular;
+    }
+    if (pressure.isCritical) this.#server.dropOlderPins(this.#out);
+    return reduced;
+  }
+
+  /** The size of the values that were executed after the newest snapshot. */
+  get #unsavedBytes(): number {
+    return this.#logSizes.bytesAfter(this.#server.snapshots[0]?.slot ?? 0);
   }
 
   /** Under `followersOnly`, the leader saves no snapshots, so it copies one if its own is old. */

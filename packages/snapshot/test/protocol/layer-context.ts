@@ -14,6 +14,7 @@ export const createLayerContext = (
   timings: defaultTimings,
   randomInt,
   links: () => instantLinks,
+  logUsage: () => ({ bytesUsed: 0, bytesFree: Number.MAX_SAFE_INTEGER }),
   capabilitiesOf: () => undefined,
   groupSettings: () => ({ protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 2 ** 20 }),
 });
