@@ -6,6 +6,7 @@ import { clientMutants } from './clients.ts';
 import { clockMutants } from './clocks.ts';
 import { compatibilityMutants } from './compatibility.ts';
 import { codecMutants } from './codec.ts';
+import { diskSpaceMutants } from './disk-space.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
 import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
@@ -77,6 +78,7 @@ export const mutants: readonly Mutant[] = [
   ...clientMutants,
   ...clientAccessMutants,
   ...bootstrapMutants,
+  ...diskSpaceMutants,
   ...nodeMutants,
   ...codecMutants,
   ...logFileMutants,

@@ -76,7 +76,12 @@ class GroupCommitTester {
     const reveal = ({ to, message }: Send<DurableMessage>): void => {
       this.#onRevealed(message.kind === '2b' ? message.through : to);
     };
-    this.#commit = new GroupCommit(log, { logQueueBytesMax }, reveal, (error) => void this.failures.push(error));
+    this.#commit = new GroupCommit(
+      log,
+      { logQueueBytesMax },
+      reveal,
+      (error) => void this.failures.push(error),
+    );
   }
 
   run(action: Action): void {

@@ -58,20 +58,33 @@ test('a new leader adopts more undecided votes than the file log takes in one ap
     const log = logs[id - 1] as (typeof logs)[number];
     const transport = memoryTransport(network, `memory:${id}`);
     const settings = { limits, timings, logger: silentLogger };
-    const replica = await startReplica({ group: 'g', self: id, stateMachine, log, transport, ...settings });
+    const replica = await startReplica({
+      group: 'g',
+      self: id,
+      stateMachine,
+      log,
+      transport,
+      ...settings,
+    });
     onTestFinished(() => replica.close({ transfer: false }));
     return replica;
   };
 
   // These limits let the leader build a log that the derived ones would have prevented.
-  const limits = overrideLimits({ ...highest, pendingBytesMax: 256 * MiB, undecidedBytesMax: 256 * MiB });
+  const limits = overrideLimits({
+    ...highest,
+    pendingBytesMax: 256 * MiB,
+    undecidedBytesMax: 256 * MiB,
+  });
   const [leader, follower] = [await start(1, limits), await start(2, limits)];
   await leader.bootstrap(members);
   await leader.transferLeadership({ to: 1, ...patiently });
   await leader.propose(Uint8Array.of(1), patiently);
   loses2b = true;
   const command = new Uint8Array(15 * MiB);
-  const outcomes = Promise.allSettled(Array.from({ length: 9 }, () => leader.propose(command, patiently)));
+  const outcomes = Promise.allSettled(
+    Array.from({ length: 9 }, () => leader.propose(command, patiently)),
+  );
   await vi.waitFor(() => expect(leader.status().log.bytesUsed).toBeGreaterThan(135 * MiB), waiting);
   await Promise.all([leader, follower].map((replica) => replica.close({ transfer: false })));
   await outcomes;

@@ -1,0 +1,57 @@
+/** Mutants of what a replica does when its disks fill up. */
+import { inFile, type Mutant } from '../mutant.ts';
+
+const killers = ['packages/snapshot/test/disk-full.test.ts'];
+
+export const diskSpaceMutants: readonly Mutant[] = [
+  ...inFile(
+    'packages/core/src/engine/space/append-queue.ts',
+    ['packages/core/src/engine/space/append-queue.test.ts'],
+    [
+      {
+        name: 'lets an append overtake one that waits for space',
+        rule: 'S5',
+        find: 'if (!this.#isHeld) this.#submit(records);',
+        replace: 'this.#submit(records);',
+      },
+      {
+        name: 'repeats appends that the log has not answered yet',
+        rule: 'S5',
+        find: 'if (!this.#isHeld || this.#submittedCount > 0) return;',
+        replace: 'if (!this.#isHeld) return;',
+      },
+    ],
+  ),
+  ...inFile('packages/core/src/engine/space/log-space.ts', killers, [
+    {
+      name: 'lets proposals between two ticks use up the reserve',
+      rule: 'S5',
+      find: 'return this.#disk.consume(bytes) && this.isLow;',
+      replace: 'return bytes < 0;',
+    },
+  ]),
+  ...inFile('packages/snapshot/src/service/space-reclaimer.ts', killers, [
+    {
+      name: 'deletes older snapshots without verifying the newest',
+      rule: 'S6',
+      find: 'if (slots.length === 0 || !(await this.#verify(newest))) return;',
+      replace: 'if (slots.length === 0) return;',
+    },
+  ]),
+  ...inFile('packages/snapshot/src/protocol/snapshot-layer.ts', killers, [
+    {
+      name: 'gives up the log of older snapshots without verifying the newest',
+      rule: 'S6',
+      find: 'if (this.#server.snapshots[0]?.digest !== pressure.verifiedDigest) {',
+      replace: 'if (this.#server.snapshots.length === 0) {',
+    },
+  ]),
+  ...inFile('packages/snapshot/src/protocol/space-pressure.ts', killers, [
+    {
+      name: 'saves no snapshot until the log is full',
+      rule: 'S5',
+      find: ': roomBytes < this.#peakRoomBytes / 2 || (isCritical && !wasCritical);',
+      replace: ': wasCritical && wasFull;',
+    },
+  ]),
+];
