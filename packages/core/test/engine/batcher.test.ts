@@ -205,6 +205,12 @@ test('is not idle while a forwarded command is unacknowledged', () => {
   proposals.add([Uint8Array.of(1)], listener, Infinity);
   follow(ballot(1, 2));
   expect(batcher.isIdle).toBe(false);
-  batcher.onMessage(2, { kind: 'forward-ack', ballot: ballot(1, 2), runId: 1, received: 1, roomBytes: 1e6 });
+  batcher.onMessage(2, {
+    kind: 'forward-ack',
+    ballot: ballot(1, 2),
+    runId: 1,
+    received: 1,
+    roomBytes: 1e6,
+  });
   expect(batcher.isIdle).toBe(true);
 });
