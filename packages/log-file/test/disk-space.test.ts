@@ -332,6 +332,38 @@ describe('a small file system', () => {
     });
   }
 
+  test('uses small segments, and leaves the space that snapshots need', async ({ skip }) => {
+    const mountPoint = mountTmpfs('size=16m') ?? skip(mountSkipReason);
+    const { log } = await openAndRecover(mountPoint, { sync: 'inline' });
+    const volume = String(fs.statSync(mountPoint).dev);
+    const before = log.info().bytesFree;
+    expect(before).toBeGreaterThan(14 * MiB);
+    log.leaveFree('another volume', 3 * MiB);
+    expect(log.info().bytesFree).toBe(before);
+    log.leaveFree(volume, 2 * MiB);
+    expect(log.info().bytesFree).toBe(before - 2 * MiB);
+    // This append is larger than a segment, and fits only if spares are deleted.
+    await eventually(() => log.info().bytesUsed >= 12 * MiB);
+    await append(log, [vote(1, 1, 6 * MiB)]);
+    await log.close();
+  });
+
+  test('deletes a spare if other programs have left no space for a snapshot', async ({ skip }) => {
+    const mountPoint = mountTmpfs('size=1m') ?? skip(mountSkipReason);
+    const context = { ...contextWithClock(() => 0) };
+    context.limits = { ...context.limits, logReserveBytes: 64 * KiB };
+    const first = await openFileLog(mountPoint, options, undefined, context);
+    await eventually(() => first.info().bytesUsed === 3 * 64 * KiB);
+    await first.close();
+    expect(() => fs.writeFileSync(path.join(mountPoint, 'other'), new Uint8Array(MiB))).toThrow();
+    const log = await openFileLog(mountPoint, options, undefined, context);
+    await log.recover(() => {});
+    log.leaveFree(String(fs.statSync(mountPoint).dev), 32 * KiB);
+    await eventually(() => fs.statfsSync(mountPoint).bavail > 0);
+    await append(log, [vote(1, 1, 60_000)]);
+    await log.close();
+  });
+
   test('tracks the space that other files use and release', async ({ skip }) => {
     const mountPoint = mountTmpfs('size=4m') ?? skip(mountSkipReason);
     let nowMs = 0;

@@ -80,6 +80,13 @@ const proposer = inFile(
       replace: 'decidedThrough: this.#nextSlot - 1,',
     },
     {
+      name: 'does not limit the undecided bytes',
+      rule: 'L6',
+      killers: ['packages/core/test/members/extreme-limits.test.ts'],
+      find: '>= undecidedBytesMax) return 0;',
+      replace: '>= undecidedBytesMax * 1e6) return 0;',
+    },
+    {
       name: 'does not limit the slots in flight',
       rule: 'L6',
       find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
@@ -165,14 +172,14 @@ const followerProgress = inFile(
       name: 'never resends a 2a',
       rule: 'P6',
       find: `this.nextSlot = this.acceptedThrough + 1;
-    this.#resendTimerStartMs = nowMs;`,
-      replace: 'this.#resendTimerStartMs = nowMs;',
+    this.#resendCount =`,
+      replace: 'this.#resendCount =',
     },
     {
       name: 'resends 2a without backoff',
       rule: 'L6',
-      find: 'Math.min(resendMsMax, 2 * this.#resendTimeoutMs);',
-      replace: 'this.#resendTimeoutMs;',
+      find: 'this.#resendCount + 1;',
+      replace: 'this.#resendCount;',
     },
     {
       name: 'resends 2a to a follower that has never replied',

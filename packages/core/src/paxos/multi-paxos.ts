@@ -371,6 +371,7 @@ export class MultiPaxos implements Protocol {
       case '1b':
         return this.#on1b(from, message, nowMs);
       case '2a':
+        this.#logCatchUp.on2a(message.slot);
         return this.#on2a(from, message, nowMs);
       case '2b':
         if (this.proposer.on2b(from, message, nowMs, this.#out)) this.proposer.countVotes();
@@ -408,6 +409,7 @@ export class MultiPaxos implements Protocol {
     if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;
+    if (this.#electionHold.isQuorumDelayed(nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }
@@ -450,8 +452,8 @@ export class MultiPaxos implements Protocol {
     const isFromKnownLeader =
       this.#leader !== undefined && sameBallot(this.#leader.ballot, message.ballot);
     this.#follow(isFromKnownLeader ? this.#leader : undefined);
-    this.election.onLeaderContact(nowMs);
     this.#electionHold.onPhase1Message(from, nowMs);
+    this.election.onLeaderContact(nowMs);
   }
 
   #on1b(from: ReplicaId, message: Message & { kind: '1b' }, nowMs: number): void {

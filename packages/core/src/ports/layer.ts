@@ -10,6 +10,7 @@ import type { ProtocolFactory } from '../paxos/protocol.ts';
 import type { InitialState, GroupId, Membership, ReplicaId, StoreId } from '../paxos/membership.ts';
 import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
+import type { LogInfo } from './log-store.ts';
 import type { Factory, OpenContext } from './factory.ts';
 import type { Lane, PeerIdentity } from './transport.ts';
 
@@ -62,7 +63,12 @@ export interface LayerContext {
   readonly links: () => LinkView;
   /** Returns the group's versions and size limit, as of the last executed slot. */
   readonly groupSettings: () => GroupSettings;
+  /** Returns the size and the free space of the log, as of the last tick. */
+  readonly logUsage: () => LogUsage;
 }
+
+/** The size and the free space of a log. */
+export type LogUsage = Pick<LogInfo, 'bytesFree' | 'bytesUsed'>;
 
 /** A message between instances of a layer on different replicas. Opaque to everything else. */
 export type LayerMessage = object;

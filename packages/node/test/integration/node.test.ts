@@ -99,7 +99,7 @@ test('a log of fixed size takes many times its size in commands', async () => {
   const group = await TestGroup.create();
   const node = await group.startWithAccount([1], {
     ...alone,
-    log: { segmentBytes: 2 ** 18, storeBytesMax: 2 ** 22 },
+    log: { storeBytesMax: 2 ** 22 },
     limits: { commandBytesMax: 2 ** 15, batchBytesMax: 2 ** 15, slotsInFlightMax: 8 },
   });
   const id = 'x'.repeat(20_000);

@@ -207,7 +207,7 @@ describe('disk faults', () => {
     }
   });
 
-  test('a full disk leaves the snapshots and log intact, and the save is retried', async () => {
+  test('a full disk leaves the newest snapshot and the log, and the save is retried', async () => {
     const { disk, log, digest } = await saveTwoSnapshots();
     const fixture = await new ServiceFixture(new DigestMachine(), log).start(disk, {
       everySlots: 10,
@@ -216,14 +216,16 @@ describe('disk faults', () => {
     expect(fixture.machine.digest).toBe(digest);
     disk.bytesFree = 3;
     await fixture.run(8);
-    expect(fixture.slots).toEqual([20, 10]);
+    // The older snapshot is deleted, and the save is retried at once.
+    const failed = () => fixture.progress.filter(({ kind }) => kind === 'save-failed');
+    await fixture.until('retried', () => failed().length === 2);
+    expect(fixture.slots).toEqual([20]);
     expect(fixture.log.firstSlot).toBe(1);
-    const failed = fixture.progress.filter(({ kind }) => kind === 'save-failed');
-    expect(failed).toMatchObject([{ slot: 30, error: { code: 'RSL_STORAGE_FULL' } }]);
+    expect(failed()[0]).toMatchObject({ slot: 30, error: { code: 'RSL_STORAGE_FULL' } });
     disk.bytesFree = Infinity;
     fixture.clock.ms += 499;
     await fixture.run(1);
-    expect(fixture.slots).toEqual([20, 10]);
+    expect(fixture.slots).toEqual([20]);
     fixture.clock.ms += 1;
     await fixture.run(1);
     expect(fixture.progress).toContainEqual({ kind: 'saving', slot: 35, bytes: 0 });
