@@ -468,7 +468,6 @@ export class MultiPaxos implements Protocol {
     if (this.#isAtOrAbovePromise(message.ballot))
       this.#onLeaderContact(from, message.ballot, nowMs);
     this.acceptor.on2a(from, message, this.#out);
-    this.#logCatchUp.on2a(message.slot);
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     // This writes values, so it happens only here: the engine drops a 2a while the log is full.
