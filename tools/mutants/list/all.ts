@@ -1,11 +1,13 @@
 /** All mutants, in the order in which they are reported. */
 import type { Mutant } from '../mutant.ts';
 import { acceptorMutants } from './acceptor.ts';
+import { backlogMutants } from './backlog.ts';
 import { clientAccessMutants } from './client-access.ts';
 import { clientMutants } from './clients.ts';
 import { clockMutants } from './clocks.ts';
 import { compatibilityMutants } from './compatibility.ts';
 import { codecMutants } from './codec.ts';
+import { diskSpaceMutants } from './disk-space.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
 import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
@@ -79,6 +81,7 @@ export const mutants: readonly Mutant[] = [
   ...clientMutants,
   ...clientAccessMutants,
   ...bootstrapMutants,
+  ...diskSpaceMutants,
   ...nodeMutants,
   ...codecMutants,
   ...logFileMutants,
@@ -103,6 +106,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,
+  ...backlogMutants,
   ...divergenceDetectionMutants,
   ...divergenceMutants,
   ...layerCompatibilityMutants,

@@ -80,6 +80,13 @@ const proposer = inFile(
       replace: 'decidedThrough: this.#nextSlot - 1,',
     },
     {
+      name: 'does not limit the undecided bytes',
+      rule: 'L6',
+      killers: ['packages/core/test/members/extreme-limits.test.ts'],
+      find: '>= undecidedBytesMax) return 0;',
+      replace: '>= undecidedBytesMax * 1e6) return 0;',
+    },
+    {
       name: 'does not limit the slots in flight',
       rule: 'L6',
       find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
@@ -196,8 +203,8 @@ const leadershipTransfer = inFile(
     {
       name: 'does not transfer leadership when the leader needs a snapshot',
       rule: 'L3',
-      find: 'const cannotLearn = this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;',
-      replace: 'const cannotLearn = false;',
+      find: 'isFarBehind || this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;',
+      replace: 'false;',
       killers: ['packages/core/test/paxos/truncation.test.ts'],
     },
     {
