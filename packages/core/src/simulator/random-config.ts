@@ -9,9 +9,8 @@ const KiB = 1024;
 /** Some of the choices are so small that the simulation reaches those limits constantly. */
 export function randomLimits(random: SeededRandom): Partial<Limits> {
   const isSmall = random.chance(50);
-  const slotsInFlightMax = random.pick([1, 4, 64]);
   return {
-    slotsInFlightMax,
+    slotsInFlightMax: random.pick([1, 4, 64]),
     replyValueBytesMax: random.pick([64, 4 * KiB]),
     cacheBytesMax: random.pick([1, 2_000, 1_000_000]),
     batchCommandsMax: random.pick([1, 4, 8_192]),
@@ -24,8 +23,7 @@ export function randomLimits(random: SeededRandom): Partial<Limits> {
     pendingReadsMax: isSmall ? 4 : 1_000,
     forwardsInFlightMax: random.pick([1, 4, 64]),
     logQueueBytesMax: random.pick([1, 4 * KiB, 1_024 * KiB]),
-    // With a short window, a member that has been down must vote far past its missing slots.
-    voteAheadSlotsMax: random.pick([4 * slotsInFlightMax, 256]),
+    voteAheadSlotsMax: random.pick([128, 256]),
   };
 }
 

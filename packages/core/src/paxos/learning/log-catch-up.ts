@@ -158,7 +158,8 @@ export class LogCatchUp {
     learner.dispatchDecided(acceptor.votes, out);
     acceptor.forgetDispatched();
     // The leader's 2a messages have reached this position, so they will bring the next slots.
-    if (this.#lowest2aSlot <= learner.dispatchedThrough + 1) return;
+    const nextSlot = learner.dispatchedThrough + 1;
+    if (this.#lowest2aSlot <= nextSlot && !learner.backlog.has(nextSlot)) return;
     if (learner.dispatchedThrough >= neededSlot) this.#request(leader, 0, nowMs, out);
   }
 
