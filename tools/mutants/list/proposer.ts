@@ -87,14 +87,6 @@ const proposer = inFile(
       replace: '>= undecidedBytesMax * 1e6) return 0;',
     },
     {
-      name: 'retains votes of any size after a missing slot',
-      rule: 'L6',
-      file: 'packages/core/src/paxos/acceptor.ts',
-      killers: ['packages/core/src/paxos/acceptor.test.ts'],
-      find: 'this.#holdsTooManyBytes() ? 1 :',
-      replace: 'this.#holdsTooManyBytes() ? Infinity :',
-    },
-    {
       name: 'does not limit the slots in flight',
       rule: 'L6',
       find: 'Math.min(slotsInFlightMax - this.#proposed.size, voteAheadSlotsMax - ahead)',
@@ -180,14 +172,14 @@ const followerProgress = inFile(
       name: 'never resends a 2a',
       rule: 'P6',
       find: `this.nextSlot = this.acceptedThrough + 1;
-    this.#resendTimerStartMs = nowMs;`,
-      replace: 'this.#resendTimerStartMs = nowMs;',
+    this.#resendCount =`,
+      replace: 'this.#resendCount =',
     },
     {
       name: 'resends 2a without backoff',
       rule: 'L6',
-      find: 'Math.min(resendMsMax, 2 * this.#resendTimeoutMs);',
-      replace: 'this.#resendTimeoutMs;',
+      find: 'this.#resendCount + 1;',
+      replace: 'this.#resendCount;',
     },
     {
       name: 'resends 2a to a follower that has never replied',
@@ -211,8 +203,8 @@ const leadershipTransfer = inFile(
     {
       name: 'does not transfer leadership when the leader needs a snapshot',
       rule: 'L3',
-      find: 'const cannotLearn = this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;',
-      replace: 'const cannotLearn = false;',
+      find: 'isFarBehind || this.#proposer.learnStalledMs(nowMs) > this.#stallMsMax;',
+      replace: 'false;',
       killers: ['packages/core/test/paxos/truncation.test.ts'],
     },
     {

@@ -32,8 +32,6 @@ export interface AcceptorOptions {
   /** The ballots of lost votes: votes whose values are corrupt in the log. */
   readonly lost: ReadonlyMap<Slot, Ballot>;
   readonly voteAheadSlotsMax: number;
-  /** While a slot is missing, decided votes beyond this size leave memory. Default: no limit. */
-  readonly voteBytesMax?: number;
   readonly replyValueBytesMax: number;
   readonly learner: Learner;
   readonly userData?: Pick<UserData, 'votePayload'> | undefined;
@@ -43,6 +41,8 @@ export interface AcceptorOptions {
 const voteWindowsMax = 3;
 /** More than one, so that votes leave memory faster than they arrive. */
 const backlogSlotsPer2a = 2;
+/** Decided votes stay in memory up to this many times `replyValueBytesMax`. */
+const nearRepliesMax = 16;
 
 export class Acceptor {
   readonly #options: AcceptorOptions;
@@ -169,27 +169,23 @@ export class Acceptor {
     return Math.max(start, base - 1, dispatchableThrough) + voteAheadSlotsMax;
   }
 
-  /** Moves some decided votes that are far past a missing slot from memory to the backlog. */
+  /** Moves some decided votes that wait for a missing slot from memory to the backlog. */
   moveVotesToBacklog(out: Outbox): void {
     const learner = this.#learner;
-    const nearSlots = this.#holdsTooManyBytes() ? 1 : this.#options.voteAheadSlotsMax;
-    const nearThrough = learner.dispatchedThrough + nearSlots;
-    if (learner.knownThrough <= nearThrough) return;
+    if (learner.knownThrough <= learner.dispatchedThrough) return;
+    const { replyValueBytesMax, voteAheadSlotsMax } = this.#options;
+    const nearThrough = learner.dispatchedThrough + voteAheadSlotsMax;
+    let bytes = 0;
     let count = 0;
     for (const [slot, vote] of this.#votes) {
-      if (slot <= nearThrough || !learner.tryAddToBacklog(slot, vote, out)) continue;
+      bytes += vote.value.bytes.length;
+      // A short gap is soon filled, so the votes just after it are not worth writing again.
+      const isNear = slot <= nearThrough && bytes <= nearRepliesMax * replyValueBytesMax;
+      if (isNear || !learner.tryAddToBacklog(slot, vote, out)) continue;
       this.forget(slot);
       count += 1;
       if (count === backlogSlotsPer2a) return;
     }
-  }
-
-  /** True if the votes that wait for a missing slot exceed `voteBytesMax`. */
-  #holdsTooManyBytes(): boolean {
-    if (this.#isDecidedOrVoted(this.#promised, this.#learner.dispatchedThrough + 1)) return false;
-    let bytes = 0;
-    for (const { value } of this.#votes.values()) bytes += value.bytes.length;
-    return bytes > (this.#options.voteBytesMax ?? Infinity);
   }
 
   /** Votes in `ballot`, which is at or above the promise. Sends the 2b once the vote is durable. */

@@ -192,7 +192,7 @@ export class MultiPaxos implements Protocol {
     }
   }
 
-  #finishStep(nowMs: number): void {
+  #dispatch(nowMs: number): void {
     const dispatchedBefore = this.executor.dispatchedThrough;
     if (this.executor.stoppedAt === undefined) {
       this.learner.dispatchDecided(this.acceptor.votes, this.#out);
@@ -201,6 +201,10 @@ export class MultiPaxos implements Protocol {
       this.acceptor.forgetDispatched();
       this.#decidedThroughWriter.writeIfDue(nowMs, this.#out);
     }
+  }
+
+  #finishStep(nowMs: number): void {
+    this.#dispatch(nowMs);
     // Once a stop is dispatched, the leader announces the decision and steps down.
     if (this.executor.stoppedAt !== undefined && this.#role() !== 'follower') {
       this.proposer.onTurnEnd(this.#out);
@@ -367,6 +371,7 @@ export class MultiPaxos implements Protocol {
       case '1b':
         return this.#on1b(from, message, nowMs);
       case '2a':
+        this.#logCatchUp.on2a(message.slot);
         return this.#on2a(from, message, nowMs);
       case '2b':
         if (this.proposer.on2b(from, message, nowMs, this.#out)) this.proposer.countVotes();
@@ -404,6 +409,7 @@ export class MultiPaxos implements Protocol {
     if (!this.#mayVoteFor(from) || !this.leaseGrantor.canPromise(from, nowMs)) return;
     const { electionTimeoutMsMin } = this.#settings.timings;
     if (this.proposer.hasQuorum(electionTimeoutMsMin, nowMs)) return;
+    if (this.#electionHold.isQuorumDelayed(nowMs)) return;
     const canGrant = this.#leader?.id === from || this.election.wouldGrantPreVote(nowMs);
     if (canGrant) this.#out.send(from, { kind: 'pre-vote-granted', ballot });
   }
@@ -446,8 +452,8 @@ export class MultiPaxos implements Protocol {
     const isFromKnownLeader =
       this.#leader !== undefined && sameBallot(this.#leader.ballot, message.ballot);
     this.#follow(isFromKnownLeader ? this.#leader : undefined);
-    this.election.onLeaderContact(nowMs);
     this.#electionHold.onPhase1Message(from, nowMs);
+    this.election.onLeaderContact(nowMs);
   }
 
   #on1b(from: ReplicaId, message: Message & { kind: '1b' }, nowMs: number): void {
@@ -466,9 +472,9 @@ export class MultiPaxos implements Protocol {
     if (this.#isAtOrAbovePromise(message.ballot))
       this.#onLeaderContact(from, message.ballot, nowMs);
     this.acceptor.on2a(from, message, this.#out);
-    this.#logCatchUp.on2a(message.slot);
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
+    this.#dispatch(nowMs);
     // This writes values, so it happens only here: the engine drops a 2a while the log is full.
     if (!this.#isDiskFull) this.acceptor.moveVotesToBacklog(this.#out);
   }

@@ -66,7 +66,6 @@ export function createRoles(
     votes,
     lost,
     voteAheadSlotsMax,
-    voteBytesMax: 4 * limits.undecidedBytesMax,
     replyValueBytesMax,
     learner,
     userData: settings.userData,

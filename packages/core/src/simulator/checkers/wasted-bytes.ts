@@ -41,11 +41,12 @@ export class WastedBytesChecker {
     this.#links?.clear();
   }
 
+  /** Takes the frames of the bulk lane. Those of the other lane are repeated on purpose. */
   onFrame(from: ReplicaId, to: ReplicaId, bytes: Uint8Array): void {
     if (this.#links === undefined) return;
     const message = readMessage(readFrame(bytes));
     // A new leader has to collect the undecided values, and to propose them again.
-    if (message?.kind === '1a' || message?.kind === '1b') return this.#links.clear();
+    if (message?.kind === '1b') return this.#links.clear();
     const valueBytes = bytes.length - u32At(bytes, headLengthOffset);
     if (valueBytes === 0) return;
     const name = `replica ${from} sent replica ${to}`;
@@ -64,7 +65,8 @@ export class WastedBytesChecker {
     const { sentBytes, distinctBytes, largestFrameBytes } = link;
     if (sentBytes <= factorMax * distinctBytes + spareFrames * largestFrameBytes) return;
     const problem = `${name} ${sentBytes} bytes of values, of which ${distinctBytes} are distinct`;
-    throw new CheckFailedError('liveness', `wasted bytes: ${problem}, although nothing was lost`);
+    const last = `the last frame has the wire code ${bytes[2]}.${bytes[3]}`;
+    throw new CheckFailedError('liveness', `wasted bytes without loss: ${problem}; ${last}`);
   }
 
   #count(link: LinkUsage, key: string, bytes: number): void {
