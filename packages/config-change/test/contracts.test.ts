@@ -2,6 +2,7 @@
 import { defaultLimits, defaultTimings } from '@rsl/core';
 import {
   type Effect,
+  instantLinks,
   type LayerContext,
   type Membership,
   type Protocol,
@@ -28,6 +29,7 @@ const layerContext: LayerContext = {
   isNewStore: true,
   limits,
   timings,
+  links: () => instantLinks,
   randomInt,
   ...allCompatible,
 };

@@ -3,7 +3,7 @@ import type { EventEmitter } from 'node:events';
 import type { GroupSettings } from './codec/group-settings.ts';
 import type { ElectionControls, ElectionOptions } from './election-api.ts';
 import type { RslError } from './errors/errors.ts';
-import type { Limits, SlowThresholds, Timings } from './limits.ts';
+import type { Limits, PrimaryLimits, SlowThresholds, Timings } from './limits.ts';
 import type { Ballot } from './paxos/ballot.ts';
 import type { ElectionStatus } from './paxos/election/policy.ts';
 import type { Membership, ReplicaId, StoreId } from './paxos/membership.ts';
@@ -40,7 +40,7 @@ export interface ReplicaOptions<C, R> extends ElectionOptions {
    * addresses, use `change({ move })` of @rsl/config-change. The list never changes the members.
    */
   readonly peers?: readonly PeerAddress[];
-  readonly limits?: Partial<Limits>;
+  readonly limits?: Partial<PrimaryLimits>;
   readonly timings?: Partial<Timings>;
   /** Operations that exceed these thresholds log a warning, at most once per second per kind. */
   readonly slow?: Partial<SlowThresholds>;
@@ -205,10 +205,11 @@ export interface Alarm {
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time follows a slow clock.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
    * - `layers-differ`: `member` and this replica have different layers.
-   * - `frame-too-large`: `member` needs a decided value that exceeds the `frameBytesMax` here.
+   * - `frame-too-large`: `member` needs a decided value that exceeds this release's frames.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    * - `unknown-members`: replicas that this one does not trust claim to be its group; see `peers`.
+   * - `log-full`: this replica's log has less free space than its reserve for elections.
    * - `snapshot-large`: this replica's newest snapshot exceeds `alarmBytes`.
    * - `snapshot-space`: its snapshot store has no room for `alarmFreeSnapshots` more snapshots.
    */
@@ -222,6 +223,7 @@ export interface Alarm {
     | 'other-group'
     | 'not-admitted'
     | 'unknown-members'
+    | 'log-full'
     | 'snapshot-large'
     | 'snapshot-space';
   readonly member?: ReplicaId;

@@ -125,10 +125,13 @@ checksums.add(batch.checksum, 7);
 
 export const engineMessages: readonly EngineMessage[] = [
   { kind: 'forward', ballot, number: 4, segments: new Uint8Array(segments) },
-  { kind: 'forward-ack', ballot, runId: 2 ** 40 + 5, received: 4 },
+  { kind: 'forward-ack', ballot, runId: 2 ** 40 + 5, received: 4, roomBytes: 70_000 },
   { kind: 'quiesce', ballot, round: 2 ** 33 + 1, decidedThrough: 21 },
   { kind: 'quiesce-ack', ballot, round: 2 ** 33 + 1 },
   { kind: 'wake', ballot },
+  { kind: 'link-probe', route: 'outbound', sentAtMs: 2 ** 33 + 2 },
+  { kind: 'link-echo', route: 'inbound', sentAtMs: 2 ** 33 + 2 },
+  { kind: 'link-progress' },
   { kind: 'status-request', id: requestId, checksumsThrough: 2 ** 33 + 3 },
   {
     kind: 'status-reply',
@@ -150,6 +153,7 @@ export const engineMessages: readonly EngineMessage[] = [
     unsentFrameBytes: 2 ** 24 + 7,
     executedThrough: 2 ** 33 + 4,
     votePayload: 0x0807_0605_0403_0201n,
+    isLogFull: true,
     layers: ['snapshot', 'config-change'],
     checksums,
   },

@@ -2,7 +2,7 @@
 import { type Stats, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { InvalidOptionError } from '@rsl/core';
-import type { Factory, LogFactory, LogStore } from '@rsl/core/protocol';
+import type { Factory, LogStore } from '@rsl/core/protocol';
 import { NvmLogStore } from './nvm-log-store.ts';
 import { resolveOptions, type NvmLogOptions } from './options.ts';
 
@@ -17,7 +17,7 @@ export interface NvmLogArguments {
  * `RSL_INVALID_OPTION`. The factory's `open` creates the file if necessary, and can reject with
  * `RSL_STORAGE_LOCKED`, `RSL_WRONG_STORE`, `RSL_LOG_CORRUPT` or `RSL_DEVICE_UNAVAILABLE`.
  */
-export function nvmLog(path: string, options: NvmLogOptions = {}): LogFactory {
+export function nvmLog(path: string, options: NvmLogOptions = {}): Factory<LogStore> {
   const resolved = resolveOptions(path, options);
   if (statOf(path)?.isDirectory() === true) {
     const reason = `${path} is a directory; name a file in it, such as ${join(path, 'rsl.log')}`;
@@ -26,11 +26,6 @@ export function nvmLog(path: string, options: NvmLogOptions = {}): LogFactory {
   const file = import.meta.url.endsWith('.ts') ? './index.ts' : './index.js';
   return {
     open: (context) => NvmLogStore.open(path, resolved, context),
-    size: () => ({
-      // An existing log keeps its size, whatever `bytes` is.
-      capacityBytes: statOf(path)?.size || resolved.bytes,
-      slotOverheadBytes: 128,
-    }),
     remote: {
       module: new URL(file, import.meta.url).href,
       name: 'remoteNvmLog',

@@ -15,6 +15,7 @@ import {
   MemorySnapshotDisk,
   memorySnapshots,
   memoryTransport,
+  overrideLimits,
   SeededRandom,
   SimulatedClock,
   startReplicaWithInProcessWorker,
@@ -45,13 +46,17 @@ const memberAt = (id: number) => ({ id, addresses: { memory: `memory:${id}` } })
 export class Group {
   readonly #options: GroupOptions;
   /** Return false to drop a frame. */
-  shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk') => boolean = () => true;
+  shouldDeliver: (from: number, to: number, lane: 'votes' | 'bulk', frame: Uint8Array) => boolean =
+    () => true;
   readonly network = new MemoryNetwork({
-    deliveryDelays: (from, to, lane) => (this.shouldDeliver(from, to, lane) ? [0] : []),
+    deliveryDelays: (from, to, lane, frame) =>
+      this.shouldDeliver(from, to, lane, frame) ? [0] : [],
   });
   readonly ids = [1, 2, 3];
   /** Applies to replicas that are started after it is set. */
   onProgress: ((progress: SnapshotProgress) => void) | undefined;
+  /** Applies to replicas that are started after it is set. */
+  snapshotOverrides: GroupOptions['snapshots'];
   /** Replaces options of a replica, from its next start on. */
   readonly overrides = new Map<number, Overrides>();
   readonly disks = new Map(this.ids.map((id) => [id, new MemoryDisk()]));
@@ -72,6 +77,7 @@ export class Group {
     const layer = snapshots({
       store,
       ...this.#options.snapshots,
+      ...this.snapshotOverrides,
       ...(onProgress && { onProgress }),
     });
     this.layers.set(id, layer);
@@ -87,7 +93,7 @@ export class Group {
       log: memoryLog({ disk }),
       transport: memoryTransport(this.network, `memory:${id}`),
       peers: this.ids.filter((other) => other !== id).map(memberAt),
-      limits: this.#options.limits ?? {},
+      limits: overrideLimits(this.#options.limits ?? {}),
       layers: [layer],
       logger: silentLogger,
       ...this.overrides.get(id),

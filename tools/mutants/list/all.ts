@@ -1,12 +1,14 @@
 /** All mutants, in the order in which they are reported. */
 import type { Mutant } from '../mutant.ts';
 import { acceptorMutants } from './acceptor.ts';
+import { backlogMutants } from './backlog.ts';
 import { clientAccessMutants } from './client-access.ts';
 import { clientMutants } from './clients.ts';
 import { clockMutants } from './clocks.ts';
 import { connectionBudgetMutants } from './connection-budgets.ts';
 import { compatibilityMutants } from './compatibility.ts';
 import { codecMutants } from './codec.ts';
+import { diskSpaceMutants } from './disk-space.ts';
 import { divergenceDetectionMutants } from './divergence-detection.ts';
 import { divergenceMutants } from './divergence.ts';
 import { configChangeMutants } from './config-change.ts';
@@ -18,6 +20,7 @@ import { learnerMutants } from './learner.ts';
 import { layerCompatibilityMutants } from './layer-compatibility.ts';
 import { leadershipMutants } from './leadership.ts';
 import { leaseMutants } from './leases.ts';
+import { linkMutants } from './links.ts';
 import { logFileMutants } from './log-files.ts';
 import { sharedLogMutants } from './shared-log.ts';
 import { logWriteMutants } from './log-writes.ts';
@@ -61,6 +64,7 @@ export const mutants: readonly Mutant[] = [
   ...phase1Mutants,
   ...proposerMutants,
   ...learnerMutants,
+  ...linkMutants,
   ...multiPaxosMutants,
   ...readMutants,
   ...leaseMutants,
@@ -79,6 +83,7 @@ export const mutants: readonly Mutant[] = [
   ...clientMutants,
   ...clientAccessMutants,
   ...bootstrapMutants,
+  ...diskSpaceMutants,
   ...nodeMutants,
   ...operationsMutants,
   ...codecMutants,
@@ -105,6 +110,7 @@ export const mutants: readonly Mutant[] = [
   ...snapshotLayerMutants,
   ...snapshotServerMutants,
   ...awaitingSnapshotMutants,
+  ...backlogMutants,
   ...divergenceDetectionMutants,
   ...divergenceMutants,
   ...layerCompatibilityMutants,

@@ -47,8 +47,8 @@ const requestDispatcher = inFile(
     {
       name: 'sends commands beyond the session window',
       rule: 'bounds',
-      find: 'this.#sessionRef.acknowledged + sessionLimits.sessionWindowMax;',
-      replace: 'this.#sessionRef.acknowledged + 2 * sessionLimits.sessionWindowMax;',
+      find: 'Math.min(sessionLimits.sessionWindowMax, pendingCommandsMax',
+      replace: 'Math.min(2 * sessionLimits.sessionWindowMax, pendingCommandsMax',
     },
     {
       name: 'sends no keep-alive from an idle client',
@@ -90,7 +90,7 @@ const responseTimeout = inFile(
     {
       name: 'never times out an unresponsive replica',
       rule: 'L6',
-      find: 'if (nowMs - this.#waitingSinceMs < this.#timeoutMs) return false;',
+      find: 'if (this.#waitedMs < Math.max(this.#timeoutMs, this.#transferMs)) return false;',
       replace: 'if (nowMs > 0) return false;',
     },
     {

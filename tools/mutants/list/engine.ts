@@ -23,6 +23,30 @@ const groupCommit = inFile(
     this.#log.append(records, (error) => {`,
     },
     {
+      name: 'writes a whole turn in one append',
+      rule: 'bounds',
+      find: 'if (!isFull) return last;',
+      replace: 'if (!isFull || bytes > 0) return last;',
+    },
+    {
+      name: 'appends more than the log has room for',
+      rule: 'bounds',
+      find: 'if (!this.#canAppend(write)) break;',
+      replace: 'if (!this.#canAppend(write) && this.#isClosed) break;',
+    },
+    {
+      name: 'attaches a message to a write before those that are held back',
+      rule: 'P2',
+      find: 'const last = this.#waiting.at(-1);',
+      replace: 'const last = this.#waiting.at(bytes === 0 ? 0 : -1);',
+    },
+    {
+      name: 'appends held-back records after it was closed',
+      rule: 'P2',
+      find: 'this.#isClosed = true;',
+      replace: 'this.#isClosed = false;',
+    },
+    {
       name: 'sends messages after their append has failed',
       rule: 'P2, S4',
       find: 'if (error !== undefined) return this.#fail(error);',
@@ -31,16 +55,14 @@ const groupCommit = inFile(
     {
       name: 'does not wait for earlier writes when a persist has no records',
       rule: 'P2',
-      find: `for (const send of sends) this.#queueSend(send);
-    this.#needsFlush = true;`,
+      find: 'for (const send of sends) queueSend(write.sends, send);',
       replace: `if (records.length === 0) for (const send of sends) this.#deliver(send);
-    else for (const send of sends) this.#queueSend(send);
-    this.#needsFlush = true;`,
+    else for (const send of sends) queueSend(write.sends, send);`,
     },
     {
       name: 'drops the newer of two 2b messages in one turn',
       rule: 'P6',
-      find: 'if (earlierIndex >= 0) this.#sends.splice(earlierIndex, 1);',
+      find: 'if (earlierIndex >= 0) sends.splice(earlierIndex, 1);',
       replace: 'if (earlierIndex >= 0) return;',
     },
     {
@@ -236,7 +258,7 @@ const forwarding = inFile(
     {
       name: 'buffers forwarded commands without a limit',
       rule: 'L6',
-      find: 'if (!isOversized && this.#bytes + segments.length > forwardedBytesMax) return;',
+      find: 'if (!isOversized && isFull) return;',
       replace: '',
     },
   ],

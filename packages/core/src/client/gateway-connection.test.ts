@@ -52,7 +52,7 @@ function createFixture(
     queryCount: 0,
   };
   const replica = {
-    limits: { commandBytesMax: 99, frameBytesMax: 0, sendQueueBytesMax: 0 },
+    limits: { commandBytesMax: 99, pendingBytesMax: 98, pendingCommandsMax: 97, frameBytesMax: 0, sendQueueBytesMax: 0 },
     status: () => ({ group: 'tested', self: 3 }),
     // Later than the barrier's slot: more slots execute before the query runs.
     executedThrough: 14,
@@ -143,7 +143,15 @@ test("welcomes a client of the same group and sends the leader's address", () =>
   const { handshake, sent } = createFixture();
   handshake();
   expect(sent).toEqual([
-    { kind: 'welcome', replica: 3, leader: 'there', condition: 'is up', commandBytesMax: 99 },
+    {
+      kind: 'welcome',
+      replica: 3,
+      leader: 'there',
+      condition: 'is up',
+      commandBytesMax: 99,
+      pendingBytesMax: 98,
+      pendingCommandsMax: 97,
+    },
   ]);
 });
 

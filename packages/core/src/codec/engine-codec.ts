@@ -1,4 +1,4 @@
-/** Encodes the non-Paxos messages: forwarding, idling, bootstrap and store rollback detection. */
+/** Encodes the non-Paxos messages: forwarding, idling, link probes, bootstrap and rollback checks. */
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';
@@ -34,6 +34,8 @@ export interface ForwardAck {
   /** The random ID that the follower chose at startup. It ignores acks meant for an earlier run. */
   readonly runId: number;
   readonly received: number;
+  /** How many bytes the follower may send after that message. Its last message may exceed them. */
+  readonly roomBytes: number;
 }
 
 /** An idle leader asks the recipient to become quiescent, that is, to suspend its timers. */
@@ -136,12 +138,33 @@ export interface StoreVersionReply {
   readonly position: number;
 }
 
+/** The wire code of a route is its index. */
+const probeRoutes = ['votes', 'outbound', 'inbound'] as const;
+/** With `outbound` the probe uses the bulk lane, and with `inbound` its echo does. */
+export type ProbeRoute = (typeof probeRoutes)[number];
+
+/** Measures a lane. The recipient of a `link-probe` returns its fields in a `link-echo`. */
+export interface LinkProbe {
+  readonly kind: 'link-probe' | 'link-echo';
+  readonly route: ProbeRoute;
+  /** The monotonic time of the replica that sent the probe, in whole milliseconds. */
+  readonly sentAtMs: number;
+}
+
+/** The sender is slowly receiving a large frame from the recipient. */
+export interface LinkProgress {
+  readonly kind: 'link-progress';
+}
+
+export type LinkMessage = LinkProbe | LinkProgress;
+
 export type QuiescenceMessage = QuiesceRequest | QuiesceAck | WakeMessage;
 
 export type EngineMessage =
   | ForwardMessage
   | ForwardAck
   | QuiescenceMessage
+  | LinkMessage
   | DiscoverRequest
   | BootstrapRequest
   | BootstrapAccepted
@@ -164,6 +187,9 @@ export const engineMessageKinds: Readonly<Record<EngineMessageKind, WireCode>> =
   wake: [channels.requests, 20],
   'status-request': [channels.requests, 21],
   'status-reply': [channels.requests, 22],
+  'link-probe': [channels.requests, 23],
+  'link-echo': [channels.requests, 24],
+  'link-progress': [channels.requests, 25],
   discover: [channels.bootstrap, 1],
   'bootstrap-request': [channels.bootstrap, 2],
   'bootstrap-accepted': [channels.bootstrap, 3],
@@ -187,7 +213,8 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
     case 'forward-ack':
       fields.ballot(message.ballot);
       fields.u64(message.runId);
-      return fields.u64(message.received);
+      fields.u64(message.received);
+      return fields.u32(message.roomBytes);
     case 'quiesce':
       fields.ballot(message.ballot);
       fields.u64(message.round);
@@ -201,6 +228,11 @@ export function writeEngineMessage(message: EngineMessage, out: FrameWriter): vo
       return writeStatusRequest(message, fields);
     case 'status-reply':
       return writeStatusReply(message, fields);
+    case 'link-probe':
+    case 'link-echo':
+      fields.u8(probeRoutes.indexOf(message.route));
+      return fields.u64(message.sentAtMs);
+    case 'link-progress':
     case 'discover':
       return;
     case 'bootstrap-request':
@@ -244,8 +276,11 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       const ballot = fields.ballot();
       return { kind, ballot, number: fields.u64(), segments: values.nextBytes(fields) };
     }
-    case 'forward-ack':
-      return { kind, ballot: fields.ballot(), runId: fields.u64(), received: fields.u64() };
+    case 'forward-ack': {
+      const ballot = fields.ballot();
+      const runId = fields.u64();
+      return { kind, ballot, runId, received: fields.u64(), roomBytes: fields.u32() };
+    }
     case 'quiesce': {
       const ballot = fields.ballot();
       return { kind, ballot, round: fields.u64(), decidedThrough: fields.u64() };
@@ -258,6 +293,10 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
       return readStatusRequest(fields);
     case 'status-reply':
       return readStatusReply(fields);
+    case 'link-probe':
+    case 'link-echo':
+      return { kind, route: readRoute(fields), sentAtMs: fields.u64() };
+    case 'link-progress':
     case 'discover':
       return { kind };
     case 'bootstrap-request':
@@ -288,6 +327,12 @@ function readFields(kind: EngineMessageKind, frame: Frame): EngineMessage {
     default:
       return unreachable(kind);
   }
+}
+
+function readRoute(fields: ByteReader): ProbeRoute {
+  const route = probeRoutes[fields.u8()];
+  if (route === undefined) throw new FrameError('unknown route of a link probe');
+  return route;
 }
 
 function writeVersion(version: Omit<StoreVersion, 'store'>, fields: ByteWriter): void {

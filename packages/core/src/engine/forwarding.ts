@@ -3,6 +3,9 @@
  * A frame holds segments (encoded lists of commands). The leader accepts each frame once and in
  * order, despite loss, duplication and reordering. On a new ballot, the follower drops its
  * unacknowledged frames and restarts the numbering; `ProposalQueue` decides what to send again.
+ *
+ * Each acknowledgment says how many more bytes the leader has room for. A follower that sent more
+ * would have its frames dropped, and would spend its bandwidth on resending them.
  */
 import { ensures, invariant } from '@rsl/contracts';
 import { u32At } from '../codec/bytes.ts';
@@ -11,6 +14,9 @@ import type { ForwardMessage, ForwardAck, EngineMessage } from '../codec/engine-
 import { FrameError } from '../errors/errors.ts';
 import type { Limits } from '../limits.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../paxos/ballot.ts';
+import { instantLinks } from '../paxos/links/link-view.ts';
+import { SendWindow } from '../paxos/links/send-window.ts';
+import { TransferTimer } from '../paxos/links/transfer-timer.ts';
 import type { ReplicaId } from '../paxos/membership.ts';
 import { decodeControl } from '../sessions/control.ts';
 import type { CommandSource } from '../boundary.ts';
@@ -26,7 +32,10 @@ type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
 export const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
-const resendDelayMsMax = 2_000;
+/** Fits into the queue of any leader, whose limits may be far lower than the follower's. */
+const initialRoomBytes = 1_024;
+/** A follower that was given no room sends one frame anyway after this long. */
+const roomWaitMsMax = 1_000;
 
 /** The follower's side of forwarding. */
 export class Forwarder {
@@ -36,62 +45,115 @@ export class Forwarder {
   #ballot: Ballot = zeroBallot;
   #number = 0; // The sequence number of the newest frame.
   #unacknowledged: ForwardMessage[] = [];
-  #resendDelayMs = resendDelayMsMin;
+  /** How many of the first unacknowledged frames were sent since the last timeout, and their size. */
+  #sentCount = 0;
+  #sentBytes = 0;
+  /** The room in the leader's latest acknowledgment, and when that arrived. */
+  #roomBytes = initialRoomBytes;
+  #roomAtMs = 0;
+  #window: SendWindow;
+  readonly #resendTimer: TransferTimer;
+  /** The number of resends since the last acknowledgment. */
+  #resendCount = 0;
+  /** When the last frame was sent. */
   #sentAtMs = 0;
 
-  constructor(limits: Limits, proposals: ForwardedCommands, send: SendEngineMessage) {
+  constructor(
+    limits: Limits,
+    proposals: ForwardedCommands,
+    send: SendEngineMessage,
+    links = instantLinks,
+  ) {
     this.#limits = limits;
     this.#proposals = proposals;
     this.#send = send;
+    this.#window = this.#createWindow();
+    this.#resendTimer = new TransferTimer(links, 'outbound');
   }
 
-  /** Resends overdue frames, then sends new ones until `forwardsInFlightMax` are in flight. */
+  /** Resends overdue frames, then sends new ones, within the leader's room and the link's window. */
   sendFrames(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
-    const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
-    if (this.#unacknowledged.length > 0 && nowMs - this.#sentAtMs >= this.#resendDelayMs) {
-      this.#resendDelayMs = Math.min(resendDelayMsMax, 2 * this.#resendDelayMs);
-      this.#sentAtMs = nowMs;
-      for (const forward of this.#unacknowledged) this.#send(leader.id, forward);
+    if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {
+      this.#resendCount += 1;
+      this.#sentCount = this.#sentBytes = 0;
     }
-    while (this.#unacknowledged.length < forwardsInFlightMax) {
-      const { ballot } = leader;
-      const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, batchBytesMax);
-      if (taken.length === 0) return;
-      this.#number += 1;
-      const segments = concatSegments(taken);
-      const forward: ForwardMessage = { kind: 'forward', ballot, number: this.#number, segments };
-      if (this.#unacknowledged.length === 0) this.#sentAtMs = nowMs;
-      this.#unacknowledged.push(forward);
-      invariant(
-        () =>
-          this.#unacknowledged.every(
-            (frame, i) => frame.number === this.#number - this.#unacknowledged.length + 1 + i,
-          ),
-        'forward-1 unacknowledged frames are numbered consecutively',
-      );
+    // The acknowledgment that announces new room may have been lost.
+    if (this.#roomBytes === 0 && nowMs - this.#roomAtMs >= roomWaitMsMax) this.#roomBytes = 1;
+    while (this.#sentBytes < this.#roomBytes) {
+      const forward = this.#unacknowledged[this.#sentCount] ?? this.#createFrame(nowMs);
+      if (forward === undefined) return;
+      if (this.#sentCount === 0) this.#resendTimer.start(nowMs);
+      this.#sentAtMs = nowMs;
+      this.#sentCount += 1;
+      this.#sentBytes += forward.segments.length;
       this.#send(leader.id, forward);
     }
+  }
+
+  #createFrame(nowMs: number): ForwardMessage | undefined {
+    const { batchBytesMax, batchCommandsMax, forwardsInFlightMax } = this.#limits;
+    if (this.#unacknowledged.length >= forwardsInFlightMax || !this.#window.hasRoomFor(0))
+      return undefined;
+    const ballot = this.#ballot;
+    const bytesMax = Math.min(batchBytesMax, this.#roomBytes - this.#sentBytes);
+    const taken = this.#proposals.takeSegments(ballot, batchCommandsMax, bytesMax);
+    if (taken.length === 0) return undefined;
+    this.#number += 1;
+    const segments = concatSegments(taken);
+    const forward: ForwardMessage = { kind: 'forward', ballot, number: this.#number, segments };
+    this.#window.add(segments.length, nowMs);
+    this.#unacknowledged.push(forward);
+    invariant(
+      () =>
+        this.#unacknowledged.every(
+          (frame, i) => frame.number === this.#number - this.#unacknowledged.length + 1 + i,
+        ),
+      'forward-1 unacknowledged frames are numbered consecutively',
+    );
+    return forward;
+  }
+
+  #isOverdue(leader: ReplicaId, nowMs: number): boolean {
+    const timeoutMs = this.#window.resendTimeoutMs(resendDelayMsMin, this.#resendCount);
+    return this.#resendTimer.hasExpired(leader, timeoutMs, nowMs);
+  }
+
+  /** A frame's size is not known before it is built, so half of the send queue is kept for it. */
+  #createWindow(): SendWindow {
+    return new SendWindow(this.#limits.sendQueueBytesMax / 2);
   }
 
   get isIdle(): boolean {
     return this.#unacknowledged.length === 0;
   }
 
-  onAck({ ballot, runId, received }: ForwardAck, nowMs: number): void {
+  onAck({ ballot, runId, received, roomBytes }: ForwardAck, nowMs: number): void {
     if (!sameBallot(ballot, this.#ballot) || runId !== this.#proposals.runId) return;
     const countBefore = this.#unacknowledged.length;
+    if (received < this.#number - countBefore) return;
+    this.#roomBytes = roomBytes;
+    this.#roomAtMs = nowMs;
+    for (const { number, segments } of this.#unacknowledged) {
+      if (number > received || this.#sentCount === 0) break;
+      this.#sentCount -= 1;
+      this.#sentBytes -= segments.length;
+    }
     this.#unacknowledged = this.#unacknowledged.filter((frame) => frame.number > received);
     if (this.#unacknowledged.length === countBefore) return;
-    this.#resendDelayMs = resendDelayMsMin;
-    this.#sentAtMs = nowMs;
+    this.#window.acknowledge(countBefore - this.#unacknowledged.length, nowMs);
+    this.#resendCount = 0;
+    this.#resendTimer.start(nowMs, this.#sentAtMs);
   }
 
   #reset(ballot: Ballot): void {
     this.#ballot = ballot;
     this.#number = 0;
     this.#unacknowledged = [];
-    this.#resendDelayMs = resendDelayMsMin;
+    this.#sentCount = this.#sentBytes = 0;
+    this.#roomBytes = initialRoomBytes;
+    this.#window = this.#createWindow();
+    this.#resendCount = 0;
   }
 }
 
@@ -101,6 +163,7 @@ interface Source {
   readonly runId: number;
   received: number; // The number of the last frame accepted.
   needsAck: boolean;
+  roomBytes: number; // The room in the last acknowledgment.
 }
 
 const sourcesMax = 65_536;
@@ -110,6 +173,7 @@ export class ForwardQueue {
   readonly #limits: Limits;
   #ballot: Ballot | undefined;
   readonly #sources = new Map<string, Source>();
+  readonly #sourceIds = new Set<ReplicaId>();
   #segments: Uint8Array[] = [];
   #bytes = 0;
 
@@ -132,6 +196,7 @@ export class ForwardQueue {
       return;
     this.#ballot = ballot;
     this.#sources.clear();
+    this.#sourceIds.clear();
     this.#segments = [];
     this.#bytes = 0;
   }
@@ -153,12 +218,13 @@ export class ForwardQueue {
     // Drop a frame that is out of order or does not fit in the queue. The sender will resend it.
     if (number !== source.received + 1) return;
     const { forwardedBytesMax, frameBytesMax } = this.#limits;
-    // A sender with higher limits may not yet know this replica's. A frame that can never be
-    // accepted is dropped but counts as received, or it would block all later frames forever.
+    // A frame that can never be proposed is dropped but counts as received, or it would block all
+    // later frames forever.
     const bytesMax = segmentBytesMaxOf(frameBytesMax);
-    const isOversized =
-      segments.length > forwardedBytesMax || headers.some(({ bytes }) => bytes > bytesMax);
-    if (!isOversized && this.#bytes + segments.length > forwardedBytesMax) return;
+    const isOversized = headers.some(({ bytes }) => bytes > bytesMax);
+    // An empty queue takes any frame, as a sender with higher limits may not yet know the group's.
+    const isFull = this.#bytes > 0 && this.#bytes + segments.length > forwardedBytesMax;
+    if (!isOversized && isFull) return;
     source.received = number;
     if (isOversized) return;
     let offset = 0;
@@ -167,7 +233,10 @@ export class ForwardQueue {
       offset += bytes;
     }
     this.#bytes += segments.length;
-    ensures(() => this.#bytes <= this.#limits.forwardedBytesMax, 'forward-2 the queue is bounded');
+    ensures(
+      () => this.#bytes <= Math.max(forwardedBytesMax, segments.length),
+      'forward-2 the queue is bounded',
+    );
   }
 
   /** Dequeues segments up to the given limits, but always at least one if any are queued. */
@@ -190,15 +259,19 @@ export class ForwardQueue {
     return taken;
   }
 
-  /** Acknowledges every source that has sent a frame since the last call. */
+  /** Acknowledges every source that has sent a frame since the last call, or whose room doubled. */
   sendAcks(send: SendEngineMessage): void {
     const ballot = this.#ballot;
     if (ballot === undefined) return;
+    // Half of the queue is shared out. The other half takes the frames that exceed their room.
+    const freeBytes = Math.max(0, this.#limits.forwardedBytesMax / 2 - this.#bytes);
+    const roomBytes = Math.ceil(freeBytes / this.#sourceIds.size);
     for (const source of this.#sources.values()) {
-      if (!source.needsAck) continue;
+      if (!source.needsAck && roomBytes <= 2 * source.roomBytes) continue;
       source.needsAck = false;
+      source.roomBytes = roomBytes;
       const { id, runId, received } = source;
-      send(id, { kind: 'forward-ack', ballot, runId, received });
+      send(id, { kind: 'forward-ack', ballot, runId, received, roomBytes });
     }
   }
 
@@ -206,7 +279,8 @@ export class ForwardQueue {
     const key = `${id}:${runId}`;
     const existing = this.#sources.get(key);
     if (existing !== undefined || this.#sources.size >= sourcesMax) return existing;
-    const source: Source = { id, runId, received: 0, needsAck: false };
+    const source: Source = { id, runId, received: 0, needsAck: false, roomBytes: 0 };
+    this.#sourceIds.add(id);
     this.#sources.set(key, source);
     return source;
   }

@@ -11,7 +11,7 @@ import { GroupCommit } from '../../src/engine/group-commit.ts';
 import { LeadershipTracker } from '../../src/application/leadership-tracker.ts';
 import { ProposalQueue } from '../../src/proposals/proposal-queue.ts';
 import { LocalReplicatedState } from '../../src/application/replicated-state.ts';
-import { DiskSpaceMonitor } from '../../src/engine/disk-space-monitor.ts';
+import { DiskSpaceMonitor } from '../../src/engine/space/disk-space-monitor.ts';
 import { systemClock } from '../../src/ports/system-clock.ts';
 import { Quiescence } from '../../src/engine/quiescence.ts';
 import type { Protocol } from '../../src/paxos/protocol.ts';
@@ -32,6 +32,7 @@ function startAppends(count: number): readonly AppendCallback[] {
   } as Partial<LogStore> as LogStore;
   const commit = new GroupCommit(
     log,
+    { logQueueBytesMax: 1_000 },
     () => undefined,
     () => undefined,
   );

@@ -38,6 +38,7 @@ const reportFor = (slot: number): Arbitrary<SlotReport> =>
     fc.record({ slot: fc.constant(slot), state: kind('voted'), ballot, value }),
     fc.record({ slot: fc.constant(slot), state: kind('decided'), value }),
     fc.record({ slot: fc.constant(slot), state: kind('lost'), ballot }),
+    fc.constant({ slot, state: 'logged', through: slot } as const),
   );
 
 const undefinedSlot = fc.constant(undefined);
@@ -163,6 +164,7 @@ export const statusMessage: Arbitrary<StatusRequest | StatusReply> = fc.oneof(
     unsentFrameBytes: u64,
     executedThrough: u64,
     votePayload: big64,
+    isLogFull: fc.boolean(),
     layers: fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }),
     checksums: fc.option(checksumHistory, { nil: undefined }),
   }),
