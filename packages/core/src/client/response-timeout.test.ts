@@ -7,10 +7,10 @@ import { ResponseTimeout } from './response-timeout.ts';
 function wait(
   timeout: ResponseTimeout,
   forMs = Infinity,
-  onTick = (_: number): void => {},
+  onTick?: (nowMs: number) => void,
 ): number {
   for (let nowMs = 0; ; nowMs += 100) {
-    onTick(nowMs);
+    onTick?.(nowMs);
     if (timeout.checkExpired(true, nowMs) || nowMs >= forMs) return nowMs;
   }
 }

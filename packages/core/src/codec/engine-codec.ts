@@ -1,4 +1,4 @@
-/** Encodes the non-Paxos messages: forwarding, idling, link probes, bootstrap and rollback checks. */
+/** Encodes the non-Paxos messages: forwarding, idling, probes, bootstrap and rollback checks. */
 import { FrameError } from '../errors/errors.ts';
 import type { Ballot } from '../paxos/ballot.ts';
 import type { StoreVersion } from '../paxos/log-record.ts';

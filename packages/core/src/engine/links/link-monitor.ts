@@ -80,7 +80,7 @@ export class LinkMonitor implements LinkView {
     else this.#links.delete(peer);
   }
 
-  /** Called for each Paxos or layer message. Its sender admits this replica, so it echoes probes. */
+  /** Called for each Paxos or layer message. Its sender admits us, so it echoes probes. */
   onFrame(from: ReplicaId, bytes: number): void {
     const link = this.#links.get(from);
     if (link === undefined) return;

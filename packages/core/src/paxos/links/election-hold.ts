@@ -36,7 +36,7 @@ export class ElectionHold {
     this.#quorum = quorum;
   }
 
-  /** Called when this replica answers a 1a of `candidate`, or is the candidate and requests a 1b. */
+  /** Called when this replica answers a 1a of `candidate`, or requests a 1b as the candidate. */
   onPhase1Message(candidate: ReplicaId, nowMs: number): void {
     this.#candidate = candidate;
     this.#phase1AtMs = nowMs;

@@ -1,4 +1,4 @@
-/** What the protocol can ask about the links to its peers, to tell a slow message from a lost one. */
+/** What the protocol can ask about links to peers, to tell a slow message from a lost one. */
 import type { ReplicaId } from '../membership.ts';
 
 /** `outbound` is from this replica to the peer. */
