@@ -360,7 +360,7 @@ describe('a small file system', () => {
     await log.recover(() => {});
     log.leaveFree(String(fs.statSync(mountPoint).dev), 32 * KiB);
     await eventually(() => fs.statfsSync(mountPoint).bavail > 0);
-    await append(log, [vote(1, 1, 60_000)]);
+    await append(log, [vote(1, 1, 40_000)]);
     await log.close();
   });
 

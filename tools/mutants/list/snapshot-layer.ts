@@ -102,8 +102,8 @@ const truncation: readonly Mutant[] = inFile(
     {
       name: 'truncates the log after a spare snapshot',
       rule: 'S6',
-      find: 'Math.min(firstForFollowers, oldestSpare + 1,',
-      replace: 'Math.min(firstForFollowers,',
+      find: 'Math.min(firstForFollowers, oldestSpare + 1)',
+      replace: 'firstForFollowers',
     },
   ],
 );

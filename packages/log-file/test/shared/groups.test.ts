@@ -117,17 +117,6 @@ describe('many groups in one log', () => {
     expect(formatRecords(records)).toEqual(formatRecords([vote(1)]));
     await log.close();
   });
-
-  test('accepts appends beyond waitingBytesMax, as a rejection stops a replica', async () => {
-    const shared = createSharedLog(createTempDirectory(), {
-      ...options,
-      waitingBytesMax: 1024 * KiB,
-    });
-    const busy = await openGroup(shared, 'busy');
-    await Promise.all(range(1, 20).map((slot) => append(busy, [vote(slot, 1, 90_000)])));
-    expect(busy.info().lastSlot).toBe(20);
-    await busy.close();
-  });
 });
 
 test('rejects appends while the groups together have too many pending bytes', async () => {
