@@ -2,7 +2,7 @@
 import type { Ballot } from './ballot.ts';
 import type { Learner } from './learner.ts';
 import { instantLinks } from './links/link-view.ts';
-import type { ReplicaId } from './membership.ts';
+import type { Member, ReplicaId } from './membership.ts';
 import type { Outbox } from './outbox.ts';
 import { FollowerProgress } from './follower-progress.ts';
 import type { PaxosSettings } from './settings.ts';
@@ -24,6 +24,8 @@ export class FollowerTracker {
   readonly #settings: PaxosSettings;
   readonly #learner: Learner;
   readonly #others: readonly ReplicaId[];
+  /** An observer ignores 2a messages, and requests the decided values instead. */
+  readonly #observers: readonly ReplicaId[];
   readonly #progress = new Map<ReplicaId, FollowerProgress>();
   /** The slot whose decision the leader is waiting for, and since when. */
   readonly #awaited = { slot: 0, sinceMs: 0 };
@@ -32,12 +34,13 @@ export class FollowerTracker {
     leader: LeaderState,
     settings: PaxosSettings,
     learner: Learner,
-    others: readonly ReplicaId[],
+    others: readonly Member[],
   ) {
     this.#leader = leader;
     this.#settings = settings;
     this.#learner = learner;
-    this.#others = others;
+    this.#others = others.map(({ id }) => id);
+    this.#observers = others.filter(({ role }) => role !== 'voter').map(({ id }) => id);
   }
 
   get count(): number {
@@ -125,7 +128,7 @@ export class FollowerTracker {
   replicateTo(progress: FollowerProgress, nowMs: number, out: Outbox): void {
     const { ballot } = this.#leader;
     const { base } = progress;
-    if (progress.nextSlot < base) return;
+    if (progress.nextSlot < base || this.#observers.includes(progress.id)) return;
     const last = this.#lastSendableSlot(progress);
     while (progress.nextSlot <= last) {
       const slot = progress.nextSlot;

@@ -60,7 +60,8 @@ export class Proposer implements LeaderState {
     this.#options = options;
     const { learner, membership, settings } = options;
     this.#peers = peerIdsOf(membership.members, settings.self);
-    this.#followers = new FollowerTracker(this, settings, learner, this.#peers);
+    const others = membership.members.filter(({ id }) => id !== settings.self);
+    this.#followers = new FollowerTracker(this, settings, learner, others);
   }
 
   get ballot(): Ballot {

@@ -38,7 +38,7 @@ test.each([
   ['slots in 2a messages and then in catch-up replies', phase2a, reply],
 ])('fails once more than half of ten %s, plus two, are sent again', (_, first, again) => {
   const checker = new WastedBytesChecker();
-  checker.start();
+  checker.start(() => 0);
   for (let i = 1; i <= 10; i += 1) for (const to of [2, 3]) checker.onFrame(1, to, first(i));
   for (let i = 1; i <= 7; i += 1) checker.onFrame(1, 2, again(i));
   expect(() => checker.onFrame(1, 2, again(8))).toThrow(/1800 bytes of values, of which 1000/);

@@ -11,6 +11,8 @@ import { CheckFailedError } from './check.ts';
 
 interface LinkUsage {
   readonly seen: Set<string>;
+  /** How many frames the receiver had dropped when counting began. */
+  readonly droppedBefore: number;
   sentBytes: number;
   distinctBytes: number;
   largestFrameBytes: number;
@@ -27,8 +29,11 @@ export class WastedBytesChecker {
   #links: Map<string, LinkUsage> | undefined;
   /** The totals of all links and periods. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
+  #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 
-  start(): void {
+  /** `droppedFramesOf` counts the frames that a replica has dropped because its log was behind. */
+  start(droppedFramesOf: (id: ReplicaId) => number): void {
+    this.#droppedFramesOf = droppedFramesOf;
     this.#links = new Map();
   }
 
@@ -50,8 +55,13 @@ export class WastedBytesChecker {
     const valueBytes = bytes.length - u32At(bytes, headLengthOffset);
     if (valueBytes === 0) return;
     const name = `replica ${from} sent replica ${to}`;
-    const empty = { seen: new Set<string>(), sentBytes: 0, distinctBytes: 0, largestFrameBytes: 0 };
-    const link = this.#links.get(name) ?? empty;
+    const link = this.#links.get(name) ?? {
+      seen: new Set<string>(),
+      droppedBefore: this.#droppedFramesOf(to),
+      sentBytes: 0,
+      distinctBytes: 0,
+      largestFrameBytes: 0,
+    };
     this.#links.set(name, link);
     if (message?.kind === '2a') this.#count(link, `slot ${message.slot}`, valueBytes);
     else if (message?.kind === 'learn-reply') {
@@ -64,6 +74,8 @@ export class WastedBytesChecker {
     link.largestFrameBytes = Math.max(link.largestFrameBytes, valueBytes);
     const { sentBytes, distinctBytes, largestFrameBytes } = link;
     if (sentBytes <= factorMax * distinctBytes + spareFrames * largestFrameBytes) return;
+    // A frame that the receiver has dropped is lost as well.
+    if (this.#droppedFramesOf(to) !== link.droppedBefore) return void this.#links.delete(name);
     const problem = `${name} ${sentBytes} bytes of values, of which ${distinctBytes} are distinct`;
     const last = `the last frame has the wire code ${bytes[2]}.${bytes[3]}`;
     throw new CheckFailedError('liveness', `wasted bytes without loss: ${problem}; ${last}`);

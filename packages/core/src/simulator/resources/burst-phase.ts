@@ -40,7 +40,10 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = true;
   laggard?.kill();
   bandwidth.slowDownTo((count * bytes * followers.length * 1_000) / burstMs);
-  wastedBytes.start();
+  wastedBytes.start((id) => {
+    const status = faultContext.allProcesses[id - 1]?.replica?.status();
+    return status?.counters['framesDroppedLogFull'] ?? 0;
+  });
   let pendingCount = 0;
   const workload: Workload = async (turn) => {
     pendingCount += 1;
