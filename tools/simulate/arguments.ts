@@ -24,7 +24,7 @@ export interface SimulateArguments {
 
 const longSoakMs = 3_600_000;
 
-/** Every such seed checks liveness. Many short runs cover more combinations than a few long ones. */
+/** Every such seed checks liveness. Many short runs cover more limits than a few long ones. */
 const scarceResources = {
   boundaryLimits: true,
   finiteBandwidth: true,

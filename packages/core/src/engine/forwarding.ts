@@ -45,7 +45,7 @@ export class Forwarder {
   #ballot: Ballot = zeroBallot;
   #number = 0; // The sequence number of the newest frame.
   #unacknowledged: ForwardMessage[] = [];
-  /** How many of the first unacknowledged frames were sent since the last timeout, and their size. */
+  /** How many unacknowledged frames were sent since the last timeout, and their size. */
   #sentCount = 0;
   #sentBytes = 0;
   /** The room in the leader's latest acknowledgment, and when that arrived. */
@@ -71,7 +71,7 @@ export class Forwarder {
     this.#resendTimer = new TransferTimer(links, 'outbound');
   }
 
-  /** Resends overdue frames, then sends new ones, within the leader's room and the link's window. */
+  /** Resends overdue frames, then sends new ones, within the leader's room and the window. */
   sendFrames(leader: LeaderView, nowMs: number): void {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {

@@ -113,7 +113,7 @@ export class SimulatedLinks {
     return total;
   }
 
-  /** Counts a frame. Returns true if it must go through `transmit`, and false if nothing limits it. */
+  /** Counts a frame. Returns true if a rate or a backlog requires it to go through `transmit`. */
   onSend(from: ReplicaId, to: ReplicaId, frame: Uint8Array): boolean {
     const { sentBytes, bytesPerSecond, bytesPerSecondByPeer, flows } = this.#sender(from);
     // Byte 2 of a frame is its channel, and byte 3 is the message kind within that channel.

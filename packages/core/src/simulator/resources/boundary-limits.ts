@@ -48,7 +48,7 @@ export const logBoundsAt = (scale: number): LogBounds => ({
   waitingBytesMax: (256 * MiB) / scale,
 });
 
-/** Each limit is the lowest, the highest, the default, or one that a command just fits or misses. */
+/** Each limit is the lowest, the highest, the default, or just about the size of a command. */
 export function randomBoundaryLimits(random: SeededRandom, sizes: GroupSizes): Limits {
   const { scale } = sizes;
   const commandBytesMax = sizes.commandBytesMax * scale;
