@@ -472,7 +472,6 @@ export class MultiPaxos implements Protocol {
     if (this.#isAtOrAbovePromise(message.ballot))
       this.#onLeaderContact(from, message.ballot, nowMs);
     this.acceptor.on2a(from, message, this.#out);
-    this.#logCatchUp.on2a(message.slot);
     if (!this.#isAtOrAbovePromise(message.ballot)) return;
     this.learner.onLeaderDecided(message.ballot, message.base, message.decidedThrough);
     this.#dispatch(nowMs);
