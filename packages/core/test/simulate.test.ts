@@ -20,7 +20,11 @@ test('both settle modes produce the same report', async () => {
 });
 
 test('a default run covers at least 60 s, 500 commands and 5 faults', async () => {
-  const { simulatedMs, executed, faults } = await new Simulation({ seed: 3 }).run();
+  const { simulatedMs, executed, faults } = await new Simulation({
+    seed: 3,
+    boundaryLimits: false,
+    finiteBandwidth: false,
+  }).run();
   expect(simulatedMs).toBeGreaterThanOrEqual(60_000);
   expect(executed).toBeGreaterThanOrEqual(500);
   expect(Object.values(faults).reduce((a, b) => a + b)).toBeGreaterThanOrEqual(5);

@@ -76,6 +76,7 @@ export class Forwarder {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {
       this.#resendCount += 1;
+      this.#window.onResend(nowMs);
       this.#sentCount = this.#sentBytes = 0;
     }
     // The acknowledgment that announces new room may have been lost.

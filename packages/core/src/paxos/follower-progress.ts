@@ -122,6 +122,7 @@ export class FollowerProgress implements FollowerView {
     if (!this.#isResendDue && !this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs))
       return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
+    this.#window.onResend(nowMs);
     this.nextSlot = this.acceptedThrough + 1;
     this.#resendCount = this.#isResendDue ? 0 : this.#resendCount + 1;
     return true;

@@ -77,7 +77,8 @@ export interface SimulationOptions extends ResourceOptions {
   readonly safetyOnly?: boolean;
   /**
    * Ends the run after the round (one cycle of faults and recovery) that reaches this simulated
-   * time. By default, a run lasts until it has covered 60 s, 500 commands and 5 fault events.
+   * time. By default, a run lasts until it has covered 500 commands, 5 fault events and 60 s, or
+   * 30 s with boundary limits or finite bandwidth, which cost more per second.
    */
   readonly durationMs?: number;
   /**
@@ -329,7 +330,7 @@ export class Simulation {
 
   /** Runs the simulation to its end. Rejects with a `CheckFailedError` if a check fails. */
   async run(): Promise<SimulationReport> {
-    const { durationMs = durationMsMin } = this.#options;
+    const { durationMs = durationMsMin / (this.#resources.isScarce ? 2 : 1) } = this.#options;
     this.#repeatEvery(faultIntervalMs, () => this.#injectFaults());
     this.#repeatEvery(10, () => this.#leaderChurn.tick());
     this.#repeatEvery(500, () => this.#checkReplicas());
@@ -354,7 +355,7 @@ export class Simulation {
   }
 
   async #runBurstPhase(): Promise<void> {
-    if (!this.#resources.boundaryLimits && !this.#resources.finiteBandwidth) return;
+    if (!this.#resources.isScarce) return;
     await runBurstPhase({
       faultContext: this.#faultContext,
       bandwidth: this.#bandwidthFaults,
@@ -362,6 +363,7 @@ export class Simulation {
       clients: this.#localClients,
       random: this.#random.fork('bursts'),
       runUntil: this.#runUntil,
+      lastExecutedSlot: () => this.checkers.agreement.lastSlot,
       awaitCatchUp: () => this.#awaitCatchUp(),
     });
   }

@@ -48,3 +48,13 @@ test('the resend timeout follows a round trip that stays long, but not a single 
   });
   expect(timeouts).toEqual([200, 600, 200]);
 });
+
+test('repeated losses do not lengthen the timeout of the first resend', () => {
+  const window = new SendWindow(Infinity);
+  for (let nowMs = 0; nowMs < 10_000; nowMs += 1_000) {
+    window.add(100, nowMs);
+    window.onResend(nowMs + 200);
+    window.acknowledge(1, nowMs + 201);
+  }
+  expect(window.resendTimeoutMs(200, 0)).toBe(200);
+});

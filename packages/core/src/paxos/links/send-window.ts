@@ -26,6 +26,7 @@ export class SendWindow {
   /** The bytes in flight when the timed message was sent, including that message. */
   #timedBytes = 0;
   #isTimedUnqueued = false;
+  #resentAtMs = -Infinity;
   /** The round trip of a message that does not queue. */
   #baseRoundTripMs = Infinity;
   #lastRoundTripMs = 0;
@@ -61,7 +62,12 @@ export class SendWindow {
       this.#bytes -= this.#sizes.shift() ?? 0;
     if (this.#timedCount === 0) return;
     this.#timedCount = Math.max(0, this.#timedCount - count);
-    if (this.#timedCount === 0) this.#onRoundTrip(Math.max(1, nowMs - this.#timedAtMs));
+    if (this.#timedCount === 0) this.#onRoundTrip(Math.max(1, nowMs - this.#timedAtMs), nowMs);
+  }
+
+  /** The wait for a timeout is not part of a round trip, or each loss would lengthen the next. */
+  onResend(nowMs: number): void {
+    this.#resentAtMs = nowMs;
   }
 
   /** The wait before a resend: two round trips or `msMin`, doubled for each earlier resend. */
@@ -73,9 +79,10 @@ export class SendWindow {
     return timeoutMs;
   }
 
-  #onRoundTrip(ms: number): void {
-    this.#roundTripMs = Math.min(ms, this.#lastRoundTripMs);
-    this.#lastRoundTripMs = ms;
+  #onRoundTrip(ms: number, nowMs: number): void {
+    const sinceLastSendMs = Math.min(ms, nowMs - this.#resentAtMs);
+    this.#roundTripMs = Math.min(sinceLastSendMs, this.#lastRoundTripMs);
+    this.#lastRoundTripMs = sinceLastSendMs;
     // The base must be able to rise, or a route that became longer would look like a queue.
     if (this.#isTimedUnqueued || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
     const targetMs = this.#baseRoundTripMs + queueMs;

@@ -11,8 +11,6 @@ import { CheckFailedError } from './check.ts';
 
 interface LinkUsage {
   readonly seen: Set<string>;
-  /** How many frames the receiver had dropped when counting began. */
-  readonly droppedBefore: number;
   sentBytes: number;
   distinctBytes: number;
   largestFrameBytes: number;
@@ -29,11 +27,14 @@ export class WastedBytesChecker {
   #links: Map<string, LinkUsage> | undefined;
   /** The totals of all links and periods. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
+  /** For each link, the number of dropped frames that have already explained its resends. */
+  readonly #excusedDrops = new Map<string, number>();
   #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 
   /** `droppedFramesOf` counts the frames that a replica has dropped because its log was behind. */
   start(droppedFramesOf: (id: ReplicaId) => number): void {
     this.#droppedFramesOf = droppedFramesOf;
+    this.#excusedDrops.clear();
     this.#links = new Map();
   }
 
@@ -57,7 +58,6 @@ export class WastedBytesChecker {
     const name = `replica ${from} sent replica ${to}`;
     const link = this.#links.get(name) ?? {
       seen: new Set<string>(),
-      droppedBefore: this.#droppedFramesOf(to),
       sentBytes: 0,
       distinctBytes: 0,
       largestFrameBytes: 0,
@@ -75,7 +75,11 @@ export class WastedBytesChecker {
     const { sentBytes, distinctBytes, largestFrameBytes } = link;
     if (sentBytes <= factorMax * distinctBytes + spareFrames * largestFrameBytes) return;
     // A frame that the receiver has dropped is lost as well.
-    if (this.#droppedFramesOf(to) !== link.droppedBefore) return void this.#links.delete(name);
+    const dropped = this.#droppedFramesOf(to);
+    if (dropped > (this.#excusedDrops.get(name) ?? 0)) {
+      this.#excusedDrops.set(name, dropped);
+      return void this.#links.delete(name);
+    }
     const problem = `${name} ${sentBytes} bytes of values, of which ${distinctBytes} are distinct`;
     const last = `the last frame has the wire code ${bytes[2]}.${bytes[3]}`;
     throw new CheckFailedError('liveness', `wasted bytes without loss: ${problem}; ${last}`);

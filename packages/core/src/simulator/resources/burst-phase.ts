@@ -20,6 +20,7 @@ export interface BurstPhaseOptions {
   readonly clients: LocalClients;
   readonly random: SeededRandom;
   readonly runUntil: RunUntil;
+  readonly lastExecutedSlot: () => number;
   readonly awaitCatchUp: () => Promise<void>;
 }
 
@@ -30,6 +31,12 @@ const timeoutMs = 2 ** 31 - 1;
 
 export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   const { faultContext, bandwidth, wastedBytes, clients, random, runUntil } = options;
+  const { allProcesses } = faultContext;
+  const droppedBefore = allProcesses.map(droppedFramesOf);
+  // A slot that is in flight now may have been lost, which would justify resending all later ones.
+  const inFlight = Math.max(0, ...faultContext.leaders().map(({ disk }) => disk.lastSlot));
+  await runUntil('the slots in flight to execute', () => options.lastExecutedSlot() > inFlight);
+  await options.awaitCatchUp();
   const running = faultContext.processes.filter(({ replica }) => replica !== undefined);
   const followers = running.filter(({ isLeader }) => !isLeader);
   const laggard = random.chance(50) ? followers.find(({ id }) => canStop(options, id)) : undefined;
@@ -40,10 +47,7 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
   clients.isPaused = true;
   laggard?.kill();
   bandwidth.slowDownTo((count * bytes * followers.length * 1_000) / burstMs);
-  wastedBytes.start((id) => {
-    const status = faultContext.allProcesses[id - 1]?.replica?.status();
-    return status?.counters['framesDroppedLogFull'] ?? 0;
-  });
+  wastedBytes.start((id) => droppedFramesOf(allProcesses[id - 1]) - (droppedBefore[id - 1] ?? 0));
   let pendingCount = 0;
   const workload: Workload = async (turn) => {
     pendingCount += 1;
@@ -68,5 +72,8 @@ export async function runBurstPhase(options: BurstPhaseOptions): Promise<void> {
 /** True if a quorum remains without this replica and those that have lost data. */
 const canStop = ({ faultContext }: BurstPhaseOptions, id: number): boolean =>
   faultContext.lossBudget.canLose(id) && !faultContext.lossBudget.isOnlyVoter(id);
+
+const droppedFramesOf = (process: SimProcess | undefined): number =>
+  process?.replica?.status().counters['framesDroppedLogFull'] ?? 0;
 
 const isMember = ({ replica }: SimProcess): boolean => replica?.status().state === 'follower';

@@ -63,10 +63,18 @@ export class ResourcePlan {
     return this.sizes !== undefined;
   }
 
+  get isScarce(): boolean {
+    return this.boundaryLimits || this.finiteBandwidth;
+  }
+
   /** Returns the limits for one replica. */
   randomLimits(random: SeededRandom): Partial<Limits> {
     const { sizes } = this;
-    const drawn = sizes === undefined ? randomLimits(random) : randomBoundaryLimits(random, sizes);
-    return { ...drawn, ...this.#overrides };
+    if (sizes !== undefined) return { ...randomBoundaryLimits(random, sizes), ...this.#overrides };
+    const drawn = randomLimits(random);
+    // A log queue that is smaller than any real one drops all but one frame of a staggered burst.
+    const bytesMin = this.finiteBandwidth ? 4 * (drawn.commandBytesMax ?? 0) : 0;
+    const logQueueBytesMax = Math.max(bytesMin, drawn.logQueueBytesMax ?? 0);
+    return { ...drawn, logQueueBytesMax, ...this.#overrides };
   }
 }
