@@ -45,7 +45,7 @@ export class Forwarder {
   #ballot: Ballot = zeroBallot;
   #number = 0; // The sequence number of the newest frame.
   #unacknowledged: ForwardMessage[] = [];
-  /** How many of the first unacknowledged frames were sent since the last timeout; their size. */
+  /** How many unacknowledged frames were sent since the last timeout, and their size. */
   #sentCount = 0;
   #sentBytes = 0;
   /** The room in the leader's latest acknowledgment, and when that arrived. */
@@ -76,6 +76,7 @@ export class Forwarder {
     if (!sameBallot(leader.ballot, this.#ballot)) this.#reset(leader.ballot);
     if (this.#sentCount > 0 && this.#isOverdue(leader.id, nowMs)) {
       this.#resendCount += 1;
+      this.#window.onResend(nowMs);
       this.#sentCount = this.#sentBytes = 0;
     }
     // The acknowledgment that announces new room may have been lost.

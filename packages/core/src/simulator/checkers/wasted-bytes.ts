@@ -27,8 +27,14 @@ export class WastedBytesChecker {
   #links: Map<string, LinkUsage> | undefined;
   /** The totals of all links and periods. */
   readonly totals = { sentBytes: 0, distinctBytes: 0 };
+  /** For each link, the number of dropped frames that have already explained its resends. */
+  readonly #excusedDrops = new Map<string, number>();
+  #droppedFramesOf: (id: ReplicaId) => number = () => 0;
 
-  start(): void {
+  /** `droppedFramesOf` counts the frames that a replica has dropped because its log was behind. */
+  start(droppedFramesOf: (id: ReplicaId) => number): void {
+    this.#droppedFramesOf = droppedFramesOf;
+    this.#excusedDrops.clear();
     this.#links = new Map();
   }
 
@@ -50,8 +56,12 @@ export class WastedBytesChecker {
     const valueBytes = bytes.length - u32At(bytes, headLengthOffset);
     if (valueBytes === 0) return;
     const name = `replica ${from} sent replica ${to}`;
-    const empty = { seen: new Set<string>(), sentBytes: 0, distinctBytes: 0, largestFrameBytes: 0 };
-    const link = this.#links.get(name) ?? empty;
+    const link = this.#links.get(name) ?? {
+      seen: new Set<string>(),
+      sentBytes: 0,
+      distinctBytes: 0,
+      largestFrameBytes: 0,
+    };
     this.#links.set(name, link);
     if (message?.kind === '2a') this.#count(link, `slot ${message.slot}`, valueBytes);
     else if (message?.kind === 'learn-reply') {
@@ -64,6 +74,12 @@ export class WastedBytesChecker {
     link.largestFrameBytes = Math.max(link.largestFrameBytes, valueBytes);
     const { sentBytes, distinctBytes, largestFrameBytes } = link;
     if (sentBytes <= factorMax * distinctBytes + spareFrames * largestFrameBytes) return;
+    // A frame that the receiver has dropped is lost as well.
+    const dropped = this.#droppedFramesOf(to);
+    if (dropped > (this.#excusedDrops.get(name) ?? 0)) {
+      this.#excusedDrops.set(name, dropped);
+      return void this.#links.delete(name);
+    }
     const problem = `${name} ${sentBytes} bytes of values, of which ${distinctBytes} are distinct`;
     const last = `the last frame has the wire code ${bytes[2]}.${bytes[3]}`;
     throw new CheckFailedError('liveness', `wasted bytes without loss: ${problem}; ${last}`);
