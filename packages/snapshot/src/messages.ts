@@ -156,7 +156,7 @@ export type SnapshotResponse =
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
   /** This snapshot was just read and found intact. */
   | { readonly kind: 'verified'; readonly digest: string }
-  /** Sent with every new list of snapshots, and as a save proceeds, which has written `draftBytes`. */
+  /** Sent with every new list of snapshots, and during a save, which has written `draftBytes`. */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
   /** A save or a copy failed for lack of space. */
   | { readonly kind: 'store-full' }

@@ -40,7 +40,7 @@ interface Save {
 }
 
 export const saveCallersMax = 1_024;
-/** A save that the log needs is retried after this long, or after as long as the failed one took. */
+/** A save that the log needs is retried after this long, or as long as the failed one took. */
 const earlyRetryMsMin = 1_000;
 
 export interface SnapshotSaverContext {

@@ -1,6 +1,6 @@
 /**
  * Decides what a replica does when its own log or those of other members run out of space: which
- * commands and values it refuses, and which alarm it raises. A *turn* is one pass of the event loop.
+ * commands and values it refuses, and which alarm it raises. A *turn* is one event loop pass.
  */
 import type { Alarm } from '../../api.ts';
 import { logFullAdvice } from '../../errors/log-full.ts';
