@@ -163,9 +163,12 @@ const replies = inFile(
     {
       name: 'advances the watermark over a gap',
       rule: 'P6',
-      find: 'while (this.#isDecidedOrVoted(ballot, through + 1)) through = this.#endOfRun(through + 1);',
+      find:
+        'while (this.#isDecidedOrVoted(ballot, through + 1)) ' +
+        'through = this.#endOfRun(through + 1);',
       replace:
-        'for (const [slot, vote] of this.#votes)\n      if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);',
+        'for (const [slot, vote] of this.#votes)\n' +
+        '      if (sameBallot(vote.ballot, ballot)) through = Math.max(through, slot);',
     },
     {
       name: 'reuses the cached watermark of an earlier ballot',

@@ -123,7 +123,9 @@ const logRepair = inFile(
     {
       name: 'answers a learn request for undispatched slots',
       rule: 'R1',
-      find: 'if (fromSlot > decidedThrough) return this.#serveBacklog(from, fromSlot, byteLimit, out);',
+      find:
+        'if (fromSlot > decidedThrough) return ' +
+        'this.#serveBacklog(from, fromSlot, byteLimit, out);',
       replace: '',
     },
     {

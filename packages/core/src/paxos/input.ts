@@ -78,7 +78,7 @@ export type Input =
     }
   /** The replica will stop as soon as another one leads. */
   | { readonly kind: 'closing' }
-  /** While the state machine loads a snapshot, the replica votes, but neither executes nor leads. */
+  /** While a snapshot is being loaded, the replica votes, but neither executes nor leads. */
   | { readonly kind: 'loading'; readonly isLoading: boolean }
   /** The state machine was restored to exactly `slot`. */
   | { readonly kind: 'snapshot-installed'; readonly slot: Slot; readonly membership: Membership }

@@ -91,7 +91,7 @@ export class Learner {
     ensures(() => this.#knownThrough >= slot, 'decide-3 knownThrough covers the slot (L6)');
   }
 
-  /** Moves `slot` to the backlog and returns true, if the leader has announced `vote` as decided. */
+  /** Moves `slot` to the backlog and returns true, if the leader announced `vote` as decided. */
   tryAddToBacklog(slot: Slot, vote: Vote, out: Outbox): boolean {
     if (this.isDecided(slot) || !this.#isVoteAnnounced(slot, vote)) return false;
     if (valueKindOf(vote.value) === 'stop') return false;

@@ -41,7 +41,7 @@ function createFixture() {
   return { inner, states, createProtocol, layer, step, install };
 }
 
-test('starts the protocol with all promises and votes, and the decided slots as its backlog', () => {
+test('starts the protocol with all votes, and with the decided slots as its backlog', () => {
   const { isAwaitingSnapshot: _, ...log } = restored;
   const backlog = [{ from: 20, through: 25 }];
   expect(createFixture().states).toEqual([{ ...log, decidedThrough: 19, backlog }]);
