@@ -39,7 +39,8 @@ test('injects no faults with faults "none"', async () => {
 test('groups quiesce during the idle phase if quiescence is enabled', async () => {
   const timings = { electionTimeoutMsMin: 300, heartbeatMs: 50, quiesceAfterMs: 1_000 };
   const options = { faults: 'none', durationMs: 20_000, faultPhaseMs: 2_000, replicas: 3 } as const;
-  const report = await new Simulation({ seed: 1, timings, ...options }).run();
+  const ample = { boundaryLimits: false, finiteBandwidth: false };
+  const report = await new Simulation({ seed: 1, timings, ...options, ...ample }).run();
   expect(report.quiescentSamples).toBeGreaterThanOrEqual(6);
   const disabled = await new Simulation({
     seed: 1,

@@ -196,8 +196,8 @@ export class ForwardQueue {
     if (ballot !== undefined && this.#ballot !== undefined && sameBallot(ballot, this.#ballot))
       return;
     this.#ballot = ballot;
-    this.#sources.clear();
     this.#sourceIds.clear();
+    this.#sources.clear();
     this.#segments = [];
     this.#bytes = 0;
   }

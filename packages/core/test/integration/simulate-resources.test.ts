@@ -14,7 +14,8 @@ const shortRun = {
 test('bursts cross slow links without needless resends', async () => {
   for (const seed of [1, 2, 3]) {
     const options = { ...shortRun, seed, faults: 'none', faultPhaseMs: 100 } as const;
-    const resources = { finiteBandwidth: true, boundaryLimits: false };
+    // Each of these commands takes longer to cross a link than the first resend interval.
+    const resources = { finiteBandwidth: true, limits: { commandBytesMax: 32 * 1024 } };
     const { burst } = await new Simulation({ ...options, ...resources }).run();
     expect(burst.distinctBytes).toBeGreaterThan(256 * 1024);
   }
