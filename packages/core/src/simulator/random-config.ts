@@ -22,7 +22,8 @@ export function randomLimits(random: SeededRandom): Partial<Limits> {
     pendingCommandsMax: isSmall ? 128 : 10_000,
     pendingReadsMax: isSmall ? 4 : 1_000,
     forwardsInFlightMax: random.pick([1, 4, 64]),
-    logQueueBytesMax: random.pick([1, 4 * KiB, 1_024 * KiB]),
+    // The first choice is about the lowest value that any accepted limits lead to.
+    logQueueBytesMax: random.pick([1 * KiB, 4 * KiB, 1_024 * KiB]),
     voteAheadSlotsMax: random.pick([128, 256]),
   };
 }
