@@ -141,9 +141,8 @@ test('concurrent bootstraps with overlapping members cannot both succeed (S10)',
 test('elects a leader even if a 1b is larger than the send queue', async () => {
   const KiB = 1_024;
   const commandBytesMax = 16 * KiB;
-  const valueLimits = { commandBytesMax, batchBytesMax: 16 * KiB, replyValueBytesMax: 16 * KiB };
-  const queueLimits = { frameBytesMax: 128 * KiB, sendQueueBytesMax: 128 * KiB };
-  cluster = await new Cluster({ limits: { ...valueLimits, ...queueLimits } }).bootstrap();
+  const limits = { commandBytesMax, batchBytesMax: 16 * KiB, replyValueBytesMax: 16 * KiB };
+  cluster = await new Cluster({ limits }).bootstrap();
   const leader = await cluster.leader();
   const follower = await cluster.follower();
   const recordCount = (): number => cluster.disks.get(follower.id)?.records.length ?? 0;
@@ -159,8 +158,11 @@ test('elects a leader even if a 1b is larger than the send queue', async () => {
     await until('a vote', () => recordCount() > before);
   }
   expect(follower.status().executedThrough).toBeLessThan(slots);
-  await cluster.stop(leader.id);
+  for (const id of [1, 2, 3]) await cluster.stop(id);
   cluster.shouldDeliver = () => true;
+  // With this queue, the old leader would not have sent so many values without a reply.
+  Object.assign(limits, { frameBytesMax: 128 * KiB, sendQueueBytesMax: 128 * KiB });
+  for (const id of [1, 2, 3]) if (id !== leader.id) await cluster.start(id);
   const nextLeader = await cluster.leader();
   expect(await nextLeader.barrier('linearizable')).toBeGreaterThanOrEqual(slots);
   await Promise.all(pending);

@@ -19,6 +19,8 @@ function readDocumentedDefaults(): Map<string, string> {
 }
 
 const parseQuantity = (text: string): number => {
+  if (text.includes(' + '))
+    return text.split(' + ').reduce((sum, part) => sum + parseQuantity(part), 0);
   const [, digits = '', unit = ''] = /^([0-9,]+)(?: (KiB|MiB|ms))?$/.exec(text) ?? [];
   const number = Number(digits.replaceAll(',', ''));
   return unit === 'KiB' ? number * 1024 : unit === 'MiB' ? number * 1024 * 1024 : number;

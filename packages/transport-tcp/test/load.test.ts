@@ -121,7 +121,8 @@ async function joinAsSlowPeer(peer: TestPeer): Promise<{ votes: RawClient; bulk:
 }
 
 test('a slow receiver causes rejected sends and a later drain, in bounded memory', async () => {
-  const peer1 = await openTestPeer(1, { deadAfterMs: 60_000, pingIntervalMs: 60_000 });
+  const limits = { frameBytesMax: 8 * MiB, sendQueueBytesMax: 16 * MiB };
+  const peer1 = await openTestPeer(1, { deadAfterMs: 60_000, pingIntervalMs: 60_000, limits });
   const { bulk } = await joinAsSlowPeer(peer1);
   const before = process.memoryUsage().arrayBuffers;
   // Send until the queue stays full. Parts of 1 KiB are copied, so any excess would show in memory.

@@ -251,12 +251,6 @@ const application = inFile(
       find: 'Math.ceil(commandVersion(',
       replace: 'Math.floor(commandVersion(',
     },
-    {
-      name: 'stops if the logger cannot serialize an exception',
-      rule: 'P7',
-      find: 'logger.warn({ slot, code, total }, message);',
-      replace: 'logger.warn({ slot, code, err, total }, message);',
-    },
   ],
 );
 

@@ -170,7 +170,8 @@ const participation = inFile(
     {
       name: 'trusts the decided slots in a 2a from a deposed leader',
       rule: 'P8',
-      find: 'on2a(from, message, this.#out);\n    if (!this.#isAtOrAbovePromise(message.ballot)) return;',
+      find: `on2a(from, message, this.#out);
+    if (!this.#isAtOrAbovePromise(message.ballot)) return;`,
       replace: 'on2a(from, message, this.#out);',
       killers: [decidingTest, multiPaxosMessagesTest],
     },

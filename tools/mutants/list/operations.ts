@@ -26,6 +26,13 @@ export const operationsMutants: readonly Mutant[] = [
         find: 'return onFailure(error);',
         replace: 'throw error;',
       },
+      {
+        name: 'loses the line if the logger cannot serialize an exception',
+        rule: 'bounds',
+        find: "if ('err' in fields) return log(otherFields, message);",
+        replace: '',
+        killers: ['packages/core/test/divergence/poison-commands.test.ts'],
+      },
     ],
   ),
   ...inFile(

@@ -265,13 +265,7 @@ export class LocalApplication implements Application, ProposalSink {
     if (!live || clock.nowMs() - this.#exceptionLoggedAtMs < exceptionLogIntervalMs) return;
     this.#exceptionLoggedAtMs = clock.nowMs();
     const total = this.#counts.commandExceptions;
-    const message = 'a command failed with an exception';
-    try {
-      logger.warn({ slot, code, err, total }, message);
-    } catch {
-      // A logger that cannot serialize the exception must not turn it into a failed slot.
-      logger.warn({ slot, code, total }, message);
-    }
+    logger.warn({ slot, code, err, total }, 'a command failed with an exception');
   }
 
   /** `live` is false while the log is replayed at startup. */

@@ -49,13 +49,18 @@ class GuardedLogger implements Logger {
   readonly error = this.#guard('error');
 
   #guard(level: 'debug' | 'error' | 'info' | 'warn'): Logger['warn'] {
-    const onFailure = (): void => {
-      this.#failedCount += 1;
-      this.#unreportedCount += 1;
-    };
     const onSuccess = (): void => this.#reportDropped();
-    return (fields, message) =>
+    const log: Logger['warn'] = (fields, message) => {
+      const onFailure = (): void => {
+        // `err` can be anything that the application threw, so it may be what the logger fails on.
+        const { err: _, ...otherFields } = fields as { readonly err?: unknown };
+        if ('err' in fields) return log(otherFields, message);
+        this.#failedCount += 1;
+        this.#unreportedCount += 1;
+      };
       callGuarded(() => this.#logger[level](fields, message), onFailure, onSuccess);
+    };
+    return log;
   }
 
   #reportDropped(): void {

@@ -93,8 +93,8 @@ export interface Endpoint {
   /** The bytes queued for a peer on both lanes. Each lane holds at most `sendQueueBytesMax`. */
   queuedBytes(to: ReplicaId): number;
   /**
-   * The bytes that have arrived of an incomplete frame on the bulk lane from a peer's process, or 0.
-   * Their growth shows that the peer is alive while its heartbeats queue behind that frame. A
+   * The bytes that have arrived of an incomplete frame on the bulk lane from a peer's process, or
+   * 0. Their growth shows that the peer is alive while its heartbeats queue behind that frame. A
    * transport that cannot tell may omit this method.
    */
   partialFrameBytes?(from: ReplicaId): number;
