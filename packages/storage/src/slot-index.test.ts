@@ -1,6 +1,6 @@
 /** Tests SlotIndex against a Map. */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { type SlotIndexEntry, SlotIndex } from './slot-index.ts';
 
 const createEntry = (slot: number, round: number, offset: number): SlotIndexEntry => ({
@@ -84,4 +84,19 @@ test('retains only the live entries of a sliding window of slots', () => {
   }
   expect(index.size).toBe(101);
   expect([...index.values()].map((value) => value.slot)[0]).toBe(99_900);
+});
+
+test('fills a long gap without moving the later entries for each slot', () => {
+  const index = new SlotIndex();
+  const count = 2_000;
+  for (let n = 1; n <= count; n++) index.put(createEntry(count + n, 1, n));
+  const copyWithin = vi.spyOn(Float64Array.prototype, 'copyWithin');
+  for (let n = 1; n <= count; n++) {
+    index.put(createEntry(n, 0, n));
+    index.put(createEntry(2 * count + n, 1, n));
+  }
+  const moved = copyWithin.mock.calls.reduce((sum, [, from, to = 0]) => sum + to - from, 0);
+  copyWithin.mockRestore();
+  expect(moved).toBeLessThan(4 * count);
+  expect(index.size).toBe(3 * count);
 });

@@ -1,7 +1,7 @@
 /**
  * Maps each slot in one replica's log to the location of its decided value, or else its newest
  * vote. The index uses 28 bytes per slot, in typed arrays sorted by slot. It is optimized for
- * appending at the end and truncating at the front.
+ * appending at the end, truncating at the front, and filling a gap in ascending order.
  */
 import { type Ballot, sameBallot, type Slot } from '@rsl/core/protocol';
 
@@ -23,6 +23,8 @@ export interface SlotIndexEntry extends ValueLocation {
 }
 
 const noBallot = 0x7fff_ffff;
+/** In place of a ballot: the entry only reserves room for a slot that has no value yet. */
+const vacant = noBallot - 1;
 const relocatedBit = 0x8000_0000;
 const capacityMin = 16;
 
@@ -30,35 +32,38 @@ export class SlotIndex {
   /** The entries in use are at indexes [#start, #end). */
   #start = 0;
   #end = 0;
+  #vacantCount = 0;
   #slots = new Float64Array(capacityMin);
   /** Five per slot: segment, offset, length, checksum, and `#ballots` index plus `relocatedBit`. */
   #words = new Uint32Array(5 * capacityMin);
   #ballots: Ballot[] = [];
 
   get size(): number {
-    return this.#end - this.#start;
+    return this.#end - this.#start - this.#vacantCount;
   }
 
   find(slot: Slot): SlotIndexEntry | undefined {
     const i = this.#search(slot);
-    return i < this.#end && this.#slots[i] === slot ? this.#entryAt(i) : undefined;
+    const isStored = i < this.#end && this.#slots[i] === slot && !this.#isVacant(i);
+    return isStored ? this.#entryAt(i) : undefined;
   }
 
   /** Returns the entry that was replaced, if any. */
   put(value: SlotIndexEntry): SlotIndexEntry | undefined {
-    const i = this.#search(value.slot);
-    if (i < this.#end && this.#slots[i] === value.slot) {
-      const before = this.#entryAt(i);
-      this.#set(i, value);
-      return before;
-    }
-    this.#set(this.#openGap(i), value);
-    return undefined;
+    let i = this.#search(value.slot);
+    if (i === this.#end || this.#slots[i] !== value.slot) i = this.#reserve(i, value.slot);
+    const before = this.#isVacant(i) ? undefined : this.#entryAt(i);
+    if (before === undefined) this.#vacantCount -= 1;
+    this.#set(i, value);
+    return before;
   }
 
   dropBefore(before: Slot, onDrop: (value: SlotIndexEntry) => void): void {
     const to = this.#search(before);
-    for (let i = this.#start; i < to; i++) onDrop(this.#entryAt(i));
+    for (let i = this.#start; i < to; i++) {
+      if (this.#isVacant(i)) this.#vacantCount -= 1;
+      else onDrop(this.#entryAt(i));
+    }
     this.#start = to;
     if (this.#start > capacityMin && this.#start > this.#end / 2) this.#resize();
   }
@@ -66,8 +71,8 @@ export class SlotIndex {
   dropVotesAbove(through: Slot, onDrop: (value: SlotIndexEntry) => void): void {
     let to = this.#search(through + 1);
     for (let i = to; i < this.#end; i++) {
-      const entry = this.#entryAt(i);
-      if (entry.ballot === undefined) this.#move(i, to++);
+      const entry = this.#isVacant(i) ? undefined : this.#entryAt(i);
+      if (entry?.ballot === undefined) this.#move(i, to++);
       else onDrop(entry);
     }
     this.#end = to;
@@ -75,7 +80,7 @@ export class SlotIndex {
 
   /** Iterates in slot order. The index must not be modified during iteration. */
   *values(): Generator<SlotIndexEntry> {
-    for (let i = this.#start; i < this.#end; i++) yield this.#entryAt(i);
+    for (let i = this.#start; i < this.#end; i++) if (!this.#isVacant(i)) yield this.#entryAt(i);
   }
 
   /** Returns the index of the first entry at or above `slot`. */
@@ -93,6 +98,10 @@ export class SlotIndex {
       i = (low + high) >>> 1;
     }
     return low;
+  }
+
+  #isVacant(i: number): boolean {
+    return this.#words[5 * i + 4] === vacant;
   }
 
   #entryAt(i: number): SlotIndexEntry {
@@ -126,19 +135,31 @@ export class SlotIndex {
     this.#words.copyWithin(5 * to, 5 * from, 5 * from + 5);
   }
 
-  /** Opens a gap at index `i`. Returns the gap's index, which a resize may have changed. */
-  #openGap(i: number): number {
+  /**
+   * Inserts a vacant entry for `slot` at index `i`, and returns its index, which a resize may have
+   * changed. A replica that catches up fills a long gap below its newest votes. To avoid moving
+   * those votes for each slot, the next missing slots get entries too, at most one per value.
+   */
+  #reserve(i: number, slot: Slot): number {
     const entriesBefore = i - this.#start;
-    if (this.#end === this.#slots.length) this.#resize();
+    const entriesAfter = this.#end - i;
+    const missingSlots = entriesAfter === 0 ? 1 : (this.#slots[i] as number) - slot;
+    const count = Math.max(1, Math.min(missingSlots, entriesAfter, this.size - this.#vacantCount));
+    if (this.#end + count > this.#slots.length) this.#resize();
     const gap = this.#start + entriesBefore;
-    this.#slots.copyWithin(gap + 1, gap, this.#end);
-    this.#words.copyWithin(5 * (gap + 1), 5 * gap, 5 * this.#end);
-    this.#end += 1;
+    this.#slots.copyWithin(gap + count, gap, this.#end);
+    this.#words.copyWithin(5 * (gap + count), 5 * gap, 5 * this.#end);
+    for (let n = 0; n < count; n++) {
+      this.#slots[gap + n] = slot + n;
+      this.#words[5 * (gap + n) + 4] = vacant;
+    }
+    this.#end += count;
+    this.#vacantCount += count;
     return gap;
   }
 
   #resize(): void {
-    const { size } = this;
+    const size = this.#end - this.#start;
     const capacity = Math.max(capacityMin, size * 2);
     const slots = new Float64Array(capacity);
     slots.set(this.#slots.subarray(this.#start, this.#end));
@@ -166,7 +187,7 @@ export class SlotIndex {
     this.#ballots = [];
     for (let i = 5 * this.#start + 4; i < 5 * this.#end; i += 5) {
       const oldIndex = (this.#words[i] as number) % relocatedBit;
-      if (oldIndex === noBallot) continue;
+      if (oldIndex === noBallot || oldIndex === vacant) continue;
       const newIndex = newIndexes.get(oldIndex) ?? this.#ballots.length;
       if (newIndex === this.#ballots.length) this.#ballots.push(oldBallots[oldIndex] as Ballot);
       newIndexes.set(oldIndex, newIndex);

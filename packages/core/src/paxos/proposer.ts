@@ -226,8 +226,8 @@ export class Proposer implements LeaderState {
       if (through > this.#ownWatermark) this.#ownProgressAtMs = nowMs;
       this.#ownWatermark = Math.max(this.#ownWatermark, through);
       ensures(
-        () => through < this.#nextSlot || through <= this.#options.learner.dispatchedThrough,
-        'count-2 the leader’s own watermark covers only proposed or dispatched slots (P5)',
+        () => through < this.#nextSlot || this.#options.learner.isDecided(through),
+        'count-2 the leader’s own watermark covers only proposed or decided slots (P5)',
       );
     } else {
       const progress = this.#followers.get(from);
@@ -324,7 +324,7 @@ export class Proposer implements LeaderState {
     return this.#proposed.entries().next().value;
   }
 
-  /** The voters that could become leader: they replied recently and hold every dispatched slot. */
+  /** The voters that could become leader: they replied recently and are voting in new slots. */
   transferCandidates(nowMs: number): FollowerProgress[] {
     const { learner } = this.#options;
     return this.responsiveVoters(nowMs).filter(
@@ -426,6 +426,8 @@ export class Proposer implements LeaderState {
     this.#barrier = base + values.length - 1;
     this.#ownWatermark = base - 1;
     this.#announcedThrough = 0;
+    // The base may lie past an acceptor's backlog, which this replica must now fetch.
+    learner.noteDecidedThrough(base - 1);
     this.#followers.beginBallot(base);
     this.sendHeartbeat(nowMs, out);
     for (const [slot, value] of decided) {

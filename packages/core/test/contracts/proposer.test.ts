@@ -46,7 +46,7 @@ testViolation('propose-4 not past a stop (R9)', () => {
 });
 
 testViolation(
-  'count-2 the leader’s own watermark covers only proposed or dispatched slots (P5)',
+  'count-2 the leader’s own watermark covers only proposed or decided slots (P5)',
   () => {
     const { proposer, out } = createLeaderFixture();
     proposer.propose(value, 0, out);

@@ -1,5 +1,6 @@
 /** Tests voting far past a missing slot, and the backlog: decided slots that wait in the log. */
 import { expect, test } from 'vitest';
+import type { Effect } from '../../src/paxos/effect.ts';
 import type { SlotReport } from '../../src/paxos/messages.ts';
 import { zeroBallot } from '../../src/paxos/ballot.ts';
 import {
@@ -126,6 +127,48 @@ test('a new leader settles only the slots before a backlog, then campaigns again
   for (const from of [1, 2]) receive(from, phase2b(firstBallot, 1));
   step({ kind: 'tick' });
   expect(paxos.view).toMatchObject({ role: 'phase1', dispatchedThrough: 1 });
+});
+
+test('a new leader fetches the backlog that it skipped, even if it has nothing to propose', () => {
+  const { step } = electWith([{ slot: 1, state: 'logged', through: 50 }]);
+  const sent = [10, 50].flatMap((nowMs) => sentMessagesOf(step({ kind: 'tick' }, nowMs)));
+  expect(filterByKind(sent, 'learn-request')).toMatchObject([{ fromSlot: 1 }]);
+});
+
+test('a replica settles a corrupt slot before its own backlog, then reads that backlog', () => {
+  const restored = { lost: new Map([[1, ballot(1, 2)]]), backlog: [{ from: 2, through: 50 }] };
+  const { paxos, receive, step } = createReplica(1, { ...restored, promised: ballot(1, 2) });
+  const deliverOwn = (effects: readonly Effect[]) =>
+    durableMessagesOf(effects, 1).flatMap((message) => receive(1, message));
+  const elect = (effects: readonly Effect[], fields: Parameters<typeof phase1b>[1]) => {
+    deliverOwn(effects);
+    deliverOwn(receive(2, phase1b(paxos.proposer.ballot, fields)));
+  };
+  elect(step({ kind: 'campaign' }), { reports: [voted(1, ballot(1, 2), 'x')] });
+  expect(executedOf(receive(2, phase2b(paxos.proposer.ballot, 1)))).toEqual(['x']);
+  elect(step({ kind: 'tick' }), { fromSlot: 2 });
+  expect([paxos.view.role, paxos.proposer.base]).toEqual(['phase2', 51]);
+  expect(step({ kind: 'tick' })).toContainEqual(expect.objectContaining({ kind: 'serve', to: 1 }));
+});
+
+test('a leader with a full log does not choose a successor that votes but is far behind', () => {
+  const { receive, step } = createLeader({ limits });
+  for (let slot = 1; slot <= 10; slot += 1) {
+    step({ kind: 'propose', value: batch(`v${slot}`) });
+    for (const from of [1, 2, 3]) receive(from, phase2b(firstBallot, slot));
+  }
+  const sent = [50, 100, 150].flatMap((nowMs) => {
+    if (nowMs === 100) step({ kind: 'storage', isDiskFull: true }, nowMs);
+    const heartbeats = filterByKind(sentMessagesOf(step({ kind: 'tick' }, nowMs), 2), 'heartbeat');
+    return heartbeats.flatMap(({ round }) => {
+      const reply = { kind: 'heartbeat-reply', ballot: firstBallot, round } as const;
+      return [
+        ...receive(2, { ...reply, isDiskFull: false, executedThrough: 0 }, nowMs),
+        ...receive(3, { ...reply, isDiskFull: false, executedThrough: 10 }, nowMs),
+      ];
+    });
+  });
+  expect(filterByKind(sentMessagesOf(sent, 3), 'timeout-now')).not.toEqual([]);
 });
 
 test('a leader without a quorum lets a follower skip the decided slots, and no others (P6)', () => {

@@ -270,11 +270,17 @@ export class LeadershipTransfer {
     return this.#rank(eligible, nowMs).map(({ id }) => id);
   }
 
-  /** Ranks by a correct clock, a working log, priority, the wait for a vote, and the watermark. */
+  /**
+   * Ranks by not being far behind, a correct clock, a working log, priority, the wait for a vote,
+   * and the watermark. A voter that is copying a snapshot can have the highest watermark.
+   */
   #rank(followers: readonly FollowerProgress[], nowMs: number): FollowerProgress[] {
+    const { voteAheadSlotsMax } = this.#settings.limits;
+    const recentSlot = Math.max(...followers.map((f) => f.executedThrough)) - voteAheadSlotsMax;
     const skewOf = ({ id }: FollowerProgress): number => Number(this.#skewed.includes(id));
     return followers.toSorted(
       (a, b) =>
+        Number(a.executedThrough < recentSlot) - Number(b.executedThrough < recentSlot) ||
         skewOf(a) - skewOf(b) ||
         Number(a.eligibility.isLogStalled) - Number(b.eligibility.isLogStalled) ||
         b.eligibility.priority - a.eligibility.priority ||
