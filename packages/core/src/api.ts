@@ -205,7 +205,6 @@ export interface Alarm {
    * - `clocks-disagree`: no quorum of clocks agrees, so replicated time follows a slow clock.
    * - `time-ahead`: replicated time is ahead of the clocks and is frozen; see `resetTime`.
    * - `layers-differ`: `member` and this replica have different layers.
-   * - `frame-too-large`: `member` needs a decided value that exceeds this release's frames.
    * - `other-group`: the connected replica `member` belongs to another group of the same name.
    * - `not-admitted`: the group refuses this replica, which has not been added or was removed.
    * - `unknown-members`: replicas that this one does not trust claim to be its group; see `peers`.
@@ -219,7 +218,6 @@ export interface Alarm {
     | 'clocks-disagree'
     | 'time-ahead'
     | 'layers-differ'
-    | 'frame-too-large'
     | 'other-group'
     | 'not-admitted'
     | 'unknown-members'

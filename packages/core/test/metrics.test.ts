@@ -113,23 +113,3 @@ test('warns once about commands that are close to their size limit', async () =>
   expect(warnings).toMatchObject([{ large: 'command', bytes: 800, bytesMax: 1_000 }]);
   expect(leader.status().counters['largeCommands']).toBe(2);
 });
-
-test('warns about a frame that is close to its size limit', async () => {
-  const warnings: object[] = [];
-  const logger: Logger = { ...silentLogger, warn: (fields) => void warnings.push(fields) };
-  // A value near the frame limit is left in the log when the limits are lowered.
-  const limits = {
-    cacheBytesMax: 1,
-    commandBytesMax: 400_000,
-    batchBytesMax: 1_000,
-    replyValueBytesMax: 1_000,
-  };
-  cluster = await new Cluster({ logger, limits }).bootstrap();
-  const [leader, { id }] = [await cluster.leader(), await cluster.follower()];
-  await cluster.stop(id);
-  await leader.propose(new Uint8Array(200_000));
-  Object.assign(limits, { commandBytesMax: 1_000, frameBytesMax: 220_000 });
-  await cluster.start(id);
-  await until('the warning', () => warnings.some((fields) => 'large' in fields));
-  expect(warnings).toContainEqual(expect.objectContaining({ large: 'frame', bytesMax: 220_000 }));
-});

@@ -138,44 +138,6 @@ export const compatibilityMutants: readonly Mutant[] = [
       find: ': Math.min(current.payloadBytesMax, lowest.payloadBytesMax);',
       replace: ': lowest.payloadBytesMax;',
     },
-    {
-      name: "assumes that an absent member accepts the leader's frames",
-      rule: 'V4',
-      find: '2 * current.payloadBytesMax + frameOverheadBytes',
-      replace: 'Infinity * current.payloadBytesMax + frameOverheadBytes',
-    },
-    {
-      name: 'keeps waiting for a frame that it cannot receive',
-      rule: 'V3',
-      find: 'if (reply.unsentFrameBytes > frameBytesMax) {',
-      replace: 'if (reply.unsentFrameBytes < 0) {',
-    },
-  ]),
-  ...inFile('packages/core/src/engine/members/member-monitor.ts', limitTests, [
-    {
-      name: 'keeps running although it cannot send its 1b',
-      rule: 'V3',
-      find: "if (kind !== 'learn-reply') this.#sendProblem",
-      replace: "if (kind === '2a') this.#sendProblem",
-    },
-    {
-      name: 'keeps leading although it cannot send its 2a',
-      rule: 'V3',
-      find: "if (kind !== 'learn-reply') this.#sendProblem",
-      replace: "if (kind === '1b') this.#sendProblem",
-    },
-    {
-      name: 'stops because it cannot send a catch-up reply',
-      rule: 'V3',
-      find: "if (kind !== 'learn-reply') this.#sendProblem",
-      replace: "if (kind !== 'nack') this.#sendProblem",
-    },
-    {
-      name: 'raises no alarm for a catch-up reply that it cannot send',
-      rule: 'V3',
-      find: 'unsentReply.atMs < sinceMs',
-      replace: 'unsentReply.atMs < sinceMs + Infinity',
-    },
   ]),
   ...inFile('packages/core/src/engine/batcher.ts', limitTests, [
     {
@@ -189,12 +151,6 @@ export const compatibilityMutants: readonly Mutant[] = [
       rule: 'V4',
       find: 'group.hasUnknownMembers ? view.proposedThrough : 0',
       replace: '0',
-    },
-    {
-      name: 'proposes a forwarded command that a member cannot receive',
-      rule: 'V4',
-      find: 'segments.every(fits) ? segments : segments.filter(fits)',
-      replace: 'segments.every(fits) ? segments : [...segments]',
     },
   ]),
   ...inFile('packages/core/src/proposals/proposal-queue.ts', limitTests, [

@@ -76,13 +76,6 @@ export const simulatedMutants: readonly Mutant[] = inFile(
       replace: 'applicationVersion: lowest([],',
     },
     {
-      name: 'in a simulation, keeps a replica whose frames are too small',
-      rule: 'V3',
-      file: `${core}/engine/members/compatibility.ts`,
-      find: 'if (reply.unsentFrameBytes > frameBytesMax) {',
-      replace: 'if (reply.unsentFrameBytes < 0) {',
-    },
-    {
       name: 'in a simulation, resends on a fixed timer',
       rule: 'L6',
       file: `${core}/paxos/links/transfer-timer.ts`,

@@ -4,8 +4,8 @@ import type { LayerContext } from '@rsl/core/protocol';
 import type { CompatibilityContext } from '../../src/protocol/compatibility-rule.ts';
 
 const supported = { protocolVersion: 1, applicationVersion: 1, payloadBytesMax: 1024 * 1024 };
-const { frameBytesMax, membersMax } = defaultLimits;
-const capabilities = { supported, frameBytesMax, membersMax, layers: ['config-change'] };
+const { membersMax } = defaultLimits;
+const capabilities = { supported, membersMax, layers: ['config-change'] };
 
 export const allCompatible: CompatibilityContext & Pick<LayerContext, 'logUsage'> = {
   capabilitiesOf: () => capabilities,

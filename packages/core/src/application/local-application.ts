@@ -99,7 +99,7 @@ export class LocalApplication implements Application, ProposalSink {
       limits,
       versionOf: createVersionReader(stateMachine),
       awaitsGroupLimit: true,
-      onSize: (bytes, bytesMax) => metrics.checkSize('command', bytes, bytesMax),
+      onSize: (bytes, bytesMax) => metrics.checkCommandSize(bytes, bytesMax),
     });
     this.#barriers = new ReadBarriers(limits);
     const instrumented = new InstrumentedStateMachine(stateMachine, clock, metrics);

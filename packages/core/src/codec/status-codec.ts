@@ -30,7 +30,6 @@ export interface StatusRequest {
 export interface Capabilities {
   /** The highest settings that the replica agrees to run with. */
   readonly supported: GroupSettings;
-  readonly frameBytesMax: number;
   readonly membersMax: number;
   /** The names of the replica's layers (plug-ins such as snapshots). */
   readonly layers: readonly string[];
@@ -46,8 +45,6 @@ export interface StatusReply extends Capabilities {
   readonly settings: GroupSettings;
   /** The oldest slot in the sender's log. */
   readonly firstSlot: Slot;
-  /** The size of the largest frame that exceeded the requester's `frameBytesMax`; 0 if none. */
-  readonly unsentFrameBytes: number;
   /** A voter also reports these two in its replies to heartbeats, but an observer sends none. */
   readonly executedThrough: Slot;
   readonly votePayload: bigint;
@@ -76,10 +73,8 @@ export function writeStatusReply(reply: StatusReply, out: ByteWriter): void {
   out.u64(reply.wallMs);
   writeGroupSettings(reply.supported, out);
   writeGroupSettings(reply.settings, out);
-  out.u32(reply.frameBytesMax);
   out.u32(reply.membersMax);
   out.u64(reply.firstSlot);
-  out.u64(reply.unsentFrameBytes);
   out.u64(reply.executedThrough);
   out.big64(reply.votePayload);
   out.u8(reply.layers.length);
@@ -121,10 +116,8 @@ export function readStatusReply(reader: ByteReader): StatusReply {
     wallMs: reader.u64(),
     supported: readGroupSettings(reader),
     settings: readGroupSettings(reader),
-    frameBytesMax: reader.u32(),
     membersMax: reader.u32(),
     firstSlot: reader.u64(),
-    unsentFrameBytes: reader.u64(),
     executedThrough: reader.u64(),
     votePayload: reader.big64(),
     layers: Array.from({ length: reader.u8() }, readName),

@@ -19,12 +19,7 @@ import type { Slot } from '../paxos/slot.ts';
 import type { Value } from '../paxos/value.ts';
 import type { Clock } from '../ports/clock.ts';
 import { encodeControl } from '../sessions/control.ts';
-import {
-  Forwarder,
-  ForwardQueue,
-  segmentBytesMaxOf,
-  type SendEngineMessage,
-} from './forwarding.ts';
+import { Forwarder, ForwardQueue, type SendEngineMessage } from './forwarding.ts';
 import type { CommandSource, ExecutionProgress } from '../boundary.ts';
 
 /** What this replica has learned about the clocks, versions and limits of the other members. */
@@ -41,8 +36,6 @@ export interface GroupView {
   targetSettings(current: GroupSettings): GroupSettings;
   /** True if `hasStatusOf` is false for some other member. */
   readonly hasUnknownMembers: boolean;
-  /** A frame size that every member can receive. */
-  readonly frameBytesMax: number;
 }
 
 export interface BatcherOptions {
@@ -91,7 +84,7 @@ export class Batcher {
       {
         runId: proposals.runId,
         takeSegments: (ballot, commandsMax) =>
-          this.#dropOversized(proposals.takeSegments(ballot, commandsMax, this.#batchBytesMax)),
+          proposals.takeSegments(ballot, commandsMax, this.#batchBytesMax),
       },
       send,
       options.links,
@@ -165,7 +158,7 @@ export class Batcher {
     const { group } = this.#options;
     const timestampMs = group.timestampMs();
     if (timestampMs === undefined || this.#isAwaitingMembers()) return false;
-    const segments = this.#dropOversized(this.#nextSegments(ballot));
+    const segments = this.#nextSegments(ballot);
     // Replicas resend their pending commands only after a batch of the new ballot has executed, so
     // always propose a first batch, even if it is empty.
     const isFirst = !sameBallot(ballot, this.#lastBallot);
@@ -217,17 +210,6 @@ export class Batcher {
   get #batchBytesMax(): number {
     const { execution, group, limits } = this.#options;
     return Math.min(limits.batchBytesMax, group.targetSettings(execution.settings).payloadBytesMax);
-  }
-
-  /**
-   * Drops the segments that no longer fit into every member's frames, because a member has just
-   * lowered its limits. Their commands time out. Keeping them would block all later commands.
-   */
-  #dropOversized(segments: Uint8Array[]): Uint8Array[] {
-    if (segments.length === 0) return segments;
-    const bytesMax = segmentBytesMaxOf(this.#options.group.frameBytesMax);
-    const fits = ({ length }: Uint8Array): boolean => length <= bytesMax;
-    return segments.every(fits) ? segments : segments.filter(fits);
   }
 
   /** Divides the batch's capacity between local and forwarded commands, so neither starves. */

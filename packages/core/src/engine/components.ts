@@ -92,11 +92,7 @@ export function createComponents(
     logSpace,
     memberMonitor: group,
     membershipTracker,
-    outbound: new Outbound(
-      endpoint,
-      (to, bytes, kind) => group.admitFrame(to, bytes, kind),
-      (id) => admission.classesOf(id),
-    ),
+    outbound: new Outbound(endpoint, (id) => admission.classesOf(id)),
     quiescence: new Quiescence(context, timings),
     rollbackDetector: new RollbackDetector(context, timings.statusIntervalMs, storeVersions),
     suspendDetector: options.detectSuspends ? new SuspendDetector(clock) : undefined,

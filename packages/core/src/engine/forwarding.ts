@@ -29,7 +29,7 @@ type ForwardedCommands = Pick<CommandSource, 'runId' | 'takeSegments'>;
  * The size of the largest segment that may join a batch. The rest of the batch is smaller than
  * `payloadBytesMax`, which leaves half of `frameOverheadBytes` for the headers of the frame.
  */
-export const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
+const segmentBytesMaxOf = (frameBytesMax: number): number => frameBytesMax / 2;
 
 const resendDelayMsMin = 200;
 /** Fits into the queue of any leader, whose limits may be far lower than the follower's. */

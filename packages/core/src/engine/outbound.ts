@@ -18,14 +18,12 @@ import type { Endpoint, Lane } from '../ports/transport.ts';
 import { withEarlierSlotsOnly } from './admission/former-member-slots.ts';
 import { isAllowed, isAnonymous, messageAccess } from './admission/message-access.ts';
 
-type AdmitFrame = (to: ReplicaId, bytes: number, kind: Message['kind']) => boolean;
 type ClassesOf = (id: ReplicaId) => ReadonlySet<PeerClass>;
 
 const blankEnvelope: Envelope = { group: noGroup, configuration: 0, fingerprint: 0 };
 
 export class Outbound {
   readonly #endpoint: () => Endpoint | undefined;
-  readonly #admitFrame: AdmitFrame;
   readonly #classesOf: ClassesOf;
   readonly #writer = new FrameWriter();
   #membership = emptyMembership;
@@ -36,10 +34,8 @@ export class Outbound {
   framesSent = 0;
   framesDropped = 0;
 
-  /** `admitFrame` returns false for a frame that exceeds the limit of either end. */
-  constructor(endpoint: () => Endpoint | undefined, admitFrame: AdmitFrame, classesOf: ClassesOf) {
+  constructor(endpoint: () => Endpoint | undefined, classesOf: ClassesOf) {
     this.#classesOf = classesOf;
-    this.#admitFrame = admitFrame;
     this.#endpoint = endpoint;
   }
 
@@ -71,10 +67,7 @@ export class Outbound {
       this.#lastFrame = this.#writer.end();
       this.#lastMessage = message;
     }
-    const frame = this.#lastFrame;
-    if (!carriesValues(message)) return this.#send(to, 'votes', frame);
-    if (this.#admitFrame(to, frameLengthOf(frame), message.kind)) this.#send(to, 'bulk', frame);
-    else this.framesDropped += 1;
+    this.#send(to, carriesValues(message) ? 'bulk' : 'votes', this.#lastFrame);
   }
 
   /** Called after each event loop pass. Drops the cached frame so it can be garbage collected. */
@@ -113,9 +106,6 @@ function laneOf(message: EngineMessage): Lane {
   if (message.kind === 'link-echo') return message.route === 'inbound' ? 'bulk' : 'votes';
   return message.kind === 'forward' ? 'bulk' : 'votes';
 }
-
-const frameLengthOf = (parts: readonly Uint8Array[]): number =>
-  parts.reduce((sum, { length }) => sum + length, 0);
 
 /** Messages with values can be large. They use the `bulk` lane (stream) to avoid delaying votes. */
 export function carriesValues({ kind }: Message): boolean {

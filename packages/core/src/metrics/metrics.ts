@@ -10,7 +10,7 @@ import type { LogStore } from '../ports/log-store.ts';
 import type { Batch, BatchResults, SlotContext, StateMachine } from '../ports/state-machine.ts';
 import type { SessionId } from '../sessions/session-key.ts';
 import { Histogram } from './histogram.ts';
-import type { SizeKind, SlowWarnings } from './slow-warnings.ts';
+import type { SlowWarnings } from './slow-warnings.ts';
 
 /** The latency of one command in this many is measured. */
 export const commandsPerSample = 64;
@@ -115,9 +115,9 @@ export class Metrics {
     };
   }
 
-  /** Warns if a command or frame is close to the limit at which it would be refused. */
-  checkSize(kind: SizeKind, bytes: number, bytesMax: number): void {
-    this.#warnings.checkSize(kind, bytes, bytesMax);
+  /** Warns if a command is close to the limit at which it would be refused. */
+  checkCommandSize(bytes: number, bytesMax: number): void {
+    this.#warnings.checkCommandSize(bytes, bytesMax);
   }
 
   onExecuted(slot: Slot, startedMs: number, commands: number, bytes: number): void {

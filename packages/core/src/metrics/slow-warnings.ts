@@ -1,4 +1,4 @@
-/** Logs slow operations and large messages, rate-limited so as not to add to the problem. */
+/** Logs slow operations and large commands, rate-limited so as not to add to the problem. */
 import type { SlowThresholds } from '../limits.ts';
 import type { Clock } from '../ports/clock.ts';
 import type { Logger } from '../ports/logger.ts';
@@ -10,23 +10,10 @@ export type SlowKind = 'append' | 'execute' | 'turn';
 /** The minimum interval between warnings of the same kind. */
 const warningIntervalMs = 1_000;
 
-export type SizeKind = 'command' | 'frame';
-
-/** A command or frame counts as large from this fraction of its limit on. */
+/** A command counts as large from this fraction of its limit on. */
 const largeFraction = 0.8;
 /** Large commands may well be normal for a group, so these warnings are rarer. */
 const sizeWarningIntervalMs = 60_000;
-
-const sizeWarnings = {
-  command: {
-    counter: 'largeCommands',
-    message: 'a command is close to its size limit; split it, or raise commandBytesMax',
-  },
-  frame: {
-    counter: 'largeFrames',
-    message: 'a frame is close to its size limit; lower batchBytesMax',
-  },
-} as const;
 
 const counterOf = { append: 'slowAppends', execute: 'slowExecutes', turn: 'slowTurns' } as const;
 
@@ -42,7 +29,7 @@ export class SlowWarnings {
   readonly #logger: Logger;
   readonly #counters: Counters;
   readonly #warnedAtMs = { append: -Infinity, execute: -Infinity, turn: -Infinity };
-  readonly #sizeWarnedAtMs = { command: -Infinity, frame: -Infinity };
+  #sizeWarnedAtMs = -Infinity;
   readonly #suppressed = { append: 0, execute: 0, turn: 0 };
 
   constructor(thresholds: SlowThresholds, clock: Clock, logger: Logger, counters: Counters) {
@@ -71,14 +58,14 @@ export class SlowWarnings {
     this.#onSlow('turn', { delayMs: Math.round(delayMs), tookMs: Math.round(tookMs) });
   }
 
-  checkSize(kind: SizeKind, bytes: number, bytesMax: number): void {
+  checkCommandSize(bytes: number, bytesMax: number): void {
     if (bytes < largeFraction * bytesMax) return;
-    const { counter, message } = sizeWarnings[kind];
-    this.#counters.increment(counter);
+    this.#counters.increment('largeCommands');
     const nowMs = this.#clock.nowMs();
-    if (nowMs - this.#sizeWarnedAtMs[kind] < sizeWarningIntervalMs) return;
-    this.#sizeWarnedAtMs[kind] = nowMs;
-    this.#logger.warn({ large: kind, bytes, bytesMax }, message);
+    if (nowMs - this.#sizeWarnedAtMs < sizeWarningIntervalMs) return;
+    this.#sizeWarnedAtMs = nowMs;
+    const message = 'a command is close to its size limit; split it, or raise commandBytesMax';
+    this.#logger.warn({ large: 'command', bytes, bytesMax }, message);
   }
 
   #onSlow(kind: SlowKind, fields: object): void {

@@ -610,7 +610,6 @@ export class Simulation {
       const unwrittenBytes = disk.pendingBytes;
       const longestQueueBytes = this.network.longestQueueBytes(id);
       checkBounds({ status, limits, unwrittenBytes, longestQueueBytes });
-      this.#upgradeFaults.handleAlarms(process, status.alarms);
       this.#membershipFaults.handleAlarms(process, status.alarms);
     }
   }

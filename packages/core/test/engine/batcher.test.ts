@@ -31,7 +31,6 @@ function createFixture(stateMachine: StateMachine = new DigestMachine()) {
     isTimeDisputed: false,
     hasStatusOf: () => true,
     targetSettings: (current) => current,
-    frameBytesMax: limits.frameBytesMax,
   };
   const batcher = new Batcher({ group, limits, clock, execution, proposals, send });
   const proposed: Value[] = [];

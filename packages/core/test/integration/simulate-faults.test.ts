@@ -96,10 +96,10 @@ test('the version rises when all voters support it, and older replicas then stop
   );
 });
 
-test('a replica stops if its frames are too small for a decided command', async () => {
-  const options = { clients: 4 };
-  const faults = { limitsChange: 3 } as const;
-  await simulateUntil(faults, [({ incompatibleStops }) => incompatibleStops > 0], options);
+test('a group keeps working while its replicas restart with other size limits', async () => {
+  const hasChangedOften = ({ faults }: { faults: Record<string, number> }): boolean =>
+    (faults['limitsChange'] ?? 0) > 1;
+  await simulateUntil({ limitsChange: 3 }, [hasChangedOften], { clients: 4 });
 });
 
 test('worker engines withstand the same faults', async () => {

@@ -13,24 +13,30 @@ import {
 const KiB = 1024;
 const tooLarge = 'RSL_COMMAND_TOO_LARGE';
 
-/** Returns the tightest limits for commands of this size, as a release with other frames has. */
-function sized(bytes: number): MemberOptions {
-  const payload = { commandBytesMax: bytes, batchBytesMax: bytes, replyValueBytesMax: bytes };
-  const frameBytesMax = 2 * bytes + 64 * KiB;
-  return { limits: overrideLimits({ ...payload, frameBytesMax, forwardedBytesMax: 2 * bytes }) };
-}
+const sized = (bytes: number): MemberOptions => ({
+  limits: overrideLimits({
+    commandBytesMax: bytes,
+    batchBytesMax: bytes,
+    replyValueBytesMax: bytes,
+  }),
+});
 const [smallBytes, largeBytes] = [64 * KiB, 2_048 * KiB];
 const [small, large] = [sized(smallBytes), sized(largeBytes)];
-/** A command that fits into no frame of a small member. */
+/** A command that only a large member accepts. */
 const bigBytes = 300 * KiB;
 
-/** Starts a group that, like one on TCP, drops the frames that a recipient cannot accept. */
+/** Starts a group that loses each frame that is far above its recipient's limits. */
 async function startGroup(isolation: Isolation, members: MemberOptions[]): Promise<MixedGroup> {
   const group = new MixedGroup(isolation);
-  group.delaysOf = (_, to, frame) =>
-    frame.length <= (group.replicas.get(to)?.limits.frameBytesMax ?? Infinity) ? [0] : [];
+  group.delaysOf = (_, to, frame) => {
+    const bytesMax = group.replicas.get(to)?.limits.commandBytesMax ?? Infinity;
+    return frame.length <= 2 * bytesMax + 64 * KiB ? [0] : [];
+  };
   return group.bootstrap(members);
 }
+
+/** For values from before a limit was lowered, which every member must still handle. */
+const deliverAll = (): number[] => [0];
 
 const carriesValues = (frame: Uint8Array): boolean =>
   [messageKinds['2a'], messageKinds['learn-reply']].some(
@@ -101,31 +107,22 @@ describe.each(['inline', 'thread'] as const)('with isolation %s', (isolation) =>
     }
     await untilLimit(group, largeBytes);
     expect(await group.proposeOnAll(1, bigBytes)).toEqual([1, 1, 1]);
-    // The frame size falls last, because a restarted member may have to fetch recent values again.
-    const largeFrames = { limits: { commandBytesMax: smallBytes, batchBytesMax: smallBytes } };
-    for (const options of [largeFrames, small]) {
-      for (const id of [1, 2, 3]) {
-        await group.start(id, options);
-        expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
-        await untilLimit(group, smallBytes);
-        expect(await group.proposeOnAll(1, bigBytes)).toEqual([tooLarge, tooLarge, tooLarge]);
-      }
-      await group.wait(600);
+    group.delaysOf = deliverAll;
+    for (const id of [1, 2, 3]) {
+      await group.start(id, small);
+      expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
+      await untilLimit(group, smallBytes);
+      expect(await group.proposeOnAll(1, bigBytes)).toEqual([tooLarge, tooLarge, tooLarge]);
     }
   });
 
-  test('a member whose new limits are too low for a decided value stops and says so', async () => {
+  test('a member catches up on a decided value that exceeds its new limits', async () => {
     const group = await startGroup(isolation, [large, large, large]);
     await group.proposeOnAll();
     await group.stop(3);
     expect(await group.propose(1, 1, bigBytes)).toBe(1);
+    group.delaysOf = deliverAll;
     await group.start(3, small);
-    await group.clock.until('a stop', () => group.replica(3).status().state === 'stopped');
-    expect(group.replica(3).status().reason).toEqual({
-      code: 'RSL_INCOMPATIBLE',
-      message: expect.stringMatching(/frame of \d+ bytes, but frameBytesMax is 196608 here/),
-    });
-    await group.start(3, large);
     expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
   });
 
@@ -156,50 +153,22 @@ test('a candidate with lower limits receives the undecided votes in parts', asyn
   expect(group.machine(3).commandCount).toBe(3 + 8 + 1);
 });
 
-describe('a member whose log has a value that exceeds its own new frameBytesMax', () => {
-  const message = expect.stringMatching(
-    /must send member \d a frame of \d+ bytes, but frameBytesMax is 196608 here/,
-  );
-
-  test.each([
-    ['propose', 150, 4_000],
-    ['report', 4_000, 150],
-  ])('stops if it must %s that value', async (_, timeoutMs1, timeoutMs2) => {
-    const group = await startGroup('inline', [large, large, large]);
-    await group.proposeOnAll();
-    // Only member 1 votes for the value, and every later quorum needs member 1.
-    for (const id of [2, 3]) await group.stop(id);
-    const pending = group.propose(1, 1, bigBytes);
-    await group.wait(20);
-    await group.start(1, { ...small, timings: { electionTimeoutMsMin: timeoutMs1 } });
-    await pending;
-    await group.start(2, { ...large, timings: { electionTimeoutMsMin: timeoutMs2 } });
-    await group.wait(2_000);
-    expect(group.replica(1).status().reason).toEqual({ code: 'RSL_INCOMPATIBLE', message });
-    await group.start(1, large);
-    expect(await group.proposeOnAll()).toEqual([1, 1]);
-    expect(group.machine(2).commandCount).toBe(3 + 1 + 2);
-  });
-
-  test('keeps running and raises an alarm while a lagging member needs that value', async () => {
-    const group = await startGroup('inline', [large, large, large]);
-    await group.proposeOnAll();
-    await group.stop(3);
-    expect(await group.propose(1, 1, bigBytes)).toBe(1);
-    await group.proposeOnAll();
-    await group.wait(600);
-    for (const id of [1, 2]) await group.start(id, small);
-    await group.proposeOnAll();
-    await group.start(3, large);
-    await group.wait(2_000);
-    const alarms = [{ kind: 'frame-too-large', member: 3, message }];
-    for (const id of [1, 2]) expect(group.replica(id).status().alarms).toEqual(alarms);
-    expect(await group.propose(1)).toBe(1);
-    await group.start(2, large);
-    expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
-    await group.wait(6_000);
-    expect(group.alarmsOf(1)).toEqual([]);
-  });
+test.each([
+  ['proposes', 150, 4_000],
+  ['reports', 4_000, 150],
+])('a member %s a vote that exceeds its new limits', async (_, timeoutMs1, timeoutMs2) => {
+  const group = await startGroup('inline', [large, large, large]);
+  await group.proposeOnAll();
+  group.delaysOf = deliverAll;
+  // Only member 1 votes for the value, and every later quorum needs member 1.
+  for (const id of [2, 3]) await group.stop(id);
+  const pending = group.propose(1, 1, bigBytes);
+  await group.wait(20);
+  await group.start(1, { ...small, timings: { electionTimeoutMsMin: timeoutMs1 } });
+  await pending;
+  await group.start(2, { ...large, timings: { electionTimeoutMsMin: timeoutMs2 } });
+  expect(await group.proposeOnAll()).toEqual([1, 1]);
+  expect(group.machine(2).commandCount).toBe(3 + 1 + 2);
 });
 
 test('a command that must be resent fails if the limit has fallen meanwhile', async () => {
@@ -215,10 +184,7 @@ test('a command that must be resent fails if the limit has fallen meanwhile', as
   expect(await outcome).toBe(tooLarge);
 });
 
-test.each([
-  ['knows the small member', false],
-  ['knows only the replicated limit', true],
-])('a leader that %s drops a command from a follower that is behind', async (_, isRestarted) => {
+test('a command executes if its follower has not yet learned of a lower limit', async () => {
   const group = await startGroup('inline', [large, large, large, large, large]);
   await group.proposeOnAll();
   // Member 2 neither sees member 3 nor receives values, so it never learns the lower limit.
@@ -232,17 +198,10 @@ test.each([
     'a lower limit',
     () => group.replica(1).status().settings.payloadBytesMax === smallBytes,
   );
-  await group.wait(600);
-  if (isRestarted) {
-    await group.stop(3);
-    await group.start(1, { ...large, timings: { electionTimeoutMsMin: 150 } });
-    for (const id of [4, 5])
-      await group.start(id, { ...large, timings: { electionTimeoutMsMin: 400 } });
-    await group.propose(1);
-  }
-  const outcome = group.replica(2).propose(commandOf(1, bigBytes), { timeoutMs: 500 });
-  expect(await outcomeOf(outcome)).toBe('RSL_OUTCOME_UNKNOWN');
-  if (isRestarted) await group.start(3, small);
+  const outcome = group.propose(2, 1, bigBytes);
+  await group.wait(100);
+  group.delaysOf = deliverAll;
+  expect(await outcome).toBe(1);
   expect(await group.propose(3)).toBe(1);
 });
 

@@ -4,7 +4,6 @@
  */
 import { type GroupSettings, versionProblemOf } from '../../codec/group-settings.ts';
 import type { Capabilities, StatusReply } from '../../codec/status-codec.ts';
-import { frameOverheadBytes } from '../../limits.ts';
 import type { Membership, ReplicaId } from '../../paxos/membership.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -25,7 +24,6 @@ export class Compatibility {
   #lowest: GroupSettings;
   #areVotersKnown = false;
   #areMembersKnown = false;
-  #frameBytesMax: number;
 
   /** `applicationVersion` is the state machine's. `local` may hold the group at a lower one. */
   constructor(
@@ -39,7 +37,6 @@ export class Compatibility {
     this.#applicationVersion = applicationVersion;
     this.#statuses = statuses;
     this.#lowest = local.supported;
-    this.#frameBytesMax = local.frameBytesMax;
   }
 
   /** Must be called whenever the membership or a status has changed. */
@@ -56,19 +53,12 @@ export class Compatibility {
       applicationVersion: lowest(voters, ({ supported }) => supported.applicationVersion),
       payloadBytesMax: lowest(peers, ({ supported }) => supported.payloadBytesMax),
     };
-    this.#frameBytesMax = lowest(peers, ({ frameBytesMax }) => frameBytesMax);
     this.#areVotersKnown = voters.every(({ id }) => this.#statuses.get(id)?.isCurrent);
     this.#areMembersKnown = peers.every(({ id }) => this.#statuses.get(id)?.isCurrent);
   }
 
   get areMembersKnown(): boolean {
     return this.#areMembersKnown;
-  }
-
-  /** For a member that is not connected, only the group's settings show what it can receive. */
-  frameBytesMax(current: GroupSettings): number {
-    if (this.#areMembersKnown) return this.#frameBytesMax;
-    return Math.min(this.#frameBytesMax, 2 * current.payloadBytesMax + frameOverheadBytes);
   }
 
   /**
@@ -91,14 +81,7 @@ export class Compatibility {
   }
 
   /** Returns why this replica cannot take part, judging by a member's reply. */
-  findProblem(from: ReplicaId, reply: StatusReply, membership: Membership): string | undefined {
-    const { frameBytesMax } = this.#local;
-    if (reply.unsentFrameBytes > frameBytesMax) {
-      return (
-        `member ${from} must send this replica a frame of ${reply.unsentFrameBytes} bytes, but ` +
-        `frameBytesMax is ${frameBytesMax} here and ${reply.frameBytesMax} there; upgrade it`
-      );
-    }
+  findProblem(reply: StatusReply, membership: Membership): string | undefined {
     return (
       versionProblemOf(reply.settings, this.#applicationVersion) ?? this.#missingLayer(membership)
     );

@@ -18,7 +18,6 @@ import {
   noGroup,
   type ReplicaId,
 } from '../../paxos/membership.ts';
-import type { Message } from '../../paxos/messages.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { UserData } from '../../paxos/settings.ts';
 import type { Slot } from '../../paxos/slot.ts';
@@ -42,7 +41,6 @@ export type MemberMonitorContext = Pick<
   | 'isMember'
   | 'log'
   | 'logger'
-  | 'metrics'
   | 'persist'
   | 'pushInput'
   | 'self'
@@ -70,18 +68,12 @@ interface Poll {
   unansweredSinceMs: number | undefined;
   /** Whether the peer has requested a status since it connected. */
   hasPeerAsked: boolean;
-  /** See `StatusReply.unsentFrameBytes`. */
-  unsentFrameBytes: number;
-  /** The latest catch-up reply that exceeded this replica's own `frameBytesMax`. */
-  unsentReply?: { readonly problem: string; readonly atMs: number };
 }
 
 /** A clock reading is used for this many status intervals. */
 const readingLifetimeIntervals = 10;
 /** Members get this many status intervals to outvote a difference before reads are refused. */
 const verdictWaitIntervals = 2;
-/** A `frame-too-large` alarm ends this many status intervals after the last unsent reply. */
-const unsentReplyIntervals = 10;
 /** Replicated time raises an alarm if it leads the clocks by this many times `clockSkewMsMax`. */
 const timeAheadFactor = 10;
 
@@ -110,8 +102,6 @@ export class MemberMonitor implements GroupView {
   #skewed: readonly ReplicaId[] = [];
   /** Why this non-member cannot join. It stops later, so a leader can read its status. */
   #joinProblem: { readonly problem: string; readonly foundAtMs: number } | undefined;
-  /** Why this replica cannot send a 1b or a 2a. It stops at the next tick. */
-  #sendProblem: string | undefined;
   #checkedAtMs = -Infinity;
   #clockAlarms: readonly Alarm[] = [];
   #admissionAlarms: readonly Alarm[] = [];
@@ -206,10 +196,6 @@ export class MemberMonitor implements GroupView {
     return !this.#compatibility.areMembersKnown;
   }
 
-  get frameBytesMax(): number {
-    return this.#compatibility.frameBytesMax(this.#options.application.progress.settings);
-  }
-
   /** What a peer supported when it last replied. */
   capabilitiesOf(id: ReplicaId): Capabilities | undefined {
     if (id === this.#context.self.id) return this.#capabilities;
@@ -229,33 +215,6 @@ export class MemberMonitor implements GroupView {
 
   lastReplyOf(id: ReplicaId): StatusReply | undefined {
     return this.#statuses.get(id)?.reply;
-  }
-
-  /** Returns false if a frame is too large for either end. A peer learns so from the next reply. */
-  admitFrame(to: ReplicaId, bytes: number, kind: Message['kind']): boolean {
-    const canSend = bytes <= this.#capabilities.frameBytesMax;
-    if (!canSend) this.#onUnsendable(to, bytes, kind);
-    const peerBytesMax = this.#statuses.get(to)?.reply.frameBytesMax ?? Infinity;
-    const bytesMax = Math.min(peerBytesMax, this.#capabilities.frameBytesMax);
-    if (bytes <= bytesMax) this.#context.metrics.checkSize('frame', bytes, bytesMax);
-    if (bytes <= peerBytesMax) return canSend;
-    const poll = this.#polls.get(to);
-    if (poll !== undefined) poll.unsentFrameBytes = Math.max(poll.unsentFrameBytes, bytes);
-    return false;
-  }
-
-  /**
-   * The log holds a value from a release with larger frames. Without its 1b or 2a, this
-   * replica can block the group, so it stops. A catch-up reply only raises an alarm, or one lagging
-   * peer would stop every member that it asks.
-   */
-  #onUnsendable(to: ReplicaId, bytes: number, kind: Message['kind']): void {
-    const problem =
-      `this replica must send member ${to} a frame of ${bytes} bytes, but ` +
-      `frameBytesMax is ${this.#capabilities.frameBytesMax} here; upgrade this replica`;
-    const poll = this.#polls.get(to);
-    if (kind !== 'learn-reply') this.#sendProblem ??= problem;
-    else if (poll !== undefined) poll.unsentReply = { problem, atMs: this.#context.clock.nowMs() };
   }
 
   get alarms(): readonly Alarm[] {
@@ -315,7 +274,6 @@ export class MemberMonitor implements GroupView {
         requestedAtMs: -Infinity,
         unansweredSinceMs: undefined,
         hasPeerAsked: false,
-        unsentFrameBytes: 0,
       };
       this.#polls.set(id, poll);
       this.#request(id, poll);
@@ -326,7 +284,6 @@ export class MemberMonitor implements GroupView {
   /** Throws the error that must stop this replica, if there is one. */
   onTick(nowMs: number): void {
     const { heartbeatMs, statusIntervalMs } = this.#options.timings;
-    if (this.#sendProblem !== undefined) throw new IncompatibleError(this.#sendProblem);
     if (this.#joinProblem && nowMs - this.#joinProblem.foundAtMs >= statusIntervalMs) {
       throw new IncompatibleError(this.#joinProblem.problem);
     }
@@ -390,7 +347,6 @@ export class MemberMonitor implements GroupView {
       wallMs: readWallMs(this.#context.clock),
       settings,
       firstSlot: this.#context.log.info().firstSlot,
-      unsentFrameBytes: this.#polls.get(from)?.unsentFrameBytes ?? 0,
       executedThrough,
       isLogFull: !this.#context.hasFreeSpace(),
       votePayload: userData.votePayload,
@@ -413,7 +369,7 @@ export class MemberMonitor implements GroupView {
     if (reply.isLogFull) this.#fullMembers.add(from);
     else this.#fullMembers.delete(from);
     this.#quorumClock.record(from, reply.requestId, reply.wallMs);
-    const problem = this.#compatibility.findProblem(from, reply, this.#membership);
+    const problem = this.#compatibility.findProblem(reply, this.#membership);
     if (problem !== undefined) {
       if (this.#isMember(this.#context.self.id)) throw new IncompatibleError(problem);
       this.#joinProblem ??= { problem, foundAtMs: this.#context.clock.nowMs() };
@@ -537,12 +493,6 @@ export class MemberMonitor implements GroupView {
       const message = `${problem}; give all members the same layers`;
       alarms.push({ kind: 'layers-differ', member, message });
     }
-    const { statusIntervalMs } = this.#options.timings;
-    const sinceMs = this.#context.clock.nowMs() - unsentReplyIntervals * statusIntervalMs;
-    for (const [member, { unsentReply }] of this.#polls) {
-      if (unsentReply === undefined || unsentReply.atMs < sinceMs) continue;
-      alarms.push({ kind: 'frame-too-large', member, message: unsentReply.problem });
-    }
     for (const [member, group] of this.#otherGroups) {
       const message =
         `two groups have the same name: replica ${member} belongs to ${group}, and this replica ` +
@@ -581,11 +531,10 @@ export class MemberMonitor implements GroupView {
 }
 
 function capabilitiesOf({ limits, support }: MemberMonitorOptions): Capabilities {
-  const { frameBytesMax, membersMax } = limits;
   const { groupVersionMax: applicationVersion, layers } = support;
   const payloadBytesMax = payloadBytesMaxOf(limits);
   const supported = { protocolVersion, applicationVersion, payloadBytesMax };
-  return { supported, frameBytesMax, membersMax, layers };
+  return { supported, membersMax: limits.membersMax, layers };
 }
 
 const wholeMs = (ms: number): number => Math.max(0, Math.floor(ms));

@@ -47,7 +47,7 @@ export const faultKinds = {
   replicaLoss: 'a replica and its disks are lost permanently',
   lostTail: 'a replica restarts without the newest records of its log',
   wrongClock: 'one wall clock, or most of them, is years ahead or behind for a while',
-  limitsChange: 'replicas restart with another commandBytesMax and frameBytesMax',
+  limitsChange: 'replicas restart with another commandBytesMax',
   versionChange: 'replicas restart with a newer or an older application version',
   throwingCommand: 'a command throws an exception, or cannot be decoded, on every replica',
   divergence: 'some replicas get another result, error or decided value than the others',

@@ -2,24 +2,22 @@
  * Restarts replicas with other application versions and size limits, one replica or all in turn.
  * It also acts as the operator who upgrades a replica that has stopped with RSL_INCOMPATIBLE.
  */
-import type { Alarm } from '../../api.ts';
 import { frameOverheadBytes, type Limits, payloadBytesMaxOf } from '../../limits.ts';
 import { Quorum } from '../../paxos/quorum.ts';
 import type { SeededRandom } from '../../testing/seeded-random.ts';
-import { check } from '../checkers/check.ts';
 import type { CheckerSet } from '../checkers/checker-set.ts';
 import type { SimProcess } from '../process.ts';
 import type { FaultContext, RunUntil } from './fault-context.ts';
 
 const KiB = 1024;
-/** The frames of a replica with a lower limit are too small for the largest commands. */
 export const largeCommandBytesMax = 128 * KiB;
 const commandBytesMaxChoices = [4 * KiB, 24 * KiB, largeCommandBytesMax, largeCommandBytesMax];
+/** As in production, all replicas have the same frames, which fit the largest value. */
+const frameBytesMax = 2 * largeCommandBytesMax + frameOverheadBytes;
 
 function withCommandLimit(limits: Limits, commandBytesMax: number): Limits {
   const batchBytesMax = Math.min(limits.batchBytesMax, commandBytesMax);
   const payloadBytesMax = payloadBytesMaxOf({ ...limits, batchBytesMax, commandBytesMax });
-  const frameBytesMax = 2 * payloadBytesMax + frameOverheadBytes;
   const sendQueueBytesMax = Math.max(limits.sendQueueBytesMax, frameBytesMax);
   const forwardedBytesMax = Math.max(limits.forwardedBytesMax, 2 * payloadBytesMax);
   const queueLimits = { sendQueueBytesMax, forwardedBytesMax };
@@ -60,32 +58,14 @@ export class UpgradeFaults {
   /** Repairs a replica that stopped with RSL_INCOMPATIBLE. False if it had no reason to stop. */
   handleIncompatible(process: SimProcess, { message }: Error): boolean {
     const { decisions, versions } = this.#checkers;
-    if (message.includes('application version')) {
-      // The replica may be the first to reach the slot that raises the group's version.
-      const possible = decisions.configurations.map((m) => versions.versionMaxOf(new Quorum(m)));
-      const version = process.stateMachine?.version ?? 1;
-      if (version >= Math.max(...possible)) return false;
-      process.nextVersion = Math.max(process.nextVersion, version + 1, versions.version);
-    } else {
-      if (!this.#hasLoweredLimits(process) || !message.includes('frameBytesMax')) return false;
-      this.#setLimits(process, largeCommandBytesMax);
-    }
+    if (!message.includes('application version')) return false;
+    // The replica may be the first to reach the slot that raises the group's version.
+    const possible = decisions.configurations.map((m) => versions.versionMaxOf(new Quorum(m)));
+    const version = process.stateMachine?.version ?? 1;
+    if (version >= Math.max(...possible)) return false;
+    process.nextVersion = Math.max(process.nextVersion, version + 1, versions.version);
     this.incompatibleStops += 1;
     return true;
-  }
-
-  /** Restarts a replica with higher limits if its frames are too small to help a peer catch up. */
-  handleAlarms(process: SimProcess, alarms: readonly Alarm[]): void {
-    const alarm = alarms.find(({ kind }) => kind === 'frame-too-large');
-    if (alarm === undefined) return;
-    check(this.#hasLoweredLimits(process), () => `replica ${process.id}: ${alarm.message}`);
-    this.#setLimits(process, largeCommandBytesMax);
-    void process.close();
-  }
-
-  #hasLoweredLimits({ limits }: SimProcess): boolean {
-    const isEnabled = this.#context.faultProfile.limitsChange > 0;
-    return isEnabled && limits.commandBytesMax < largeCommandBytesMax;
   }
 
   /** Waits until the group runs the highest version that all of its voters support. */
