@@ -18,6 +18,13 @@ const configurationChain = inFile(
       replace: 'firstSlot: slot,',
     },
     {
+      name: 'confirms the earlier slots while it has no state',
+      rule: 'R5',
+      find: 'if (this.#isLoading) return;',
+      replace: 'void this.#isLoading;',
+      killers: ['packages/config-change/test/protocol/restarts.test.ts'],
+    },
+    {
       name: 'starts the next configuration one slot late',
       rule: 'R9',
       find: 'firstSlot: slot + 1,',

@@ -15,6 +15,13 @@ const proposer = inFile(
   [proposerTest, decidingTest],
   [
     {
+      name: 'does not fetch the backlog that it skipped',
+      rule: 'L6',
+      find: 'learner.noteDecidedThrough(base - 1);',
+      replace: '',
+      killers: ['packages/core/test/paxos/backlog.test.ts'],
+    },
+    {
       name: 'counts the leader’s own vote before it is durable',
       rule: 'P5',
       find: 'this.#proposed.set(slot, value);',

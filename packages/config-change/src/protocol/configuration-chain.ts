@@ -62,6 +62,7 @@ export class ConfigurationChain implements Protocol {
   #inner: Protocol;
   #membership: Membership;
   #isLeader = false;
+  #isLoading = false;
   /** When the last heartbeat of this configuration arrived. */
   #lastHeartbeatMs = -Infinity;
 
@@ -119,8 +120,14 @@ export class ConfigurationChain implements Protocol {
           this.#startConfiguration(input.membership, input.slot, nowMs);
         }
         return this.#stepInner(input, nowMs);
+      case 'loading':
+        this.#isLoading = input.isLoading;
+        return this.#stepInner(input, nowMs);
       case 'tick':
         this.#stepInner(input, nowMs);
+        // A replica that has lost its snapshots counts the truncated slots as dispatched. It must
+        // not report them, or removed members could shut down while they hold the only copy.
+        if (this.#isLoading) return;
         return exchange.onTick(nowMs);
       case 'turn-end':
         this.#stepInner(input, nowMs);

@@ -69,3 +69,17 @@ test.each([
   },
   60_000,
 );
+
+test('a member that restarts without its state confirms no slot until it loads one (R5)', () => {
+  const cluster = crashDuringChange(2, Infinity, 0);
+  cluster.crash(2);
+  const node = cluster.node(2);
+  node.start(cluster.nowMs);
+  const sendsStatus = (isLoading: boolean): boolean | undefined => {
+    node.chain?.step({ kind: 'loading', isLoading }, cluster.nowMs);
+    const effects = node.chain?.step({ kind: 'tick' }, cluster.nowMs);
+    return effects?.some((effect) => 'message' in effect && 'store' in effect.message);
+  };
+  expect(node.view.membership.number).toBe(2);
+  expect([sendsStatus(true), sendsStatus(false)]).toEqual([false, true]);
+});
