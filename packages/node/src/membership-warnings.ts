@@ -1,6 +1,6 @@
 /** Logs what an operator must do if the group's configuration does not match this node. */
 import type { EventEmitter } from 'node:events';
-import type { Logger, Replica, ReplicaEvents } from '@rsl/core';
+import type { Logger, PeerAddress, Replica, ReplicaEvents } from '@rsl/core';
 
 export interface ListedNode {
   /** Whether this node, if started without data, would create a group of only itself. */
@@ -44,4 +44,38 @@ export function logMembershipProblems(
   };
   replica.on('configuration', check);
   check();
+}
+
+const learnTimeoutMs = 2_000;
+
+/**
+ * Gives a node time to learn of the changes that were made while it was down, before its options
+ * are compared with the configuration. Without a quorum, the stored configuration has to do.
+ */
+export async function learnConfiguration(replica: Pick<Replica, 'barrier'>): Promise<void> {
+  await replica.barrier('linearizable', { timeoutMs: learnTimeoutMs }).catch(() => {});
+}
+
+/** Warns if a member restarts with a list whose other IDs are not those of its group. */
+export async function warnOfOtherMembers(
+  replica: Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>,
+  listed: readonly PeerAddress[],
+  logger: Logger,
+): Promise<void> {
+  const idsOf = (list: readonly PeerAddress[]): string => list.map(({ id }) => id).join(', ');
+  const isOther = ({ id }: PeerAddress): boolean => id !== replica.id;
+  const isListWrong = (): boolean => {
+    const { members } = replica.status();
+    if (listed.length === 0 || members.every(isOther)) return false;
+    return idsOf(listed.filter(isOther)) !== idsOf(members.filter(isOther));
+  };
+  if (!isListWrong()) return;
+  await learnConfiguration(replica);
+  if (replica.ended.aborted || !isListWrong()) return;
+  logger.warn(
+    { event: 'ignored-option', option: 'members' },
+    `the list of members has the IDs ${idsOf(listed)}, but the stored members are ` +
+      `${idsOf(replica.status().members)}; the list adds or removes nobody, so correct it, or ` +
+      'use node.members or `rsl-server members`',
+  );
 }

@@ -6,12 +6,16 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { ConfigChange } from '@rsl/config-change';
 import { type Addresses, type Logger, type PeerAddress, type Replica, RslError } from '@rsl/core';
 import { isLoopback, parseAddress } from '@rsl/transport-tcp';
 import { haveSameAddresses, isRecord, peerAddressOf } from './addresses.ts';
-import type { Members } from './members.ts';
+import { learnConfiguration } from './membership-warnings.ts';
 
-const retryDelayMs = 200;
+const retryDelayMsMin = 200;
+const retryDelayMsMax = 2_000;
+/** Members that move at the same time take turns, so the first failures are normal. */
+const attemptsBeforeWarning = 30;
 const formerAddressesMax = 16;
 
 /** What the operator has told one start of a node about its own address. */
@@ -29,7 +33,7 @@ export interface AddressHistory extends OwnAddress {
 }
 
 /** Whether the node's entry is a correction of `stored`, as opposed to an outdated address. */
-export function isCorrection(
+function isCorrection(
   { listed, listen }: OwnAddress,
   stored: Addresses,
   history: AddressHistory | undefined,
@@ -43,6 +47,38 @@ export function isCorrection(
   return listen !== peerAddressOf(stored) && history?.former.includes(address) !== true;
 }
 
+/**
+ * A node without an entry follows `listen` only if the group knows it by its previous `listen`.
+ * Any other stored address, such as a host name or a proxy, was chosen deliberately.
+ */
+function followListen(stored: Addresses, listen: string, previous: string | undefined): Addresses {
+  const entries = Object.entries(stored).filter(([, address]) => address === previous);
+  return { ...stored, ...Object.fromEntries(entries.map(([name]) => [name, listen])) };
+}
+
+/**
+ * Returns the addresses that should replace `stored`, or undefined to keep it. `others` has the
+ * addresses of the other members, from the list if it names them.
+ */
+export function chooseOwnAddresses(
+  own: OwnAddress,
+  stored: Addresses,
+  history: AddressHistory | undefined,
+  others: readonly Addresses[],
+): Addresses | undefined {
+  const isListed = Object.keys(own.listed).length > 0;
+  if (isListed && !isCorrection(own, stored, history)) return undefined;
+  const chosen = isListed
+    ? { ...stored, ...own.listed }
+    : followListen(stored, own.listen, history?.listen);
+  if (haveSameAddresses(chosen, stored)) return undefined;
+  const { host = '', port } = parseAddress(peerAddressOf(chosen)) ?? {};
+  if (port === 0 || host === '0.0.0.0' || host === '::') return undefined;
+  const isRemote = (addresses: Addresses): boolean =>
+    !isLoopback(parseAddress(peerAddressOf(addresses))?.host ?? '');
+  return isLoopback(host) && others.some(isRemote) ? undefined : chosen;
+}
+
 export interface OwnAddressOptions {
   readonly members: readonly PeerAddress[];
   readonly listen: string | undefined;
@@ -54,7 +90,7 @@ type OwnReplica = Pick<Replica, 'barrier' | 'ended' | 'id' | 'status'>;
 
 export class OwnAddressUpdater {
   readonly #replica: OwnReplica;
-  readonly #members: Pick<Members, 'move'>;
+  readonly #layer: Pick<ConfigChange, 'change'>;
   readonly #options: OwnAddressOptions;
   readonly #own: OwnAddress;
   readonly #file: string | undefined;
@@ -62,9 +98,13 @@ export class OwnAddressUpdater {
   /** The content of the file, once `#record` has run. */
   #recorded: string | undefined;
 
-  constructor(replica: OwnReplica, members: Pick<Members, 'move'>, options: OwnAddressOptions) {
+  constructor(
+    replica: OwnReplica,
+    layer: Pick<ConfigChange, 'change'>,
+    options: OwnAddressOptions,
+  ) {
     this.#replica = replica;
-    this.#members = members;
+    this.#layer = layer;
     this.#options = options;
     const listed = options.members.find(({ id }) => id === replica.id)?.addresses ?? {};
     this.#own = { listed, listen: options.listen ?? peerAddressOf(listed) };
@@ -83,19 +123,20 @@ export class OwnAddressUpdater {
   }
 
   async #run(isFirstStart: boolean): Promise<void> {
-    const { logger } = this.#options;
-    while (this.#member === undefined) await this.#sleep();
+    while (this.#member === undefined) await this.#sleep(retryDelayMsMin);
     const { addresses: stored, store } = this.#member;
     // A new member gets its address from `add`. One that has lost its data may be a new machine.
     const isCandidate = !isFirstStart || store !== this.#replica.status().store;
-    if (this.#differsFrom(stored) && isCandidate && this.#isPlausible(stored)) {
-      await this.#move(stored);
+    if (isCandidate && this.#file !== undefined) {
+      const chosen = chooseOwnAddresses(this.#own, stored, this.#history, this.#otherAddresses);
+      if (chosen !== undefined) await this.#move(stored, chosen);
     }
     this.#record();
+    if (this.#isEntryIgnored) await learnConfiguration(this.#replica);
     const current = this.#member?.addresses;
-    if (current === undefined || !this.#differsFrom(current)) return;
+    if (current === undefined || !this.#isEntryIgnored || this.#replica.ended.aborted) return;
     const given = this.#own.listed;
-    logger.warn(
+    this.#options.logger.warn(
       { event: 'address', given, stored: current },
       `the group knows this node as ${peerAddressOf(current)}, so its entry in the list of ` +
         `members (${peerAddressOf(given)}) is not stored; correct the list, or use ` +
@@ -107,44 +148,48 @@ export class OwnAddressUpdater {
     return this.#replica.status().members.find(({ id }) => id === this.#replica.id);
   }
 
-  #differsFrom(stored: Addresses): boolean {
-    return !haveSameAddresses(stored, { ...stored, ...this.#own.listed });
+  get #otherAddresses(): readonly Addresses[] {
+    const all = [...this.#replica.status().members, ...this.#options.members];
+    const addressesById = new Map(all.map(({ addresses, id }) => [id, addresses]));
+    addressesById.delete(this.#replica.id);
+    return [...addressesById.values()];
   }
 
-  #isPlausible(stored: Addresses): boolean {
-    const hostOf = (addresses: Addresses): string =>
-      parseAddress(peerAddressOf(addresses))?.host ?? '';
-    const host = hostOf(this.#own.listed);
-    if (this.#file === undefined || host === '0.0.0.0' || host === '::') return false;
-    const others = this.#options.members.filter(({ id }) => id !== this.#replica.id);
-    if (isLoopback(host) && others.some(({ addresses }) => !isLoopback(hostOf(addresses))))
-      return false;
-    return isCorrection(this.#own, stored, this.#history);
+  get #isEntryIgnored(): boolean {
+    const stored = this.#member?.addresses;
+    return stored !== undefined && !haveSameAddresses(stored, { ...stored, ...this.#own.listed });
   }
 
-  /** Retries until there is a quorum. Gives way if someone else changes the address meanwhile. */
-  async #move(stored: Addresses): Promise<void> {
+  /**
+   * Retries until there is a quorum. Gives way if someone else changes the address meanwhile, which
+   * `members.move` would not do: it waits for a change in progress, and then overwrites it.
+   */
+  async #move(stored: Addresses, addresses: Addresses): Promise<void> {
     const { id } = this.#replica;
-    const addresses = { ...stored, ...this.#own.listed };
-    for (; ; await this.#sleep()) {
+    const { logger } = this.#options;
+    const fields = { event: 'address', from: stored, to: addresses };
+    for (let attempt = 1; ; attempt += 1) {
       try {
         await this.#replica.barrier('linearizable');
         const member = this.#member;
         if (member === undefined || !haveSameAddresses(member.addresses, stored)) return;
         // A member that has lost its data may request no change until it has been renewed.
-        if (member.store !== this.#replica.status().store) continue;
-        await this.#members.move({ [id]: addresses });
-        const fields = { event: 'address', from: stored, to: addresses };
-        return this.#options.logger.info(fields, 'stored the new address of this member');
-      } catch (error) {
-        if (!(error instanceof RslError) || error.code === 'RSL_INVALID_OPTION') throw error;
+        if (member.store === this.#replica.status().store) {
+          await this.#layer.change({ move: [{ id, addresses }] });
+          return logger.info(fields, 'stored the new address of this member');
+        }
+      } catch (err) {
+        if (!(err instanceof RslError) || err.code === 'RSL_INVALID_OPTION') throw err;
+        if (attempt === attemptsBeforeWarning && !this.#replica.ended.aborted)
+          logger.warn({ ...fields, err }, 'could not store the new address yet; still trying');
       }
+      await this.#sleep(Math.min(attempt * retryDelayMsMin, retryDelayMsMax));
     }
   }
 
   /** Rejects if the replica stops. */
-  #sleep(): Promise<void> {
-    return sleep(retryDelayMs, undefined, { signal: this.#replica.ended });
+  #sleep(delayMs: number): Promise<void> {
+    return sleep(delayMs, undefined, { signal: this.#replica.ended });
   }
 
   /** Synchronous, so that it cannot outlast `close`. It writes only after a change. */

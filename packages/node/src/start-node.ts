@@ -12,7 +12,7 @@ import type { NodeMachine, NodeOptions, RslNode } from './api.ts';
 import { FailureReporter } from './failure-report.ts';
 import { GroupFinder } from './group-finder.ts';
 import { warnOfIgnoredOptions } from './ignored-options.ts';
-import { logMembershipProblems } from './membership-warnings.ts';
+import { logMembershipProblems, warnOfOtherMembers } from './membership-warnings.ts';
 import { controlTls, type Network, resolveNetwork } from './network.ts';
 import { checkNodeOptions, defaultGroup, resolveMachine, sharedOptionsOf } from './options.ts';
 import { OwnAddressUpdater } from './own-address.ts';
@@ -66,14 +66,15 @@ export async function startNode(options: NodeOptions): Promise<unknown> {
   const finder = new GroupFinder(replica, { members, bootstrap, logger });
   const bootstrapsAlone = bootstrap !== false && own !== undefined && members.length === 1;
   logMembershipProblems(replica, { bootstrapsAlone }, logger);
-  warnOfIgnoredOptions(options, { members, network, status: replica.status(), logger });
+  void warnOfOtherMembers(replica, members, logger);
+  warnOfIgnoredOptions(options, network, logger);
   void retired.then(() => node.onRetired());
   await finishStart(node, async () => {
     node.clients = await serve(replica, network, { stateMachine, users, logger });
   });
   finder.start();
   const { dataDir, listen } = options;
-  new OwnAddressUpdater(replica, node.members, { members, listen, dataDir, logger }).start();
+  new OwnAddressUpdater(replica, changes, { members, listen, dataDir, logger }).start();
   return node;
 }
 

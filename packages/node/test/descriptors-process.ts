@@ -10,7 +10,9 @@ import { bank } from './bank.ts';
 const patiently = { timeoutMs: 60_000 };
 const events = new EventEmitter();
 const logWaits = once(events, 'log-waits');
+const cannotAccept = once(events, 'cannot-accept');
 const warn = (_: object, message: string): void => {
+  if (message.includes('cannot accept connections')) events.emit('cannot-accept');
   if (message.includes('waiting for a file descriptor')) events.emit('log-waits');
 };
 const logger = { debug() {}, info() {}, warn, error: warn };
@@ -37,7 +39,7 @@ const tags = Array.from({ length: 10 }, (_, i) => `${i}`.repeat(100_000));
 const writes = (async () => {
   for (const tag of tags) await node.commands.tag({ id: 'alice', tag }, patiently);
 })();
-await logWaits;
+await Promise.all([logWaits, cannotAccept]);
 clearInterval(taker);
 for (const descriptor of held) closeSync(descriptor);
 

@@ -11,7 +11,10 @@ import { startHelperProcess } from '@rsl/core/protocol';
 /** The helper is ended after this long without any answer, whether it is idle or stuck. */
 const silenceMsMax = 30_000;
 
-/** It kills itself, because a normal exit would wait for its lookups. */
+/**
+ * The helper kills itself, because a normal exit would wait for its lookups. It sends an answer
+ * without a question once its thread pool runs, which a limit on processes or memory can prevent.
+ */
 const helperScript = `
 const dns = require('node:dns');
 const end = () => process.kill(process.pid, 'SIGKILL');
@@ -19,7 +22,8 @@ process.on('disconnect', end).on('error', end).on('message', (key) => {
   const [host, options] = JSON.parse(key);
   const reply = (error, addresses) => process.send({ key, code: error?.code, addresses });
   try { dns.lookup(host, { ...options, all: true }, reply); } catch (error) { reply(error); }
-});`;
+});
+require('node:crypto').randomBytes(1, () => process.send({ key: '' }));`;
 
 interface Answer {
   readonly key: string;
@@ -27,20 +31,24 @@ interface Answer {
   readonly addresses?: LookupAddress[];
 }
 
-type Waiter = (answer: Omit<Answer, 'key'>) => void;
+/** Receives undefined if the helper has failed to start. */
+type Waiter = (answer: Answer | undefined) => void;
 
 class Resolver {
   readonly #helper: ChildProcess;
   readonly #timer: NodeJS.Timeout;
   /** The lookups in progress. Callers share them, so that retries do not pile up in the helper. */
   readonly #lookups = new Map<string, Set<Waiter>>();
-  isClosed = false;
+  #hasStarted = false;
+  /** After a failed start, the next helper has to wait. Undefined until this one has ended. */
+  replaceAtMs: number | undefined;
 
   constructor(helper: ChildProcess) {
     this.#helper = helper;
-    this.#timer = setTimeout(() => this.#close(), silenceMsMax).unref();
+    this.#timer = setTimeout(() => this.#close({ hasFailed: false }), silenceMsMax).unref();
     helper.on('message', (answer: Answer) => this.#onAnswer(answer));
-    helper.once('exit', () => this.#close());
+    // Not `exit`, which could come too late: only the channel keeps this process alive.
+    helper.once('disconnect', () => this.#close({ hasFailed: !this.#hasStarted }));
   }
 
   /** Returns a function that cancels the call. */
@@ -59,37 +67,70 @@ class Resolver {
     };
   }
 
-  #onAnswer({ key, ...answer }: Answer): void {
+  /** Resolves once the helper has exited, or at once if a caller still waits for it. */
+  async closeIfUnused(): Promise<void> {
+    const helper = this.#helper;
+    if (this.#hasWaiters || helper.exitCode !== null || helper.signalCode !== null) return;
+    this.#close({ hasFailed: false });
+    helper.ref();
+    // Not `once` of node:events, which would reject if a last message cannot be sent.
+    await new Promise((resolve) => helper.once('exit', resolve));
+  }
+
+  #onAnswer(answer: Answer): void {
+    if (this.replaceAtMs !== undefined) return;
+    this.#hasStarted = true;
+    this.#timer.refresh();
+    this.#finish(answer.key, answer);
+  }
+
+  #finish(key: string, answer: Answer | undefined): void {
     const waiters = this.#lookups.get(key) ?? [];
     this.#lookups.delete(key);
-    if (!this.isClosed) this.#timer.refresh();
     this.#updateRef();
     for (const waiter of waiters) waiter(answer);
   }
 
+  get #hasWaiters(): boolean {
+    return [...this.#lookups.values()].some(({ size }) => size > 0);
+  }
+
   /** Only a caller that still waits keeps this process alive. */
   #updateRef(): void {
-    if ([...this.#lookups.values()].some(({ size }) => size > 0)) this.#helper.channel?.ref();
+    if (this.#hasWaiters) this.#helper.channel?.ref();
     else this.#helper.channel?.unref();
   }
 
-  #close(): void {
-    this.isClosed = true;
+  #close({ hasFailed }: { readonly hasFailed: boolean }): void {
+    if (this.replaceAtMs !== undefined) return;
+    this.replaceAtMs = hasFailed ? performance.now() + silenceMsMax : -Infinity;
     clearTimeout(this.#timer);
     this.#helper.kill('SIGKILL');
-    for (const key of this.#lookups.keys()) this.#onAnswer({ key, code: 'EAI_AGAIN' });
+    for (const key of this.#lookups.keys())
+      this.#finish(key, hasFailed ? undefined : { key, code: 'EAI_AGAIN' });
   }
 }
 
-const originalLookup = dns.lookup;
 let resolver: Resolver | undefined;
 
 function openResolver(): Resolver | undefined {
-  if (resolver?.isClosed === false) return resolver;
+  if (resolver !== undefined) {
+    if (resolver.replaceAtMs === undefined) return resolver;
+    if (performance.now() < resolver.replaceAtMs) return undefined;
+  }
   const helper = startHelperProcess('rsl-dns', helperScript, ['ignore', 'ignore', 'ignore', 'ipc']);
   resolver = helper && new Resolver(helper);
   return resolver;
 }
+
+/**
+ * Ends this thread's helper, unless a lookup is in progress. A worker thread must do so before it
+ * ends, because no other thread would collect the helper's exit status, and a zombie would remain.
+ */
+export const closeUnusedResolver = (): Promise<void> | undefined => resolver?.closeIfUnused();
+
+/** The application may have replaced `dns.lookup`, even before this module was loaded. */
+const isLookupReplaced = (): boolean => !String(dns.lookup).includes('GetAddrInfoReqWrap');
 
 /** Like `dns.lookup`, but returns a function that cancels the call. */
 export function lookUpHost(
@@ -97,17 +138,18 @@ export function lookUpHost(
   options: LookupOptions,
   callback: Parameters<LookupFunction>[2],
 ): () => void {
-  // No name server is asked for `localhost`. An application may have replaced `dns.lookup`.
-  const isLocal = host.toLowerCase() === 'localhost' || dns.lookup !== originalLookup;
-  const active = isLocal ? undefined : openResolver();
+  // No name server is asked for `localhost`.
+  const isDirect = host.toLowerCase() === 'localhost' || isLookupReplaced();
+  const active = isDirect ? undefined : openResolver();
   if (active === undefined) {
     dns.lookup(host, options, callback);
     return () => {};
   }
   const { all, family, hints } = options;
-  const verbatim = dns.getDefaultResultOrder() === 'verbatim';
-  const key = JSON.stringify([host, { family, hints, verbatim }]);
-  return active.resolve(key, ({ addresses = [], code = 'ENOTFOUND' }) => {
+  const key = JSON.stringify([host, { family, hints, order: dns.getDefaultResultOrder() }]);
+  return active.resolve(key, (answer) => {
+    if (answer === undefined) return dns.lookup(host, options, callback);
+    const { addresses = [], code = 'ENOTFOUND' } = answer;
     const [first] = addresses;
     if (first === undefined) {
       const details = { code, syscall: 'getaddrinfo', hostname: host };

@@ -7,7 +7,7 @@
 export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
 export { PauseTolerantClock, tickMs } from './connection/pause-tolerant-clock.ts';
 export { RateLimitedLog } from './connection/rate-limited-log.ts';
-export { lookUpHost, withHostLookup } from './host-lookup.ts';
+export { closeUnusedResolver, lookUpHost, withHostLookup } from './host-lookup.ts';
 export { Backoff } from './backoff.ts';
 export type {
   TransportBackend,

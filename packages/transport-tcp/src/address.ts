@@ -1,4 +1,5 @@
 /** Address helpers, redeclared here so that the published types do not import @rsl/peering. */
+import type { LookupFunction, Socket } from 'node:net';
 import * as peering from '@rsl/peering';
 
 /** A host name or IP address, and a port. */
@@ -13,3 +14,9 @@ export const parseAddress: (text: string) => HostPort | undefined = peering.pars
 export const formatAddress: (address: HostPort) => string = peering.formatAddress;
 /** Whether `host` is a loopback IP address or `localhost`. Other names are not resolved. */
 export const isLoopback: (host: string) => boolean = peering.isLoopback;
+/**
+ * Calls `connect` with a `lookup` option for the socket that it returns. Unlike Node's own lookup,
+ * this one ends when the socket closes, so a silent name server cannot delay the process's exit.
+ */
+export const withHostLookup: <S extends Socket>(connect: (lookup: LookupFunction) => S) => S =
+  peering.withHostLookup;

@@ -6,7 +6,8 @@
  * covers every listener, group and thread of the process, and the application's own files, without
  * counting any of them.
  */
-import { readFileSync } from 'node:fs';
+import { closeSync, openSync, readFileSync } from 'node:fs';
+import { devNull } from 'node:os';
 import { chooseEvicted } from '@rsl/peering';
 
 /** An accepted socket, or the TLS socket that wraps one. */
@@ -37,6 +38,8 @@ export class DescriptorBudget {
   readonly #strangers = new Map<number, Stranger>();
   #limit: number | undefined;
   #limitReadAtMs = -Infinity;
+  #probedAtMs = -Infinity;
+  #isExhausted = false;
 
   constructor(readLimit = readOpenFilesLimit) {
     this.#readLimit = readLimit;
@@ -58,6 +61,19 @@ export class DescriptorBudget {
     return Math.floor(Math.min(limit / 2, 16_384, Math.max(128, limit / 4)));
   }
 
+  /**
+   * True if no descriptor was free within the last second. Node then closes new connections without
+   * any event, so a listener that wants to log the cause has to ask.
+   */
+  get isExhausted(): boolean {
+    const nowMs = performance.now();
+    if (nowMs - this.#probedAtMs >= limitAgeMsMax) {
+      this.#probedAtMs = nowMs;
+      this.#isExhausted = !hasFreeDescriptor();
+    }
+    return this.#isExhausted;
+  }
+
   /** True if the socket holds a descriptor of the reserve, so that a client must be refused. */
   isInReserve(socket: InboundSocket): boolean {
     return descriptorOf(socket) >= this.limit - this.reserve;
@@ -67,6 +83,8 @@ export class DescriptorBudget {
    * Tracks a socket from when it is accepted until `admit`. When descriptors are scarce, such
    * sockets may number half of the reserve. Beyond that, the busiest host loses its oldest, whose
    * `onEvicted` is called. Refusing the newest instead would let idle sockets keep a peer out.
+   * Once half of the reserve is in use, they may number only an eighth, because the sockets of
+   * another thread, or the application's files, may have taken that half.
    */
   track(socket: InboundSocket, onEvicted: () => void): void {
     const descriptor = descriptorOf(socket);
@@ -80,7 +98,8 @@ export class DescriptorBudget {
       if (this.#strangers.get(descriptor) === stranger) this.#strangers.delete(descriptor);
     });
     const { limit, reserve } = this;
-    if (descriptor >= limit - reserve - reserve / 2) this.#evictDownTo(reserve / 2);
+    if (descriptor >= limit - reserve / 2) this.#evictDownTo(Math.ceil(reserve / 8));
+    else if (descriptor >= limit - reserve - reserve / 2) this.#evictDownTo(reserve / 2);
   }
 
   /** Protects a tracked socket from eviction: now, or from when `isAdmitted` returns true. */
@@ -112,6 +131,16 @@ export const descriptorBudget: DescriptorBudget = new DescriptorBudget();
 /** Returns −1 for a closed socket, for a stream that is not a socket, and on Windows. */
 const descriptorOf = (socket: object): number =>
   (socket as { readonly _handle?: { readonly fd?: number } | null })['_handle']?.fd ?? -1;
+
+function hasFreeDescriptor(): boolean {
+  try {
+    closeSync(openSync(devNull, 'r'));
+    return true;
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    return code !== 'EMFILE' && code !== 'ENFILE';
+  }
+}
 
 /** Node raises the soft limit to the hard limit when it starts, so `ulimit -n` may show less. */
 function readOpenFilesLimit(previous: number | undefined): number | undefined {

@@ -38,7 +38,13 @@ import * as listener from './tcp-client-listener.ts';
 import { createTcpBackend } from './tcp-backend.ts';
 import type { TlsControl } from './tls/api.ts';
 
-export { formatAddress, type HostPort, isLoopback, parseAddress } from './address.ts';
+export {
+  formatAddress,
+  type HostPort,
+  isLoopback,
+  parseAddress,
+  withHostLookup,
+} from './address.ts';
 export type {
   TcpClientOptions,
   TcpConnectorOptions,

@@ -197,6 +197,9 @@ export class SocketListener {
     this.#security.tls?.tick();
     this.#tlsHandshakes?.tick();
     this.#detector.tick();
+    if (!descriptorBudget.isExhausted) return;
+    const message = `cannot accept connections: ${describeShortage()}`;
+    this.#context.log.writeLimited('warn', 'too-many-open-files', {}, message);
   }
 
   /** Resolves once the connections that were routed have closed too. */

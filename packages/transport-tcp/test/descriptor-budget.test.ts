@@ -44,6 +44,19 @@ test('a flood displaces itself, but no admitted socket and none on another port'
     expect(socket?.destroy).not.toHaveBeenCalled();
 });
 
+test('floods on the ports of two threads leave a part of the reserve free', () => {
+  const used = new Set(Array.from({ length: 768 }, (_, fd) => fd));
+  for (const budget of [new DescriptorBudget(() => 1_024), new DescriptorBudget(() => 1_024)]) {
+    for (let i = 0; i < 200; i += 1) {
+      let fd = 768;
+      while (used.has(fd)) fd += 1;
+      used.add(fd);
+      budget.track(createSocket(fd), () => used.delete(fd));
+    }
+  }
+  expect(1_024 - used.size).toBe(96);
+});
+
 test('a listener refuses a client that would take a reserved descriptor', async () => {
   const [listener, connector] = [await openTestListener(), createTestConnector()];
   const isInReserve = vi.spyOn(descriptorBudget, 'isInReserve').mockReturnValue(true);

@@ -50,6 +50,12 @@ export const operationsMutants: readonly Mutant[] = [
         find: 'history.listen === listen) return false;',
         replace: 'history.listen === listen) return true;',
       },
+      {
+        name: 'a changed listen address replaces a stored host name',
+        rule: 'R1',
+        find: '([, address]) => address === previous',
+        replace: '([, address]) => address === previous || address !== listen',
+      },
     ],
   ),
 ];

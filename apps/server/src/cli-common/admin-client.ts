@@ -1,7 +1,13 @@
 /** A minimal RESP client for the subcommands that manage a running server. */
 import { connect, type Socket } from 'node:net';
 import { silentLogger } from '@rsl/core';
-import { dialTls, formatAddress, type HostPort, type TlsOptions } from '@rsl/transport-tcp';
+import {
+  dialTls,
+  formatAddress,
+  type HostPort,
+  type TlsOptions,
+  withHostLookup,
+} from '@rsl/transport-tcp';
 import { toFlagError } from '../security/tls-files.ts';
 import type { Credentials } from '../server-commands/command-types.ts';
 
@@ -143,7 +149,8 @@ export async function withAdminClient<T>(
 }
 
 async function openSocket({ group, host, port, tls }: ServerAddress): Promise<Socket> {
-  if (tls === undefined) return connect({ host, port, timeout: replyTimeoutMs });
+  if (tls === undefined)
+    return withHostLookup((lookup) => connect({ host, port, lookup, timeout: replyTimeoutMs }));
   return dialTls({ host, port }, { tls, group, logger: silentLogger }).catch((error: unknown) => {
     throw toFlagError(error);
   });

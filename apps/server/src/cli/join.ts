@@ -35,13 +35,9 @@ async function fetchMembers(
   if (!isRestart && address !== undefined && address !== formatAddress(listen)) {
     throw new InvalidOptionError('--id', `${id} is already a member, at ${address}; use a new ID`);
   }
-  if (listen.port === 0 || listen.host === '0.0.0.0' || listen.host === '::') return members;
-  // If `--listen` has changed since the last start, the node stores it as its new address.
-  const own = { [transport]: formatAddress(listen) };
-  const isTaken = members.some(({ addresses }) => addresses[transport] === own[transport]);
-  return members.map((peer) =>
-    peer.id === id && !isTaken ? { id, addresses: { ...peer.addresses, ...own } } : peer,
-  );
+  // Without an entry of its own, the node stores a changed `--listen` as its new address, unless
+  // the group knows it by another address, such as a host name.
+  return members.filter((peer) => peer.id !== id);
 }
 
 export const fetchStatus = (address: ServerAddress): Promise<ReplicaStatus> =>

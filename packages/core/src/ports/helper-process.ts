@@ -5,8 +5,14 @@
 import { type ChildProcess, type StdioOptions, spawn } from 'node:child_process';
 import { basename } from 'node:path';
 
-/** A service manager signals all processes at once. The helper must outlast its parent. */
+/** A service manager signals all processes at once, but the parent needs the helper to stop. */
 const prelude = "for (const name of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(name, () => {});";
+
+/** Bun, Electron and single executable applications can have any name, even `node`. */
+const isPlainNode = (): boolean =>
+  /^node(js|-?\d+)?(\.exe)?$/i.test(basename(process.execPath)) &&
+  !['bun', 'deno', 'electron'].some((name) => name in process.versions) &&
+  !process.getBuiltinModule('node:sea').isSea();
 
 /**
  * Starts the CommonJS `script`, which must end once its parent has. The helper does not keep this
@@ -18,11 +24,11 @@ export function startHelperProcess(
   script: string,
   stdio: StdioOptions,
 ): ChildProcess | undefined {
-  if (!/^node(js|\d+)?(\.exe)?$/i.test(basename(process.execPath))) return undefined;
   const source = `process.title = ${JSON.stringify(title)}; ${prelude} ${script}`;
   const env = { ...process.env, NODE_OPTIONS: '', UV_THREADPOOL_SIZE: '64' };
   const options = { stdio, env, cwd: '/', detached: true, windowsHide: true };
   try {
+    if (!isPlainNode()) return undefined;
     const child = spawn(process.execPath, ['--input-type=commonjs', '-e', source], options);
     child.on('error', () => {}); // A failed start leaves `pid` undefined.
     child.unref();

@@ -43,11 +43,26 @@ export function openLogOutlet(fd: number): LogOutlet {
   if (handle === undefined) return new RelayOutlet(fd);
   return {
     write(line, offset) {
-      // Other processes may share the descriptor, and any of them can make it blocking again.
+      // The application, or a process that shares the descriptor, may rely on it being blocking.
+      const wasBlocking = isBlocking(fd);
       handle.setBlocking(false);
-      return writeNow(fd, line, offset);
+      try {
+        return writeNow(fd, line, offset);
+      } finally {
+        if (wasBlocking) handle.setBlocking(true);
+      }
     },
   };
+}
+
+/** Only Linux shows the mode. Elsewhere this assumes Node's default, which is non-blocking. */
+function isBlocking(fd: number): boolean {
+  try {
+    const flags = /^flags:\s*(\d+)/m.exec(fs.readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8'))?.[1];
+    return flags !== undefined && (Number.parseInt(flags, 8) & fs.constants.O_NONBLOCK) === 0;
+  } catch {
+    return false;
+  }
 }
 
 /** On Linux, returns a non-blocking descriptor whose mode no other process shares. */
@@ -103,6 +118,9 @@ for (let length; (length = read()) > 0; ) {
   }
 }`;
 
+/** A helper that has died, or that could not start for lack of descriptors, is tried again. */
+const restartDelayMs = 10_000;
+
 /**
  * A write to a file cannot be non-blocking, so a helper process does it. The helper also writes the
  * lines that it has received if this process crashes. Without a helper, lines are written directly.
@@ -112,21 +130,30 @@ class RelayOutlet implements LogOutlet {
   #helper: ChildProcess | undefined;
   #outcomes: boolean[] = [];
   #unansweredCount = 0;
+  #hasHelperAnswered = false;
+  #startAtMs = -Infinity;
 
   constructor(fd: number) {
     this.#fd = fd;
-    const helper = startHelperProcess('rsl-log', relayScript, ['pipe', 'pipe', 'ignore', fd]);
+  }
+
+  #startHelper(): void {
+    const helper = startHelperProcess('rsl-log', relayScript, ['pipe', 'pipe', 'ignore', this.#fd]);
     this.#helper = helper;
+    this.#startAtMs = performance.now() + restartDelayMs;
     for (const pipe of [helper?.stdin, helper?.stdout])
       (pipe as Socket | undefined)?.on('error', () => {}).unref();
     helper?.stdout?.on('data', (answers: Buffer) => this.#onAnswers(answers));
     helper?.once('close', () => {
       this.#helper = undefined;
-      this.#onAnswers(new Uint8Array(this.#unansweredCount));
+      // If helpers crash as they start, each attempt would lose more lines.
+      if (!this.#hasHelperAnswered) this.#startAtMs = Infinity;
+      for (; this.#unansweredCount > 0; this.#unansweredCount -= 1) this.#outcomes.push(false);
     });
   }
 
   write(line: Uint8Array, offset: number): number {
+    if (this.#helper === undefined && performance.now() >= this.#startAtMs) this.#startHelper();
     if (this.#helper === undefined) {
       const taken = writeNow(this.#fd, line, offset);
       if (offset + taken === line.length) this.#outcomes.push(true);
@@ -155,6 +182,7 @@ class RelayOutlet implements LogOutlet {
   }
 
   #onAnswers(answers: Uint8Array): void {
+    this.#hasHelperAnswered ||= answers.length > 0;
     this.#unansweredCount -= answers.length;
     for (const answer of answers) this.#outcomes.push(answer === 1);
   }

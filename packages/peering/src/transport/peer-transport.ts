@@ -9,6 +9,7 @@ import { formatAddress, type HostPort } from '../address.ts';
 import type { Connection } from '../connection/connection.ts';
 import { escapeText } from '../connection/dial-failure.ts';
 import { tickMs } from '../connection/pause-tolerant-clock.ts';
+import { closeUnusedResolver } from '../host-lookup.ts';
 import type { IncomingJoin } from '../link/channel.ts';
 import { PeerEndpoint } from './peer-endpoint.ts';
 import { groupBytesMax } from '../connection/framing.ts';
@@ -114,6 +115,7 @@ export class PeerTransport implements Transport {
     for (const endpoint of this.#endpoints.values()) endpoint.close();
     await Promise.all([this.#listener.close(), this.#context.sockets.waitUntilEmpty()]);
     this.#stopTicking();
+    await closeUnusedResolver();
   }
 
   /** A join is a peer's request to use a link for one group. Routes it to the group's endpoint. */

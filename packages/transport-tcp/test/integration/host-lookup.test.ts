@@ -1,18 +1,44 @@
 /** A lookup that never finishes must delay neither the closing of its socket nor the exit. */
 import { execFileSync, spawn } from 'node:child_process';
+import dns from 'node:dns';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { lookUpHost } from '@rsl/peering';
-import { expect, onTestFinished, test } from 'vitest';
+import { closeUnusedResolver, lookUpHost } from '@rsl/peering';
+import { expect, onTestFinished, test, vi } from 'vitest';
+
+const lookUp = (host: string, call = lookUpHost) =>
+  new Promise((resolve) => void call(host, {}, (...answer) => resolve(answer)));
 
 test('the helper answers like dns.lookup', async () => {
-  const lookUp = (host: string) =>
-    new Promise((resolve) => void lookUpHost(host, {}, (...answer) => resolve(answer)));
   expect(await lookUp('127.1')).toEqual([null, '127.0.0.1', 4]);
   expect(await lookUp('a..b')).toMatchObject([{ syscall: 'getaddrinfo' }, '']);
+});
+
+test('uses a dns.lookup that was replaced before the library was loaded', async () => {
+  const replaced = (...args: unknown[]): unknown =>
+    Reflect.apply(args[2] as () => void, undefined, [null, '10.0.0.1', 4]);
+  const spy = vi.spyOn(dns, 'lookup').mockImplementation(replaced);
+  onTestFinished(() => spy.mockRestore());
+  vi.resetModules();
+  const loaded = await import('@rsl/peering');
+  expect(await lookUp('127.1', loaded.lookUpHost)).toEqual([null, '10.0.0.1', 4]);
+});
+
+test('looks names up directly if the helper crashes as it starts', async () => {
+  await closeUnusedResolver();
+  const directory = mkdtempSync(join(tmpdir(), 'rsl-dns-'));
+  const { execPath } = process;
+  onTestFinished(() => {
+    process.execPath = execPath;
+    rmSync(directory, { recursive: true });
+  });
+  process.execPath = join(directory, 'node');
+  writeFileSync(process.execPath, '#!/bin/sh\nexit 1\n', { mode: 0o700 });
+  expect(await lookUp('127.1')).toEqual([null, '127.0.0.1', 4]);
+  expect(await lookUp('127.2')).toEqual([null, '127.0.0.2', 4]);
 });
 
 const hasGlibc = JSON.stringify(process.report.getReport()).includes('glibcVersionRuntime');

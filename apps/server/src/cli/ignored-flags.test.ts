@@ -1,0 +1,24 @@
+/** Tests which combinations of options produce a warning. */
+import { expect, test } from 'vitest';
+import { findIgnoredFlags } from './ignored-flags.ts';
+import { numberOptions } from './number-options.ts';
+import type { StartSettings } from './start-settings.ts';
+
+const members = [{ id: 1, addresses: { tcp: 'a:1', client: 'a:2' } }];
+const logBytes = numberOptions.logBytes.defaultValue;
+const tlsOnly = { tlsCert: 'cert.pem', tlsMode: 'tls-only' } as const;
+
+test.each<[Partial<StartSettings>, string[]]>([
+  [{}, []],
+  [{ logBytes: 1 }, ['--log-bytes']],
+  [{ logBytes: 1, log: 'rsl.log' }, []],
+  [{ sharedKeyFile: 'key' }, ['--shared-key-file']],
+  [{ sharedKeyFile: 'key', transport: 'rdma' }, []],
+  [{ allowPlaintext: true, ...tlsOnly }, ['--allow-plaintext']],
+  [{ allowPlaintext: true }, []],
+  [{ members }, ['the session address a:2 in --members']],
+  [{ members, sessionListen: { host: 'a', port: 2 } }, []],
+])('%j ignores %j', (given, expected) => {
+  const settings = { id: 1, members: [], logBytes, transport: 'tcp', ...given } as StartSettings;
+  expect(findIgnoredFlags(settings).map(({ option }) => option)).toEqual(expected);
+});

@@ -1,0 +1,52 @@
+/** Ignored options and peers of other groups are logged, and a correct node logs no warning. */
+import { createAuthority, issueMemberCertificate } from '@rsl/certificates';
+import { MemoryNetwork, memoryTransport } from '@rsl/core/testing';
+import { expect, test } from 'vitest';
+import { type BankOptions, patiently, TestGroup } from '../test-group.ts';
+
+const three = [1, 2, 3];
+const authority = await createAuthority();
+const transport = memoryTransport(new MemoryNetwork(), 'memory:1');
+const bytesMachine: unknown = { execute() {}, save() {}, load() {} };
+const machine = bytesMachine as NonNullable<BankOptions['machine']>;
+
+test.each<[string, BankOptions]>([
+  ['users', { clients: false, users: '' }],
+  [
+    'clients',
+    { members: { 1: { memory: 'memory:1' } }, transport, clients: { connectionsMax: 9 } },
+  ],
+  ['checks', { machine, checks: true, clients: false }],
+  ['allowPlaintext', { transport, clients: false, allowPlaintext: true }],
+  ['moved', { log: { segmentBytes: 256 * 1024, moved: true } }],
+])('warns that it ignores %s', async (option, options) => {
+  const group = await TestGroup.create(1);
+  await group.start(1, [1], options);
+  expect(group.warnings).toContainEqual(expect.stringContaining(`ignoring \`${option}\``));
+});
+
+test.each(['plaintext', 'TLS'])('both sides warn of a peer of another group (%s)', async (mode) => {
+  const group = await TestGroup.create(2);
+  const start = async (id: number, name: string, ids: readonly number[]): Promise<void> => {
+    const tls = await issueMemberCertificate(authority, { group: name, id });
+    await group.start(id, ids, { group: name, ...(mode === 'TLS' && { tls }) });
+  };
+  await start(2, 'billing', [2]);
+  await start(1, 'orders', [1, 2]); // Only this node dials.
+  const warnings = expect.poll(() => group.warnings.join('\n'), { timeout: 60_000 });
+  await warnings.toMatch(/^1: .*group/m);
+  await warnings.toMatch(/^2: .*orders/m);
+});
+
+test('a start, and a restart with a list that was updated meanwhile, log no warning', async () => {
+  const group = await TestGroup.create();
+  const first = await group.startWithAccount(three);
+  await group.balanceOn(3);
+  await group.stop(3);
+  await group.start(4, [1, 2, 3, 4]);
+  await first.members.add(group.members(4), { role: 'observer', ...patiently });
+  await group.start(3, [1, 2, 3, 4]);
+  expect(await group.balanceOn(3)).toBe(5n);
+  // On a busy machine, the nodes may warn that they are slow, or that they wait for each other.
+  expect(group.warnings.filter((line) => !/slow|waiting for/.test(line))).toEqual([]);
+});
