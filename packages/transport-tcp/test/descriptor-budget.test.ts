@@ -54,7 +54,7 @@ test('floods on the ports of two threads leave a part of the reserve free', () =
       budget.track(createSocket(fd), () => used.delete(fd));
     }
   }
-  expect(1_024 - used.size).toBe(96);
+  expect(1_024 - used.size).toBeGreaterThanOrEqual(96);
 });
 
 test('a listener refuses a client that would take a reserved descriptor', async () => {

@@ -48,5 +48,7 @@ test('a start, and a restart with a list that was updated meanwhile, log no warn
   await group.start(3, [1, 2, 3, 4]);
   expect(await group.balanceOn(3)).toBe(5n);
   // On a busy machine, the nodes may warn that they are slow, or that they wait for each other.
-  expect(group.warnings.filter((line) => !/slow|waiting for/.test(line))).toEqual([]);
+  // Node 4 is rightly refused until it has been added.
+  const isExpected = (line: string): boolean => /slow|waiting for|replica 4/.test(line);
+  expect(group.warnings.filter((line) => !isExpected(line))).toEqual([]);
 });
