@@ -161,7 +161,7 @@ export type SnapshotResponse =
   | { readonly kind: 'replayed'; readonly slot: Slot; readonly bytes: number }
   /** This snapshot was just read and found intact. */
   | { readonly kind: 'verified'; readonly digest: string }
-  /** Sent with every new list of snapshots, and as a save proceeds, which has written `draftBytes`. */
+  /** Sent after each new list of snapshots, and during a save that has written `draftBytes`. */
   | ({ readonly kind: 'footprint'; readonly draftBytes: number } & SnapshotFootprint)
   /** A `saveNow` call has succeeded, in a store that may share its volume with the log. */
   | { readonly kind: 'saved-on-request' }
