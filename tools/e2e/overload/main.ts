@@ -34,8 +34,8 @@ const overloadFactor = 5;
 const connections = 30;
 /** A small heap makes the memory bound small enough for the misbehaving clients to reach it. */
 const heapMiB = 512;
-/** See "Memory of a server" in docs/reference/limits.md. */
-const memoryMiBMax = 2 * heapMiB;
+/** The bound in docs/reference/limits.md, without its allowance per connection. */
+const memoryMiBMax = 1.25 * heapMiB + 600;
 /** Enforced only with --check-speed. */
 const targets = { goodputRatioMin: 0.7, recoveryMsMax: 5_000 };
 /** Latency is normal if its median is at most this many times the median before the overload. */
