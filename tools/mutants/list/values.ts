@@ -37,6 +37,12 @@ export const valueMutants: readonly Mutant[] = [
         replace: 'if (!this.has(key)) continue;',
       },
       {
+        name: 'visits keys again after their shard has merged',
+        rule: 'P7',
+        find: 'keys.filter((key) => hashOf(key) >= start);',
+        replace: 'keys.slice();',
+      },
+      {
         name: 'lets a save iterate a map that is changing',
         rule: 'P9',
         killers: [generatorSaveTest],

@@ -157,6 +157,23 @@ test('an iteration visits each key once while shards split', () => {
   expect(seen.join() === [...original, ...original.map((key) => key + 1e6)].join()).toBe(true);
 });
 
+test('shards merge as the map empties, without affecting an iteration or an open view', () => {
+  const map = new SnapshotMap(Array.from({ length: 20_000 }, (_, n) => [n, n]));
+  const original = [...map.keys()];
+  const view = map.freeze();
+  const seen: number[] = [];
+  for (const key of map.keys()) {
+    if (seen.push(key) !== 3_000) continue;
+    for (let n = 400; n < 20_000; n += 1) map.delete(n);
+    for (let n = 0; n < 400; n += 1) map.set(n, -n);
+  }
+  expect(seen.join() === original.filter((key, i) => i < 3_000 || key < 400).join()).toBe(true);
+  expect([...view].join() === original.map((key) => [key, key]).join()).toBe(true);
+  expect(largestShardOf(map)).toBe(400);
+  for (let n = 400; n < 20_000; n += 1) map.set(n, n);
+  expect([...map.keys()].join() === original.join()).toBe(true);
+});
+
 test('splitting shards does not affect an open view', () => {
   const map = new SnapshotMap<number, number>();
   for (let n = 0; n < 20_000; n += 1) map.set(n, n);

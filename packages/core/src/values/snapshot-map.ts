@@ -9,6 +9,8 @@ export type { FrozenMap } from './map-view.ts';
 
 /** Shards stay small, because a V8 map holds at most 2^24 entries and blocks while it rehashes. */
 const entriesPerShard = 4_096;
+/** Two sibling shards merge at this total, so that memory and iteration time follow the size. */
+const mergedEntriesMax = 512;
 
 /** The entries whose hashes start with the same `depth` bits. */
 interface Shard<K, V> {
@@ -109,12 +111,13 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
 
   /** Deletes the key. Returns true if it was present. */
   delete(key: K): boolean {
-    const { entries } = this.#shardOf(key);
+    const { depth, entries } = this.#shardOf(key);
     if (!entries.has(key)) return false;
     for (const view of this.#views) view.preserve(entries, key);
     entries.delete(key);
     this.#size -= 1;
     this.#lastChangeStamp = currentChangeStamp();
+    if (depth > 0 && entries.size <= mergedEntriesMax) this.#merge(hashOf(key));
     return true;
   }
 
@@ -144,8 +147,11 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
       noteChanges();
       for (let hash = 0; hash < 2 ** hashBits; ) {
         const { depth, entries } = this.#shardAt(hash);
-        hash += 2 ** (hashBits - depth);
-        const keys = [...entries.keys()];
+        const [start, span] = [hash, 2 ** (hashBits - depth)];
+        hash += span - (start % span);
+        let keys = [...entries.keys()];
+        // The shard has merged with one that was already visited.
+        if (start % span > 0) keys = keys.filter((key) => hashOf(key) >= start);
         for (const position of sortedPositions(keys)) {
           const key = keys[position] as K;
           if (added.has(key) || !this.has(key)) continue;
@@ -247,6 +253,22 @@ export class SnapshotMap<K extends Key, V> implements Iterable<[K, V]> {
       () => low.entries.size + high.entries.size === entries.size,
       'snapshot-map-2 a split loses no entries',
     );
+  }
+
+  /** Undoes the splits that led to the shard of `hash`. Open views retain the original shards. */
+  #merge(hash: number): void {
+    for (let shard = this.#shardAt(hash); shard.depth > 0; ) {
+      const { depth, entries } = shard;
+      const sibling = this.#shardAt(hash ^ (1 << (hashBits - depth)));
+      if (sibling.depth !== depth || entries.size + sibling.entries.size > mergedEntriesMax) return;
+      shard = { depth: depth - 1, entries: new Map([...entries, ...sibling.entries]) };
+      const length = 1 << (this.#depth - shard.depth);
+      const start = (hash >>> (hashBits - shard.depth)) * length;
+      this.#directory.fill(shard, start, start + length);
+      if (depth < this.#depth || this.#directory.some((other) => other.depth === depth)) continue;
+      this.#directory = this.#directory.filter((_, i) => i % 2 === 0);
+      this.#depth -= 1;
+    }
   }
 }
 
