@@ -35,6 +35,12 @@ import { Work, workLimits, WorkMeter } from './state/work.ts';
  */
 const resultBytesMax = 64 * 1024 * 1024;
 
+/**
+ * The time between queries earns this much work, which takes about as long. Costly queries can
+ * therefore take about half of the time, and less if the machine is fast.
+ */
+const queryStepsPerIdleMs = 10_000;
+
 /** Returned if no client on this replica needs the result, or if it exceeds `resultBytesMax`. */
 const noResult = Buffer.alloc(0);
 
@@ -49,7 +55,7 @@ export class KeyValueMachine implements StateMachine {
   readonly #capacityBytes: number;
   /** Queries cannot wait for a later turn of the event loop, so their rate of work is limited. */
   readonly #queryMeter = new WorkMeter();
-  #lastQueryMs = 0;
+  #lastQueryEndMs = 0;
   /** Emptied before each read, because the connections pace their reads. */
   readonly #readMeter = new WorkMeter();
   readonly #readWork = new Work();
@@ -93,6 +99,7 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#writer;
     keyspace.groupVersion = batch.version;
     keyspace.advanceTime(batch.timeMs);
+    this.#executor.beginSlot(batch.count);
     this.#isLive = batch.live;
     for (let i = 0; i < batch.count; i++) {
       const cursor = this.#cursor.reset(batch.bytes, batch.start(i), batch.end(i));
@@ -136,9 +143,8 @@ export class KeyValueMachine implements StateMachine {
     const writer = this.#queryWriter;
     writer.version = version;
     cursor.offset = 1;
-    const nowMs = Math.floor(performance.now());
-    this.#queryMeter.drain((nowMs - this.#lastQueryMs) * workLimits.stepsPerMs);
-    this.#lastQueryMs = nowMs;
+    const idleMs = performance.now() - this.#lastQueryEndMs;
+    this.#queryMeter.drain(Math.floor(idleMs * queryStepsPerIdleMs));
     try {
       this.#executor.executeQuery(cursor, writer, this.#queryMeter);
       if (writer.overflowed) throw new Error('the reply is larger than --max-output-bytes');
@@ -146,6 +152,8 @@ export class KeyValueMachine implements StateMachine {
     } catch (error) {
       writer.clear();
       throw error;
+    } finally {
+      this.#lastQueryEndMs = performance.now();
     }
   }
 

@@ -75,8 +75,8 @@ test('a damaged bundle gets well-formed replies, and has the same effect without
 test('a result does not depend on the RESP version or the overflow of an earlier result', () => {
   const [busy, idle] = [new Database(), new Database()];
   // The estimate of a reply does not cover the arguments that it repeats.
-  const gets = Array.from({ length: 59 }, () => 'GET large');
-  const overflowing = bundleOf(...gets, `ECHO ${'x'.repeat(6 * 1024 * 1024)}`, 'INCR n');
+  const gets = Array.from({ length: 39 }, () => 'GET large');
+  const overflowing = bundleOf(...gets, `ECHO ${'x'.repeat(26 * 1024 * 1024)}`, 'INCR n');
   overflowing[0] = 3;
   idle.replica.wantsResults = false;
   for (const { replica } of [busy, idle]) {

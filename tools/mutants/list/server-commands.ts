@@ -118,6 +118,13 @@ const resources = inFile(
       replace: 'writer.number(0);',
     },
     {
+      name: 'omits the budget of cheap commands from a snapshot',
+      rule: 'P7',
+      file: 'apps/server/src/state/save.ts',
+      find: 'writer.number(view.meteredCheapSteps);',
+      replace: 'writer.number(0);',
+    },
+    {
       name: 'forgets the memory limits when it loads a snapshot',
       rule: 'P7',
       file: 'apps/server/src/state/load.ts',

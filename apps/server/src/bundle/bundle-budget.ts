@@ -15,18 +15,25 @@ export class BundleBudget {
   steps = 0;
   #replyBytes = 0;
   #freeSteps = 0;
+  #cheapSteps = 0;
   #meter = new WorkMeter();
 
-  /** The bundle's work is charged to `meter`, except for what is proportional to its size. */
-  begin(meter: WorkMeter, bundleBytes: number): void {
+  /**
+   * The bundle's work is charged to `meter`, except for one step for each of its bytes. Its cheap
+   * commands may take `cheapSteps` from their own budget before they count like any others.
+   */
+  begin(meter: WorkMeter, bundleBytes: number, cheapSteps: number): void {
     this.steps = 0;
     this.#replyBytes = 0;
-    this.#freeSteps = workLimits.freeStepsPerBundle + bundleBytes;
+    this.#freeSteps = bundleBytes;
+    this.#cheapSteps = cheapSteps;
     this.#meter = meter;
   }
 
   get stepsAvailable(): number {
-    return Math.min(workLimits.stepsMax, this.#freeSteps + this.#meter.stepsAvailable);
+    const { cheapStepsMax, stepsMax } = workLimits;
+    const meteredSteps = Math.min(stepsMax, this.#freeSteps + this.#meter.stepsAvailable);
+    return Math.max(meteredSteps, Math.min(cheapStepsMax, this.#cheapSteps));
   }
 
   get replyBytesAvailable(): number {
@@ -35,7 +42,7 @@ export class BundleBudget {
 
   /** Returns why the work must not start, if so. The estimate of refused work is charged too. */
   check(work: Work, keyspace: Keyspace): Refusal | undefined {
-    const refusal = isOutOfMemory(work, keyspace) ? 'memory' : this.#checkWork(work);
+    const refusal = isOutOfMemory(work.growthBytes, keyspace) ? 'memory' : this.#checkWork(work);
     if (refusal !== undefined) this.chargeEstimate(work);
     return refusal;
   }
@@ -59,6 +66,11 @@ export class BundleBudget {
 
   #spend(steps: number): void {
     this.steps += steps;
+    if (steps <= workLimits.cheapStepsMax && steps <= this.#cheapSteps) {
+      this.#cheapSteps -= steps;
+      this.#meter.cheapSteps += steps;
+      return;
+    }
     const free = Math.min(steps, this.#freeSteps);
     this.#freeSteps -= free;
     if (steps > free) this.#meter.steps += steps - free;
@@ -66,7 +78,8 @@ export class BundleBudget {
 }
 
 /** As in Redis, the write that passes the limit succeeds, unless it could pass it by too much. */
-function isOutOfMemory({ growthBytes }: Work, { memoryLimits, usedBytes }: Keyspace): boolean {
+function isOutOfMemory(growthBytes: number, keyspace: Keyspace): boolean {
+  const { memoryLimits, usedBytes } = keyspace;
   if (growthBytes === 0) return false;
   if (usedBytes > memoryLimits.bytesMax) return true;
   return usedBytes + growthBytes > memoryLimits.overshootBytesMax;

@@ -5,6 +5,7 @@ import type { Keyspace } from '../state/keyspace.ts';
 import { memoryModel, withSlack } from '../state/memory-model.ts';
 import type { Work } from '../state/work.ts';
 import { matchesArity, type StateCommand } from '../state-commands/command.ts';
+import { setStringCommand } from '../state-commands/set-string.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { enterCommand, readArguments } from './framing.ts';
 
@@ -15,6 +16,19 @@ const canGrowById = hasFlagById('denyoom');
 export const isFastById = hasFlagById('fast');
 
 const scratchArgs = new Args();
+
+/** False if the command's estimate has no steps, whatever the state. */
+export const hasWork = (command: StateCommand, args: Args): boolean =>
+  command.estimate !== 'arguments' && (command !== setStringCommand || args.count > 2);
+
+/** More than `growthBytesMaxOf` allows for one argument, apart from its text. */
+const argumentBytesMax = memoryModel.keyBytes + memoryModel.collectionBytes + 256;
+
+/** True if no command with these arguments can take the keyspace past its limit. */
+export function isFarFromLimit({ memoryLimits, usedBytes }: Keyspace, args: Args): boolean {
+  const textBytes = args.count === 0 ? 0 : args.end(args.count - 1) - args.start(0);
+  return usedBytes + args.count * argumentBytesMax + 2 * textBytes <= memoryLimits.bytesMax;
+}
 
 /** `args` must match the command's arity. */
 export function estimateCommand(
@@ -38,7 +52,9 @@ export function estimateNext(cursor: Cursor, count: number, keyspace: Keyspace, 
       readArguments(cursor, scratchArgs);
       const isActive = command !== undefined && command.version <= keyspace.groupVersion;
       if (isActive && matchesArity(command, scratchArgs.count + 1)) {
+        const stepsBefore = work.steps;
         estimateCommand(command, keyspace, scratchArgs, work);
+        if (command.kind === 'write') work.writeSteps += work.steps - stepsBefore;
       }
     } catch (error) {
       // A malformed command costs nothing. It gets its error when it executes.

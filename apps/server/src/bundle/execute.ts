@@ -12,7 +12,7 @@ import { Work, workLimits, type WorkMeter } from '../state/work.ts';
 import { CommandError, matchesArity, type StateCommand } from '../state-commands/command.ts';
 import { stateCommandById } from '../state-commands/state-commands.ts';
 import { BundleBudget, formatRefusal, type Refusal } from './bundle-budget.ts';
-import { estimateCommand, estimateNext, isFastById } from './estimate.ts';
+import { estimateCommand, estimateNext, hasWork, isFarFromLimit, isFastById } from './estimate.ts';
 import { enterCommand, execCommandId, readArguments } from './framing.ts';
 
 /** Reused for every command, which is safe because execution is synchronous and not reentrant. */
@@ -27,6 +27,7 @@ export class BundleExecutor {
   /** Undefined for reads that bypass the log. */
   #results: BatchResults | undefined;
   #index = 0; // The bundle's index in `#results`.
+  #cheapStepsPerBundle = 0;
   /** True once replicas compare a summary of the bundle instead of its replies. */
   #isSummarized = false;
   /** True while executing a command whose errors are not compared, since others may skip it. */
@@ -39,13 +40,20 @@ export class BundleExecutor {
     this.#onRefusal = onRefusal;
   }
 
+  /** Gives the bundles of a slot equal shares, so that none can use up the budget of another. */
+  beginSlot(bundleCount: number): void {
+    const cheapSteps = workLimits.cheapBurstStepsMax - this.keyspace.workMeter.cheapSteps;
+    this.#cheapStepsPerBundle = Math.floor(cheapSteps / Math.max(1, bundleCount));
+  }
+
   /**
    * Executes the rest of a bundle from the log, which is command `index` of its slot. The effects
    * and the recorded errors are the same whether or not `reply` keeps the replies.
    */
   executeLogged(cursor: Cursor, reply: ReplySink, results: BatchResults, index: number): void {
     const { keyspace } = this;
-    this.#begin(keyspace.workMeter, cursor.end - cursor.offset, reply, results);
+    this.#budget.begin(keyspace.workMeter, cursor.end - cursor.offset, this.#cheapStepsPerBundle);
+    this.#begin(reply, results);
     this.#index = index;
     while (cursor.offset < cursor.end) this.#executeNext(cursor, false);
     if (this.#isSummarized) results.summarize?.((keyspace.changes + keyspace.usedBytes) | 0);
@@ -53,19 +61,20 @@ export class BundleExecutor {
 
   /** Executes the rest of a read-only bundle. */
   executeQuery(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
-    this.#begin(meter, cursor.end - cursor.offset, reply, undefined);
+    this.#budget.begin(meter, cursor.end - cursor.offset, workLimits.cheapStepsMax);
+    this.#begin(reply, undefined);
     while (cursor.offset < cursor.end) this.#executeNext(cursor, false);
   }
 
   /** Executes one read-only command. The caller limits the size of `reply`. */
   executeRead(cursor: Cursor, reply: ReplySink, meter: WorkMeter): void {
-    this.#begin(meter, 0, reply, undefined);
+    this.#budget.begin(meter, 0, 0);
+    this.#begin(reply, undefined);
     this.#skipsFastEstimates = true;
     this.#executeNext(cursor, false);
   }
 
-  #begin(meter: WorkMeter, bytes: number, reply: ReplySink, results?: BatchResults): void {
-    this.#budget.begin(meter, bytes);
+  #begin(reply: ReplySink, results: BatchResults | undefined): void {
     this.#reply = reply;
     this.#results = results;
     this.#isSummarized = false;
@@ -138,6 +147,8 @@ export class BundleExecutor {
   }
 
   #admit(command: StateCommand): void {
+    // Most writes need only this check, which is much faster than a full estimate.
+    if (!hasWork(command, args) && isFarFromLimit(this.keyspace, args)) return;
     estimateCommand(command, this.keyspace, args, work.reset(this.#budget.stepsAvailable));
     const refusal = this.#budget.check(work, this.keyspace);
     if (refusal !== undefined) this.#refuse(refusal, formatRefusal(refusal, work));
@@ -200,7 +211,7 @@ export class BundleExecutor {
       this.#refuse(refusal, `EXECABORT Transaction discarded because of: ${reason}`);
     }
     // A transaction adds fewer items than it has bytes, so it may always read them back once.
-    this.#stepsLeft.reads = stepsAvailable + (cursor.end - cursor.offset);
+    this.#stepsLeft.reads = stepsAvailable - work.writeSteps + (cursor.end - cursor.offset);
     this.#stepsLeft.writes = 2 * workLimits.stepsMax;
     this.#reply.array(count);
     for (let i = 0; i < count; i++) this.#executeNext(cursor, true);

@@ -17,6 +17,7 @@ export class KeyspaceView {
   readonly usedBytes: number;
   readonly memoryLimits: MemoryLimits;
   readonly meteredSteps: number;
+  readonly meteredCheapSteps: number;
   /** The sequence number of this view in its keyspace, starting at 1. */
   readonly generation: number;
   readonly #shards: Generator<readonly Entry[], void, undefined>;
@@ -37,6 +38,7 @@ export class KeyspaceView {
     this.usedBytes = source.usedBytes;
     this.memoryLimits = source.memoryLimits;
     this.meteredSteps = source.workMeter.steps;
+    this.meteredCheapSteps = source.workMeter.cheapSteps;
     this.generation = generation;
     this.#shards = shards;
     this.#onClose = onClose;

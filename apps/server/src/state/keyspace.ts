@@ -136,8 +136,12 @@ export class Keyspace {
   advanceTime(replicatedTimeMs: number): void {
     const previousMs = this.timeMs;
     this.timeMs = Math.max(this.timeMs, replicatedTimeMs + this.timeOffsetMs);
-    const { stepsPerMs, stepsPerSlot } = workLimits;
-    this.workMeter.drain(stepsPerSlot + (this.timeMs - previousMs) * stepsPerMs);
+    const elapsedMs = this.timeMs - previousMs;
+    const { cheapStepsPerMs, stepsPerMs, stepsPerSlot } = workLimits;
+    this.workMeter.drain(
+      stepsPerSlot + elapsedMs * stepsPerMs,
+      stepsPerSlot + elapsedMs * cheapStepsPerMs,
+    );
     for (let removed = 0; removed < expiredPerBatchMax; removed++) {
       const first = this.expiries.first;
       if (first === undefined || !this.#isExpired(first)) return;

@@ -8,7 +8,12 @@ export const smallItemsMax = 128;
  * A large hash never becomes small again, so replicas agree on which hashes are large. They must
  * agree, because replies list a hash's fields in insertion order only while the hash is small.
  */
-export class LargeHash extends SnapshotMap<string, string> {}
+export class LargeHash extends SnapshotMap<string, string> {
+  /** A view hashes each field once, whereas the map's own iterator also looks each one up. */
+  override [Symbol.iterator](): IterableIterator<[string, string]> {
+    return this.freeze()[Symbol.iterator]() as IterableIterator<[string, string]>;
+  }
+}
 
 /** The set counterpart of `LargeHash`. */
 export class LargeSet {
@@ -35,8 +40,8 @@ export class LargeSet {
     return this.#members.delete(member);
   }
 
-  [Symbol.iterator](): IterableIterator<string> {
-    return this.#members.keys();
+  *[Symbol.iterator](): IterableIterator<string> {
+    for (const item of this.freeze()) yield item[0];
   }
 
   /** Returns a view of the current members that later changes to the set do not affect. */

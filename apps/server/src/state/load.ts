@@ -94,6 +94,7 @@ class Loader {
     this.#keyCount = this.#cursor.readVarint();
     this.#checkSize(this.#cursor.readVarint());
     this.#keyspace.workMeter.steps = this.#cursor.readVarint();
+    this.#keyspace.workMeter.cheapSteps = this.#cursor.readVarint();
     const limits: [member: number, bytes: number][] = [];
     for (let count = this.#cursor.readVarint(); count > 0; count--) {
       limits.push([this.#cursor.readVarint(), this.#cursor.readVarint()]);

@@ -25,8 +25,8 @@ const overrunBytes = 4 * 1024; // Extra capacity: a block's last item may end pa
  * and strings are length-prefixed. The content is a header, one entry per key, and an end marker:
  *
  *     header  application version, expiry clock, its offset from replicated time, number of
- *             changes so far, key count, used memory, steps in the work meter, count of memory
- *             limits, (member ID, bytes) per limit
+ *             changes so far, key count, used memory, steps and cheap steps in the work meter,
+ *             count of memory limits, (member ID, bytes) per limit
  *     entry   kind, key, version (the number of its last change), expiry (0 for never), value
  *     value   a string; or an item count and the items (field and value for a hash)
  *     end     kind 0, key count
@@ -49,6 +49,7 @@ function* encodeBlocks(
     writer.number(view.size);
     writer.number(view.usedBytes);
     writer.number(view.meteredSteps);
+    writer.number(view.meteredCheapSteps);
     writer.number(view.memoryLimits.byMember.size);
     for (const number of [...view.memoryLimits.byMember].flat()) writer.number(number);
     for (const entry of view.entries()) {

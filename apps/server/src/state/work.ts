@@ -8,23 +8,33 @@ import { LargeHash, LargeSet } from './large-collections.ts';
 import type { List } from './list.ts';
 
 export const workLimits = {
-  /** For one command or transaction. Also the work that a `WorkMeter` allows in one burst. */
-  stepsMax: 4_000_000,
-  /** For the replies of one bundle. The result holds 64 MiB, which leaves room for short ones. */
-  replyBytesMax: 60 * 1024 * 1024,
-  /** The rate at which a `WorkMeter` allows work. */
+  /**
+   * For one command or transaction, and for one burst of a `WorkMeter`. The event loop is blocked
+   * meanwhile, so this work must take well under the default election timeout.
+   */
+  stepsMax: 1_500_000,
+  /** For the replies of one bundle, which are copied several times. The longest string fits. */
+  replyBytesMax: 40 * 1024 * 1024,
+  /** The rate at which the log's `WorkMeter` allows work. */
   stepsPerMs: 2_000,
   /** Each slot also allows this much, because replicated time stands still if it is ahead. */
   stepsPerSlot: 4_096,
-  /** A bundle may do this much work, plus a step for each of its bytes, without being metered. */
-  freeStepsPerBundle: 256,
+  /** A command of at most this many steps is *cheap*. */
+  cheapStepsMax: 256,
+  /**
+   * Cheap commands in the log have a budget of their own. Its rate is above what a server can
+   * execute, so that a steady load is slowed down by flow control instead of being refused.
+   */
+  cheapBurstStepsMax: 400_000,
+  cheapStepsPerMs: 20_000,
   /** Replicas compare a summary, instead of the replies, of a bundle that does more work. */
   comparedStepsMax: 4_096,
 } as const;
 
 export const bytesPerStep = 64;
-/** A large hash or set sorts and looks up each item that it lists. */
-const stepsPerLargeItem = 4;
+/** A large hash or set hashes and sorts the items that it lists. */
+const sortStepsPerItem = 3;
+const hashedBytesPerStep = 32;
 /** The RESP header and line end of a string. */
 const framingBytes = 16;
 
@@ -37,6 +47,8 @@ export class Work {
   growthBytes = 0;
   /** The list items that the estimate itself has visited. */
   scannedItems = 0;
+  /** The part of `steps` that is for the writes of a transaction. */
+  writeSteps = 0;
   #stepsAvailable = 0;
 
   get steps(): number {
@@ -45,7 +57,7 @@ export class Work {
 
   /** Work beyond `stepsAvailable` will be refused, so its estimate may be too low. */
   reset(stepsAvailable: number): this {
-    this.itemSteps = this.replyBytes = this.growthBytes = this.scannedItems = 0;
+    this.itemSteps = this.replyBytes = this.growthBytes = this.scannedItems = this.writeSteps = 0;
     this.#stepsAvailable = stepsAvailable;
     return this;
   }
@@ -60,10 +72,13 @@ export class Work {
     if (entry === undefined) return;
     const { value } = entry;
     if (typeof value === 'string' || !('size' in value)) return;
-    const isLarge = value instanceof LargeHash || value instanceof LargeSet;
-    const stringsPerItem = 'get' in value ? 2 : 1;
-    this.itemSteps += value.size * (stringsPerItem + (isLarge ? stepsPerLargeItem - 1 : 0));
-    this.replyBytes += entry.itemTextBytes + value.size * stringsPerItem * framingBytes;
+    const { itemTextBytes } = entry;
+    const stringCount = 'get' in value ? 2 * value.size : value.size;
+    this.itemSteps += stringCount;
+    this.replyBytes += itemTextBytes + stringCount * framingBytes;
+    if (!(value instanceof LargeHash || value instanceof LargeSet)) return;
+    this.itemSteps +=
+      value.size * sortStepsPerItem + Math.floor(itemTextBytes / hashedBytesPerStep);
   }
 
   /** Counts a reply of `count` items from index `first`. They must exist. */
@@ -75,16 +90,19 @@ export class Work {
   }
 }
 
-/** Limits the rate of work across commands, as a leaky bucket of `workLimits.stepsMax` steps. */
+/** Limits the rate of work across commands, with leaky buckets. */
 export class WorkMeter {
   /** The steps that were spent and have not drained yet. */
   steps = 0;
+  /** The same for the budget of cheap commands. */
+  cheapSteps = 0;
 
   get stepsAvailable(): number {
     return Math.max(0, workLimits.stepsMax - this.steps);
   }
 
-  drain(steps: number): void {
+  drain(steps: number, cheapSteps = Infinity): void {
     this.steps = Math.max(0, this.steps - steps);
+    this.cheapSteps = Math.max(0, this.cheapSteps - cheapSteps);
   }
 }

@@ -1,8 +1,9 @@
 /** Checks the accounting of memory and work for every state command, including future ones. */
 import { expect, test } from 'vitest';
-import { estimateCommand } from '../../src/bundle/estimate.ts';
+import { estimateCommand, hasWork, isFarFromLimit } from '../../src/bundle/estimate.ts';
 import { encodeMemoryLimit } from '../../src/memory/limit-monitor.ts';
 import { outOfMemory } from '../../src/state/error-messages.ts';
+import { MemoryLimits } from '../../src/state/memory-limits.ts';
 import { Work } from '../../src/state/work.ts';
 import { stateCommands } from '../../src/state-commands/state-commands.ts';
 import { bundleOf, Database, parseStateCommand, stateCommandNamed } from '../database.ts';
@@ -85,8 +86,14 @@ test('every command stays within its estimate, and counts memory as a load does'
     const database = createDatabase();
     const { keyspace } = database.machine;
     const work = new Work().reset(Infinity);
-    estimateCommand(stateCommandNamed(words[0] ?? ''), keyspace, parseStateCommand(words)[1], work);
+    const [command, [, args]] = [stateCommandNamed(words[0] ?? ''), parseStateCommand(words)];
+    estimateCommand(command, keyspace, args, work);
     const usedBefore = keyspace.usedBytes;
+    // The shortcuts admit only what the estimate admits.
+    expect(hasWork(command, args) || work.steps === 0, title).toBe(true);
+    keyspace.memoryLimits = new MemoryLimits([[1, usedBefore + work.growthBytes - 1]]);
+    expect(isFarFromLimit(keyspace, args), title).toBe(false);
+    keyspace.memoryLimits = new MemoryLimits();
     // An open save makes the command copy the entry.
     keyspace.freeze();
     const reply = database.replica.executeNow(bundleOf(line));

@@ -1,7 +1,8 @@
 /** The limits on the work of commands, of transactions, and of many of them together. */
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import { readScheduler } from '../../src/connection/read-scheduler.ts';
-import { workLimits } from '../../src/state/work.ts';
+import { LargeSet } from '../../src/state/large-collections.ts';
+import { Work, workLimits } from '../../src/state/work.ts';
 import { bundleOf, Database, stateCommandNamed } from '../database.ts';
 import { ServerUnderTest } from '../server-under-test.ts';
 
@@ -78,6 +79,41 @@ test('transactions share a budget that replicated time restores, also after a lo
     database.advanceTime(500);
     expect(summarize(database.runBundle([readAll]))).toEqual([[4_000]]);
   }
+});
+
+test('the reads of a transaction cannot use the steps that its writes need', () => {
+  const database = createDatabase();
+  database.run('RPUSH', 'queue', ...repeat(12_000, ''));
+  const push = `RPUSH new${' '.repeat(items.length)}`;
+  const replies = database.runBundle([push, ...repeat(2, 'LRANGE new 0 -1'), 'LPOP queue 12000']);
+  expect(summarize(replies)).toEqual([[4_000, 4_000, tooCostly, 12_000]]);
+});
+
+test('cheap commands have their own budget that time restores, also after a load', async () => {
+  // Each of the transactions takes 125 steps.
+  Object.assign(workLimits, { cheapBurstStepsMax: 200 * 125 });
+  const pipeline = repeat(200, 'LRANGE list 0 99').map((line) => [line]);
+  const original = createDatabase();
+  original.runBundle(...repeat(4, readAll));
+  expect(summarize(original.runBundle(...pipeline))).toEqual(Array(200).fill([100]));
+  for (const database of [await original.copy(), original]) {
+    expect(summarize(database.runBundle(...pipeline))).toContainEqual(busy);
+    database.advanceTime(2);
+    expect(summarize(database.runBundle(...pipeline))).toEqual(Array(200).fill([100]));
+  }
+});
+
+test('listing a large set also counts the hashing of its members', () => {
+  const database = new Database();
+  database.run('SADD', 'set', ...Array.from({ length: 200 }, (_, i) => `${i}`.padEnd(4_000)));
+  expect(summarize(database.run('SMEMBERS', 'set'))).toEqual(tooCostly);
+});
+
+test('a set of 200,000 members of 64 bytes is within the limit for one command', () => {
+  const value = Object.create(LargeSet.prototype, { size: { value: 200_000 } }) as LargeSet;
+  const work = new Work();
+  work.addAllItems({ key: '', value, version: 1, expireAtMs: 0, itemTextBytes: 200_000 * 64 });
+  expect(work.steps).toBeLessThanOrEqual(realLimits.stepsMax);
 });
 
 test('the commands of a query share a budget', () => {
