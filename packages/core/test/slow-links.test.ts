@@ -138,3 +138,42 @@ test('a large frame that is arriving stands in for heartbeats, but not forever',
   await until('an election', () => clock.nowMs() > startMs + 12_000);
   expect([...cluster.replicas.values()].filter((r) => r.status().leader === leader.id)).toEqual([]);
 });
+
+test('a leader that is cut off after long congestion is replaced within 1.5 s', async () => {
+  const { leader, first } = await setUp();
+  const cutAtMs = clock.nowMs() + 2_500;
+  const partialFrameBytes = (): number => Math.min(clock.nowMs(), cutAtMs);
+  for (const endpoint of cluster.network.endpoints())
+    Object.assign(endpoint, { partialFrameBytes });
+  cluster.shouldDeliver = (from, to) => clock.nowMs() < cutAtMs || ![from, to].includes(leader.id);
+  await until('the deadline', () => clock.nowMs() > cutAtMs + 1_500);
+  expect([undefined, leader.id]).not.toContain(cluster.replica(first).status().leader);
+  expect(leader.status().state).not.toBe('leader');
+});
+
+test('forwarded frames that arrive promptly are no sign of congestion', async () => {
+  const { leader, links, first } = await setUp();
+  // Each tick finds a later frame, of which a little more has arrived.
+  let partialBytes = 0;
+  const partialFrameBytes = (from: number): number => (from === first ? ++partialBytes + KiB : 0);
+  links.setSenderRate(first, 1_000 * KiB);
+  for (const endpoint of cluster.network.endpoints())
+    if (endpoint.local.id === leader.id) Object.assign(endpoint, { partialFrameBytes });
+  await write(cluster.replica(first), 20, 2 * KiB);
+  expect(partialBytes).toBeGreaterThan(2);
+  expect(links.sentBytes({ kind: 'link-progress' })).toBe(0);
+});
+
+test('a candidate that receives no promises does not suppress elections forever', async () => {
+  const { leader, first } = await setUp();
+  await cluster.stop(leader.id);
+  // Promises and their probes are lost, while the echoes on the votes lane show signs of life.
+  cluster.shouldDeliver = (_, __, lane) => lane === 'votes';
+  const round = (): number => cluster.replica(first).status().ballot.round;
+  const waitMs = (ms: number, endMs = clock.nowMs() + ms): Promise<void> =>
+    until(`${ms} ms`, () => clock.nowMs() > endMs);
+  await waitMs(1_000);
+  const before = round();
+  await waitMs(12_000);
+  expect(round()).toBeGreaterThan(before);
+});

@@ -33,5 +33,11 @@ export const linkMutants: readonly Mutant[] = [
       find: 'const congestionTimeoutsMax = 32;',
       replace: 'const congestionTimeoutsMax = 1e9;',
     },
+    {
+      name: 'waits forever for a promise that makes no progress',
+      rule: 'L1',
+      find: 'nowMs - sentAtMs < waitMsMax',
+      replace: 'waitMsMax > 0',
+    },
   ]),
 ];

@@ -92,6 +92,12 @@ const pendingReads = inFile(
       replace: '',
     },
     {
+      name: 'adds later reads to a repeated read request',
+      rule: 'Q1',
+      find: 'this.#inFlight.atMs = nowMs;',
+      replace: 'this.#inFlight.atMs = nowMs; this.#inFlight.reads.push(...this.#unsent.splice(0));',
+    },
+    {
       name: 'does not resend a lost read request',
       rule: 'L6',
       find: 'if (nowMs - this.#inFlight.atMs < this.#replyTimeoutMs) return undefined;',

@@ -235,8 +235,9 @@ export class LocalEngine implements Engine, TransportEvents {
       this.#runOrFail(() => memberMonitor.onLaterConfiguration(from.id, configuration));
     if ('otherGroup' in routed) memberMonitor.onOtherGroup(from.id, routed.otherGroup);
     if (routed.to === 'none') return counters.increment(routed.reason);
+    if (routed.to !== 'engine' || routed.message.kind === 'forward')
+      this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'engine') return this.#onEngineMessage(from, routed.message);
-    this.#components.links.onFrame(from.id, bytes.length);
     if (routed.to === 'layer') return this.#wakeWithInput(routed.input);
     if (!this.#admitToLog(routed.message, bytes.length))
       return counters.increment('framesDroppedLogFull');

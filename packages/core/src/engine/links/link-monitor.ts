@@ -43,8 +43,7 @@ class Link {
   echoMs: number | undefined;
   /** The received part of an incomplete frame, as of the last tick. */
   partialBytes = 0;
-  /** The first and the latest sign of the current period of congestion. */
-  congestedSinceMs = 0;
+  /** When either end last saw an incomplete frame grow. */
   congestedAtMs = -Infinity;
   reportedProgressAtMs = -Infinity;
 
@@ -80,7 +79,7 @@ export class LinkMonitor implements LinkView {
     else this.#links.delete(peer);
   }
 
-  /** Called for each Paxos or layer message. Its sender admits us, so it echoes probes. */
+  /** Called for Paxos, layer and `forward` messages. Their sender admits us, and echoes probes. */
   onFrame(from: ReplicaId, bytes: number): void {
     const link = this.#links.get(from);
     if (link === undefined) return;
@@ -109,20 +108,9 @@ export class LinkMonitor implements LinkView {
   }
 
   isCongested(peer: ReplicaId): boolean {
-    const link = this.#links.get(peer);
-    return link !== undefined && this.#isCongested(link, this.#context.clock.nowMs());
-  }
-
-  /** The longer a link is congested, the longer its queues and the gaps between its packets get. */
-  #isCongested({ congestedAtMs, congestedSinceMs }: Link, nowMs: number): boolean {
-    const { electionTimeoutMsMin } = this.#timings;
-    const durationMs = Math.min(congestedAtMs - congestedSinceMs, 8 * electionTimeoutMsMin);
-    return nowMs - congestedAtMs < 2 * electionTimeoutMsMin + Math.max(0, durationMs);
-  }
-
-  #onCongestion(link: Link, nowMs: number): void {
-    if (!this.#isCongested(link, nowMs)) link.congestedSinceMs = nowMs;
-    link.congestedAtMs = nowMs;
+    const congestedAtMs = this.#links.get(peer)?.congestedAtMs ?? -Infinity;
+    // This spans a few retransmissions of TCP. A longer time would delay failovers.
+    return this.#context.clock.nowMs() - congestedAtMs < 2 * this.#timings.electionTimeoutMsMin;
   }
 
   onMessage(from: ReplicaId, message: LinkMessage): void {
@@ -130,7 +118,7 @@ export class LinkMonitor implements LinkView {
     if (link === undefined) return;
     const nowMs = this.#context.clock.nowMs();
     link.isHeard = true;
-    if (message.kind === 'link-progress') this.#onCongestion(link, nowMs);
+    if (message.kind === 'link-progress') link.congestedAtMs = nowMs;
     else if (message.kind === 'link-probe') this.#onProbe(link, message);
     // A later time is from a previous run of this replica.
     else if (message.sentAtMs <= nowMs) this.#onEcho(link, message, nowMs);
@@ -169,7 +157,7 @@ export class LinkMonitor implements LinkView {
     const before = link.partialBytes;
     link.partialBytes = this.#endpoint()?.partialFrameBytes?.(peer) ?? 0;
     if (before === 0 || link.partialBytes <= before) return;
-    this.#onCongestion(link, nowMs);
+    link.congestedAtMs = nowMs;
     if (nowMs - link.reportedProgressAtMs < this.#timings.heartbeatMs) return;
     link.reportedProgressAtMs = nowMs;
     link.isHeard = true;

@@ -7,7 +7,7 @@ import type { ReplicaId } from '../membership.ts';
 import type { Proposer } from '../proposer.ts';
 import type { Quorum } from '../quorum.ts';
 import type { PaxosSettings } from '../settings.ts';
-import { instantLinks, type LinkView } from './link-view.ts';
+import { instantLinks, type LinkDirection, type LinkView } from './link-view.ts';
 
 /** Congestion stands in for heartbeats for at most this many election timeouts. */
 const congestionTimeoutsMax = 32;
@@ -56,7 +56,7 @@ export class ElectionHold {
       leader !== undefined &&
       nowMs - this.#leaderContactMs < congestionTimeoutsMax * electionTimeoutMsMin &&
       this.#links.isCongested(leader);
-    if (isLeaderDelayed || this.#isPromiseInTransit()) this.#election.hold(halfMs, nowMs);
+    if (isLeaderDelayed || this.#isPromiseInTransit(nowMs)) this.#election.hold(halfMs, nowMs);
   }
 
   /** True if a leader that lacks heartbeat replies has reason to think that they are only late. */
@@ -73,14 +73,19 @@ export class ElectionHold {
     return this.#quorum.isMetBy(new Set(this.#quorum.voters.filter(isInContact)));
   }
 
-  #isPromiseInTransit(): boolean {
+  #isPromiseInTransit(nowMs: number): boolean {
     const candidate = this.#candidate;
     if (candidate === undefined) return false;
     const [links, sentAtMs] = [this.#links, this.#phase1AtMs];
+    // A bulk lane that drops everything also drops the probes, so a long wait needs progress.
+    const waitMsMax = congestionTimeoutsMax * this.#settings.timings.electionTimeoutMsMin;
+    const isInTransit = (peer: ReplicaId, direction: LinkDirection): boolean =>
+      links.isInTransit(peer, direction, sentAtMs) &&
+      (nowMs - sentAtMs < waitMsMax || links.isCongested(peer));
     if (candidate !== this.#settings.self)
-      return links.isInTransit(candidate, 'outbound', sentAtMs) && !links.isSilent(candidate);
+      return isInTransit(candidate, 'outbound') && !links.isSilent(candidate);
     // `some` would stop at the first peer, and leave the links to the others unprobed.
     const late = this.#proposer.awaitedPromisers;
-    return late.filter((id) => links.isInTransit(id, 'inbound', sentAtMs)).length > 0;
+    return late.filter((id) => isInTransit(id, 'inbound')).length > 0;
   }
 }

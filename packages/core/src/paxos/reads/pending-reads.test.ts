@@ -1,6 +1,5 @@
 /** Tests how local reads are batched, retried and completed. */
 import { expect, test } from 'vitest';
-import { instantLinks } from '../links/link-view.ts';
 import { Outbox } from '../outbox.ts';
 import { PendingReads } from './pending-reads.ts';
 import { ballot } from '../../../test/paxos/fixture.ts';
@@ -47,12 +46,14 @@ test('ignores a reply to another request', () => {
   reads.onReply(100, 5);
   reads.add(1);
   const first = reads.nextRequest(leader(1), 0) ?? -1;
+  reads.cancel(1);
+  reads.add(2);
   const retry = reads.nextRequest(leader(1), 300) ?? -1;
   expect(retry).not.toBe(first);
   reads.onReply(first, 5);
   expect(readyReads(reads, 9)).toEqual([]);
   reads.onReply(retry, 6);
-  expect(readyReads(reads, 9)).toEqual([1]);
+  expect(readyReads(reads, 9)).toEqual([2]);
 });
 
 test('retries after a rejection, a timeout or a leader change', () => {
@@ -116,8 +117,8 @@ test('drops a cancelled read, whether it is waiting, in flight or granted', () =
   expect(readyReads(reads, 5)).toEqual([2, 4, 6]);
 });
 
-test('on a congested link, a late reply answers the reads of its request and no others', () => {
-  const reads = new PendingReads(300, 0, { ...instantLinks, isCongested: () => true });
+test('a late reply answers the reads of its request and no others', () => {
+  const reads = new PendingReads(300, 0);
   const slowLeader = { id: 1, ballot: { configuration: 1, round: 1, proposer: 1 } };
   reads.add(7);
   expect(reads.nextRequest(slowLeader, 0)).toBe(1);

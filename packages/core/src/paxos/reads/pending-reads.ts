@@ -5,7 +5,6 @@
 import { ensures, old } from '@rsl/contracts';
 import type { ReadId } from '../input.ts';
 import { type Ballot, sameBallot, zeroBallot, type LeaderView } from '../ballot.ts';
-import { instantLinks, type LinkView } from '../links/link-view.ts';
 import type { Outbox } from '../outbox.ts';
 import type { Slot } from '../slot.ts';
 
@@ -14,7 +13,6 @@ const rejectionDelayMs = 10;
 
 export class PendingReads {
   readonly #replyTimeoutMs: number;
-  readonly #links: LinkView;
   #unsent: ReadId[] = [];
   #inFlight: { number: number; reads: ReadId[]; atMs: number } | undefined;
   /** The ballot of the leader that `#inFlight` and `#answered` refer to. */
@@ -26,8 +24,7 @@ export class PendingReads {
   #lastRequestNumber: number;
 
   /** `initialNumber` is random, so that a reply to a request from before a restart is ignored. */
-  constructor(replyTimeoutMs: number, initialNumber: number, links = instantLinks) {
-    this.#links = links;
+  constructor(replyTimeoutMs: number, initialNumber: number) {
     this.#replyTimeoutMs = replyTimeoutMs;
     this.#lastRequestNumber = initialNumber;
   }
@@ -51,11 +48,11 @@ export class PendingReads {
   }
 
   /** If a request to the leader is due, marks it as in flight and returns its request number. */
-  nextRequest({ ballot, id }: LeaderView, nowMs: number): number | undefined {
+  nextRequest({ ballot }: LeaderView, nowMs: number): number | undefined {
     if (!sameBallot(ballot, this.#ballot)) this.#onNewLeader(ballot);
     if (this.#inFlight !== undefined) {
       if (nowMs - this.#inFlight.atMs < this.#replyTimeoutMs) return undefined;
-      if (this.#links.isCongested(id)) {
+      if (this.#inFlight.reads.length > 0) {
         // Every reply may be this late. Repeating the number, for the same reads, keeps it valid.
         this.#inFlight.atMs = nowMs;
         return this.#inFlight.number;

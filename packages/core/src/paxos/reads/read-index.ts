@@ -25,11 +25,7 @@ export class ReadIndex {
     this.#self = self;
     this.#proposer = proposer;
     this.#executor = executor;
-    this.#localReads = new PendingReads(
-      timings.electionTimeoutMsMin,
-      random.nextInt(2 ** 47),
-      settings.links,
-    );
+    this.#localReads = new PendingReads(timings.electionTimeoutMsMin, random.nextInt(2 ** 47));
   }
 
   /** True if no local read is pending and, on the leader, no request is unanswered. */
