@@ -78,8 +78,8 @@ test('encodes and decodes envelopes as in the golden fixture', () => {
   // Changing the fixture changes the wire format and requires a new protocol version.
   const wire = encodeWith((queue) => {
     queue.pushFrame(0x030201, [Buffer.from('ab'), Buffer.from('c')], 3);
-    queue.pushPing('ping', 0x01020304);
-    queue.pushPing('pong', 0xfffefdfc);
+    queue.pushNumber('ping', 0x01020304);
+    queue.pushNumber('pong', 0xfffefdfc);
   });
   expect(wire.toString('hex')).toBe(readFixture('envelope').toString('hex'));
 
@@ -174,7 +174,7 @@ test('validates the length, type and channel of every envelope', () => {
     ['length', 'many', envelope(frame, 0)],
     ['length', 'many', envelope(ping, 5, 0)],
     ['type', 'many', envelope(0, 4)],
-    ['type', 'many', envelope(11, 4)],
+    ['type', 'many', envelope(13, 4)],
     ['channel', 'many', envelope(frame, 1, 0)],
     ['channel', 'many', envelope(ping, 4, 1)],
     ['channel', 'many', envelope(opened, 0, 0)],

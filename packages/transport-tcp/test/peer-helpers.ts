@@ -182,6 +182,21 @@ export class RawClient {
     opened.push({ close: async () => void this.socket.destroy() });
   }
 
+  /** Answers each `mark` at once, so that only the kernel limits the bytes on the bulk lane. */
+  answerMarks(): void {
+    let offset = handshakeBytes;
+    this.socket.on('data', () => {
+      while (offset + envelopeBytes <= this.received.length) {
+        const end = offset + envelopeBytes + this.received.readUInt32LE(offset);
+        if (end > this.received.length) return;
+        const body = this.received.subarray(offset + envelopeBytes, end);
+        if (this.received[offset + 4] === envelopeTypes.mark)
+          this.socket.write(encodeEnvelope('reached', 0, body));
+        offset = end;
+      }
+    });
+  }
+
   /** Sends `rawPeerHello`, with any overrides. */
   sendHello(overrides: Partial<Handshake> = {}): void {
     this.socket.write(this.helloBytes(overrides));
@@ -203,7 +218,7 @@ export class RawClient {
     this.socket.write(encodeEnvelope('join', number, encodeJoin(local, targetId)));
   }
 
-  /** The envelopes received after the handshake, except for pings and pongs. */
+  /** The envelopes received after the handshake, except for those without a channel. */
   get envelopes(): { readonly type: number; readonly channel: number; readonly body: Buffer }[] {
     const envelopes = [];
     for (let offset = handshakeBytes; offset + envelopeBytes <= this.received.length; ) {
@@ -212,8 +227,7 @@ export class RawClient {
       const channel = this.received.readUIntLE(offset + 5, 3);
       if (end > this.received.length) break;
       const body = this.received.subarray(offset + envelopeBytes, end);
-      const { ping, pong } = envelopeTypes;
-      if (type !== ping && type !== pong) envelopes.push({ type, channel, body });
+      if (channel !== 0) envelopes.push({ type, channel, body });
       offset = end;
     }
     return envelopes;
@@ -317,6 +331,7 @@ export async function openRawLink(
   await votes.waitForWelcome();
   bulk.sendHello({ lane: 'bulk', ...overrides });
   await bulk.waitForWelcome();
+  votes.answerMarks();
   return { votes, bulk };
 }
 

@@ -3,6 +3,7 @@ import { invariant } from '@rsl/contracts';
 import {
   envelopeBytes,
   envelopeTypes,
+  type NumberType,
   pingBytes,
   smallMessageBytesMax,
   writeEnvelope,
@@ -101,7 +102,7 @@ export class ChunkQueue {
     this.#bytes += bytes;
   }
 
-  pushPing(type: 'ping' | 'pong', number: number): void {
+  pushNumber(type: NumberType, number: number): void {
     const bytes = envelopeBytes + pingBytes;
     const slab = this.#reserve(bytes);
     writeEnvelope(slab, this.#dataEnd, envelopeTypes[type], 0, pingBytes);

@@ -5,9 +5,17 @@
 import { FrameError } from '@rsl/core';
 import type { ClientTransportLimits } from '@rsl/core/protocol';
 import { requires } from '@rsl/contracts';
-import { type ControlType, FrameSplitter, type SplitterEvents, WireViolation } from './framing.ts';
+import type { Chunk } from './chunk-queue.ts';
+import {
+  type ControlType,
+  FrameSplitter,
+  type OffsetType,
+  type SplitterEvents,
+  WireViolation,
+} from './framing.ts';
 import type { Handshake } from './handshake.ts';
 import { LivenessMonitor } from './liveness.ts';
+import { Pacer } from './pacer.ts';
 import {
   type SendQueue,
   type WriteBatch,
@@ -60,6 +68,8 @@ export class Connection<Hello = Handshake> {
   readonly #writeLimits: WriteLimits;
   readonly #helloReader: HelloReader<Hello>;
   #splitter: FrameSplitter | undefined;
+  /** Only a bulk lane has one. */
+  #pacer: Pacer | undefined;
   #hasHandshake = false;
   #hasSentHandshake = false;
   #closed = false;
@@ -116,7 +126,7 @@ export class Connection<Hello = Handshake> {
    */
   startFrames(
     peerFrameBytesMax: number,
-    channels?: Pick<SplitterEvents, 'control' | 'acceptsLargeFrame'>,
+    channels?: Pick<SplitterEvents, 'control' | 'offset' | 'acceptsLargeFrame'>,
   ): void {
     requires(() => this.#splitter === undefined, 'peering-13 framing starts only once');
     this.#writeLimits.frameBytesMax = Math.min(peerFrameBytesMax, this.#limits.frameBytesMax);
@@ -132,6 +142,25 @@ export class Connection<Hello = Handshake> {
       },
       ...channels,
     });
+  }
+
+  /** Makes this the bulk lane that belongs to `votes`. Call before `startFrames`. */
+  paceWith(votes: Connection<Hello>): void {
+    const scheduler = votes.#scheduler;
+    this.#pacer = new Pacer({
+      nowMs: () => this.#context.time.readExactMs(),
+      write: (chunks, done) => this.#writeChunks(chunks, done),
+      sendOffset: (type, offset) =>
+        type === 'mark' ? scheduler.sendMark(offset) : scheduler.sendReached(offset),
+    });
+  }
+
+  /** Handles a message about this bulk lane, which has arrived on the votes lane. */
+  onOffset(type: OffsetType, offset: number): void {
+    if (this.#closed) return;
+    if (type === 'mark') this.#pacer?.onMark(offset);
+    else if (this.#pacer?.onReached(offset))
+      this.#liveness.recordActivity(this.#context.time.nowMs);
   }
 
   /** Closes the connection if it carries more than `bytesMax` before it is first admitted. */
@@ -217,7 +246,7 @@ export class Connection<Hello = Handshake> {
     return this.#splitter?.bufferedBytes ?? 0;
   }
 
-  /** Call before `other.tick`. A frame that is arriving on `other` can delay this connection. */
+  /** Call before both ticks. A frame that is arriving on `other` can delay this connection. */
   shareActivityOf(other: Connection<Hello>): void {
     if (other.#isMidFrame) this.#liveness.recordActivity(this.#context.time.nowMs);
   }
@@ -283,12 +312,13 @@ export class Connection<Hello = Handshake> {
     if (refusalHandshake !== undefined) this.sendHandshake(refusalHandshake);
     this.#closed = true;
     this.#splitter?.stop();
+    this.#pacer?.releaseAll();
     for (;;) {
       // No need to wait for the write in progress: the socket preserves order.
       this.#scheduler.isWriting = false;
       const batch = this.#nextBatch();
       if (batch === undefined) break;
-      this.#writeChunks(batch, () => {});
+      this.#writeChunks(batch.chunks, () => {});
     }
     this.#scheduler.close();
     // Keep reading and discard the data: closing with unread data would reset the connection.
@@ -303,7 +333,7 @@ export class Connection<Hello = Handshake> {
     this.#context.counters.bytesIn += bytes.length;
     this.#liveness.recordActivity(this.#context.time.nowMs);
     try {
-      if (this.#splitter !== undefined) this.#splitter.push(bytes);
+      if (this.#splitter !== undefined) this.#receiveFrames(this.#splitter, bytes);
       else this.#receiveHandshake(bytes);
     } catch (error) {
       this.#onReceiveError(error);
@@ -337,8 +367,13 @@ export class Connection<Hello = Handshake> {
     this.owner.onHandshake(this, result.handshake);
     if (result.rest.length > 0 && !this.#closed) {
       if (this.#splitter === undefined) throw new WireViolation('early', 'peer sent data too soon');
-      this.#splitter.push(result.rest);
+      this.#receiveFrames(this.#splitter, result.rest);
     }
+  }
+
+  #receiveFrames(splitter: FrameSplitter, bytes: Uint8Array): void {
+    this.#pacer?.onReceived(bytes.length);
+    splitter.push(bytes);
   }
 
   #onReceiveError(error: unknown): void {
@@ -399,9 +434,10 @@ export class Connection<Hello = Handshake> {
     this.#context.counters.bytesOut += batch.bytes;
     this.#context.counters.writes += 1;
     this.#allowedBytes -= batch.bytes;
-    this.#writeChunks(batch, this.#onWritten);
+    if (this.#pacer === undefined) this.#writeChunks(batch.chunks, this.#onWritten);
+    else this.#pacer.write(batch.chunks, batch.bytes, this.#onWritten);
     // An empty socket buffer means that the kernel accepted the whole batch synchronously.
-    if (this.#socket.writableLength === 0) this.#completeWrite();
+    if (this.#socket.writableLength === 0 && !this.#pacer?.isHolding) this.#completeWrite();
     if (this.#writing === undefined && this.#scheduler.hasPending) this.#scheduleFlush();
   }
 
@@ -411,7 +447,7 @@ export class Connection<Hello = Handshake> {
     return batch;
   }
 
-  #writeChunks({ chunks }: WriteBatch, done: () => void): void {
+  #writeChunks(chunks: readonly Pick<Chunk, 'bytes'>[], done?: () => void): void {
     const last = chunks.length - 1;
     if (last > 0) this.#socket.cork();
     for (const [i, { bytes }] of chunks.entries()) {

@@ -30,9 +30,15 @@ export const envelopeTypes = {
   guest: 9,
   /** The sender now lists the receiver. Cancels `guest`. */
   admitted: 10,
+  mark: 11,
+  reached: 12,
 } as const;
+/** Messages that carry a byte offset of the bulk lane. See `Pacer`. */
+export type OffsetType = 'mark' | 'reached';
+/** Messages whose body is one u32. They belong to no channel. */
+export type NumberType = 'ping' | 'pong' | OffsetType;
 /** Messages that manage a channel, which is one group's stream within a connection. */
-export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | 'ping' | 'pong'>;
+export type ControlType = Exclude<keyof typeof envelopeTypes, 'frame' | NumberType>;
 export const channelMax = 0xff_ffff;
 /** The size of the replica identity in a `join` or `joined`. A `join` appends the group name. */
 export const joinIdentityBytes = 20;
@@ -50,7 +56,7 @@ const controlFormats = new Map<number, readonly [ControlType, number, number]>([
   [envelopeTypes.guest, ['guest', 0, 0]],
   [envelopeTypes.admitted, ['admitted', 0, 0]],
 ]);
-/** The body of a ping or pong is a u32 sequence number. */
+/** The body of a ping or pong is a u32 sequence number, and that of a mark is a u32 offset. */
 export const pingBytes = 4;
 
 /** Writes an envelope byte by byte, which is four times faster than using Buffer's methods. */
@@ -93,6 +99,8 @@ export interface SplitterEvents {
   frame(bytes: Uint8Array, channel: number): void;
   ping(number: number): void;
   pong(number: number): void;
+  /** Omitted for client connections, which are not paced. */
+  offset?(type: OffsetType, offset: number): void;
   /** Omitted for client connections, which have no channels. `body` is valid only in the call. */
   control?(type: ControlType, channel: number, body: Uint8Array): void;
   /**
@@ -235,9 +243,10 @@ export class FrameSplitter {
         throw new WireViolation('channel', `frame on invalid channel ${channel}`);
       return length;
     }
-    if (type === envelopeTypes.ping || type === envelopeTypes.pong) {
-      if (length !== pingBytes) throw new WireViolation('length', `invalid ping length ${length}`);
-      if (channel !== 0) throw new WireViolation('channel', `ping or pong on channel ${channel}`);
+    const isOffset = type === envelopeTypes.mark || type === envelopeTypes.reached;
+    if (type === envelopeTypes.ping || type === envelopeTypes.pong || (isOffset && hasChannels)) {
+      if (length !== pingBytes) throw new WireViolation('length', `invalid body length ${length}`);
+      if (channel !== 0) throw new WireViolation('channel', `type ${type} on channel ${channel}`);
       return length;
     }
     const control = hasChannels ? controlFormats.get(type) : undefined;
@@ -257,6 +266,8 @@ export class FrameSplitter {
       this.#events.frame(bytes.subarray(from, end), readChannel(bytes, offset));
     } else if (type === envelopeTypes.ping) this.#events.ping(readU32(bytes, from));
     else if (type === envelopeTypes.pong) this.#events.pong(readU32(bytes, from));
+    else if (type === envelopeTypes.mark) this.#events.offset?.('mark', readU32(bytes, from));
+    else if (type === envelopeTypes.reached) this.#events.offset?.('reached', readU32(bytes, from));
     else {
       const name = controlFormats.get(type)?.[0];
       if (name !== undefined) {

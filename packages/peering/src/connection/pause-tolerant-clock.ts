@@ -18,6 +18,11 @@ export class PauseTolerantClock {
     this.#lastTickMs = clock.nowMs();
   }
 
+  /** Like `nowMs`, but also advances between ticks. */
+  readExactMs(): number {
+    return this.nowMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, stepMsMax);
+  }
+
   tick(): void {
     const realMs = this.#clock.nowMs();
     this.nowMs += Math.min(realMs - this.#lastTickMs, stepMsMax);

@@ -174,6 +174,7 @@ export class WriteScheduler {
   #inWrite: SendQueue[] = [];
   /** Queues that have rejected a send, and have not called `onDrain` yet. */
   readonly #needDrain = new Set<SendQueue>();
+  #reached: number | undefined;
   /** The total frame bytes in the channels' queues. */
   waitingBytes = 0;
   isWriting = false;
@@ -216,6 +217,18 @@ export class WriteScheduler {
     this.scheduleFlush();
   }
 
+  sendMark(offset: number): void {
+    if (this.isClosed) return;
+    (this.isWriting ? this.#controlQueue : this.nextWrite).pushNumber('mark', offset);
+    this.scheduleFlush();
+  }
+
+  /** Only the latest offset is sent, so a flood of marks uses no memory. */
+  sendReached(offset: number): void {
+    this.#reached = offset;
+    this.scheduleFlush();
+  }
+
   markWaiting(queue: SendQueue): void {
     this.#waiting.add(queue);
   }
@@ -233,8 +246,10 @@ export class WriteScheduler {
   startWrite(pong: number | undefined, ping: number | undefined): WriteBatch | undefined {
     requires(() => !this.isWriting, 'peering-15 only one write is in progress at a time');
     const { nextWrite } = this;
-    if (pong !== undefined) nextWrite.pushPing('pong', pong);
-    if (ping !== undefined) nextWrite.pushPing('ping', ping);
+    if (pong !== undefined) nextWrite.pushNumber('pong', pong);
+    if (ping !== undefined) nextWrite.pushNumber('ping', ping);
+    if (this.#reached !== undefined) nextWrite.pushNumber('reached', this.#reached);
+    this.#reached = undefined;
     if (this.#controlQueue.bytes > 0) nextWrite.pushChunks(this.#controlQueue.takeAll());
     // Deleting and re-adding a queue moves it to the end of the set.
     for (const queue of this.#waiting) {

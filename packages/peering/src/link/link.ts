@@ -19,7 +19,12 @@ import {
   type ProbeOwner,
 } from './channel.ts';
 import type { Connection, ConnectionOwner } from '../connection/connection.ts';
-import { channelMax, type ControlType, WireViolation } from '../connection/framing.ts';
+import {
+  channelMax,
+  type ControlType,
+  type OffsetType,
+  WireViolation,
+} from '../connection/framing.ts';
 import { type Handshake, type RefusalReason, refusalReasons } from '../connection/handshake.ts';
 import { reportJoinRefused } from './admission.ts';
 import {
@@ -93,6 +98,10 @@ export class Link implements ConnectionOwner, ChannelLink {
   readonly channelEvents = {
     control: (type: ControlType, number: number, body: Uint8Array) =>
       this.#onControl(type, number, body),
+    offset: (type: OffsetType, offset: number) => {
+      if (!this.isUp) throw new WireViolation('early', `'${type}' before both lanes are up`);
+      this.#bulk?.onOffset(type, offset);
+    },
     acceptsLargeFrame: (number: number, length: number) => this.#acceptsLargeFrame(number, length),
   };
 
@@ -107,6 +116,7 @@ export class Link implements ConnectionOwner, ChannelLink {
   set bulk(bulk: Connection) {
     invariant(() => this.#bulk === undefined, 'peering-3 a link has one connection for each lane');
     this.#bulk = bulk;
+    bulk.paceWith(this.votes);
     this.#adopt(bulk);
   }
 
@@ -281,8 +291,8 @@ export class Link implements ConnectionOwner, ChannelLink {
       );
     }
     if (!this.isUp) return;
-    this.votes.tick();
     if (this.#bulk !== undefined) this.votes.shareActivityOf(this.#bulk);
+    this.votes.tick();
     this.#bulk?.tick();
   }
 

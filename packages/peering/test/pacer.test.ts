@@ -1,0 +1,92 @@
+/** Tests the limit on bytes in flight, over a modeled link with an unbounded queue. */
+import { expect, test } from 'vitest';
+import { Pacer } from '../src/connection/pacer.ts';
+
+const KiB = 1024;
+const MiB = KiB * KiB;
+const data = new Uint8Array(MiB);
+
+interface LinkModel {
+  readonly bytesPerMs: number;
+  readonly roundTripMs?: number;
+  /** The bytes that pass at once at the start, as in a token bucket. */
+  readonly burstBytes?: number;
+  /** The receiver reads only this often, because its process is busy. */
+  readonly readEveryMs?: number;
+}
+
+/** Keeps a link busy for `forMs`, in steps of a millisecond. */
+function run(link: LinkModel, forMs: number) {
+  const { bytesPerMs, roundTripMs = 1, burstBytes = 0, readEveryMs = 1 } = link;
+  let [nowMs, sent, passed, read, marks, queueMsMax] = [0, 0, 0, 0, 0, 0];
+  const answers = new Map<number, number>();
+  const receiver = new Pacer({
+    nowMs: () => nowMs,
+    write() {},
+    sendOffset: (_, offset) => answers.set(nowMs + roundTripMs, offset),
+  });
+  const sender = new Pacer({
+    nowMs: () => nowMs,
+    write(chunks) {
+      for (const { bytes } of chunks) sent += bytes.length;
+    },
+    sendOffset(_, offset) {
+      marks += 1;
+      receiver.onMark(offset);
+    },
+  });
+  for (; nowMs < forMs; nowMs += 1) {
+    const answer = answers.get(nowMs);
+    if (answer !== undefined) sender.onReached(answer);
+    while (!sender.isHolding) sender.write([{ bytes: data }], data.length, () => {});
+    passed = Math.min(sent, Math.max(burstBytes, passed + bytesPerMs));
+    queueMsMax = Math.max(queueMsMax, (sent - passed) / bytesPerMs);
+    if (nowMs % readEveryMs !== 0) continue;
+    receiver.onReceived(passed - read);
+    read = passed;
+  }
+  return { utilization: read / bytesPerMs / forMs, queueMsMax, marks, read };
+}
+
+test.each([0, 32 * KiB])('2 Mbit/s with a burst of %i bytes gets a short queue', (burstBytes) => {
+  const { queueMsMax, utilization } = run({ bytesPerMs: 250, burstBytes }, 20_000);
+  expect(queueMsMax).toBeLessThan(300);
+  expect(utilization).toBeGreaterThan(0.99);
+});
+
+test.each([50, 300])('1 Gbit/s with a round trip of %i ms is filled', (roundTripMs) => {
+  // More than 2^32 bytes, so that the offsets wrap around.
+  const { utilization, read } = run({ bytesPerMs: 125_000, roundTripMs }, 50_000);
+  expect(read).toBeGreaterThan(2 ** 32);
+  expect(utilization).toBeGreaterThan(0.85);
+});
+
+test('a fast link carries less than one mark per MiB', () => {
+  const { marks, read, utilization } = run({ bytesPerMs: MiB }, 2_000);
+  expect(utilization).toBeGreaterThan(0.99);
+  expect(marks).toBeLessThan(read / MiB);
+});
+
+test('a busy receiver is not mistaken for a slow link', () => {
+  const { utilization } = run({ bytesPerMs: 50_000, readEveryMs: 200 }, 60_000);
+  expect(utilization).toBeGreaterThan(0.8);
+});
+
+test('a held write is sent in order and completes once, also when the connection closes', () => {
+  const bytes = Uint8Array.from({ length: 100 * KiB }, (_, i) => i % 251);
+  const [written, marks]: [Uint8Array[], number[]] = [[], []];
+  let doneCount = 0;
+  const pacer = new Pacer({
+    nowMs: () => 0,
+    write(chunks, done) {
+      written.push(...chunks.map((chunk) => chunk.bytes));
+      done?.();
+    },
+    sendOffset: (_, offset) => marks.push(offset),
+  });
+  const chunks = [{ bytes: bytes.subarray(0, 10) }, { bytes: bytes.subarray(10) }];
+  pacer.write(chunks, bytes.length, () => (doneCount += 1));
+  expect([pacer.onReached(1), pacer.onReached(marks[0] ?? 0), doneCount]).toEqual([false, true, 0]);
+  pacer.releaseAll();
+  expect([Buffer.concat(written).equals(bytes), doneCount]).toEqual([true, 1]);
+});
