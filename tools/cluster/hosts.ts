@@ -7,6 +7,11 @@ export interface Host {
   readonly commandPrefix: readonly string[];
 }
 
+export interface LinkRate {
+  readonly megabitsPerSecond: number;
+  readonly queueMs: number;
+}
+
 /** These hosts differ only in the ports that they use, so they cannot be partitioned. */
 export const localHosts = (count: number): Host[] =>
   Array.from({ length: count }, () => ({ address: '127.0.0.1', commandPrefix: [] }));
@@ -61,7 +66,23 @@ export class NamespaceHosts {
     ip('-n', this.#namespace(from), 'neigh', 'delete', this.#address(to), 'dev', 'eth0');
   }
 
+  /**
+   * Limits the rate at which host `i` sends, or at which the bridge sends to it. Packets queue for
+   * up to `queueMs` and are dropped beyond that.
+   */
+  limitRate(i: number, direction: 'from' | 'to', rate: LinkRate): void {
+    const { megabitsPerSecond, queueMs } = rate;
+    const [options, device] =
+      direction === 'from' ? [['-n', this.#namespace(i)], 'eth0'] : [[], this.#link(i)];
+    const bucket = ['rate', `${megabitsPerSecond}mbit`, 'burst', '32kb', 'latency', `${queueMs}ms`];
+    const args = [...options, 'qdisc', 'replace', 'dev', device, 'root', 'tbf', ...bucket];
+    const env = { ...process.env, PATH: `/usr/sbin:/sbin:${process.env['PATH'] ?? ''}` };
+    execFileSync('tc', args, { env, stdio: ['ignore', 'pipe', 'pipe'] });
+  }
+
   remove(): void {
+    // A namespace frees its devices only later, and their names may be needed again at once.
+    for (const i of this.hosts.keys()) ip('link', 'delete', this.#link(i));
     for (const i of this.hosts.keys()) ip('netns', 'delete', this.#namespace(i));
     ip('link', 'delete', this.#name);
   }

@@ -90,3 +90,28 @@ test('a held write is sent in order and completes once, also when the connection
   pacer.releaseAll();
   expect([Buffer.concat(written).equals(bytes), doneCount]).toEqual([true, 1]);
 });
+
+test('two lanes that share a slow link keep its queue short, despite large segments', () => {
+  let [nowMs, idleAtMs, queueMsMax] = [0, 0, 0];
+  const answers: { atMs: number; pacer: Pacer; offset: number }[] = [];
+  const pacers = [0, 1].map(() => {
+    const pacer: Pacer = new Pacer({
+      nowMs: () => nowMs,
+      write(chunks) {
+        for (const { bytes } of chunks) idleAtMs = Math.max(idleAtMs, nowMs) + bytes.length / 250;
+      },
+      // All that is written at once also arrives at once.
+      sendOffset: (_, offset) => answers.push({ atMs: idleAtMs + 1, pacer, offset }),
+    });
+    return pacer;
+  });
+  while (nowMs < 60_000) {
+    for (const pacer of pacers)
+      while (!pacer.isHolding) pacer.write([{ bytes: data }], MiB, () => {});
+    queueMsMax = Math.max(queueMsMax, idleAtMs - nowMs);
+    const answer = answers.shift() as (typeof answers)[number];
+    nowMs = answer.atMs;
+    answer.pacer.onReached(answer.offset);
+  }
+  expect(queueMsMax).toBeLessThan(500);
+});

@@ -148,7 +148,7 @@ export class Connection<Hello = Handshake> {
   paceWith(votes: Connection<Hello>): void {
     const scheduler = votes.#scheduler;
     this.#pacer = new Pacer({
-      nowMs: () => this.#context.time.readExactMs(),
+      nowMs: () => this.#context.time.readUnstalledMs(),
       write: (chunks, done) => this.#writeChunks(chunks, done),
       sendOffset: (type, offset) =>
         type === 'mark' ? scheduler.sendMark(offset) : scheduler.sendReached(offset),

@@ -16,6 +16,10 @@ const initialWindowBytes = 32 * KiB;
 const windowBytesMax = 256 * KiB * KiB;
 /** How long bytes may queue in the network. */
 const queueMs = 50;
+/** Fewer bytes can arrive at once on a slow link too, in one large segment or TLS record. */
+const bunchBytesMin = 128 * KiB;
+/** After this long at the smallest window, the delay is taken to be that of a longer route. */
+const routeChangeMs = 10_000;
 const marksPerWindow = 4;
 /** Each answer releases the bytes between two marks at once, and that burst must not queue long. */
 const stepBytesMax = 2 * KiB * KiB;
@@ -27,7 +31,6 @@ interface Mark {
   readonly atMs: number;
   /** The unacknowledged bytes up to `offset` when the mark was sent. */
   readonly inFlightBytes: number;
-  readonly hadSmallestWindow: boolean;
 }
 
 export interface PacerPorts {
@@ -50,6 +53,7 @@ export class Pacer {
   #held: { readonly parts: Uint8Array[]; readonly done: () => void } | undefined;
   /** The round trip of bytes that do not queue. */
   #baseRoundTripMs = Infinity;
+  #smallestSinceMs = Infinity;
   /** The start of the current period of `queueMs`, and `#reachedOffset` at that time. */
   #periodAtMs = -Infinity;
   #periodOffset = 0;
@@ -102,7 +106,8 @@ export class Pacer {
     if (mark === undefined) return false;
     this.#marks.splice(0, index + 1);
     const nowMs = this.#ports.nowMs();
-    this.#resizeWindow(mark, index > 0 || nowMs - this.#reachedAtMs < 1, nowMs);
+    const isWithOthers = index > 0 || nowMs - this.#reachedAtMs < 1;
+    this.#resizeWindow(mark, isWithOthers && this.#windowBytes >= bunchBytesMin, nowMs);
     this.#reachedOffset = mark.offset;
     this.#reachedAtMs = nowMs;
     this.#release(this.#roomBytes);
@@ -116,8 +121,7 @@ export class Pacer {
   /** `isBunched` means that several marks were reached at once. */
   #resizeWindow(mark: Mark, isBunched: boolean, nowMs: number): void {
     const ms = Math.max(1, nowMs - mark.atMs);
-    // The base must be able to rise, or a route that became longer would look like a queue.
-    if (mark.hadSmallestWindow || ms < this.#baseRoundTripMs) this.#baseRoundTripMs = ms;
+    this.#updateBase(ms, nowMs);
     const spareMs = this.#baseRoundTripMs + queueMs - ms;
     // A link may pass a short burst at full speed, so one round trip at most doubles the window.
     // A long link grows by half, as it would otherwise take minutes to fill.
@@ -133,6 +137,16 @@ export class Pacer {
         ? Math.min(this.#windowBytes, allowedBytes)
         : Math.max(this.#windowBytes, allowedBytes, mark.offset - this.#periodOffset);
     this.#windowBytes = Math.floor(Math.min(windowBytesMax, Math.max(windowBytesMin, bytes)));
+  }
+
+  #updateBase(ms: number, nowMs: number): void {
+    this.#baseRoundTripMs = Math.min(this.#baseRoundTripMs, ms);
+    const isSmallest = this.#windowBytes === windowBytesMin;
+    this.#smallestSinceMs = isSmallest ? Math.min(this.#smallestSinceMs, nowMs) : Infinity;
+    if (nowMs - this.#smallestSinceMs < routeChangeMs) return;
+    // Only just enough to grow again: lanes that share a link would outbid each other's queues.
+    this.#baseRoundTripMs = Math.max(this.#baseRoundTripMs, ms - 0.8 * queueMs);
+    this.#smallestSinceMs = Infinity;
   }
 
   #release(bytesMax: number): void {
@@ -165,7 +179,6 @@ export class Pacer {
         offset,
         atMs: this.#ports.nowMs(),
         inFlightBytes: offset - this.#reachedOffset,
-        hadSmallestWindow: this.#windowBytes === windowBytesMin,
       });
       this.#ports.sendOffset('mark', offset >>> 0);
     }

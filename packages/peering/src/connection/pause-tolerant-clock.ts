@@ -11,6 +11,7 @@ const stepMsMax = 4 * tickMs;
 export class PauseTolerantClock {
   readonly #clock: Clock;
   #lastTickMs: number;
+  #ticks = 0;
   nowMs = 0;
 
   constructor(clock: Clock) {
@@ -18,14 +19,15 @@ export class PauseTolerantClock {
     this.#lastTickMs = clock.nowMs();
   }
 
-  /** Like `nowMs`, but also advances between ticks. */
-  readExactMs(): number {
-    return this.nowMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, stepMsMax);
+  /** A time for measuring round trips. It advances between ticks, but not while a tick is late. */
+  readUnstalledMs(): number {
+    return this.#ticks * tickMs + Math.min(this.#clock.nowMs() - this.#lastTickMs, tickMs);
   }
 
   tick(): void {
     const realMs = this.#clock.nowMs();
     this.nowMs += Math.min(realMs - this.#lastTickMs, stepMsMax);
     this.#lastTickMs = realMs;
+    this.#ticks += 1;
   }
 }
