@@ -28,6 +28,7 @@ const { values, positionals } = parseArgs({
   options: {
     tls: { type: 'boolean', default: false },
     isolation: { type: 'string', default: 'inline' },
+    'election-timeout-ms': { type: 'string', default: '300' },
     'queue-ms': { type: 'string', default: '5000' },
   },
 });
@@ -143,7 +144,12 @@ async function run(name: string, scenario: Scenario): Promise<boolean> {
       hosts,
       directory,
       firstPort,
-      extraArgs: ['--isolation', values.isolation],
+      extraArgs: [
+        '--isolation',
+        values.isolation,
+        '--election-timeout-ms',
+        values['election-timeout-ms'],
+      ],
       ...(name === 'snapshot' && { snapshotEverySlots }),
       ...(values.tls && { certificates: new ClusterCertificates(directory, hosts) }),
     });
