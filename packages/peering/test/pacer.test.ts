@@ -67,9 +67,10 @@ test('a fast link carries less than one mark per MiB', () => {
   expect(marks).toBeLessThan(read / MiB);
 });
 
-test('a busy receiver is not mistaken for a slow link', () => {
-  const { utilization } = run({ bytesPerMs: 50_000, readEveryMs: 200 }, 60_000);
-  expect(utilization).toBeGreaterThan(0.8);
+test('a receiver that is busy from the start gets the full rate within 30 s', () => {
+  const link = { bytesPerMs: 50_000, readEveryMs: 200 };
+  const laterBytes = run(link, 40_000).read - run(link, 30_000).read;
+  expect(laterBytes).toBeGreaterThan(0.95 * link.bytesPerMs * 10_000);
 });
 
 test('a held write is sent in order and completes once, also when the connection closes', () => {
