@@ -2,9 +2,9 @@
  * Limits the bytes in flight on a bulk lane, even within a frame. The kernel would otherwise fill
  * the network's queues, which can hold seconds of data, and heartbeats would wait in them.
  *
- * Several times per window, the sender announces a byte offset of the lane in a `mark`. The receiver
- * answers with `reached` once it has read that far. Both messages travel on the votes lane. The
- * window grows with the rate, so a fast link carries few marks.
+ * Several times per window, the sender announces a byte offset of the lane in a `mark`. The
+ * receiver answers with `reached` once it has read that far. Both messages travel on the votes
+ * lane. The window grows with the rate, so a fast link carries few marks.
  */
 import type { Chunk } from './chunk-queue.ts';
 import type { OffsetType } from './framing.ts';
