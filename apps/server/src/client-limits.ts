@@ -28,10 +28,11 @@ export const defaultClientLimits = {
   bundleBytesMax: 64 * KiB,
   /**
    * The server stops reading from a connection whose unanswered commands reach either limit. More
-   * than eight busy connections share eight times these limits equally.
+   * than eight busy connections share eight times these limits equally. A connection executes one
+   * bundle at a time, so parsing further ahead gains nothing, and is wasted if the client gives up.
    */
   pendingCommandsMax: 16_384,
-  pendingBytesMax: 1 * MiB,
+  pendingBytesMax: 192 * KiB,
   /** The memory of all connections' input, transactions, watched keys and unsent replies. */
   bufferedBytesMax: defaultBufferBytesMax(),
   /** The server stops executing a connection's commands while its unsent replies exceed this. */

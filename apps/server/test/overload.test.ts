@@ -158,3 +158,12 @@ test.each([
     expect(tested.replica.calls).toEqual(['linearizable']);
   },
 );
+
+test('a connection above its share of the buffers still sends whole bundles', async () => {
+  const { tested } = await start({ bufferedBytesMax: 1 });
+  const client = await tested.client();
+  const proposeMany = vi.spyOn(tested.replica, 'proposeMany');
+  client.send('INCR a\r\n'.repeat(200));
+  expect((await client.replies(200)).at(-1)).toBe(200);
+  expect(proposeMany.mock.calls.length).toBeLessThan(10);
+});

@@ -9,6 +9,11 @@ import { encodeCommand } from './encode-command.ts';
 /** A client resets its connection when a reply is this late, and discards the pending commands. */
 export const replyTimeoutMs = 2_000;
 const commandsPerBlock = 100;
+/**
+ * Further unanswered blocks wait in the client. This is twice what a server reads ahead, so the
+ * server cannot tell. Copying them into the kernel would take CPU time away from the servers.
+ */
+const writtenBlocksMax = 48;
 const value = 'v'.repeat(100);
 const [plus, newline] = Buffer.from('+\n');
 
@@ -32,6 +37,7 @@ export class Writer {
   #socket: Socket | undefined;
   /** When each block without a complete reply was sent, oldest first. */
   #sentAtMs: number[] = [];
+  #writtenBlocks = 0;
   #repliesInBlock = 0;
   /** The first byte of the reply that is being received, or undefined between replies. */
   #replyType: number | undefined;
@@ -50,10 +56,9 @@ export class Writer {
   }
 
   sendBlock(): void {
-    this.#socket ??= this.#connect();
-    this.#socket.write(this.#block);
     this.#sentAtMs.push(performance.now());
     this.#counts.offered += commandsPerBlock;
+    this.#writeBlocks();
   }
 
   resetIfLate(): void {
@@ -62,11 +67,19 @@ export class Writer {
 
   reset(): void {
     this.#counts.abandoned += this.#sentAtMs.length * commandsPerBlock - this.#repliesInBlock;
-    this.#socket?.destroy();
+    if (this.#socket?.readyState === 'open') this.#socket.resetAndDestroy();
+    else this.#socket?.destroy();
     this.#socket = undefined;
     this.#sentAtMs = [];
+    this.#writtenBlocks = 0;
     this.#repliesInBlock = 0;
     this.#replyType = undefined;
+  }
+
+  #writeBlocks(): void {
+    const due = Math.min(this.#sentAtMs.length, writtenBlocksMax);
+    for (; this.#writtenBlocks < due; this.#writtenBlocks += 1)
+      (this.#socket ??= this.#connect()).write(this.#block);
   }
 
   #connect(): Socket {
@@ -74,7 +87,10 @@ export class Writer {
     const socket = connect({ host, port, noDelay: true });
     socket.on('data', (bytes) => {
       this.resetIfLate();
-      if (this.#socket === socket) this.#countReplies(bytes);
+      if (this.#socket !== socket) return;
+      socket.cork();
+      this.#countReplies(bytes);
+      socket.uncork();
     });
     socket.on('error', () => {}); // The `close` event follows.
     socket.on('close', () => {
@@ -95,6 +111,8 @@ export class Writer {
       if (this.#repliesInBlock < commandsPerBlock) continue;
       this.#repliesInBlock = 0;
       this.#sentAtMs.shift();
+      this.#writtenBlocks -= 1;
+      this.#writeBlocks();
       this.onBlockAnswered();
     }
   }

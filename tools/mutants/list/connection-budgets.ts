@@ -78,6 +78,13 @@ const server = inFile(
       replace: '(isNew ? 1 : 0)',
     },
     {
+      name: 'sends one Redis command per round trip when buffers are scarce',
+      rule: 'bounds',
+      file: 'apps/server/src/connection/connection.ts',
+      find: 'this.#pipeline.isRunning ||',
+      replace: '!this.#pipeline.isIdle ||',
+    },
+    {
       name: 'runs commands on the data for a surplus Redis client',
       rule: 'bounds',
       file: 'apps/server/src/connection/connection.ts',

@@ -6,6 +6,7 @@ import { formatFailure } from '../cli-common/failure.ts';
 import { defaultClientLimits } from '../client-limits.ts';
 import { RespServer } from '../connection/resp-server.ts';
 import { KeyValueMachine } from '../key-value-machine.ts';
+import { spaceOutFullCollections } from '../memory/heap-growth.ts';
 import { MembersAdmin } from '../members/members-admin.ts';
 import { LimitMonitor } from '../memory/limit-monitor.ts';
 import {
@@ -44,6 +45,7 @@ export async function startServer(settings: StartSettings): Promise<void> {
   warnOfExposure(settings, logger);
   for (const { option, reason } of findIgnoredFlags(settings))
     logger.warn({ event: 'ignored-option', option }, `ignoring ${option}: ${reason}`);
+  spaceOutFullCollections();
   const memory = chooseMemoryLimit(settings, logger);
   const machine = new KeyValueMachine(settings.maxOutputBytes, memory.capacityBytes);
   const snapshotAdmin = new SnapshotAdmin(logger);

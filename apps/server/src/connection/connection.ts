@@ -147,7 +147,8 @@ export class Connection implements ClientContext {
   }
 
   get #hasCapacity(): boolean {
-    if (this.#account.isOverShare && (!this.#pipeline.isIdle || this.#output.isBlocked))
+    // Input that has arrived takes memory anyway, so it still forms whole bundles between two runs.
+    if (this.#account.isOverShare && (this.#pipeline.isRunning || this.#output.isBlocked))
       return false;
     return this.#pipeline.hasCapacity && !this.#output.isFull && !this.#isCheckingPassword;
   }

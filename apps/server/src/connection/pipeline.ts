@@ -86,6 +86,10 @@ export class Pipeline implements ResultListener {
     return this.#currentRun === undefined && this.#runs.length === 0;
   }
 
+  get isRunning(): boolean {
+    return this.#currentRun !== undefined;
+  }
+
   /** The approximate memory used by unanswered commands. */
   get memoryBytes(): number {
     // A small bundle keeps a whole buffer of Node's pool alive.
