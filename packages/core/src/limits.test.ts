@@ -51,6 +51,7 @@ test.each(combinations)('the limits derived from %o fit together', (primary) => 
   expect(limits.forwardedBytesMax).toBeGreaterThanOrEqual(2 * payloadBytes);
   expect(limits.voteAheadSlotsMax).toBeGreaterThanOrEqual(2 * limits.slotsInFlightMax);
   expect(logQueueBytesMax).toBeGreaterThanOrEqual(limits.undecidedBytesMax);
+  expect(logQueueBytesMax).toBeGreaterThan(resolveLimits(highestLimits).sendQueueBytesMax);
   expect(limits.logReserveBytes).toBeGreaterThanOrEqual(limits.undecidedBytesMax);
   expect(limits.logReserveBytes).toBeGreaterThanOrEqual(2 * alwaysFitsBytes);
   expect(clientConnectionLimitsOf(limits).frameBytesMax).toBeGreaterThan(limits.commandBytesMax);

@@ -144,8 +144,9 @@ export function deriveLimits(primary: PrimaryLimits): Limits {
     forwardsInFlightMax: slotsInFlightMax,
     // A follower must catch up faster than the group advances, but a reply delays later frames.
     replyValueBytesMax: Math.min(2 * undecidedBytesMax, 1 * MiB),
-    // The group can run a few pipelines ahead of one slow disk before that replica has to catch up.
-    logQueueBytesMax: 4 * Math.min(followedSlots * slotBytes, pipelineBytesMax),
+    // A leader sends at most `sendQueueBytesMax` that a follower has not made durable. That fits
+    // whatever the limits of the two are, so a slow disk delays 2a messages but does not drop them.
+    logQueueBytesMax: 4 * pipelineBytesMax,
     // A new leader votes again for all undecided values.
     logReserveBytes: Math.max(undecidedBytesMax, 4 * payloadBytesMaxOf(primary), 64 * KiB),
     // A full pipeline can be decided at once. Both rings pass a larger record in parts.

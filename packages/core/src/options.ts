@@ -294,7 +294,7 @@ const adviceByDerivedLimit: Readonly<Record<keyof DerivedLimits, string>> = {
   forwardedBytesMax: fromPipeline,
   forwardsInFlightMax: 'set slotsInFlightMax instead',
   replyValueBytesMax: fromPipeline,
-  logQueueBytesMax: fromPipeline,
+  logQueueBytesMax: fixedSize,
   logReserveBytes: fromPipeline,
   slotRingBytesMax: fromPipeline,
   stagedBytesMax: fromPipeline,

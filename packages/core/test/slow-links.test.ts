@@ -120,6 +120,20 @@ test('a value that was lost with its connection is sent again without a timeout'
   expect(clock.nowMs() - startMs).toBeLessThan(100);
 });
 
+test('a restarted follower gets no values until it votes again', async () => {
+  const { leader, first, valueBytesTo } = await setUp();
+  await cluster.stop(first);
+  // The follower may not vote until its peers confirm that its store is current.
+  cluster.shouldDeliver = (from) => from !== first;
+  await cluster.start(first);
+  const startMs = clock.nowMs();
+  await until('the connection', () => clock.nowMs() > startMs + 20);
+  await write(leader, 3, 10 * KiB);
+  cluster.shouldDeliver = () => true;
+  await caughtUp(first, leader);
+  expect(valueBytesTo(first)).toBeLessThan(35 * KiB);
+});
+
 test('a large frame that is arriving stands in for heartbeats, but not forever', async () => {
   const { leader } = await setUp();
   const { ballot } = leader.status();

@@ -26,6 +26,14 @@ export const linkMutants: readonly Mutant[] = [
       replace: '',
     },
   ]),
+  ...inFile('packages/core/src/paxos/follower-progress.ts', killers, [
+    {
+      name: 'sends 2a to a restarted follower before it votes again',
+      rule: 'L6',
+      find: 'if (this.#isAwaiting2b) return false;',
+      replace: '',
+    },
+  ]),
   ...inFile('packages/core/src/paxos/links/election-hold.ts', killers, [
     {
       name: 'lets a congested link suppress elections forever',

@@ -42,8 +42,8 @@ export class FollowerProgress implements FollowerView {
   readonly #window: SendWindow;
   /** The number of resends since the watermark last advanced. */
   #resendCount = 0;
-  /** The connection was lost, and with it whatever was in flight. */
-  #isResendDue = false;
+  /** True from a new connection until the next 2b. A replica that is starting ignores a 2a. */
+  #isAwaiting2b = false;
   /** When the leader began to wait for the next 2b. A resend does not reset this time. */
   #outstandingSinceMs: number | undefined;
 
@@ -65,6 +65,8 @@ export class FollowerProgress implements FollowerView {
 
   on2b(through: Slot, nowMs: number): void {
     this.hasReplied = true;
+    if (this.#isAwaiting2b) this.#window.onResend(nowMs);
+    this.#isAwaiting2b = false;
     if (through <= this.acceptedThrough) return;
     const before = old(() => this.acceptedThrough);
     this.#window.acknowledge(through - this.acceptedThrough, nowMs);
@@ -81,23 +83,23 @@ export class FollowerProgress implements FollowerView {
     );
   }
 
-  /** True if the next slot, with a value of this size, fits in the limit on bytes in flight. */
+  /** True if the follower can take the next slot, with a value of this size. */
   hasRoomFor(bytes: number): boolean {
+    if (this.#isAwaiting2b) return false;
     return this.nextSlot <= this.sentThrough || this.#window.hasRoomFor(bytes);
   }
 
-  /** Resends once the follower has replied, because a restarted follower may lack nothing. */
+  /** What was in flight is lost. Sending resumes when a 2b shows what the follower lacks. */
   onReconnected(): void {
     this.hasReplied = false;
-    this.#isResendDue = this.nextSlot > this.acceptedThrough + 1;
+    this.#isAwaiting2b = true;
+    this.nextSlot = this.acceptedThrough + 1;
+    this.#resendCount = 0;
   }
 
   markSent(slot: Slot, nowMs: number, bytes = 0): void {
     requires(() => slot === this.nextSlot, 'progress-2 slots are sent in order (P6)');
-    if (this.nextSlot === this.acceptedThrough + 1) {
-      this.#resendTimer.start(nowMs);
-      this.#isResendDue = false;
-    }
+    if (this.nextSlot === this.acceptedThrough + 1) this.#resendTimer.start(nowMs);
     this.#outstandingSinceMs ??= nowMs;
     this.nextSlot = slot + 1;
     this.sentAtMs = nowMs;
@@ -119,12 +121,11 @@ export class FollowerProgress implements FollowerView {
   rewindIfTimedOut(nowMs: number): boolean {
     if (this.nextSlot === this.acceptedThrough + 1 || !this.hasReplied) return false;
     const timeoutMs = this.#window.resendTimeoutMs(this.#resendMsMin, this.#resendCount);
-    if (!this.#isResendDue && !this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs))
-      return false;
+    if (!this.#resendTimer.hasExpired(this.id, timeoutMs, nowMs)) return false;
     ensures(() => this.hasReplied, 'progress-3 nothing is resent before the first reply (L6)');
     this.#window.onResend(nowMs);
     this.nextSlot = this.acceptedThrough + 1;
-    this.#resendCount = this.#isResendDue ? 0 : this.#resendCount + 1;
+    this.#resendCount = this.#resendCount + 1;
     return true;
   }
 }

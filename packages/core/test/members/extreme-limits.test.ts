@@ -125,16 +125,27 @@ test.each(['inline', 'thread'] as const)(
     expect(new Set(await Promise.all(outcomes))).toEqual(new Set(['RSL_OUTCOME_UNKNOWN']));
 
     group.delaysOf = () => [0];
-    const limits = { commandBytesMax: 16, batchBytesMax: 16 };
+    const logQueueBytesMax = 64 * KiB;
+    const limits = overrideLimits({ commandBytesMax: 16, batchBytesMax: 16, logQueueBytesMax });
     for (const [i, log] of logs.entries()) await group.start(i + 1, { log, limits });
     expect(await group.proposeOnAll()).toEqual([1, 1, 1]);
     await group.replica(1).barrier('linearizable');
     expect(group.machine(1).commandCount).toBe(3 + 45 + 3);
-    const { logQueueBytesMax } = group.replica(1).limits;
-    expect(logQueueBytesMax).toBeLessThan(4 * 20 * KiB);
     for (const log of logs) expect(log.peakBytes).toBeLessThanOrEqual(logQueueBytesMax);
   },
 );
+
+test('a member with lower limits than the leader drops no 2a while its log is behind', async () => {
+  const group = new MixedGroup();
+  const log = memoryLog({ scheduleWrite: (run) => void group.clock.schedule(20, run) });
+  const limits = { commandBytesMax: KiB, batchBytesMax: 1 };
+  await group.bootstrap([{}, {}, { limits, log }]);
+  await group.proposeOnAll();
+  const outcomes = times(1_000, () => group.propose(1, 1, KiB));
+  expect(new Set(await Promise.all(outcomes))).toEqual(new Set([1]));
+  await group.replica(3).barrier('linearizable');
+  expect(group.replica(3).status().counters).not.toHaveProperty('framesDroppedLogFull');
+});
 
 test('a member with the lowest limits catches up on older, larger values', async () => {
   const group = await new MixedGroup().bootstrap([{}, {}, {}]);
